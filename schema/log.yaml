@@ -21,6 +21,10 @@ versions:
       After a record Format the leader begins and ends the attempts at jobs. Also adds migrations that keep the order of
       events, skipped ids, and tenants. A log in format 2 can have these three: only the entries and chunks of snapshots
       that have one of them are written in this format, so older members can use a store that has none.
+  4:
+    status: draft
+    packing: byte
+    doc: An operator can pause a job type, and each job type has a reserve beyond the limits of all jobs.
 
 frame:
   version: u8
@@ -212,6 +216,7 @@ types:
     example: { timersBytesMax: 1073741824 }
     doc: >-
       Limits on the size of the state, by their names. A limit that is absent has the value with which format 2 begins.
+      Format 4 adds `jobsWithReservesMax`, which is present only while the leader's heap cannot hold all reserves.
 
   MigrationMode:
     since: 3
@@ -226,7 +231,8 @@ types:
     type: u8
     since: 3
     # Each new version widens this range, with `before` for the earlier ones.
-    range: 2..3
+    range: 2..4
+    before: { 4: { range: 2..3 } }
     example: 3
     doc: A version of this schema, and its rules.
 
@@ -270,6 +276,8 @@ types:
       ends: { type: "list<u16, EndAttempt>", doc: "Applied after the deadlines, before the records of sessions." }
       begins: { type: "list<u16, BeginAttempts>", doc: "Applied last, so a report frees its slot for the next job." }
       limits: { type: "list<u16, JobLimits>", doc: "They hold for the attempts that this entry begins." }
+
+  JobTypes: { type: "list<u16, Capability>", since: 4, doc: "The names of some job types." }
 
   ServiceRecord:
     since: 2
@@ -316,6 +324,16 @@ types:
         since: 3
         doc: The rules of this format hold from here on. It is the earlier one in a rollback.
         fields: { format: LogFormat }
+      PauseJobs:
+        tag: 11
+        since: 4
+        doc: No attempt at a job of these types begins from here on. Running attempts continue.
+        fields: { capabilities: JobTypes, operator: Caller }
+      ResumeJobs:
+        tag: 12
+        since: 4
+        doc: Ends the pause of these job types.
+        fields: { capabilities: JobTypes, operator: Caller }
 
   EndReason:
     doc: Why a session ended.
@@ -517,6 +535,11 @@ types:
           capability: Capability
           level: { type: f64, example: 1.5, doc: "Each attempt adds one, and the level falls at the type's rate." }
           at: { type: Timestamp, doc: "When it had this level." }
+      PausedJobs:
+        tag: 16
+        since: 4
+        doc: A job type that an operator has paused.
+        fields: { capability: Capability }
       Timer:
         tag: 12
         since: 2

@@ -19,8 +19,9 @@ Usage:
 Options:
   --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares.
                       If a migration has stalled, naming the previous version cancels the migration
-  --log-format 2|3|…  the format of the log. With 2, hawser 0.2.0 can use the store again. Without --to the version
-                      stays. Default: the newest that all members can use, unless --to names a lower version
+  --log-format 2|3|…  the format of the log. With 3, hawser 0.3.0 can use the store again, and with 2, 0.2.0 can.
+                      Without --to the version stays. Default: the newest that all members can use, unless --to
+                      names a lower version
   --accept-loss       proceed even if data is lost that the version cannot hold. Run without it first to see which
   --try               a dry run on the leader's copy, which prints the rows that each migration step reads and changes
 ${operatorUsage}

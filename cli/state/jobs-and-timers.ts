@@ -12,17 +12,21 @@ const EXIT_CODES =
 
 export const jobsCommand: Command = discreet({
   name: "jobs",
-  summary: "print, retry, cancel, drop or split the jobs of a service",
+  summary: "print, retry, cancel, drop, split or pause the jobs of a service",
   usage: `Prints the jobs of a service as JSON lines, with their state and their last error. Failed jobs come first.
 The former name of this command, hawser work, works too.
 
 Usage:
-  hawser jobs SOURCE [--failed] [--limit COUNT]
+  hawser jobs SOURCE [--failed] [--type TYPE] [--limit COUNT]
   hawser jobs URL... --retry|--cancel|--split|--drop ID...
-  hawser jobs URL... --retry|--cancel|--split|--drop --failed
+  hawser jobs URL... --retry|--cancel|--split|--drop --failed [--type TYPE]
+  hawser jobs URL... --pause|--resume|--cancel --type TYPE
 
 Options:
   --failed            only the jobs that have failed, or all of these for a change
+  --type TYPE         only the jobs of this type, or all of these for a change
+  --pause             starts no more attempts at jobs of the type. Running attempts finish, and new jobs wait
+  --resume            ends the pause
   --retry             gives a failed job one more attempt, calls its failed handler again now, or starts a
                       delayed job now
   --cancel            cancels a job in any state. No handler is called
@@ -79,10 +83,12 @@ interface Subject {
 async function run(subject: Subject, args: readonly string[], output: CommandOutput): Promise<ExitCode> {
   const { command, list, noun } = subject;
   const { values, positionals } = parseOptions(command, args, { ...stateOptions, ...OPTIONS });
-  if (subject !== JOBS) refuseOptions(command, values, ["split"], "for timers");
+  if (subject !== JOBS) refuseOptions(command, values, ["split", "type", "pause", "resume"], "for timers");
   const [source, operands] = sourceIn(command, positionals);
-  const [action, ...others] = (["retry", "cancel", "drop", "split"] as const).filter((name) => values[name]);
-  const parameters = parametersOf({ failed: values.failed });
+  const [action, ...others] = ACTIONS.filter((name) => values[name]);
+  const [type, ...moreTypes] = values.type ?? [];
+  if (moreTypes.length > 0) throw usageError(command, "--type takes one job type: run the command once for each");
+  const parameters = parametersOf({ failed: values.failed, type });
   if (action === undefined) {
     const flags = subject === JOBS ? "--retry, --cancel, --drop or --split" : "--retry, --cancel or --drop";
     if (operands.length > 0)
@@ -91,18 +97,33 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
     return 0;
   }
   refuseOptions(command, values, [...others, "limit"], `with --${action}`);
-  if (operands.length > 0 === (values.failed === true))
-    throw usageError(command, `--${action} needs either some ${list}, or --failed`);
+  if (action === "pause" || action === "resume") {
+    refuseOptions(command, values, ["failed"], `with --${action}`);
+    if (type === undefined || operands.length > 0)
+      throw usageError(command, `--${action} applies to a whole job type: write --${action} --type TYPE`);
+    return changePause(await AdminCommands.open(command, source, values), action, type, output);
+  }
+  // A retry of all jobs of a type would start those that are delayed on purpose.
+  if (type !== undefined && action !== "cancel" && !values.failed)
+    throw usageError(command, `--${action} with --type also needs --failed`);
+  const usesList = values.failed === true || type !== undefined;
+  if (operands.length > 0 === usesList)
+    throw usageError(
+      command,
+      `--${action} needs either some ${list}, or ${type === undefined ? "--failed" : "--type"}`,
+    );
   const texts = new Set(operands.map(subject.named));
   const orders = await AdminCommands.open(command, source, values);
   let skippedCount = 0;
-  for await (const lines of values.failed ? await served(orders.leader).lines(list, parameters) : [])
+  for await (const lines of usesList ? await served(orders.leader).lines(list, parameters) : [])
     for (const line of lines) {
       const text = subject.listed(line, action);
       if (text === undefined) skippedCount += 1;
       else texts.add(text);
     }
   const lines = Array.from(texts, (text): AdminCommandLine => ({ name: `the ${noun} ${JSON.parse(text)}`, text }));
+  // An ordered queue is cancelled from its end. Otherwise each next job would start, or be combined under a new id.
+  if (type !== undefined && action === "cancel") lines.reverse();
   try {
     await orders.sendAll(`api/${list}/${action}?`, lines, output);
   } catch (error) {
@@ -116,11 +137,29 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
     output.printError(`${countText(skippedCount, noun)} not ${DONE[action]}: ${subject.skipped.why}`);
     return subject.skipped.exitCode;
   }
-  const missed = values.failed ? 0 : texts.size - orders.changedCount;
+  const missed = usesList ? 0 : texts.size - orders.changedCount;
   if (missed === 0) return 0;
   const problem = `${countText(missed, noun)} not found, or in a state that --${action} does not apply to`;
   output.printError(`${problem}: hawser ${command} URL, without --${action}, shows the ${list} and their states`);
   return 1;
+}
+
+async function changePause(
+  commands: AdminCommands,
+  action: "pause" | "resume",
+  type: string,
+  output: CommandOutput,
+): Promise<ExitCode> {
+  try {
+    await commands.send(`api/jobs/${action}?`, [{ name: type, text: JSON.stringify(type) }]);
+  } catch (error) {
+    if (!(error instanceof RefusedLine)) throw error;
+    output.printError(escaped(error.message));
+    return 1;
+  }
+  const unchanged = action === "pause" ? "was already paused" : "was not paused";
+  output.print(`${type} ${commands.changedCount > 0 ? `is ${action}d` : unchanged}`);
+  return 0;
 }
 
 const JOBS: Subject = {
@@ -162,6 +201,7 @@ const TIMERS: Subject = {
   },
 };
 
+const ACTIONS = ["retry", "cancel", "drop", "split", "pause", "resume"] as const;
 const DONE = { retry: "retried", cancel: "cancelled", drop: "dropped", split: "split" } as const;
 
 const OPTIONS = {
@@ -170,4 +210,7 @@ const OPTIONS = {
   cancel: { type: "boolean" },
   drop: { type: "boolean" },
   split: { type: "boolean" },
+  pause: { type: "boolean" },
+  resume: { type: "boolean" },
+  type: { type: "string", multiple: true },
 } as const;

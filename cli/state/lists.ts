@@ -105,7 +105,7 @@ async function stored(path: string, { functions }: StateValues, output: CommandO
   const { linesOf, stateList } = await import("../../runtime/admin/state-lists.ts");
   const { inspection, version } = await storedState(path, functions, output);
   function* split(pieces: Iterable<string>) {
-    for (const piece of pieces) yield piece.slice(0, -1).split("\n");
+    for (const piece of pieces) yield piece.split("\n").slice(0, -1);
   }
   return {
     tables: async () => inspection.tables(),

@@ -3,6 +3,7 @@ import type { Action } from "../../generated/tables/messages.ts";
 import {
   type AdminCommand,
   AdminCommandError,
+  type JobTypesCommand,
   type RowOrder,
   type RowPut,
   type RowsCommand,
@@ -17,7 +18,11 @@ import { checkParameters, tableOf } from "./state-lists.ts";
  * Reads the admin command of a request. Throws `AdminCommandError` for a wrong line, and `InvalidArgumentError` for a wrong
  * parameter.
  */
-export type AdminCommandReader = (body: string, parameters: URLSearchParams, json: StateJson) => AdminCommand;
+export type AdminCommandReader = (
+  body: string,
+  parameters: URLSearchParams,
+  json: StateJson,
+) => AdminCommand | JobTypesCommand;
 
 /** By path. Each body has JSON lines. */
 export const adminCommandReaders: Readonly<Record<string, AdminCommandReader>> = {
@@ -37,6 +42,8 @@ export const adminCommandReaders: Readonly<Record<string, AdminCommandReader>> =
   ...actionReaders("Cancel"),
   ...actionReaders("Drop"),
   "/api/jobs/split": jobsReader("Split"),
+  "/api/jobs/pause": jobTypesReader("PauseJobs"),
+  "/api/jobs/resume": jobTypesReader("ResumeJobs"),
 };
 
 /** Reads the rows of a put, or of its check. Throws like an `AdminCommandReader`. */
@@ -83,12 +90,19 @@ function jobsReader(action: Action): AdminCommandReader {
   };
 }
 
+function jobTypesReader(type: JobTypesCommand["type"]): AdminCommandReader {
+  return (body, parameters) => {
+    checkParameters(parameters, ["operator"], []);
+    return { type, capabilities: eachLine(body, (line) => nameIn(line, "a job type")) };
+  };
+}
+
 function actionReaders(action: Action): Readonly<Record<string, AdminCommandReader>> {
   return {
     [`/api/jobs/${action.toLowerCase()}`]: jobsReader(action),
     [`/api/timers/${action.toLowerCase()}`]: (body: string, parameters: URLSearchParams): AdminCommand => {
       checkParameters(parameters, ["operator"], []);
-      return { type: "ChangeTimers", action, names: eachLine(body, nameIn) };
+      return { type: "ChangeTimers", action, names: eachLine(body, (line) => nameIn(line, "a timer")) };
     },
   };
 }
@@ -118,14 +132,14 @@ function workIdIn(line: string): number {
   throw new InvalidArgumentError("the id of a job must be a whole number");
 }
 
-function nameIn(line: string): string {
+function nameIn(line: string, what: string): string {
   try {
     const name: unknown = JSON.parse(line);
     if (typeof name === "string") return name;
   } catch {
     // The error below says what is needed.
   }
-  throw new InvalidArgumentError("the name of a timer must be a string in JSON");
+  throw new InvalidArgumentError(`the name of ${what} must be a string in JSON`);
 }
 
 /** Checks the table first, so that an unknown table is not reported as an error in the first line. */

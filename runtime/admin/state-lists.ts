@@ -4,8 +4,8 @@ import { limits } from "./limits.ts";
 
 /** The rows, jobs or timers that a request has selected. */
 export interface StateList {
-  /** Each item as JSON. Only rows have keys. */
-  readonly items: Iterable<{ readonly text: string; key?(): string }>;
+  /** Each item as JSON. Only rows have keys. `undefined` stands for an item that a filter has left out. */
+  readonly items: Iterable<{ readonly text: string; key?(): string } | undefined>;
   readonly limit: number | undefined;
 }
 
@@ -15,12 +15,11 @@ export type ListName = "rows" | "jobs" | "timers";
 export function stateList(name: ListName, inspection: Inspection, parameters: URLSearchParams): StateList {
   const json = inspection.json();
   const limit = limitOf(parameters);
-  if (name !== "rows") {
+  if (name === "jobs") return { limit, items: jobItems(inspection, parameters) };
+  if (name === "timers") {
     checkParameters(parameters, ["limit"], ["failed"]);
-    const selection = { onlyFailed: parameters.has("failed") };
-    return name === "jobs"
-      ? { limit, items: mapped(inspection.jobs(selection), (job) => ({ text: json.jobText(job) })) }
-      : { limit, items: mapped(inspection.timers(selection), (timer) => ({ text: json.timerText(timer) })) };
+    const timers = inspection.timers({ onlyFailed: parameters.has("failed") });
+    return { limit, items: mapped(timers, (timer) => ({ text: json.timerText(timer) })) };
   }
   checkParameters(parameters, ["table", "index", "prefix", "from", "to", "after", "limit"], ["reverse"]);
   const [table, index, reverse] = [
@@ -37,6 +36,19 @@ export function stateList(name: ListName, inspection: Inspection, parameters: UR
   return { limit, items };
 }
 
+function jobItems(inspection: Inspection, parameters: URLSearchParams): StateList["items"] {
+  checkParameters(parameters, ["limit", "type"], ["failed"]);
+  const json = inspection.json();
+  const type = parameters.get("type");
+  const known = inspection.jobTypes();
+  if (type !== null && !known.includes(type))
+    throw new InvalidArgumentError(
+      `the service has no job type ${JSON.stringify(type)}. It has ${known.join(", ") || "none"}`,
+    );
+  const jobs = inspection.jobs({ onlyFailed: parameters.has("failed") });
+  return mapped(jobs, (job) => (type === null || job.piece?.type === type ? { text: json.jobText(job) } : undefined));
+}
+
 /** One page as JSON. It ends early if its items are long. */
 export function pageOf(name: ListName, { items, limit = limits.adminItemsPerPage }: StateList): string {
   const { adminItemsPerPageMax: most, adminPageCharactersMax } = limits;
@@ -44,7 +56,9 @@ export function pageOf(name: ListName, { items, limit = limits.adminItemsPerPage
   const [texts, keys]: [string[], string[]] = [[], []];
   let characters = 0;
   let hasMore = false;
-  for (const { text, key } of items) {
+  for (const item of items) {
+    if (item === undefined) continue;
+    const { text, key } = item;
     hasMore = texts.length === limit || characters > adminPageCharactersMax;
     if (hasMore) break;
     texts.push(text);
@@ -54,12 +68,17 @@ export function pageOf(name: ListName, { items, limit = limits.adminItemsPerPage
   return `{"${name}":[${texts}],${name === "rows" ? `"keys":[${keys}],` : ""}"hasMore":${hasMore}}\n`;
 }
 
-/** The whole list as JSON lines, in pieces that take about a millisecond each. */
+/** The whole list as JSON lines, in pieces that take about a millisecond each. So a filter can leave a piece empty. */
 export function* linesOf({ items, limit = Number.POSITIVE_INFINITY }: StateList): Generator<string> {
   let piece = "";
   let count = 0;
-  for (const { text } of items) {
-    piece += `${text}\n`;
+  let skippedCount = 0;
+  for (const item of items) {
+    if (item === undefined) {
+      if (++skippedCount % SKIPPED_PER_PIECE === 0) yield "";
+      continue;
+    }
+    piece += `${item.text}\n`;
     if (++count === limit) break;
     if (piece.length < PIECE_CHARACTERS) continue;
     yield piece;
@@ -100,3 +119,4 @@ function* mapped<Item, Result>(items: Iterable<Item>, map: (item: Item) => Resul
 }
 
 const PIECE_CHARACTERS = 16 * 1024;
+const SKIPPED_PER_PIECE = 500;

@@ -170,7 +170,7 @@ export class ServiceActions implements Actions {
     };
     const given = options === undefined ? usual : overridden(usual, options);
     const workId = jobsOf(context).add(job.type, payloadOf, given);
-    if (workId === undefined) throw tooManyJobs(context, limit);
+    if (workId === undefined) throw tooManyJobs(context, limit, job.type);
     return workId;
   }
 

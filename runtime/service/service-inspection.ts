@@ -63,6 +63,10 @@ export class ServiceInspection implements Inspection {
     return copy.read(undefined, () => run(copy.tables));
   }
 
+  jobTypes(): readonly string[] {
+    return this.#database.definition.flows.filter(({ kind }) => kind === "work").map(({ ask }) => ask);
+  }
+
   jobs({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<JobSummary> {
     const tables = this.#database.copy().system;
     const jobs = this.#jobs(tables, onlyFailed ? undefined : this.#scheduled.work());

@@ -1,5 +1,6 @@
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Limits } from "../../runtime/limits.ts";
+import type { LogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import type { ClientKind } from "../../test/support/deployed-client.ts";
 import type { Random } from "../shared/random.ts";
 import { type Access, drawAccess } from "./access.ts";
@@ -32,7 +33,7 @@ export type FaultKind =
 
 /** The properties of a world: its participants, speeds and faults. All durations are in milliseconds. */
 export interface Profile {
-  readonly logFormatMax: 1 | 2 | 3;
+  readonly logFormatMax: LogFormat;
   /**
    * Whether members can publish notes to each other. A new cluster then starts in format 1, until all members have said
    * that they support format 2.

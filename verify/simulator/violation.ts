@@ -60,6 +60,7 @@ export type GuaranteeName =
   | "worker's limit"
   | "job limits"
   | "job order"
+  | "pause"
   | "not started"
   | "job keys"
   | "idempotency"

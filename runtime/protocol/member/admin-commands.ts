@@ -5,6 +5,7 @@ import {
   type AdminCommand,
   type AdminCommandDone,
   AdminCommandError,
+  type JobTypesCommand,
   OPERATOR_SESSION,
   type RowsCommand,
   type SystemPort,
@@ -13,6 +14,7 @@ import { GAP_MIN } from "../shared/id-gap.ts";
 import { IMPORTED_ID_MAX, lastIdAbove } from "../shared/imported-ids.ts";
 import { UnavailableError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
+import { changePauses } from "./job-pauses.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberNotes } from "./member-notes.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
@@ -39,7 +41,9 @@ export class AdminCommands {
    * Runs an admin command. The command gets its own entry, with no other entry in flight, so the last outcome is this
    * command's.
    */
-  *give(order: AdminCommand, operator: string): Procedure<AdminCommandDone> {
+  *give(order: AdminCommand | JobTypesCommand, operator: string): Procedure<AdminCommandDone> {
+    if ("capabilities" in order)
+      return yield* this.#commits.alone(changePauses(this.#member, this.#commits, order, operator));
     const lastId = order.type === "ChangeRows" ? yield* this.#idsToSkip(order) : undefined;
     return yield* this.#commits.alone(this.#propose(order, operator, lastId));
   }

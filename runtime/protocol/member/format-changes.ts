@@ -10,7 +10,7 @@ import type { Snapshots } from "./snapshots.ts";
 
 /**
  * The changes between the log's formats from 2 on. Only an operator switches an existing store to a later format, because
- * an older hawser cannot read it. The rollback to format 2 is possible while no job needs format 3.
+ * an older hawser cannot read it. A rollback is possible while no job needs the later format.
  */
 interface FormatParts {
   readonly member: MemberContext;
@@ -62,10 +62,16 @@ export function formatUpgrade(
 /** Why the log cannot go back to this format; `undefined` if it can. */
 export function rollbackRefusal(member: MemberContext, format: LogFormat, notes: Notes): EngineError | undefined {
   const losesFormat3 = format < 3 && member.replicated.service.format >= 3;
-  const problem = losesFormat3 ? rollbackProblem(member, notes) : undefined;
+  const problem = pauseProblem(member, format) ?? (losesFormat3 ? rollbackProblem(member, notes) : undefined);
   if (problem === undefined) return undefined;
-  const text = `the log cannot go back to format 2, because ${problem}. Until then no member can lead with LOG_FORMAT_MAX=2`;
+  const text = `the log cannot go back to format ${format}, because ${problem}. Until then no member can lead with LOG_FORMAT_MAX=${format}`;
   return new EngineError("ERR_STATE_MACHINE_VERSION", text);
+}
+
+function pauseProblem({ replicated }: MemberContext, format: LogFormat): string | undefined {
+  const [paused] = replicated.work.paused;
+  if (paused === undefined || format > 3) return undefined;
+  return `the job type ${paused} is paused: run hawser jobs URL --resume --type ${paused} first`;
 }
 
 function rollbackProblem(

@@ -6,7 +6,7 @@ import type { MachineVersions } from "../replicated/machine-versions.ts";
 import type { DryRunInput, VersionChange, VersionDryRun } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 import type { StateMachine } from "../replicated/state-machine.ts";
-import type { AdminCommand, AdminCommandDone, MigrationStep } from "../replicated/system-port.ts";
+import type { AdminCommand, AdminCommandDone, JobTypesCommand, MigrationStep } from "../replicated/system-port.ts";
 import type { HeapBudget } from "../server/heap-budget.ts";
 import type { Role, ServerEffect, ServerEndpointOptions, ServerEvent } from "../server/server-events.ts";
 import type { MemberLimits } from "./limits.ts";
@@ -132,7 +132,7 @@ export type MemberCall =
   /** Does a dry run of a version, and changes nothing. */
   | { readonly type: "tryVersion"; readonly version: number | undefined; readonly acceptsLoss: boolean }
   /** An admin command. `operator` is stored with it. */
-  | { readonly type: "order"; readonly order: AdminCommand; readonly operator: string }
+  | { readonly type: "order"; readonly order: AdminCommand | JobTypesCommand; readonly operator: string }
   /** `copyId` comes back in the request `copyState`. */
   | { readonly type: "backup"; readonly copyId: number }
   /** Succeeds if the member still leads. A log in format 2 has an identity afterwards. */

@@ -12,7 +12,7 @@ export class ReplicatedLimits {
   readonly serverRequestsPendingMax: number = 10_000;
   /**
    * Number of unfinished jobs of all sessions. Beyond this limit `add` returns undefined to the state
-   * machine.
+   * machine, except for a job type that has less than a tenth of it.
    */
   readonly workPendingMax: number = 100_000;
   /** Bytes of the payloads of unfinished jobs, which every member holds in memory. */

@@ -5,7 +5,10 @@ import type { ApplyContext } from "./state-machine.ts";
 type Name = Exclude<keyof ReplicatedLimits, "cachedResponseBytesMax" | "serverRequestsPendingMax" | "workHeldMax">;
 
 /** The limits that the log carries. */
-export type LoggedValues = Readonly<Record<Name, number>>;
+export type LoggedValues = Readonly<Record<Name, number>> & {
+  /** The most jobs with the reserves of all job types. It is absent unless the leader's heap lowers it. */
+  readonly jobsWithReservesMax?: number;
+};
 
 /**
  * Keeps the limits on the size of the state the same on every member and in every replay. An operator raises such a
@@ -78,6 +81,7 @@ export function areSame(one: LoggedValues, other: LoggedValues): boolean {
   return (
     one.workPendingMax === other.workPendingMax &&
     one.workPendingBytesMax === other.workPendingBytesMax &&
+    one.jobsWithReservesMax === other.jobsWithReservesMax &&
     one.timerNameBytesMax === other.timerNameBytesMax &&
     one.timersBytesMax === other.timersBytesMax &&
     one.deadlinesPerEntryMax === other.deadlinesPerEntryMax &&
@@ -101,6 +105,7 @@ function valuesOf(
     idempotencyKeysBytesMax: convert(over.idempotencyKeysBytesMax ?? base.idempotencyKeysBytesMax),
     tablesBytesMax: convert(over.tablesBytesMax ?? base.tablesBytesMax),
     rowsRewrittenPerEntryMax: convert(over.rowsRewrittenPerEntryMax ?? base.rowsRewrittenPerEntryMax),
+    ...(over.jobsWithReservesMax !== undefined && { jobsWithReservesMax: convert(over.jobsWithReservesMax) }),
   };
 }
 

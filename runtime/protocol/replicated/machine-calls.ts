@@ -47,11 +47,12 @@ export class MachineCalls {
     this.#system = {
       timerAt: (name) => staged.timerAt(name),
       keepTimer: (name, atUnixMs) => staged.keepTimer(name, atUnixMs),
-      hasCapacityForJob: (byteLength) => staged.hasCapacityForJob(byteLength),
+      hasCapacityForJob: (byteLength, capability) => staged.hasCapacityForJob(byteLength, capability),
       reserveWorkId: () => staged.reserveWorkId(),
       resume: (job) => staged.resume(job),
       reschedule: (workId, delayMs) => staged.reschedule(workId, delayMs),
       hasFormat3: () => parts.service.format > 2,
+      hasFormat4: () => parts.service.format > 3,
       job: (workId) => staged.job(workId),
       mayHaveRun: (workId) => parts.work.mayHaveRun(workId),
       nextId: () => parts.service.nextId(),

@@ -190,7 +190,17 @@ export class ReplicatedState {
   /** @internal The job queue, for the leader's scheduling decisions. */
   get work(): Pick<
     JobQueue,
-    "get" | "jobs" | "counts" | "rates" | "moved" | "mayHaveRun" | "givenTo" | "overdue" | "routes" | "lastWorkId"
+    | "get"
+    | "jobs"
+    | "counts"
+    | "rates"
+    | "moved"
+    | "mayHaveRun"
+    | "givenTo"
+    | "overdue"
+    | "routes"
+    | "lastWorkId"
+    | "paused"
   > {
     return this.#work;
   }
@@ -511,6 +521,12 @@ export class ReplicatedState {
         return;
       case "Format":
         this.#changeFormat(record.format);
+        return;
+      case "PauseJobs":
+        this.#work.pause(record.capabilities);
+        return;
+      case "ResumeJobs":
+        this.#work.unpause(record.capabilities);
         return;
       case "Retire":
         service.isRetired = true;

@@ -4,8 +4,10 @@ import { copyOfPayload } from "./application-bytes.ts";
 import type { CurrentEntry } from "./current-entry.ts";
 import { checkStorableCapability, type Job, type JobPlan } from "./jobs/job.ts";
 import type { JobQueue, SendJob } from "./jobs/job-queue.ts";
+import { fitsReserve, type JobUsage } from "./jobs/job-reserve.ts";
 import { howToRaise, limitError, type ReplicatedLimits } from "./limits.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
+import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
 import type { WorkId } from "./state-machine.ts";
 import type { ResumedJob } from "./system-calls.ts";
@@ -20,6 +22,7 @@ export interface ChangedParts {
   readonly send: SendJob;
   readonly digest: OutcomeDigest;
   readonly limits: ReplicatedLimits;
+  readonly service: Pick<ServiceState, "format" | "limits">;
 }
 
 type Change =
@@ -51,6 +54,7 @@ export class StagedChanges {
   readonly #addedBytes = new Map<WorkId, number>();
   /** The jobs that the call has added or rescheduled, as they will be. */
   readonly #jobs = new Map<WorkId, Pick<Job, "stage" | "begun">>();
+  readonly #addedByType = new Map<string, JobUsage>();
   #idsTaken = 0;
   #bytesChange = 0;
   /** The time of each timer that the call has named; `undefined` if it is cancelled. */
@@ -74,29 +78,24 @@ export class StagedChanges {
   }
 
   add(capability: string, payloadOf: (workId: WorkId) => Uint8Array, plan?: JobPlan): WorkId | undefined {
-    const { work, limits } = this.#parts;
+    const { work } = this.#parts;
     checkStorableCapability(capability);
     const taken = this.#idsTaken;
-    if (this.#jobCount() >= limits.workPendingMax) return undefined;
+    if (!this.#fitsCount(capability)) return undefined;
     const workId = work.lastWorkId + taken + 1;
     const payload = copyOfPayload(payloadOf(workId), "the payload of the work");
     if (this.#idsTaken !== taken)
       throw ownError(new TypeError("the function that creates a payload must not add work"));
-    if (work.bytes + this.#bytesChange + payload.length > limits.workPendingBytesMax) return undefined;
+    if (!this.#fitsBytes(capability, payload.length)) return undefined;
     this.#idsTaken += 1;
-    this.#addedBytes.set(workId, payload.length);
-    this.#bytesChange += payload.length;
+    this.#countAdded(workId, capability, payload.length);
     this.#changes.push({ type: "add", capability, payload, plan });
     this.#willWait(workId, 0, plan?.delayMs ?? 0);
     return workId;
   }
 
-  hasCapacityForJob(byteLength: number): boolean {
-    const { work, limits } = this.#parts;
-    return (
-      this.#jobCount() < limits.workPendingMax &&
-      work.bytes + this.#bytesChange + byteLength <= limits.workPendingBytesMax
-    );
+  hasCapacityForJob(byteLength: number, capability: string): boolean {
+    return this.#fitsCount(capability) && this.#fitsBytes(capability, byteLength);
   }
 
   reserveWorkId(): WorkId {
@@ -107,8 +106,7 @@ export class StagedChanges {
 
   resume(job: ResumedJob): void {
     const payload = copyOfPayload(job.payload, "the payload of the work");
-    this.#addedBytes.set(job.workId, payload.length);
-    this.#bytesChange += payload.length;
+    this.#countAdded(job.workId, job.capability, payload.length);
     this.#changes.push({ type: "resume", job: { ...job, payload } });
     this.#willWait(job.workId, job.begun, job.delayMs);
   }
@@ -199,6 +197,7 @@ export class StagedChanges {
     if (this.#promised.size > 0) this.#promised.clear();
     if (this.#ended.size > 0) this.#ended.clear();
     if (this.#addedBytes.size > 0) this.#addedBytes.clear();
+    if (this.#addedByType.size > 0) this.#addedByType.clear();
     if (this.#jobs.size > 0) this.#jobs.clear();
     if (this.#timers.size > 0) this.#timers.clear();
     this.#idsTaken = 0;
@@ -206,8 +205,35 @@ export class StagedChanges {
     this.#timerBytesChange = 0;
   }
 
-  #jobCount(): number {
-    return this.#parts.work.size + this.#addedBytes.size - this.#ended.size;
+  #fitsCount(capability: string): boolean {
+    const { work, limits, service } = this.#parts;
+    const count = work.size + this.#addedBytes.size - this.#ended.size;
+    if (count < limits.workPendingMax) return true;
+    if (service.format < 4 || count >= (service.limits?.["jobsWithReservesMax"] ?? Number.POSITIVE_INFINITY))
+      return false;
+    return fitsReserve(count + 1, this.#usageOf(capability).count + 1, limits.workPendingMax);
+  }
+
+  #fitsBytes(capability: string, byteLength: number): boolean {
+    const { work, limits, service } = this.#parts;
+    const bytes = work.bytes + this.#bytesChange + byteLength;
+    if (bytes <= limits.workPendingBytesMax) return true;
+    if (service.format < 4) return false;
+    return fitsReserve(bytes, this.#usageOf(capability).bytes + byteLength, limits.workPendingBytesMax);
+  }
+
+  /** A job that this call ends counts against the reserve of its type until the call has returned. */
+  #usageOf(capability: string): JobUsage {
+    const stored = this.#parts.work.usageOf(capability);
+    const { count = 0, bytes = 0 } = this.#addedByType.get(capability) ?? {};
+    return { count: stored.count + count, bytes: stored.bytes + bytes };
+  }
+
+  #countAdded(workId: WorkId, capability: string, byteLength: number): void {
+    const { count = 0, bytes = 0 } = this.#addedByType.get(capability) ?? {};
+    this.#addedByType.set(capability, { count: count + 1, bytes: bytes + byteLength });
+    this.#addedBytes.set(workId, byteLength);
+    this.#bytesChange += byteLength;
   }
 
   #willWait(workId: WorkId, begun: number, delayMs: number): void {

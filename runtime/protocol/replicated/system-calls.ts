@@ -12,8 +12,8 @@ export interface SystemCalls {
   /** When a timer fires; `undefined` if there is no such timer. */
   timerAt(name: string): number | undefined;
   keepTimer(name: string, atUnixMs: number): void;
-  /** Whether `Work.add` would take a payload of this length. */
-  hasCapacityForJob(byteLength: number): boolean;
+  /** Whether `Work.add` would take a payload of this length and job type. */
+  hasCapacityForJob(byteLength: number, capability: string): boolean;
   /** An id for a job that `resume` begins later. */
   reserveWorkId(): WorkId;
   /** Queues a job that already has an id. */
@@ -22,6 +22,7 @@ export interface SystemCalls {
   reschedule(workId: WorkId, delayMs: number): boolean;
   /** Whether the log has format 3, which the states, custom keys and parts of jobs need. */
   hasFormat3(): boolean;
+  hasFormat4(): boolean;
   /** A job of the replicated state, with the changes of this call. */
   job(workId: WorkId): Pick<Job, "stage" | "begun"> | undefined;
   /** Whether a worker may have begun a job although no attempt was counted. The job may also be a row of a system table. */

@@ -55,6 +55,12 @@ export type AdminCommand =
   | { readonly type: "ChangeTimers"; readonly action: Action; readonly names: readonly string[] }
   | { readonly type: "PutZone"; readonly zone: string; readonly rules: ZoneRules | undefined };
 
+/** An admin command about whole job types. The replicated state applies it, so it needs no system tables. */
+export interface JobTypesCommand {
+  readonly type: "PauseJobs" | "ResumeJobs";
+  readonly capabilities: readonly string[];
+}
+
 export interface RowsCommand {
   readonly type: "ChangeRows";
   readonly table: string;
@@ -175,6 +181,8 @@ export interface Inspection {
   rows(table: string, selection?: RowSelection): Iterable<Readonly<Record<string, unknown>>>;
   /** Passes the tables to `run` as a query sees them, except that no migration locks them. */
   read<Value>(run: (tables: object) => Value): Value;
+  /** The names of the job types in all versions of the schema. */
+  jobTypes(): readonly string[];
   /** Lists the jobs, failed ones first. */
   jobs(selection?: { readonly onlyFailed?: boolean }): Iterable<JobSummary>;
   /** Lists the timers, failed ones first. */

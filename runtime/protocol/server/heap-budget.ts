@@ -1,5 +1,5 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
-import type { LoggedValues } from "../replicated/logged-limits.ts";
+import { WITH_RESERVES } from "../replicated/jobs/job-reserve.ts";
 import type { LimitRule, NextEntry } from "./limit-rules.ts";
 
 /** The state of a member, as its limits count it and as it really occupies the heap. */
@@ -134,14 +134,20 @@ export class HeapBudget {
 
   /** The second rule. It must run after all other rules. */
   readonly cap: LimitRule = (given, entry) => {
-    const limits: Record<keyof LoggedValues, number> = { ...given };
+    const limits = { ...given };
     let free = Math.max(0, this.#freeBytesBelow(ENTRY_FRACTION), this.#reserveForReports(entry));
     for (const [position, part] of this.#parts.entries()) {
       const { limit: name, size, worstRatio } = part;
       const room = free / (this.#parts.length - position) / worstRatio;
       const limit = this.#caps[name].limit(size, room, this.#slack() / worstRatio);
       limits[name] = Math.min(given[name], Math.max(limit, this.#copyLimit(part, entry)));
-      free -= Math.min(free, Math.max(0, limits[name] - size) * worstRatio);
+      let granted = limits[name];
+      if (name === "workPendingMax" && entry.hasJobReserves) {
+        // The reserves of job types may use the heap between the two rules.
+        if (limit < WITH_RESERVES * granted) limits.jobsWithReservesMax = limit;
+        granted = Math.min(limit, WITH_RESERVES * granted);
+      }
+      free -= Math.min(free, Math.max(0, granted - size) * worstRatio);
     }
     return limits;
   };

@@ -8,6 +8,8 @@ import type { EntryClock } from "./entry-clock.ts";
 export interface NextEntry {
   readonly records: readonly LogRecord[];
   readonly service: readonly ServiceRecord[] | undefined;
+  /** Whether the format of the log gives each job type a reserve. `LeaderLimits` adds this for the rules. */
+  readonly hasJobReserves?: boolean;
 }
 
 /** What a leader needs to give a store its identity. */
@@ -47,7 +49,8 @@ export class LeaderLimits {
   }
 
   /** The limits that this entry would get. */
-  of(entry: NextEntry): LoggedValues {
+  of({ records, service }: NextEntry): LoggedValues {
+    const entry = { records, service, hasJobReserves: this.#replicated.service.format > 3 };
     let limits = this.#replicated.limits.own;
     for (const rule of this.#rules) limits = rule(limits, entry);
     return storableValues(limits);

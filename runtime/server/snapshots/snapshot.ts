@@ -252,6 +252,7 @@ function weight(record: SnapshotRecord): number {
     case "Worker":
     case "Route":
     case "JobRate":
+    case "PausedJobs":
       return RECORD_BYTES + record.capability.length;
     case "State":
       return RECORD_BYTES + record.chunk.length;

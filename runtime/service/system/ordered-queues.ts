@@ -23,10 +23,10 @@ interface NextHead {
 export class OrderedQueues {
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
-  readonly #checkCapacity: (byteLength: number) => void;
+  readonly #checkCapacity: (byteLength: number, capability: string) => void;
 
   /** `checkRoom` throws if the replicated state has no capacity for another job. */
-  constructor(calls: Transactor, tables: SystemTables, checkRoom: (byteLength: number) => void) {
+  constructor(calls: Transactor, tables: SystemTables, checkRoom: (byteLength: number, capability: string) => void) {
     this.#calls = calls;
     this.#tables = tables;
     this.#checkCapacity = checkRoom;
@@ -39,7 +39,7 @@ export class OrderedQueues {
         `the ordering key of a job must be a string of at most ${LINE_LENGTH_MAX} characters`,
       );
     const isBusy = this.#tables.heads.get(line) !== undefined;
-    if (!isBusy) this.#checkCapacity(payload.length);
+    if (!isBusy) this.#checkCapacity(payload.length, capability);
     const workId = systemCallsOf(this.#calls.context).reserveWorkId();
     if (isBusy) this.#tables.queued.put({ line, workId, piece: payload });
     else this.#begin(line, workId, capability, payload);
@@ -89,7 +89,7 @@ export class OrderedQueues {
     const line = heads.firstInIndex(workId)?.line;
     const first = line === undefined ? undefined : queued.first({ prefix: [line] });
     const next = first && this.#nextHead(first);
-    if (next !== undefined && !freesRoom) this.#checkCapacity(next.payload.length);
+    if (next !== undefined && !freesRoom) this.#checkCapacity(next.payload.length, next.capability);
     jobDetails.delete(workId);
     if (line === undefined) return;
     for (const part of this.partsOf(workId)) {

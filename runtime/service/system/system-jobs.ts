@@ -30,7 +30,9 @@ export class SystemJobs {
     this.#calls = calls;
     this.#tables = tables;
     this.#failures = failures;
-    this.#queues = new OrderedQueues(calls, tables, (byteLength) => this.#checkCapacity(byteLength));
+    this.#queues = new OrderedQueues(calls, tables, (byteLength, capability) =>
+      this.#checkCapacity(byteLength, capability),
+    );
   }
 
   /**
@@ -270,7 +272,7 @@ export class SystemJobs {
     const { code, schemaVersion, context } = this.#calls;
     const payload = code.messages.nearest("work", piece, schemaVersion);
     const capability = code.messages.codec("work").decode(payload).message.type;
-    this.#checkCapacity(payload.length);
+    this.#checkCapacity(payload.length, capability);
     this.#forget(workId);
     systemCallsOf(context).resume({
       workId,
@@ -296,11 +298,12 @@ export class SystemJobs {
     return true;
   }
 
-  #checkCapacity(byteLength: number): void {
+  #checkCapacity(byteLength: number, capability: string): void {
     const { context } = this.#calls;
     const system = systemCallsOf(context);
-    if (system.hasCapacityForJob(byteLength)) return;
-    throw tooManyJobs(context, system.hasCapacityForJob(0) ? "workPendingBytesMax" : "workPendingMax");
+    if (system.hasCapacityForJob(byteLength, capability)) return;
+    const limit = system.hasCapacityForJob(0, capability) ? "workPendingBytesMax" : "workPendingMax";
+    throw tooManyJobs(context, limit, capability);
   }
 
   #trimHandled(): void {
@@ -326,11 +329,17 @@ export function jobTimer(workId: WorkId): string {
   return `${JOB_TIMER}${workId}`;
 }
 
-export function tooManyJobs(context: ApplyContext, limit: "workPendingMax" | "workPendingBytesMax"): RangeError {
+export function tooManyJobs(
+  context: ApplyContext & Partial<WithSystemCalls>,
+  limit: "workPendingMax" | "workPendingBytesMax",
+  capability: string,
+): RangeError {
   const advice = howToRaise(limitsOf(context), "workPendingMax");
+  // A handler may have stored the released wording, which older logs must give again.
+  const ofType = context.system?.hasFormat4() ? `. The job type ${capability} has no reserve left` : "";
   return limitError(
     limit,
-    `too much work is waiting: start workers, or ${advice}; long jobs need workPendingBytesMax too`,
+    `too much work is waiting: start workers, or ${advice}; long jobs need workPendingBytesMax too${ofType}`,
   );
 }
 

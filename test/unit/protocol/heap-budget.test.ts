@@ -175,3 +175,16 @@ test("tables get their limit as soon as the state has them, even while they are 
   stage.budget.update({ tables: undefined, timerBytes: 0, timerHeapBytes: 0, jobs: 0, keys: 0 });
   expect(stage.limits().tablesBytesMax).toBe(new Stage(64).limits().tablesBytesMax);
 });
+
+test.each([64, 128, 1024])(
+  "the reserves of job types exist in a full heap of %i MiB, and end below 80 %",
+  (heapMiB) => {
+    const stage = new Stage(heapMiB);
+    const next = () => stage.limits({ ...PLAIN, hasJobReserves: true });
+    for (let round = 0; round < 100; round++) stage.jobs = next().workPendingMax;
+    const backlog = stage.jobs;
+    for (let round = 0; round < 100; round++) stage.jobs = next().jobsWithReservesMax ?? 2 * next().workPendingMax;
+    expect(stage.jobs).toBeGreaterThan(1.1 * backlog);
+    expect(stage.heapBytes).toBeLessThan(0.8 * heapMiB * MiB);
+  },
+);

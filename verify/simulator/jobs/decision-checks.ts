@@ -2,7 +2,7 @@ import type { LogEntry, LogRecord } from "../../../generated/log/messages.ts";
 import type { ServerMessage } from "../../../generated/protocol/messages.ts";
 import { limits } from "../../../runtime/limits.ts";
 import type { MemberEffect } from "../../../runtime/protocol/member/member-events.ts";
-import type { AppliedEntry } from "../../../runtime/protocol/replicated/replicated-state.ts";
+import type { AppliedEntry, StateEffect } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { MemberProcess } from "../member-process.ts";
 import type { ServiceWorld } from "../service/world.ts";
 import { check } from "../violation.ts";
@@ -92,8 +92,16 @@ export class DecisionChecks {
     for (const record of records) if (record.type === "FinishWork") leadership.reports.delete(record);
   }
 
-  committed({ service = [] }: AppliedEntry): void {
+  committed({ service = [] }: AppliedEntry, effects: readonly StateEffect[]): void {
     const { replicated } = this.#world.oracle;
+    const { paused } = replicated.work;
+    if (service.some(({ type }) => type === "PauseJobs")) this.#world.count("jobs: a type is paused");
+    check(paused.size === 0 || replicated.service.format > 3, "pause", () => "the format cannot store a pause");
+    for (const effect of effects) {
+      if (effect.type !== "assigned") continue;
+      const { workId, capability } = effect.attempt;
+      check(!paused.has(capability), "pause", () => `job ${workId} begins while ${capability} is paused`);
+    }
     if (service.some(({ type }) => type === "Format")) this.#world.count(`jobs: format ${replicated.service.format}`);
     for (const { workId, begun } of replicated.work.jobs()) {
       if (replicated.service.format > 2 && begun === 0 && !replicated.work.mayHaveRun(workId))

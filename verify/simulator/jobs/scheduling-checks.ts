@@ -66,7 +66,8 @@ export class SchedulingChecks {
     const chosen = new Set(decisions?.begins.flatMap(({ workIds }) => workIds));
     if (chosen.size === 0) return;
     const left = [...work.jobs()].filter(
-      ({ workId, stage, lost }) => stage === "Waiting" && lost === 0 && !chosen.has(workId),
+      ({ workId, capability, stage, lost }) =>
+        stage === "Waiting" && lost === 0 && !chosen.has(workId) && !work.paused.has(capability),
     );
     for (const { sessionId, isGateway, workIds } of decisions?.begins ?? []) {
       for (const job of workIds.map((workId) => work.get(workId) as Job)) {

@@ -1,5 +1,6 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
+import type { JobTypesCommand } from "../../../runtime/protocol/replicated/system-port.ts";
 import type { Random } from "../../shared/random.ts";
 import type { Profile } from "../profile.ts";
 import { Depot } from "../service/depot.ts";
@@ -12,8 +13,8 @@ import { DecisionChecks } from "./decision-checks.ts";
 import { CHORE_PRIORITY, priorityOfJob, type Scheduling, SchedulingChecks } from "./scheduling-checks.ts";
 
 /**
- * The world of a service in format 3 of the log, with more jobs and two types of them. Either the types have priorities and limits,
- * or an operator changes the format back and forth while jobs run.
+ * The world of a service in format 3 or 4 of the log, with more jobs and two types of them. Either the types have priorities and limits,
+ * or an operator changes the format back and forth while jobs run. The operator also pauses job types.
  */
 export class JobWorld extends ServiceWorld {
   override readonly workersSaveSessions: boolean = this.random.happens(0.5);
@@ -44,7 +45,7 @@ export class JobWorld extends ServiceWorld {
       },
     };
     oracle.onEntry = (entry, effects) => {
-      decisions.committed(entry);
+      decisions.committed(entry, effects);
       scheduling?.committed(entry, effects);
     };
   }
@@ -64,19 +65,33 @@ export class JobWorld extends ServiceWorld {
   }
 
   protected override firstRecords(): readonly ServiceRecord[] {
-    return [{ type: "Format", format: 3 }];
+    return [{ type: "Format", format: this.random.oneOf(3, 4) }];
   }
 
   protected override startClients(): void {
     super.startClients();
     if (this.#scheduling === undefined) this.#changeFormat();
+    if (this.random.happens(0.5)) this.#pauseJobs();
+  }
+
+  /** Once the world is calm, the operator only resumes, so that all jobs can end. */
+  #pauseJobs(): void {
+    const { consensus, random, oracle } = this;
+    this.after(random.around(700), () => this.#pauseJobs());
+    const paused = [...oracle.replicated.work.paused];
+    const pauses = !this.isCalm && random.happens(0.3);
+    if (!consensus.leader?.isUp || (!pauses && paused.length === 0)) return;
+    const order: JobTypesCommand = pauses
+      ? { type: "PauseJobs", capabilities: [random.oneOf("Job", "Chore")] }
+      : { type: "ResumeJobs", capabilities: paused };
+    consensus.leader.call({ type: "order", order, operator: "operator" });
   }
 
   #changeFormat(): void {
     const { consensus, random, oracle } = this;
     if (this.isCalm) return;
     this.after(random.around(1_000), () => this.#changeFormat());
-    const logFormat = oracle.replicated.service.format === 3 ? 2 : 3;
+    const logFormat = oracle.replicated.service.format > 2 ? random.oneOf(2, 2, 2, 3, 4) : random.oneOf(3, 4);
     if (consensus.leader?.isUp)
       consensus.leader.call({ type: "upgrade", version: undefined, logFormat, timeoutMs: 5_000, acceptsLoss: false });
   }
@@ -110,7 +125,7 @@ function drawJobProfile(random: Random, changesFormat: boolean): Profile {
   return {
     ...drawn,
     ...(changesFormat && { thinkMs: 1_000, durationMs: 30_000 }),
-    logFormatMax: 3,
+    logFormatMax: 4,
     memberVersions: drawn.memberVersions.map(() => 4),
     faultEveryMs: new Map([...drawn.faultEveryMs].map(([kind, meanMs]) => [kind, everyMs * meanMs])),
   };

@@ -30,7 +30,7 @@ export function beginAttempts(parts: DecisionParts, { begins, limits }: JobDecis
   const { work, entry } = parts;
   const limitsOf = (capability: string) => limits.find((each) => each.capability === capability);
   const allowed = (opening: Opening, capability: string) =>
-    Math.min(opening.room, allowance(work, limitsOf(capability), entry.atUnixMs));
+    work.paused.has(capability) ? 0 : Math.min(opening.room, allowance(work, limitsOf(capability), entry.atUnixMs));
   const begin = (opening: Opening, job: Job) => {
     if (!work.give(job, opening.record.sessionId, opening.way)) return;
     opening.room -= 1;

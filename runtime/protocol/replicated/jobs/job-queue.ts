@@ -9,6 +9,7 @@ import type { SessionInfo, WorkId } from "../state-machine.ts";
 import type { ResumedJob } from "../system-calls.ts";
 import { checkCapability, isRunning, type Job, type JobPlan } from "./job.ts";
 import { JobRates } from "./job-rates.ts";
+import type { JobUsage } from "./job-reserve.ts";
 import { JobRoutes, type RouteParts, type RouteRecord } from "./job-routes.ts";
 import type { Worker } from "./workers.ts";
 
@@ -31,7 +32,7 @@ export interface WorkCounts {
 }
 
 /** The snapshot records that belong to the queue. */
-type JobRecord = RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" | "JobRate" });
+type JobRecord = RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" | "JobRate" | "PausedJobs" });
 
 /** Takes the records of a snapshot in their order. The state is complete after `end`. */
 export interface Restoring<Record> {
@@ -59,12 +60,15 @@ export class JobQueue {
   moved: Map<WorkId, string> = new Map();
   /** Number of jobs whose last attempt has failed. */
   failedCount = 0;
+  /** The job types whose attempts do not begin. The set is replaced and never changed, so the leader notices a change. */
+  paused: ReadonlySet<string> = new Set();
   readonly #parts: QueueParts;
   readonly #pending = new Map<WorkId, Job>();
   #pendingBytes = 0;
   /** The ends of delays, and of the attempts that the leader does not end. */
   readonly #deadlines = new Schedule<WorkId>();
   readonly #counts = new Map<string, Record<keyof WorkCounts, number>>();
+  readonly #bytesByType = new Map<string, number>();
   #lastWorkId: WorkId = 0;
   /** Jobs up to this id may have run without a trace in this log. */
   #uncertainUpTo: WorkId = 0;
@@ -97,6 +101,19 @@ export class JobQueue {
     return this.#counts;
   }
 
+  usageOf(capability: string): JobUsage {
+    const { delayed = 0, waiting = 0, running = 0 } = this.#counts.get(capability) ?? {};
+    return { count: delayed + waiting + running, bytes: this.#bytesByType.get(capability) ?? 0 };
+  }
+
+  pause(capabilities: readonly string[]): void {
+    this.paused = new Set([...this.paused, ...capabilities]);
+  }
+
+  unpause(capabilities: readonly string[]): void {
+    this.paused = new Set([...this.paused].filter((capability) => !capabilities.includes(capability)));
+  }
+
   get nextUnixMs(): number | undefined {
     return this.#deadlines.first?.atUnixMs;
   }
@@ -114,7 +131,7 @@ export class JobQueue {
     for (const job of this.#pending.values()) {
       const payload = payloadOf(job.payload);
       if (payload === job.payload) continue;
-      this.#pendingBytes += payload.length - job.payload.length;
+      this.#addBytes(job, payload.length - job.payload.length);
       Object.assign(job, { payload: new Uint8Array(payload) });
     }
   }
@@ -270,7 +287,7 @@ export class JobQueue {
     const job = this.#pending.get(workId);
     if (job === undefined) return false;
     this.#pending.delete(workId);
-    this.#pendingBytes -= job.payload.length;
+    this.#addBytes(job, -job.payload.length);
     this.#deadlines.delete(workId);
     this.#count(job, -1);
     if (this.isLeaderScheduled(job)) this.#noteMove(job);
@@ -374,6 +391,7 @@ export class JobQueue {
       yield { type: "Work", workId, capability, payload, holder, attempts };
     }
     yield* this.rates.snapshot();
+    for (const capability of this.paused) yield { type: "PausedJobs", capability };
     const failedCount = this.failedCount > 0 ? this.failedCount : undefined;
     const uncertain = this.#uncertainUpTo > 0 && { uncertainUpTo: this.#uncertainUpTo };
     if (this.#lastWorkId > 0) yield { type: "WorkEnd", lastWorkId: this.#lastWorkId, failedCount, ...uncertain };
@@ -382,11 +400,14 @@ export class JobQueue {
   /** Replaces the queue by the records of a snapshot. The sessions must be restored before the end. */
   restoring(): Restoring<JobRecord> {
     for (const all of [this.routes, this.rates, this.#pending, this.#given, this.#deadlines, this.#counts]) all.clear();
+    this.#bytesByType.clear();
+    this.paused = new Set();
     this.#pendingBytes = this.#lastWorkId = this.#uncertainUpTo = this.failedCount = 0;
     const routes: RouteRecord[] = [];
     const add = (record: JobRecord) => {
       if (record.type === "Work") this.#restoreJob(record);
       else if (record.type === "JobRate") this.rates.restore(record);
+      else if (record.type === "PausedJobs") this.pause([record.capability]);
       else if (record.type !== "WorkEnd") routes.push(record);
       else {
         this.#lastWorkId = record.lastWorkId;
@@ -411,7 +432,7 @@ export class JobQueue {
 
   #insert(job: Job): void {
     this.#pending.set(job.workId, job);
-    this.#pendingBytes += job.payload.length;
+    this.#addBytes(job, job.payload.length);
     this.#count(job, 1);
   }
 
@@ -448,6 +469,13 @@ export class JobQueue {
     if (atUnixMs === undefined || isGiven) this.#deadlines.delete(workId);
     else this.#deadlines.set({ name: workId, atUnixMs, position: 0 });
     if (isGiven && holder !== undefined) this.#given.set(holder, (this.#given.get(holder) ?? new Set<Job>()).add(job));
+  }
+
+  #addBytes({ capability }: Job, change: number): void {
+    const bytes = (this.#bytesByType.get(capability) ?? 0) + change;
+    this.#pendingBytes += change;
+    if (bytes === 0) this.#bytesByType.delete(capability);
+    else this.#bytesByType.set(capability, bytes);
   }
 
   #count({ capability, stage }: Job, change: 1 | -1): void {

@@ -129,6 +129,7 @@ export class Dispatcher implements JobLeader {
   applied(effects: readonly StateEffect[], now: number): void {
     const { work, decisions, service } = this.#parts.replicated;
     this.#failingSince = undefined;
+    this.#scheduler.followPauses();
     for (const [workId, capability] of work.moved) this.#follow(workId, capability, now);
     for (const effect of effects) {
       if (effect.type === "extended") this.#extended(effect.attempt, now);

@@ -60,6 +60,8 @@ export class Scheduler {
   readonly #slowed = new Deadlines<JobType>();
   /** The slots and types that the present choice has touched. */
   readonly #touched = new Set<Slots | JobType>();
+  /** The job types that were paused at the last call of `followPauses`. */
+  #paused: ReadonlySet<string> | undefined;
   #lastTurn = 0;
 
   constructor(parts: SchedulerParts) {
@@ -128,6 +130,14 @@ export class Scheduler {
     if (job?.stage === "Waiting") type.waiting.add(job, this.#priorityOf(type, job));
     this.#markReady(type);
     this.#forgetIfUnused(type);
+  }
+
+  /** Looks at all job types again if an operator has paused or resumed one. */
+  followPauses(): void {
+    const { paused } = this.#parts.replicated.work;
+    if (paused === this.#paused) return;
+    this.#paused = paused;
+    for (const type of this.#types.values()) this.#markReady(type);
   }
 
   /**
@@ -258,9 +268,9 @@ export class Scheduler {
     return type.waiting.first((job) => slotGroup.accepts(job, chosen), this.#parts.groupOf);
   }
 
-  /** Whether a job of this type waits, and its limits allow another attempt. */
+  /** Whether a job of this type waits, and neither a pause nor its limits prevent another attempt. */
   #mayBegin(type: JobType, now: number): boolean {
-    if (type.waiting.size === 0) return false;
+    if (type.waiting.size === 0 || this.#parts.replicated.work.paused.has(type.name)) return false;
     if (type.limits === undefined) return true;
     const { replicated, entryUnixMs } = this.#parts;
     const { counts, rates } = replicated.work;

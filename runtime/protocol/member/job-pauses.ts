@@ -1,0 +1,33 @@
+import { migratorOf } from "../replicated/migrator.ts";
+import { type AdminCommandDone, AdminCommandError, type JobTypesCommand } from "../replicated/system-port.ts";
+import type { GroupCommit } from "./group-commit.ts";
+import type { MemberContext } from "./member-context.ts";
+import type { Procedure } from "./procedures.ts";
+
+/** Pauses or resumes job types. No other entry may be in flight, because it could change the format of the log. */
+export function* changePauses(
+  member: MemberContext,
+  commits: GroupCommit,
+  { type, capabilities }: JobTypesCommand,
+  operator: string,
+): Procedure<AdminCommandDone> {
+  member.assertLeader();
+  // A new store gets its format with its first entry.
+  if (member.replicated.appliedIndex === 0) yield* commits.commit();
+  yield* member.ask({ type: "readBarrier" });
+  member.assertLeader();
+  const { service, work, scheduled } = member.replicated;
+  if (service.isRetired) throw new AdminCommandError("the service has moved to another store");
+  if (service.format < 4)
+    throw new AdminCommandError(
+      "only format 4 of the log stores a pause: hawser upgrade URL --log-format 4 enables it",
+    );
+  const known = migratorOf(member.options.stateMachine)?.inspect(scheduled).jobTypes() ?? [];
+  // A type that the code has lost since its pause can still be resumed.
+  const position = capabilities.findIndex((name) => !known.includes(name) && !work.paused.has(name));
+  if (position >= 0)
+    throw new AdminCommandError(`the service has no such job type. It has ${known.join(", ") || "none"}`, position);
+  const changed = [...new Set(capabilities)].filter((name) => work.paused.has(name) === (type === "ResumeJobs"));
+  const index = yield* commits.commit({ type, capabilities: changed, operator });
+  return { index, changed: changed.length };
+}

@@ -1,0 +1,118 @@
+import { Readable } from "node:stream";
+import { startAdminEndpoint } from "hawser/admin";
+import { restoreBackup } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { type Context, mail } from "../support/club.ts";
+import { operatorToken } from "../support/operator-stage.ts";
+import { runHawser } from "../support/run-hawser.ts";
+import { built, combining, newDirectory, type PostOffice, sms, startPostOffice, withJobs } from "./post-office.ts";
+import { workerKinds } from "./worker-kinds.ts";
+
+const bytesOfJob = built.definition.codecs.work!.encode(mail("a"), 1).length;
+const adding = (count: number, job: ReturnType<typeof mail>) => (context: Context) => {
+  for (let added = 0; added < count; added++) context.work.add(job);
+};
+
+/** Runs `hawser jobs` against the server. */
+async function operatorOf({ server }: PostOffice) {
+  const admin = await startAdminEndpoint({ server, operatorToken });
+  vi.stubEnv("HAWSER_OPERATOR_TOKEN", operatorToken);
+  onTestFinished(() => admin.stop().then(() => void vi.unstubAllEnvs()));
+  return (line: string) => runHawser(["jobs", admin.address, ...line.split(" ")]);
+}
+
+describe("the reserve of a job type", () => {
+  test.each([{ workPendingMax: 50 }, { workPendingBytesMax: 50 * bytesOfJob }])(
+    "is a tenth of %j, which another type can still use in full",
+    async (limits) => {
+      const first = await startPostOffice(withJobs(), { limits });
+      await first.run(adding(50, mail("a")));
+      await expect(first.run(adding(6, sms("a")))).rejects.toThrow("The job type Sms has no reserve left");
+      await first.run(adding(4, sms("a")));
+      await first.stop();
+
+      const { run, jobs } = await startPostOffice(withJobs(), { limits, directory: first.directory });
+      await run(({ work }) => work.inOrder("x", sms("a")));
+      await expect(run(adding(1, mail("a")))).rejects.toThrow("The job type Mail has no reserve left");
+      await expect(run(({ work }) => work.inOrder("y", sms("a")))).rejects.toThrow("Sms has no reserve left");
+      await run(({ work }) => work.cancel(51));
+      await run(adding(1, sms("a")));
+      expect(jobs()).toHaveLength(55);
+    },
+  );
+
+  test("does not exist in format 3, whose refusals keep their words", async () => {
+    const { run } = await startPostOffice(withJobs(), { limits: { workPendingMax: 50 }, logFormatMax: 3 });
+    await run(adding(50, mail("a")));
+    await expect(run(adding(1, sms("a")))).rejects.toThrow(/long jobs need workPendingBytesMax too$/);
+  });
+});
+
+describe("a pause", () => {
+  test.each(Object.entries(workerKinds))("holds back the jobs of one type from a %s worker", async (_, startWorker) => {
+    const office = await startPostOffice(withJobs());
+    const hawserJobs = await operatorOf(office);
+    const mails = await startWorker(office, { slots: 2 });
+    const texts = await startWorker(office, { type: "Sms" });
+    await office.run(adding(1, mail("running")));
+    const running = await mails.next();
+    expect(await hawserJobs("--pause --type Mail")).toMatchObject({ exitCode: 0, stdout: "Mail is paused\n" });
+    await office.run(({ work }) => [work.add(mail("held")), work.add(sms("free"))]);
+    running.done();
+    (await texts.next()).done();
+    await expect.poll(office.jobs).toEqual(["2 waiting"]);
+    expect(await hawserJobs("--resume --type Mail")).toMatchObject({ exitCode: 0, stdout: "Mail is resumed\n" });
+    expect(await mails.next()).toMatchObject({ to: "held", attempt: 1 });
+  });
+
+  test("outlasts a restart and a restore, and prevents a rollback that would forget it", async () => {
+    const first = await startPostOffice(withJobs());
+    await (await operatorOf(first))("--pause --type Mail");
+    const restored = newDirectory();
+    await restoreBackup(lmdbEngine({ directory: restored }), Readable.from(first.server.backup()));
+    await first.stop();
+    for (const directory of [first.directory, restored]) {
+      const office = await startPostOffice(withJobs(), { directory });
+      const hawserJobs = await operatorOf(office);
+      expect((await hawserJobs("--pause --type Mail")).stdout).toBe("Mail was already paused\n");
+      await expect(office.server.upgrade({ logFormat: 3 })).rejects.toThrow("--resume --type Mail first");
+      await hawserJobs("--resume --type Mail");
+      await office.server.upgrade({ logFormat: 3 });
+      const refusal = { exitCode: 1, stderr: expect.stringContaining("--log-format 4") };
+      expect(await hawserJobs("--pause --type Mail")).toMatchObject(refusal);
+    }
+  });
+});
+
+test("jobs are listed and cancelled by type, also in an ordered queue that combines them", async () => {
+  const office = await startPostOffice(withJobs(combining));
+  const hawserJobs = await operatorOf(office);
+  await office.run(({ work }) => {
+    for (let count = 0; count < 600; count++) work.inOrder("x", mail(count));
+    work.inOrder("x", sms("last"));
+    work.add(mail("later"), { delayMs: 600_000 });
+  });
+  expect(JSON.parse((await hawserJobs("--type Sms")).stdout)).toMatchObject({ workId: 601, state: "queued" });
+  expect(await hawserJobs("--cancel --type Mail")).toMatchObject({ exitCode: 0, stdout: "601 jobs cancelled\n" });
+  expect(office.jobs()).toEqual(["601 waiting"]);
+});
+
+test("a mistaken command about a type changes nothing", async () => {
+  const office = await startPostOffice(withJobs());
+  const hawserJobs = await operatorOf(office);
+  await office.run(({ work }) => work.add(mail("later"), { delayMs: 600_000 }));
+  for (const [line, problem] of Object.entries({
+    "--pause --type mail": "It has Sms, Mail",
+    "--cancel --type mail": "It has Sms, Mail",
+    "--cancel --type=": 'no job type ""',
+    "--pause Mail": "write --pause --type TYPE",
+    "--cancel --type Sms --type Mail": "takes one job type",
+    "--cancel 1 --type Sms": "either some jobs, or --type",
+    "--retry --type Mail": "also needs --failed",
+  })) {
+    const { exitCode, stderr } = await hawserJobs(line);
+    expect([exitCode > 0, stderr]).toEqual([true, expect.stringContaining(problem)]);
+  }
+  expect(office.jobs()).toEqual(["1 delayed"]);
+});
