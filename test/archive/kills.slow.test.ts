@@ -45,10 +45,10 @@ async function commandsOf(settings: NodeJS.ProcessEnv): Promise<string> {
   return text(await client.query(bytes("")));
 }
 
-describeWithS3("with SeaweedFS, the program weed", () => {
+describeWithS3("real processes", (kind) => {
   test("every command is restored after kills of the server and of S3, and commands go on while S3 hangs or is away", async () => {
     const { at, restore } = operator();
-    const s3 = await s3Server(at("s3"));
+    const s3 = await s3Server(kind, at("s3"));
     vi.stubEnv("HAWSER_BACKUP_KEY", "0123456789abcdef0123456789abcdef");
     const settings = { DATA: at("data"), ADDRESS: `tcp://127.0.0.1:${await freePort()}`, BACKUP_TO: s3.address };
     expect((await restore(s3.address, "--data", at("data"), "--if-empty", "--if-archived")).printed).toContain(
@@ -64,11 +64,15 @@ describeWithS3("with SeaweedFS, the program weed", () => {
     s3.signal("SIGSTOP");
     await expect.poll(() => metricOf(server, "age_seconds")).toBeGreaterThan(3);
     await caller.more(100);
-    await s3.kill();
-    await server.logs("backupFailed");
-    await caller.more(100);
-    s3.start();
-    await server.logs("backupResumed");
+    // A kill would cost moto its files.
+    if (kind === "moto") s3.signal("SIGCONT");
+    else {
+      await s3.kill();
+      await server.logs("backupFailed");
+      await caller.more(100);
+      s3.start();
+      await server.logs("backupResumed");
+    }
     const commands = await caller.end();
     await expect.poll(() => metricOf(server, "age_seconds")).toBe(0);
     await server.end("SIGKILL");
@@ -77,6 +81,7 @@ describeWithS3("with SeaweedFS, the program weed", () => {
     expect(await commandsOf({ DATA: at("restored") })).toBe(commands);
     const missing = await restore(s3.address.replace("backups", "bakups"), "--data", at("other"), "--if-archived");
     expect(missing).toEqual({ code: 2, printed: expect.stringContaining("bucket does not exist") });
+    if (kind === "moto") return;
     vi.stubEnv("AWS_SECRET_ACCESS_KEY", "wrong");
     expect(await restore(s3.address, "--check")).toEqual({ code: 2, printed: expect.stringContaining("signature") });
   });

@@ -63,12 +63,12 @@ function archiveAt(to: string, onRetry?: (problem: string) => void): Archive {
   return archive;
 }
 
-describeWithS3("with SeaweedFS behind a faulty proxy", () => {
+describeWithS3("behind a faulty proxy", (kind) => {
   const folder = mkdtempSync(join(tmpdir(), "hawser-s3-"));
   let end = async () => {};
 
   beforeAll(async () => {
-    s3 = await s3Server(join(folder, "s3"), (kill) => {
+    s3 = await s3Server(kind, join(folder, "s3"), (kill) => {
       end = kill;
     });
     const credentials = { accessKeyId: s3.credentials.accessKey, secretAccessKey: s3.credentials.secretKey };
@@ -166,6 +166,30 @@ describeWithS3("with SeaweedFS behind a faulty proxy", () => {
     expect(await restore(to, "--data", at("restored"), "--if-archived")).toEqual(saying(2, problem));
   });
 
+  test.each([
+    ["nothing", {}, ""],
+    ["an empty page", { "content-type": "text/html" }, ""],
+    ["a page with an ETag", { "content-type": "text/html", etag: '"1"' }, "<html>Sign in</html>"],
+    ["a text with an ETag", { "content-type": "text/plain", etag: '"1"' }, "OK"],
+  ])("an upload that gets 200 and %s counts only if its file is stored", async (_, headers, body) => {
+    const { Bucket, to } = await bucket();
+    const upload = () => archiveAt(to).write("chain/part", { type: "BackupPart", bytes: randomBytes(10) });
+    fault = ({ method }, response, relay) => (method === "PUT" ? response.writeHead(200, headers).end(body) : relay());
+    await expect(upload()).rejects.toThrow("acknowledged but not stored");
+    await admin.send(new sdk.PutObjectCommand({ Bucket, Key: "shop/chain/part", Body: "stored" }));
+    await upload();
+  });
+
+  test("an error in the body of a 200 fails the upload, and an error that is labelled as HTML keeps its code", async () => {
+    const archive = archiveAt((await bucket()).to);
+    const body = "<Error><Code>QuotaExceeded</Code><Message>no</Message></Error>";
+    for (const status of [200, 403]) {
+      fault = (_, response) => response.writeHead(status, { "content-type": "text/html", etag: '"1"' }).end(body);
+      const upload = archive.write("chain/part", { type: "BackupPart", bytes: randomBytes(10) });
+      await expect(upload).rejects.toThrow("QuotaExceeded");
+    }
+  });
+
   test("a restore outlasts error pages, cut answers and answers that stand still", async () => {
     const { to } = await bucket();
     await (await run(to, "a")).stop();
@@ -201,7 +225,7 @@ describeWithS3("with SeaweedFS behind a faulty proxy", () => {
       if (asked.method === "PUT") {
         // The buffers of loopback take some megabytes at once, and the rest has to wait for the reader.
         for await (const piece of asked) await delay(piece.length / 5_000);
-        return response.end();
+        return response.writeHead(200, { etag: '"1"' }).end();
       }
       return relay(async (body, to) => {
         for (let from = 0; from < body.length; from += 100) await delay(400, to.write(body.subarray(from, from + 100)));

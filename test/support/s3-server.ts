@@ -17,23 +17,22 @@ export interface S3Server {
   signal(signal: NodeJS.Signals): void;
 }
 
-/** SeaweedFS on loopback. It asks for credentials, and no request leaves the machine. */
-export async function s3Server(
-  directory: string,
-  atEnd: (end: () => Promise<void>) => void = onTestFinished,
-): Promise<S3Server> {
-  const ports = await Promise.all(Array.from({ length: 8 }, freePort));
-  const flags = ["master", "volume", "filer", "s3"].flatMap((part, at) => [
-    `-${part}.port=${ports[2 * at]}`,
-    `-${part}.port.grpc=${ports[2 * at + 1]}`,
-  ]);
-  const credentials = { accessKey: "tester", secretKey: "a-secret-of-the-test" };
-  mkdirSync(directory);
+/** Two independent implementations. moto keeps its files in memory, and checks no signatures. */
+const programs = { SeaweedFS: "weed", moto: "moto_server" } as const;
+export type S3Kind = keyof typeof programs;
+
+const credentials = { accessKey: "tester", secretKey: "a-secret-of-the-test" };
+
+async function seaweedArguments(directory: string, port: number): Promise<string[]> {
+  const flags = [`-s3.port=${port}`, `-s3.port.grpc=${await freePort()}`];
+  for (const part of ["master", "volume", "filer"])
+    flags.push(`-${part}.port=${await freePort()}`, `-${part}.port.grpc=${await freePort()}`);
   writeFileSync(
     join(directory, "s3.json"),
     JSON.stringify({ identities: [{ name: "tester", credentials: [credentials], actions: ["Admin"] }] }),
   );
-  const own = [
+  return [
+    "server",
     "-ip=127.0.0.1",
     "-ip.bind=127.0.0.1",
     "-dir=.",
@@ -43,14 +42,26 @@ export async function s3Server(
     "-master.telemetry=false",
     "-master.volumeSizeLimitMB=64",
     "-volume.max=200",
+    ...flags,
   ];
-  const endpoint = `http://127.0.0.1:${ports[6]}`;
+}
+
+/** An S3 server on loopback. No request leaves the machine. */
+export async function s3Server(
+  kind: S3Kind,
+  directory: string,
+  atEnd: (end: () => Promise<void>) => void = onTestFinished,
+): Promise<S3Server> {
+  const port = await freePort();
+  mkdirSync(directory);
+  const args = kind === "moto" ? ["--host=127.0.0.1", `--port=${port}`] : await seaweedArguments(directory, port);
+  const endpoint = `http://127.0.0.1:${port}`;
   vi.stubEnv("AWS_ACCESS_KEY_ID", credentials.accessKey);
   vi.stubEnv("AWS_SECRET_ACCESS_KEY", credentials.secretKey);
   vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
   let child: ChildProcess;
   const start = () => {
-    child = spawn("weed", ["server", ...own, ...flags], { cwd: directory, stdio: "ignore" });
+    child = spawn(programs[kind], args, { cwd: directory, stdio: "ignore" });
     endWithThisProcess(child);
   };
   const kill = async () => {
@@ -63,7 +74,7 @@ export async function s3Server(
   client.destroy();
   return {
     address: `s3://backups/my shop?endpoint=${endpoint}`,
-    port: ports[6] as number,
+    port,
     credentials,
     start,
     kill,
@@ -71,6 +82,13 @@ export async function s3Server(
   };
 }
 
-export function describeWithS3(title: string, tests: () => void): void {
-  describe.skipIf(spawnSync("weed", ["version"]).status !== 0 && process.env["CI"] === undefined)(title, tests);
+export function describeWithS3(
+  title: string,
+  tests: (kind: S3Kind) => void,
+  kinds: readonly S3Kind[] = ["SeaweedFS", "moto"],
+): void {
+  for (const kind of kinds) {
+    const isSkipped = process.env["CI"] === undefined && spawnSync(programs[kind], ["--help"]).error !== undefined;
+    describe.skipIf(isSkipped)(`${title}, with ${kind}`, () => tests(kind));
+  }
 }

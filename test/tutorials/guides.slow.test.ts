@@ -61,7 +61,7 @@ test("a search finds the notes with all its words, and follows their changes", a
 describeWithS3("files", () => {
   test("go to S3 by signed URLs, only for their owner, and leave it with their rows", async () => {
     const { folder, load } = await follow("files.md");
-    const { port } = await s3Server(join(folder, "s3"));
+    const { port } = await s3Server("SeaweedFS", join(folder, "s3"));
     const variables = {
       AWS_ENDPOINT_URL: `http://127.0.0.1:${port}`,
       AWS_REGION: "us-east-1",
@@ -127,4 +127,4 @@ describeWithS3("files", () => {
     }
     expect([(await fetch(download)).status, machine.tables.files.size, machine.jobs()]).toEqual([404, 0, []]);
   });
-});
+}, ["SeaweedFS"]);

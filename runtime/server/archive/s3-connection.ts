@@ -10,6 +10,8 @@ export interface Attempt {
   readonly options: { readonly abortSignal: AbortSignal };
   /** Makes the bytes of a command count as progress, and refuses an answer that is a web page. */
   watch<Command extends { readonly middlewareStack: unknown }>(command: Command): Command;
+  /** Whether the last answer to a watched command had a body. */
+  hadBody(): boolean;
 }
 
 /** A failed request. `isPassing`: whether the same request may succeed later. */
@@ -75,10 +77,16 @@ export class S3Connection {
     const ended = new Promise<never>((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
     const silenceMs = limits.archiveRequestTimeoutMs;
     const timer = setTimeout(() => own.abort(new S3Error(`no answer within ${silenceMs} ms`, true)), silenceMs);
-    const watch: Attempt["watch"] = (command) => watched(command, () => this.#running.has(own) && timer.refresh());
+    const transfer: Transfer = { hadBody: false, progressed: () => this.#running.has(own) && timer.refresh() };
+    const attempt: Attempt = {
+      client: this.#client,
+      options: { abortSignal: signal },
+      watch: (command) => watched(command, transfer),
+      hadBody: () => transfer.hadBody,
+    };
     this.#running.add(own);
     try {
-      return await Promise.race([ended, call({ client: this.#client, options: { abortSignal: signal }, watch })]);
+      return await Promise.race([ended, call(attempt)]);
     } finally {
       clearTimeout(timer);
       this.#running.delete(own);
@@ -115,9 +123,15 @@ export class S3Connection {
 
 /** The part of the library's requests and responses that is used here. */
 interface Message {
+  readonly method?: string;
   readonly statusCode?: number;
   readonly headers: Readonly<Record<string, string | undefined>>;
   body?: unknown;
+}
+
+interface Transfer {
+  hadBody: boolean;
+  progressed(): void;
 }
 
 type Send = (args: { request: Message }) => Promise<{ response: Message }>;
@@ -126,13 +140,10 @@ type Send = (args: { request: Message }) => Promise<{ response: Message }>;
  * The step is the last before the network, so the request is signed already, and each retry of the library passes it
  * again.
  */
-function watched<Command extends { readonly middlewareStack: unknown }>(
-  command: Command,
-  progressed: () => void,
-): Command {
+function watched<Command extends { readonly middlewareStack: unknown }>(command: Command, transfer: Transfer): Command {
   async function* counted(pieces: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const piece of pieces) {
-      progressed();
+      transfer.progressed();
       yield piece;
     }
   }
@@ -145,19 +156,38 @@ function watched<Command extends { readonly middlewareStack: unknown }>(
       const result = await next({ ...args, request });
       const { response } = result;
       const answer = response.body as Readable;
-      // The library would mistake a web page with the status 200 for an empty listing, or for a stored file.
-      if (response.headers["content-type"]?.startsWith("text/html")) {
+      transfer.progressed();
+      const pieces: AsyncIterableIterator<Buffer> = answer[Symbol.asyncIterator]();
+      const first: Buffer | undefined = (await pieces.next()).value;
+      transfer.hadBody = first !== undefined;
+      if (isWebPage(request, response, first)) {
         answer.destroy();
         throw new S3Error(`status ${response.statusCode} with a web page, as from a proxy or a wrong endpoint`, true);
       }
-      progressed();
-      response.body = streamOf(answer);
+      response.body = streamOf(first === undefined ? [] : rejoined(first, pieces));
       return result;
     };
   };
   const stack = command.middlewareStack as { add(step: typeof middleware, options: object): void };
   stack.add(middleware, { step: "deserialize", priority: "low" });
   return command;
+}
+
+/**
+ * The library would mistake a web page with the status 200 for an empty listing, or for a stored file. But the type alone
+ * does not tell, because some stores label their empty answers and their XML as HTML.
+ */
+function isWebPage({ method }: Message, { headers, statusCode }: Message, start: Buffer | undefined): boolean {
+  if (!headers["content-type"]?.startsWith("text/html")) return false;
+  // The writer has its own check, which also finds a wrong answer of another type.
+  if (method === "PUT" && statusCode === 200) return false;
+  if (start === undefined) return method === "GET";
+  return !/^\s*(<\?xml[^>]*>\s*)?<(Error|ListBucketResult)\b/.test(start.toString("latin1", 0, 200));
+}
+
+async function* rejoined(first: Uint8Array, rest: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  yield first;
+  yield* rest;
 }
 
 function* slicesOf(bytes: Uint8Array): Generator<Uint8Array> {

@@ -2,7 +2,7 @@ import { createHash, getFips } from "node:crypto";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { optionalPackage, requireInstalled } from "../../shell/optional-package.ts";
 import type { OnRetry, Place } from "./place.ts";
-import { S3Connection, type Sdk } from "./s3-connection.ts";
+import { S3Connection, S3Error, type Sdk } from "./s3-connection.ts";
 import { S3Reader } from "./s3-reader.ts";
 
 /**
@@ -20,9 +20,13 @@ export function s3Place(address: string, onRetry?: OnRetry): Place {
     name: `s3://${Bucket}/${prefix}`,
     async write(path, Body) {
       const input = { Bucket, Key: prefix + path, Body, ...checksumOf(Body) };
-      await connection.request(({ client, options, watch }) =>
-        client.send(watch(new sdk.PutObjectCommand(input)), options),
-      );
+      const isConfirmed = await connection.request(async ({ client, options, watch, hadBody }) => {
+        const { ETag } = await client.send(watch(new sdk.PutObjectCommand(input)), options);
+        return Boolean(ETag) && !hadBody();
+      });
+      // S3 answers with an ETag and no body. Any other success may be a proxy's, and counts only if the file is there.
+      if (!isConfirmed && !(await reader.list("", path, "files")).includes(path))
+        throw new S3Error("an upload was acknowledged but not stored, as by a proxy or a wrong endpoint", true);
     },
     read: (path) => reader.read(path),
     folders: () => reader.list("", "", "folders"),
