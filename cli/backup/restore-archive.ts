@@ -14,6 +14,7 @@ import { verifyArchive } from "./verify-archive.ts";
 
 interface Choices {
   readonly at?: string | undefined;
+  readonly "accept-end"?: boolean | undefined;
   readonly chain?: string | undefined;
   readonly list?: boolean | undefined;
   readonly verify?: boolean | undefined;
@@ -27,7 +28,7 @@ export async function restoreArchive(
   choices: Choices,
   output: CommandOutput,
 ): Promise<ExitCode> {
-  const wanted = { ...wantedAt(choices.at), chain: choices.chain };
+  const wanted = { ...wantedAt(choices.at), chain: choices.chain, acceptsEnd: choices["accept-end"] };
   // The key is read as the server reads it, so that the same variable or file gives the same key.
   const key = secretOfServer("backupKey");
   const archive = new Archive(source, key, (problem) => output.printError(`trying again: ${problem}`));

@@ -31,6 +31,7 @@ Options:
   --move                  keep the sessions. Needs a backup from hawser backup --final
   --end-sessions          restore a final backup like any other. Use it if a store has served since the move
   --at TIME|ENTRY         an earlier state: 2026-01-01T12:00:00Z, or the number of the last entry to keep
+  --accept-end            a time after the end of the archive gives its last state, as is right for an idle service
   --chain NAME            choose a history, if several servers have written to the archive
   --list                  show the chains of the archive, with the entries and times that each has
   --verify                read all files of the archive, and show the times that can be restored
@@ -65,6 +66,7 @@ const options = {
   ...storeOptions,
   check: { type: "boolean" },
   at: { type: "string" },
+  "accept-end": { type: "boolean" },
   chain: { type: "string" },
   list: { type: "boolean" },
   verify: { type: "boolean" },
@@ -128,7 +130,9 @@ async function isArchive(source: string, values: Values): Promise<boolean> {
   if (/^\w{2,}:\//.test(source)) return true;
   if (values["if-archived"] && !existsSync(source)) return true;
   if ((await stat(source)).isDirectory()) return true;
-  const stray = (["at", "chain", "list", "verify", "if-archived"] as const).find((name) => values[name] !== undefined);
+  const stray = (["at", "accept-end", "chain", "list", "verify", "if-archived"] as const).find(
+    (name) => values[name] !== undefined,
+  );
   if (stray !== undefined) throw usageError("restore", `--${stray} needs an archive, and ${source} is a file`);
   return false;
 }

@@ -54,7 +54,7 @@ export interface HttpApiOptions {
   /** Lets other machines call without users, or without TLS. Default: false. */
   readonly insecure?: boolean | undefined;
   /**
-   * Behaviours of hawser 0.1.0 that a program still needs. Default: none.
+   * Behaviours of hawser 0.1.0 and 0.2.0 that a program still needs. Default: none.
    *
    * - `throws`: a handler's `TypeError`, `RangeError` or the like gives 409 with its message, and not 500.
    * - `requests`: headers like `X-Idempotency-Key`, and all URL parameters beside a body, are ignored and not refused.
@@ -62,13 +62,14 @@ export interface HttpApiOptions {
    * - `rates`: the server's `admission.perClient` and the `limits` of `authorize` do not count HTTP requests.
    * - `workers`: the list `workers` does not apply to WebSocket.
    * - `no-batches`: there is no `/commands/batch`.
+   * - `dropped-fields`: a JSON answer without a version shows the default of an `ignorable` field that was dropped.
    */
   readonly legacy?: readonly string[] | undefined;
   /** @internal How the text of a 403 response names the options `user`, `tls` and `proxies`. */
   readonly nameOption?: NameOption | undefined;
 }
 
-const LEGACY = ["throws", "requests", "map-order", "rates", "workers", "no-batches"] as const;
+const LEGACY = ["throws", "requests", "map-order", "rates", "workers", "no-batches", "dropped-fields"] as const;
 
 /** A value of the option `legacy`. */
 export type LegacyBehaviour = (typeof LEGACY)[number];

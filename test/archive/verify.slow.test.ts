@@ -264,6 +264,14 @@ test("the last intact snapshot outlives its retention while the later ones are d
   expect(files()).toEqual(before);
 });
 
+test("--accept-end restores a time at which the service was idle", async () => {
+  const idle = await start("data");
+  await idle.ship("a");
+  const time = new Date(Date.now() + 60_000).toJSON();
+  expect(await restore(at("archive"), "--check", "--at", time)).toEqual(saying(2, "--accept-end"));
+  expect(await restored("--at", time, "--accept-end")).toBe("a");
+});
+
 test.each([
   ["its newest state", () => []],
   ["an earlier entry", (index: number) => ["--at", String(index)]],
@@ -280,6 +288,7 @@ test.each([
   await renewed.stop();
   const refused = await restore(at("archive"), "--check", "--at", time.toJSON());
   expect(refused).toEqual(saying(2, "the history before a restore ends with entry"));
+  expect(await restore(at("archive"), "--check", "--at", time.toJSON(), "--accept-end")).toEqual(refused);
   expect(await restored(...(/--at \d+ --chain \S+/.exec(refused.printed)?.[0].split(" ") ?? []))).toBe(
     "a,b,c,d,e,f,g,h,i",
   );

@@ -28,8 +28,8 @@ function launch(directory: string, heapMiB: number, semiSpaceMiB = 16): Child {
   return child;
 }
 
-async function start(directory: string, heapMiB = HEAP_MIB) {
-  const child = launch(directory, heapMiB);
+async function start(directory: string, heapMiB = HEAP_MIB, semiSpaceMiB?: number) {
+  const child = launch(directory, heapMiB, semiSpaceMiB);
   const members = { a: (await child.said("address")).slice("address ".length) };
   const client = await connect({ members, codec });
   onTestFinished(() => client.close());
@@ -201,6 +201,15 @@ test.each([
   },
   180_000,
 );
+
+test("a heap of 64 MiB holds as much as in 0.2.0 with a smaller young generation, and survives a change of all rows", async () => {
+  const { fill, add, stop } = await start(newStore(), 64, 4);
+  const { count } = await fill("blobs", 20);
+  // 0.2.0 gave rows 31/32 of what the process leaves of 70 % of the heap. These rows have 5,000 bytes.
+  expect(count * 5_000).toBeGreaterThan(0.9 * (0.7 * 64 - 16) * MiB);
+  await add("otherBlobs", 0, count);
+  await stop();
+}, 180_000);
 
 test("a snapshot under way keeps its rows while all of them are replaced", async () => {
   const { fill, add, order } = await start(newStore(), 64);

@@ -18,13 +18,15 @@ export type BreakBefore = (log: LogFile, later: readonly LogFile[]) => Promise<B
 
 /**
  * Returns the end of the file that holds the last change up to the time, even if a restore has since abandoned that history.
- * Rejects if the archive cannot show that no other change came before the time.
+ * Rejects if the archive cannot show that no other change came before the time. With `acceptsEnd`, the caller vouches for
+ * the time after the archive's end.
  */
 export async function endAtTime(
   chains: readonly Chain[],
   filesOf: FilesOf,
   atUnixMs: number,
   breakBefore: BreakBefore,
+  acceptsEnd = false,
 ): Promise<End | undefined> {
   const all: ChainFiles[] = [];
   for await (const files of ahead(chains, LISTINGS_AHEAD, filesOf)) all.push(files);
@@ -36,7 +38,7 @@ export async function endAtTime(
   // chain.
   for (const [at, other] of ends.entries())
     if (other !== undefined && (await continues(other, end, chains.slice(at), filesOf))) end = other;
-  if (end.atUnixMs <= atUnixMs) await assertNothingBetween(end, all, position, atUnixMs, breakBefore);
+  if (end.atUnixMs <= atUnixMs) await assertNothingBetween(end, all, position, atUnixMs, breakBefore, acceptsEnd);
   return end;
 }
 
@@ -64,6 +66,7 @@ async function assertNothingBetween(
   position: number,
   atUnixMs: number,
   breakBefore: BreakBefore,
+  acceptsEnd: boolean,
 ): Promise<void> {
   const { index } = end;
   const files = all.slice(0, position + 1);
@@ -91,9 +94,12 @@ async function assertNothingBetween(
     const [what, chain] =
       next === undefined ? ["the archive", ""] : [`the history before ${cause}`, ` --chain ${end.chain.name}`];
     const other = all.slice(position + 1).findLast((one) => one.logs.some((log) => log.atUnixMs >= atUnixMs));
+    const isArchiveEnd = next === undefined && other === undefined;
+    if (isArchiveEnd && acceptsEnd) return;
+    const ifIdle = isArchiveEnd ? ", and so does --accept-end" : "";
     const hint = other
       ? `. An earlier chain has later times, so a clock may have been wrong: try --chain ${other.chain.name}`
-      : "";
+      : ifIdle;
     throw new ArchiveEndsError(
       `${what} ends with entry ${index} of ${new Date(end.atUnixMs).toJSON()}, so it may lack changes before that time. --at ${index}${chain} gives its last state${hint}`,
     );

@@ -24,6 +24,8 @@ export interface Listing {
 export interface Wanted {
   readonly index?: number | undefined;
   readonly atUnixMs?: number | undefined;
+  /** Whether a time after the end of the archive gives its last state. */
+  readonly acceptsEnd?: boolean | undefined;
   /** The name of a chain, or its beginning. Later chains and other writers do not count then. */
   readonly chain?: string | undefined;
 }
@@ -57,7 +59,7 @@ export async function planRestore(
   };
   const end = await (wanted.atUnixMs === undefined
     ? endOf(chains, filesOf, wanted.index)
-    : endAtTime(chains, filesOf, wanted.atUnixMs, listing.breakBefore));
+    : endAtTime(chains, filesOf, wanted.atUnixMs, listing.breakBefore, wanted.acceptsEnd));
   if (end === undefined) {
     if (wanted.index === undefined && wanted.atUnixMs === undefined) return undefined;
     throw new InvalidArgumentError("the archive has no state for that entry or time; --list shows what it has");

@@ -76,7 +76,7 @@ function oldService() {
 
 async function start(
   { api, definition }: BuiltService<Types> = fresh,
-  options: Pick<HttpApiOptions, "jsonVersion"> = { jsonVersion: "guess" },
+  options: Pick<HttpApiOptions, "jsonVersion" | "legacy"> = { jsonVersion: "guess" },
 ) {
   const deployment = new Deployment();
   await deployment.deploy(service(definition, handlers), { api, ...options });
@@ -135,6 +135,15 @@ test("a service in the long form has paths with a version only on request, becau
   const { call } = await start(fresh, {});
   expect(await call("commands/v2/Put", { item: held })).toMatchObject({ status: 404, body: { code: "ERR_NO_ROUTE" } });
   expect((await call("commands/Put", { item: held })).status).toBe(200);
+});
+
+test.each([
+  [[], held],
+  [["dropped-fields"], { ...held, shelf: "none" }],
+])("an answer without a version shows a removed field only on request: %j", async (legacy, item) => {
+  const { call } = await start(fresh, { legacy });
+  await call("commands/Put", { item: held });
+  expect((await call("queries/Find", { name: "12" })).body?.["items"]).toEqual([item]);
 });
 
 test("a version has the same document in each release", async () => {
