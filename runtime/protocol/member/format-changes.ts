@@ -69,9 +69,9 @@ export function rollbackRefusal(member: MemberContext, format: LogFormat, notes:
 }
 
 function pauseProblem({ replicated }: MemberContext, format: LogFormat): string | undefined {
+  if (format > 3 || replicated.service.format <= 3) return undefined;
   const [paused] = replicated.work.paused;
-  if (paused === undefined || format > 3) return undefined;
-  return `the job type ${paused} is paused: run hawser jobs URL --resume --type ${paused} first`;
+  return paused && `the job type ${paused} is paused: run hawser jobs URL --resume --type ${paused} first`;
 }
 
 function rollbackProblem(
