@@ -22,7 +22,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 // The later tests use the changed copy.
 test("only the schemas and the files with real behaviour change", async () => {
-  await followTutorial(folder, { "npm run api:report": "true", "npm run check": "npx tsc" });
+  // The product's types take half the time of all. all-checks.slow.test.ts runs the real commands.
+  const tsc = "npx tsc -p tsconfig.build.json --noCheck false --noEmit --checkers 1";
+  await followTutorial(folder, { "npx tsc": tsc, "npm run api:report": "true", "npm run check": tsc });
   expect(runIn(folder, "git", "diff", "--name-only", "--", ":!generated").printed.trim().split("\n")).toEqual([
     "runtime/client/client.ts",
     "runtime/protocol/client/client-events.ts",

@@ -10,8 +10,6 @@ const lateOptimization = process.versions.node.startsWith("20.")
 export const sourceFlags: readonly string[] = [
   lateOptimization,
   "--conditions=hawser-source",
-  // Node 26 warns of `module.register`, and Node 20 lacks its successor.
-  "--disable-warning=DEP0205",
   "--import",
   new URL("./typescript-hooks.mjs", import.meta.url).href,
 ];

@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { register } from "node:module";
+import Module from "node:module";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -12,10 +12,13 @@ const cache = fileURLToPath(new URL("../../node_modules/.cache/hawser/typescript
 // A source map is twice as long as its code, and Node reads it even if it does not use it.
 const sourcemap = process.sourceMapsEnabled && "inline";
 
-// Node loads this file a second time, in the thread that runs the hook.
-if (!import.meta.url.endsWith("?hook")) register(`${import.meta.url}?hook`);
+// Before Node 24 the hook runs in a thread of its own, which loads this file a second time. Each import then waits for
+// that thread, and a program takes twice as long to start.
+const isSynchronous = Number.parseInt(process.versions.node, 10) >= 24;
+if (isSynchronous) Module.registerHooks({ load });
+else if (!import.meta.url.endsWith("?hook")) Module.register(`${import.meta.url}?hook`);
 
-export async function load(url, context, next) {
+export function load(url, context, next) {
   // Vitest adds a query to the addresses of some files.
   const { pathname } = new URL(url);
   if (!pathname.endsWith(".ts")) return next(url, context);
@@ -23,13 +26,19 @@ export async function load(url, context, next) {
   // The folder is no part of the key, so that copies of the sources find their files in the cache.
   const sourcefile = basename(pathname);
   const path = cache + createHash("sha256").update(`${sourcemap} ${sourcefile}`).update(text).digest("hex");
-  if (!existsSync(path)) {
-    const { transform } = await import("esbuild");
-    const { code } = await transform(text, { loader: "ts", target: "node20", sourcefile, sourcemap });
+  if (existsSync(path)) return moduleOf(readFileSync(path));
+  const { transform, transformSync } = Module.createRequire(import.meta.url)("esbuild");
+  const options = { loader: "ts", target: "node20", sourcefile, sourcemap };
+  const store = ({ code }) => {
     mkdirSync(cache, { recursive: true });
     // Other programs read the cache meanwhile, and tests kill programs at any moment.
     writeFileSync(`${path}.${process.pid}`, code);
     renameSync(`${path}.${process.pid}`, path);
-  }
-  return { format: "module", source: readFileSync(path), shortCircuit: true };
+    return moduleOf(code);
+  };
+  return isSynchronous ? store(transformSync(text, options)) : transform(text, options).then(store);
+}
+
+function moduleOf(source) {
+  return { format: "module", source, shortCircuit: true };
 }

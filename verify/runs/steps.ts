@@ -127,6 +127,8 @@ function processOf(step: Step): { command: string; args: readonly string[]; env:
     words.findIndex((word) => !word.includes("=")),
   );
   const env = {
+    // tsc, esbuild and Go's compiler then collect garbage less often, which saves processor time.
+    GOGC: "400",
     ...inherited,
     ...Object.fromEntries(settings.map((setting) => setting.split("="))),
   };
