@@ -110,6 +110,10 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "If a worker's session ends": { nemesis: ["a job ends once"], simulator: ["attempts"] },
   "The concurrency and the rate": { nemesis: ["a job type keeps to its concurrency"], simulator: ["job limits"] },
   "A backlog of one job type": { simulator: ["job order"] },
+  "No attempt begins while": {
+    nemesis: ["a job that is added during a pause waits for its end"],
+    simulator: ["pause"],
+  },
   "If `mayHaveRun` is false": {
     nemesis: ["a job that is cancelled as not started has never run"],
     simulator: ["not started"],

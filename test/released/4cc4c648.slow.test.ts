@@ -12,5 +12,5 @@ describeWithReleasedCode(commit4cc4c648, "the code of 0.2.0", (packages) => {
   surfaceTests(commit4cc4c648, () => packages().sources);
   generatorTests(commit4cc4c648, () => packages().sources);
   migrationTests(() => packages().sources);
-  jobFormatTests(() => packages().sources);
+  jobFormatTests(() => packages().sources, 2);
 });

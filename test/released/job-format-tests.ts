@@ -7,6 +7,7 @@ import { type ServerOptions, startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { Child } from "../support/child-process.ts";
 import { freePort } from "../support/child-server.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
@@ -17,8 +18,8 @@ import { api } from "./programs/courier/generated/http.ts";
 
 type Members = Readonly<Record<string, string>>;
 
-/** Defines the tests that jobs go on while a store changes between 0.2.0 and today's code, and between formats 2 and 3. */
-export function jobFormatTests(sources: () => string): void {
+/** Defines the tests that jobs go on while a store changes between a release and today's code, and between their formats. */
+export function jobFormatTests(sources: () => string, logFormat: 2 | 3): void {
   async function startReleased(settings: object): Promise<Child> {
     const script = join(sources(), "programs/courier/serve-courier.child.ts");
     const child = new Child(script, [JSON.stringify({ version: 1, ...settings })]);
@@ -55,7 +56,7 @@ export function jobFormatTests(sources: () => string): void {
     return { pass, started: () => started.toSorted(), all: Array.from({ length: count }, (_, at) => `${at + 1}/1`) };
   }
 
-  test("its store goes to today's code, to format 3 and back to it, always with a running job", async () => {
+  test("its store goes to today's code, to the newest format and back to it, always with a running job", async () => {
     const directory = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const members = { a: `tcp://127.0.0.1:${await freePort()}` };
@@ -79,7 +80,7 @@ export function jobFormatTests(sources: () => string): void {
     await expect(old()).rejects.toThrow("ERR_STORE_VERSION");
     const fifth = await today();
     await pass();
-    await fifth.upgrade({ logFormat: 2 });
+    await fifth.upgrade({ logFormat });
     await pass();
     await fifth.stop();
     await old();
@@ -106,7 +107,7 @@ export function jobFormatTests(sources: () => string): void {
     await first.post("commands/Send", '{"name":"polled"}');
     const taken = await first.post("work/Carry?waitMs=20000");
     expect(await taken.json()).toEqual({ type: "Carry", name: "polled" });
-    await first.server.upgrade({ logFormat: 2 });
+    await first.server.upgrade({ logFormat });
     await first.server.stop();
     const old = await startReleased({ directory, members });
     const { pass, started, all } = await startWork(members, 2);
@@ -118,7 +119,7 @@ export function jobFormatTests(sources: () => string): void {
   });
 
   describeWithEtcd("its member", () => {
-    test("keeps a cluster in format 2, and joins again after the rollback", async () => {
+    test("keeps a cluster in its format, and joins again after the rollback", async () => {
       const { endpoints } = await startEtcd(1);
       const members = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
       const old = (memberId: string) => startReleased({ endpoints, members, memberId });
@@ -131,8 +132,8 @@ export function jobFormatTests(sources: () => string): void {
       await until(() => b.leadership.role === "leader");
       const second = await old("a");
       await b.upgrade();
-      await expect(b.upgrade({ logFormat: 3 })).rejects.toThrow("a cannot use format 3");
-      expect(b.status().logFormat).toBe(2);
+      await expect(b.upgrade({ logFormat: newestLogFormat })).rejects.toThrow(`a cannot use format ${newestLogFormat}`);
+      expect(b.status().logFormat).toBe(logFormat);
       await pass();
       await second.kill();
       const a = await today("a");
@@ -140,8 +141,8 @@ export function jobFormatTests(sources: () => string): void {
       await pass();
       await b.moveLeadership({ to: "a" });
       await pass();
-      expect(a.status().logFormat).toBe(3);
-      await a.upgrade({ logFormat: 2 });
+      expect(a.status().logFormat).toBe(newestLogFormat);
+      await a.upgrade({ logFormat });
       await b.stop();
       await old("b");
       await a.stop();

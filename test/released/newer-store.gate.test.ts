@@ -5,6 +5,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { open } from "lmdb";
 import { expect, test } from "vitest";
 import { decodeEntry, encodeEntry } from "../../runtime/engine/stored-records.ts";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { unpack } from "./open-store.ts";
 import { Ledger } from "./programs/ledger.ts";
 
@@ -35,7 +36,10 @@ test("an entry of a newer hawser is refused, where the records around it are not
   const log = root.openDB<Buffer, number>({ name: "log", ...options });
   const [index = 0] = log.getKeys({ reverse: true, limit: 1 });
   const entry = decodeEntry(log.get(index) ?? Buffer.alloc(0), index);
-  await log.put(index, Buffer.from(encodeEntry({ ...entry, payload: Buffer.from([4, ...entry.payload.subarray(1)]) })));
+  await log.put(
+    index,
+    Buffer.from(encodeEntry({ ...entry, payload: Buffer.from([newestLogFormat + 1, ...entry.payload.subarray(1)]) })),
+  );
   await root.close();
 
   const engine = lmdbEngine({ directory });

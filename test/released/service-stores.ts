@@ -19,7 +19,8 @@ export async function prepareStore<Content extends { readonly atUnixMs: number }
   const source = fixture.endsWith("-backup") ? join(folder, "backup") : archiveIn(folder);
   const directory = join(folder, "data");
   const outcome = await runHawser(["restore", source, "--data", directory, ...choices]);
-  expect(outcome).toMatchObject({ exitCode: 0, stderr: "" });
+  // A busy machine prints progress.
+  expect(outcome).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(/^(read .*\n)*$/) });
   return { directory, content, isRestored: true };
 }
 

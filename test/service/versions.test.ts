@@ -91,6 +91,8 @@ describe.each(pairings)("a client of version $client and a server of version $se
 
   test("go on after another connection took the session over", async () => {
     const { relay, connected, address } = await start();
+    // The client takes its session back at once, so a later look could miss this status.
+    const disconnected = expectStatus(connected, "disconnected");
     const taker = new ClientEnd(zmtp, address);
     cleanups.push(() => taker.connection.close());
     taker.connection.send(
@@ -98,7 +100,7 @@ describe.each(pairings)("a client of version $client and a server of version $se
     );
     const answer = decodeServerMessage(await taker.received.next());
     expect(answer).toMatchObject({ version: agreed, message: { type: "SessionContinued", nonce: 5n } });
-    await expectStatus(connected, "disconnected");
+    await disconnected;
     expect(await submit(connected, "add back")).toBe("1");
     expectVersions(relay);
   });
@@ -146,6 +148,9 @@ describe("a server that is replaced at its address", () => {
     const relay = await relayTo(first.address);
     const client = await open(relay.address);
     const { sessionId } = client;
+    // Otherwise the client could take its session back before the request is answered.
+    relay.lead("tcp://127.0.0.1:1");
+    relay.drop();
     const end = new ClientEnd(zmtp, first.address);
     cleanups.push(() => end.connection.close());
     end.connection.send(encodeClientMessage({ type: "ContinueSession", sessionId, nonce: 5n }, 1));

@@ -18,16 +18,17 @@ export function* changePauses(
   member.assertLeader();
   const { service, work, scheduled } = member.replicated;
   if (service.isRetired) throw new AdminCommandError("the service has moved to another store");
-  if (service.format < 4)
-    throw new AdminCommandError(
-      "only format 4 of the log stores a pause: hawser upgrade URL --log-format 4 enables it",
-    );
   const known = migratorOf(member.options.stateMachine)?.inspect(scheduled).jobTypes() ?? [];
   // A type that the code has lost since its pause can still be resumed.
   const position = capabilities.findIndex((name) => !known.includes(name) && !work.paused.has(name));
   if (position >= 0)
     throw new AdminCommandError(`the service has no such job type. It has ${known.join(", ") || "none"}`, position);
   const changed = [...new Set(capabilities)].filter((name) => work.paused.has(name) === (type === "ResumeJobs"));
+  if (changed.length === 0) return { index: member.replicated.appliedIndex, changed: 0 };
+  if (service.format < 4)
+    throw new AdminCommandError(
+      "only format 4 of the log stores a pause: hawser upgrade URL --log-format 4 enables it",
+    );
   const index = yield* commits.commit({ type, capabilities: changed, operator });
   return { index, changed: changed.length };
 }

@@ -2,7 +2,8 @@
  * Single, ordered and combined jobs, which are added by commands, by a timer and by `changed`. A job's name is the
  * `context.id` of the call that added it, so it is unique even across restores.
  */
-import { hasJobOptions, isRelease020 } from "../code-under-test.ts";
+
+import { hasJobOptions, isRelease020, newestFormat } from "../code-under-test.ts";
 import type { Event } from "../events.ts";
 import { swapEntries } from "../example.ts";
 import { type Context, type Feature, record } from "../feature.ts";
@@ -21,10 +22,13 @@ import {
   pairs,
   survives,
 } from "../history.ts";
+import type { Testbed } from "../testbed.ts";
 import { EXTENSION_MS, type Plan, type Run, startWorkers, TIMEOUT_MS } from "../workers.ts";
 
 interface Seen {
   readonly runs: Run[];
+  /** The periods in which tasks were certainly paused. */
+  readonly pauses: { readonly from: number; readonly to: number }[];
   /** How many changes of accounts must have been exported at the end. */
   changes: number | undefined;
   /** The concurrency of tasks, if jobs have the options of format 3. */
@@ -39,13 +43,38 @@ const changeFormat: Event = {
   kind: "migration",
   times: 2,
   async run({ testbed, strikes, last, another }) {
-    for (const format of ["2", "3"]) {
+    await resumeTasks(testbed);
+    for (const format of ["2", String(newestFormat())]) {
       strikes(`to format ${format}`);
       const change = testbed.hawserUntilOk(["upgrade", testbed.urls, "--log-format", format]);
       await Promise.all([change, last(500, 3_000).then(() => another("fault", "gentle"))]);
     }
   },
 };
+
+function pauseTasks({ pauses }: Seen): Event {
+  return {
+    name: "pause-jobs",
+    // Like a migration, it must not overlap a change of the format.
+    kind: "migration",
+    async run({ testbed, strikes, last, another }) {
+      // A restore may have brought an earlier format back.
+      await testbed.hawserUntilOk(["upgrade", testbed.urls, "--log-format", String(newestFormat())]);
+      strikes("tasks");
+      await testbed.hawserUntilOk(["jobs", testbed.urls, "--pause", "--type", "Task"]);
+      const from = now();
+      await another("fault", "gentle");
+      await last(1_000, 3_000);
+      pauses.push({ from, to: now() });
+      await resumeTasks(testbed);
+    },
+  };
+}
+
+/** Other events call this too, because a restore can bring a pause back. */
+async function resumeTasks(testbed: Testbed): Promise<void> {
+  if (newestFormat() > 3) await testbed.hawserUntilOk(["jobs", testbed.urls, "--resume", "--type", "Task"]);
+}
 
 const jobHandler = {
   attemptsMax: ATTEMPTS_MAX,
@@ -96,7 +125,12 @@ export const jobs: Feature<Seen> = {
       },
     },
   },
-  nothingSeen: () => ({ runs: [], changes: undefined, concurrency: hasJobOptions() ? CONCURRENCY : undefined }),
+  nothingSeen: () => ({
+    runs: [],
+    pauses: [],
+    changes: undefined,
+    concurrency: hasJobOptions() ? CONCURRENCY : undefined,
+  }),
 
   async start(world, { runs }) {
     const { random, history } = world;
@@ -115,8 +149,9 @@ export const jobs: Feature<Seen> = {
     startWorkers(world, runs);
   },
 
-  events: ({ concurrency }) => [
-    ...(concurrency === undefined && !isRelease020() ? [changeFormat] : []),
+  events: (seen) => [
+    ...(newestFormat() > 3 ? [pauseTasks(seen)] : []),
+    ...(seen.concurrency === undefined && !isRelease020() ? [changeFormat] : []),
     {
       name: "misleading-failure",
       kind: "operation",
@@ -131,6 +166,7 @@ export const jobs: Feature<Seen> = {
   async settle(world, seen) {
     const { testbed } = world;
     await world.send({ type: "Bill", isOn: false });
+    await resumeTasks(testbed);
     const isOver = async () =>
       (await testbed.list<{ state: string }>("/api/jobs.jsonl")).every((job) => job.state === "handled");
     // A timeout is ignored here, because the checks report the jobs that never end.
@@ -278,6 +314,17 @@ export const jobs: Feature<Seen> = {
         }
       },
       corrupt: (seen) => Object.assign(seen, { concurrency: 0 }),
+    },
+    "a job that is added during a pause waits for its end": {
+      *find(seen, history) {
+        for (const { add, runs } of added(seen, history)) {
+          const sentAt = callOf(history, add)?.sentAt ?? 0;
+          for (const run of runs)
+            if (run.job.type === "Task" && seen.pauses.some(({ from, to }) => from < sentAt && run.beganAt < to))
+              yield finding(run.beganAt, "", run);
+        }
+      },
+      corrupt: ({ pauses }) => pauses.push({ from: 1, to: 1_020 }),
     },
     "a job that is cancelled as not started has never run": {
       find: (seen, history) =>

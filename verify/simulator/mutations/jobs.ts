@@ -85,6 +85,20 @@ const bugs: readonly Mutation[] = [
     mutated: "",
   },
   {
+    name: "offer-ignores-pause",
+    doc: "a job of a paused type begins in the entry that adds it",
+    file: "replicated/jobs/job-decisions.ts",
+    original: "work.paused.has(capability) ? 0 : ",
+    mutated: "",
+  },
+  {
+    name: "pause-not-restored",
+    doc: "a member that restarts has forgotten a pause",
+    file: queue,
+    original: "this.pause([record.capability]);",
+    mutated: "this.pause([]);",
+  },
+  {
     name: "rate-never-used",
     doc: "attempts that begin together count as one for the rate",
     file: rates,
