@@ -1,14 +1,16 @@
+import { existsSync } from "node:fs";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { CLUSTER_SETTINGS } from "./membership.ts";
 import { DEFAULTS, type ProgramOptions, servesHttp } from "./options.ts";
 import { settingsReplacedBy } from "./own-engine.ts";
 import { type SettingName, settingOf } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
-import { cleaned, settingNear } from "./variables.ts";
+import { booleanOf, cleaned, settingNear } from "./variables.ts";
 
 /**
  * Throws `InvalidArgumentError` if a variable's name is close to that of a setting, and the setting is not given in another
- * way. A name that the program or its machine is likely to use for other purposes only gets a warning.
+ * way. A name that the program or its machine is likely to use for other purposes only gets a warning, unless
+ * ignoring it would admit callers that the operator means to refuse.
  */
 export function checkNearMisses(settings: Settings, program: ProgramOptions): void {
   for (const [variable, value] of settings.variables) {
@@ -21,12 +23,23 @@ export function checkNearMisses(settings: Settings, program: ProgramOptions): vo
     const standard = settings.text(name);
     if (standard === value) continue;
     const problem = `${variable} is not a setting: write ${right}. If it has another purpose, set ${right} to an empty value`;
+    if (wouldRestrictAccess(name, cleaned(value), settings)) throw new InvalidArgumentError(problem);
     const isOfBackupScript = name === "backupTo" && /^BACKUP(?!_?T)/i.test(variable);
     const isCommon = COMMON_WORDS.includes(name) || LATER_SETTINGS.includes(name) || isOfBackupScript;
     // The program may have made its own default from the variable, as by reading its file.
     if (standard !== DEFAULTS[name] || (isCommon && !/^HAWSER_/i.test(variable))) settings.warnings.push(problem);
     else throw new InvalidArgumentError(problem);
   }
+}
+
+/**
+ * Whether the value, under the setting's real name, would restrict access. The value tells a misspelling from a program's
+ * own variable, such as `HTTP_JWT_REQUIRED=true` or `HTTP_JWT_PROVIDER=auth0`.
+ */
+function wouldRestrictAccess(name: SettingName, value: string, settings: Settings): boolean {
+  if (name === "httpJwtRequire") return booleanOf(value) === undefined;
+  if (name === "httpJwtProviders") return !value.includes("://") && (value.endsWith(".json") || existsSync(value));
+  return name === "adminLocalOnly" && booleanOf(value) === true && !settings.isOn(name);
 }
 
 /** Whether the setting would have an effect on this server. */

@@ -5,7 +5,7 @@ import { withOptionNames } from "../protocol/shared/option-errors.ts";
 import { keyFileText } from "../security/key-file-text.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { flagOf, type SettingName, settingNames, settingOf } from "./setting-table.ts";
-import { cleaned, shellProblem, variablesOf } from "./variables.ts";
+import { booleanOf, cleaned, shellProblem, variablesOf } from "./variables.ts";
 
 /** Values for settings that neither a flag nor a variable gives, written as on a command line. */
 export type SettingDefaults = Readonly<Partial<Record<SettingName, string | undefined>>>;
@@ -114,7 +114,8 @@ export class Settings {
   isOn(name: SettingName): boolean | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
-    if (/^(1|true|yes|on|0|false|no|off)$/i.test(text)) return /^(1|true|yes|on)$/i.test(text);
+    const value = booleanOf(text);
+    if (value !== undefined) return value;
     throw this.wrong(name, "it must be true or false");
   }
 

@@ -32,6 +32,12 @@ export function cleaned(text: string): string {
   return text.trim().replace(/^(["'])(.*)\1$/, "$2");
 }
 
+/** `undefined` if the text is no word for true or false. */
+export function booleanOf(text: string): boolean | undefined {
+  if (/^(1|true|yes|on)$/i.test(text)) return true;
+  return /^(0|false|no|off)$/i.test(text) ? false : undefined;
+}
+
 /** Why a value looks as if its author expected a shell to expand it; `undefined` if it does not. */
 export function shellProblem(text: string): string | undefined {
   if (/(^|\s)#/.test(text)) return "a comment must have a line of its own";
@@ -76,7 +82,12 @@ const KNOWN: ReadonlySet<string> = new Set(
 );
 const STEMS: ReadonlyMap<string, SettingName> = new Map<string, SettingName>([
   ...settingNames.map((name) => [stemOf(settingOf(name).variable), name] as const),
+  ["ADMINLOCAL", "adminLocalOnly"],
+  ["ADMINLOCALHOSTONLY", "adminLocalOnly"],
   ["BACKUP", "backupTo"],
+  ["HTTPJWTREQUIREDCLAIMS", "httpJwtRequire"],
+  ["HTTPJWTREQUIREMENTS", "httpJwtRequire"],
+  ["JWTREQUIRE", "httpJwtRequire"],
   ["HTTPPORT", "httpPort"],
   ["IDEMPOTENCYTTL", "idempotencyKeptMs"],
 ]);

@@ -77,10 +77,23 @@ describe("a near miss", () => {
     "HTTP_PORT",
     "IDEMPOTENCY_TTL_MS",
     "HTTP_JWT_PROVIDER",
-    "HTTP_JWT_REQUIRED",
     "HTTP_LEGACY_URL",
   ])("%s only gets a warning", (name) => {
     expect(read({ [name]: "x" }).warnings).toEqual([expect.stringContaining(`${name} is not a setting`)]);
+  });
+
+  test.each([
+    ["HTTP_JWT_REQUIRED", "token_use=access,!act", "true"],
+    ["HTTP_JWT_REQUIRES", "email", "1"],
+    ["HTTP_JWT_REQUIREMENTS", "!act", "off"],
+    ["JWT_REQUIRE", "!act", "yes"],
+    ["HTTP_JWT_PROVIDER", "providers.json", "auth0"],
+    ["HTTP_JWT_PROVIDERS_FILE", import.meta.filename, "https://example.com/keys.json"],
+    ["ADMIN_LOCALONLY", "1", "0"],
+    ["ADMIN_LOCAL", "true", "de"],
+  ])("%s is refused if its value would restrict access", (name, restricting, harmless) => {
+    expect(() => read({ [name]: restricting })).toThrow(`${name} is not a setting`);
+    expect(read({ [name]: harmless }).warnings).toHaveLength(1);
   });
 
   test("gets a warning if the program has another default for the setting", () => {
