@@ -12,6 +12,7 @@ import { listenError } from "../network/listen-error.ts";
 import { requestPath } from "../network/request-path.ts";
 import { parseTcpAddress, type TcpAddress } from "../network/tcp-address.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { checkKeyFits } from "../security/tls-pair.ts";
 import { warn } from "../shell/call-safely.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
@@ -49,8 +50,8 @@ export class HttpListener {
   #webSocketPath: string | undefined;
   #isShedding = false;
 
-  /** Throws `InvalidArgumentError`. */
-  constructor({ address, tls }: ListenOptions, answer: Answer) {
+  /** Throws `InvalidArgumentError`. `failed` receives what `answer` throws. */
+  constructor({ address, tls }: ListenOptions, answer: Answer, failed: (error: unknown) => void = warnOfThrown) {
     this.#address = address;
     this.#place = placeOf(address, tls !== undefined);
     checkKeyFits(tls);
@@ -68,7 +69,7 @@ export class HttpListener {
     this.#http.maxConnections = transportLimits.connectionsMax;
     this.#http.on("request", (request, response) => {
       this.#note(request, response);
-      void serve(answer, request, response);
+      void serve(answer, request, response, failed);
     });
     this.#http.on("checkContinue", (request, response) => {
       awaitsContinue(response);
@@ -77,7 +78,7 @@ export class HttpListener {
     if (tls === undefined) return;
     this.#http2 = besideHttp1(this.#http, (request, response) => {
       if (this.#isShedding) http2StreamOf(response)?.session?.close();
-      return answer(request, response);
+      return serve(answer, request, response, failed);
     });
   }
 
@@ -190,11 +191,20 @@ export class HttpListener {
   }
 }
 
-async function serve(answer: Answer, request: IncomingMessage, response: ServerResponse): Promise<void> {
+function warnOfThrown(error: unknown): void {
+  warn(`a handler of HTTP requests threw: ${error instanceof Error ? error.stack : textOfThrown(error)}`);
+}
+
+async function serve(
+  answer: Answer,
+  request: IncomingMessage,
+  response: ServerResponse,
+  failed: (error: unknown) => void,
+): Promise<void> {
   try {
     await answer(request, response);
   } catch (error) {
-    warn(`a handler of HTTP requests threw: ${error instanceof Error ? error.stack : String(error)}`);
+    failed(error);
     if (response.headersSent) response.destroy();
     else response.writeHead(500).end();
   }
@@ -205,7 +215,7 @@ async function serve(answer: Answer, request: IncomingMessage, response: ServerR
  * the options for their time limits, lacks `closeAllConnections`, and has broken upgrades (nodejs/node#59783, #59924).
  */
 function besideHttp1(https: Server, answer: Answer): Http2Connections {
-  const http2 = new Http2Connections((request, response) => void serve(answer, request, response));
+  const http2 = new Http2Connections((request, response) => void answer(request, response));
   const ofHttp1 = https.listeners("secureConnection");
   https.removeAllListeners("secureConnection").on("secureConnection", (socket: TLSSocket) => {
     if (socket.alpnProtocol === "h2") http2.add(socket);

@@ -12,7 +12,7 @@ export function placeOf(error: unknown): { readonly at?: string } {
 }
 
 /** The frames follow the message, which may itself have lines that look like frames. */
-function framesOf({ stack, message }: Error): readonly string[] {
+export function framesOf({ stack, message }: Error): readonly string[] {
   const textAt = typeof stack === "string" ? stack.indexOf(message) : -1;
   const [lines = ""] = /^(?:\n\s+at .+)+/.exec(textAt < 0 ? "" : `${stack}`.slice(textAt + message.length)) ?? [];
   return lines.split(/\n\s+at /).slice(1);

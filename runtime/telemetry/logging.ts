@@ -6,7 +6,7 @@ import { keysLimit } from "../protocol/shared/overload.ts";
 import { loggableMessageOf } from "../protocol/shared/own-errors.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { callSafely, warnOnceOf } from "../shell/call-safely.ts";
-import { placeOf } from "./error-location.ts";
+import { framesOf, placeOf } from "./error-location.ts";
 import { limits } from "./limits.ts";
 import { keptAdvice, loggedText, loggedTimer } from "./logged-text.ts";
 
@@ -27,6 +27,12 @@ export function safeLogger(logger: Logger): Logger {
       (error) => warnOnceOf(logger, LOGGER_THREW, error),
     );
   return { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
+}
+
+/** Describes an error of the program for the log, with its stack. */
+export function loggedError(error: unknown): object {
+  const stack = error instanceof Error ? { stack: framesOf(error) } : {};
+  return { ...classOf(error), message: loggedText(messageOf(error)), ...placeOf(error), ...stack };
 }
 
 const LOGGER_THREW = "the logger threw, and lines of the log are missing";

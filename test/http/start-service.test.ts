@@ -276,3 +276,16 @@ test("a server with two pairs of keys proves the one that a client expects, and 
     await stop();
   }
 });
+
+test("an error in onRequest is logged with its place, and without its secrets", async () => {
+  const error = vi.fn();
+  function webhook(): never {
+    throw new Error("refused with token=hunter2");
+  }
+  const { httpAddress } = await start(await place(), { onRequest: webhook, logger: { ...logger, error } });
+  expect((await fetch(`${httpAddress}/hook`)).status).toBe(500);
+  expect(error.mock.calls[0]?.[0]).toMatchObject({
+    event: "requestFailed",
+    error: { message: "refused with token=(hidden)", at: expect.stringMatching(/webhook .*start-service.test.ts:\d+/) },
+  });
+});

@@ -3,6 +3,14 @@
  * tokens and passwords where something else belongs. Without this the errors would carry them into logs.
  */
 export function withoutSecrets(message: string): string {
+  // `split` puts the matches at the odd positions.
+  return message
+    .split(harmless)
+    .map((part, position) => (position % 2 === 1 ? part : hideSecrets(part)))
+    .join("");
+}
+
+function hideSecrets(message: string): string {
   return message
     .replaceAll(urlCredentials, `//${hidden}@`)
     .replaceAll(behindScheme, (text) => (signsOfNoUrl.test(text) ? hidden : text))
@@ -24,6 +32,12 @@ function hasRandomCase(text: string, share: number): boolean {
 }
 
 const hidden = "(hidden)";
+/**
+ * Matches two things whose punctuation makes them look like keys: a stack frame in a local file, and one of Node's flags for
+ * sizes with its value.
+ */
+const harmless =
+  /( {4}at (?:[^\n(/]{1,200}\(|async )?(?:file:\/\/\/|node:|\/|[A-Z]:\\)[^\n?:]{1,500}(?::[^\n?:]{1,500})??:\d+:\d+\)?|--max-[a-z-]{1,20}-size=(?:\d{1,9}|MIB)\b)/;
 /** Matches `user:password@` in a URL. */
 const urlCredentials = /\/\/[^\s"'/][^\s"']*@/g;
 /** Matches the host of a URL, because people write `tcp://` before a key, too. */

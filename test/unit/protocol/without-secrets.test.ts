@@ -20,6 +20,12 @@ describe("a message", () => {
     expect(message).toMatch(/^address ".*" cannot be used: write it like tcp:\/\/\[::1\]:7000$/);
   });
 
+  test("hides a secret beside a stack frame, and in the URL of one", () => {
+    const frame = "\n    at webhook (file:///srv/my-service/dist/server.js:12:9)";
+    expect(withoutSecrets(`${secretKey}${frame} ${secretKey}${frame}`)).toBe(`(hidden)${frame} (hidden)${frame}`);
+    expect(withoutSecrets("    at https://root:hunter2@example.com/a.js:1:2")).not.toContain("hunter2");
+  });
+
   test("shows none of 20,000 keys", () => {
     const shown = sampleSecretKeys(20_000).filter((key) => withoutSecrets(`"${key}"`).includes(key.slice(8, 24)));
     expect(shown).toEqual([]);
@@ -52,6 +58,13 @@ describe("a message", () => {
     "memberId is a-long-name-of-a-member.in.a.cluster.example.com",
     "give the key by the environment (keyPairFromEnvironment): it is text",
     "frame 7a72616674010300000019b76daa800 is short",
+    "give the server a larger heap with node --max-old-space-size=MIB, because it is full",
+    "set NODE_OPTIONS=--max-semi-space-size=16",
+    "Error: down\n    at webhook (file:///srv/my-service/dist/server.js:12:9)",
+    "    at async file:///srv/node_modules/@scope/package/dist/index.js:1:20",
+    "    at Object.<anonymous> (/srv/my service/app/[id]/(shop)/route.js:3:4)",
+    "    at process.processTicksAndRejections (node:internal/process/task_queues:95:5)",
+    "    at #answer (file:///C:/Users/Bob/my-service/server.js:3:4)",
   ])("without secrets stays as it is: %s", (message) => {
     expect(withoutSecrets(message)).toBe(message);
   });
