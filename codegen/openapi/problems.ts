@@ -17,6 +17,7 @@ export function problemSchema(refusal?: JsonSchema): JsonSchema {
         description: "Whether this request has changed the service.",
       },
       field: { type: "string", description: "The path of the field that is wrong.", examples: ["items[0].count"] },
+      limit: { type: "string", description: "Set if the service is full: the limit that it has reached." },
       ...(refusal && { refusal: { description: "The service's own reason.", ...refusal } }),
     },
     required: ["title", "status", "detail", "code", "outcome"],

@@ -1,4 +1,4 @@
-import { STORAGE_FULL } from "../protocol/server/server-handshakes.ts";
+import { STORAGE_FULL } from "../protocol/shared/full-service.ts";
 import { roughDuration } from "../protocol/shared/rough-duration.ts";
 import type { Loading, ServerStatus } from "../server/monitoring/server-status.ts";
 import type { Readiness } from "./answers.ts";

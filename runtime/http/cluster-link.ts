@@ -57,6 +57,17 @@ export class ClusterLink {
     return gateway;
   }
 
+  /** Like `gateway`, but resolves with `undefined` once the store is known to take no writes, because a session needs one. */
+  async gatewayIfWritable(): Promise<Gateway | undefined> {
+    const isWritable = () => this.#route.commitProblem() === undefined;
+    if (!isWritable()) return undefined;
+    let timer: NodeJS.Timeout | undefined;
+    const unwritable = new Promise<undefined>((resolve) => {
+      timer = setInterval(() => isWritable() || resolve(undefined), RETRY_MS);
+    });
+    return await Promise.race([this.gateway(), unwritable]).finally(() => clearInterval(timer));
+  }
+
   /** Whether the link has a session, or gets one within the time of a probe. */
   async hasSession(): Promise<boolean> {
     this.#opening ??= this.#open();

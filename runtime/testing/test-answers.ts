@@ -1,6 +1,8 @@
 import { refusedError } from "../protocol/client/call-errors.ts";
+import { limitReachedBy } from "../protocol/replicated/limits.ts";
 import type { RunningAttempt, StateEffect } from "../protocol/replicated/state-effect.ts";
 import { RequestError } from "../protocol/shared/errors.ts";
+import { withLimitMark } from "../protocol/shared/full-service.ts";
 import { refusalOf } from "../protocol/shared/refusal.ts";
 import { textOf } from "./test-member.ts";
 
@@ -33,5 +35,6 @@ export function answerTo(effects: readonly StateEffect[], sessionId: string, req
 }
 
 export function refusedBy(what: "command" | "query", cause: unknown): RequestError {
-  return Object.assign(refusedError(what, { type: "InvalidRequest", detail: refusalOf(cause) }), { cause });
+  const detail = withLimitMark(refusalOf(cause), limitReachedBy(cause));
+  return Object.assign(refusedError(what, { type: "InvalidRequest", detail }), { cause });
 }

@@ -1,5 +1,8 @@
-import { runQuery } from "../server/query-run.ts";
+import { Session, type SessionOrigin } from "../replicated/session.ts";
+import { type Asker, runQuery } from "../server/query-run.ts";
+import { NIL_UUID } from "../server/server-handshakes.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
+import { gatewayClient } from "../shared/negotiation.ts";
 import { isBytes } from "../shared/own-bytes.ts";
 import type { StoppingParts } from "./clean-shutdown.ts";
 import type { Answers, MemberCall } from "./member-events.ts";
@@ -33,15 +36,34 @@ export class FollowerQueries {
     if (this.#state === "idle") this.#parts.member.procedures.run(this.#serve());
   }
 
+  /**
+   * Answers a query of a gateway that cannot get a session, because creating one needs a write. A leader does this too. The
+   * state machine sees a session that is not stored, with the nil UUID.
+   */
+  *withoutSession(payload: Uint8Array, caller: string): Procedure<Answers["query"]> {
+    const { member } = this.#parts;
+    const { replicated, isLeader } = member;
+    if (!isLeader && !member.options.engine.hasFollowerBarrier) return undefined;
+    yield* member.ask({ type: isLeader ? "readBarrier" : "followerBarrier" });
+    if (!this.#hasUsableState() || payload.length > sharedLimits.payloadBytesMax) return undefined;
+    const session = new Session(UNSTORED_SESSION, replicated.limits.active);
+    return this.#run(payload, { sessionId: session.sessionId, caller, unstored: session });
+  }
+
   #isAble(): boolean {
-    const { member, guard, snapshots, changes, endpoint } = this.#parts;
+    const { member, endpoint } = this.#parts;
+    if (!member.options.engine.hasFollowerBarrier || member.isLeader) return false;
+    // Only the leader can count the requests of all members.
+    return this.#hasUsableState() && endpoint?.hasTotalRates !== true;
+  }
+
+  #hasUsableState(): boolean {
+    const { member, guard, snapshots, changes } = this.#parts;
     const { service } = member.replicated;
-    if (!member.options.engine.hasFollowerBarrier || member.isLeader || member.phase !== "serving") return false;
+    if (member.phase !== "serving") return false;
     if (guard.divergedIndex !== undefined || guard.hasAccepted || snapshots.isRestoring) return false;
     // A leader would not serve from such a state either.
-    if (service.isRetired || service.owedGap !== undefined || changes.lacksVersion) return false;
-    // Only the leader can count the requests of all members.
-    return endpoint?.hasTotalRates !== true;
+    return !service.isRetired && service.owedGap === undefined && !changes.lacksVersion;
   }
 
   *#serve(): Procedure {
@@ -53,7 +75,7 @@ export class FollowerQueries {
       yield* until(() => barrier.isOver() || member.isStopping, member.now + member.options.limits.followerWaitMaxMs);
       const hasPassed = barrier.outcome !== undefined && "value" in barrier.outcome;
       const mayRun = hasPassed && this.#isAble();
-      for (const { callId, query } of asked) this.#answer(callId, mayRun ? this.#run(query) : undefined);
+      for (const { callId, query } of asked) this.#answer(callId, mayRun ? this.#run(query.payload, query) : undefined);
       if (barrier.isOver()) continue;
       this.#state = "lagging";
       for (const { callId } of this.#waiting.splice(0)) this.#answer(callId, undefined);
@@ -62,9 +84,9 @@ export class FollowerQueries {
     this.#state = "idle";
   }
 
-  #run(query: Query): Answers["query"] {
+  #run(payload: Uint8Array, asker: Asker): Answers["query"] {
     const { member, endpoint } = this.#parts;
-    const { outcome } = runQuery(member.replicated, member, query.payload, query);
+    const { outcome } = runQuery(member.replicated, member, payload, asker);
     // These cases go to the leader: the gateway's client then waits for a locked table, or renews a session that has
     // ended.
     if (!isBytes(outcome) && outcome.type !== "InvalidRequest") return undefined;
@@ -76,3 +98,13 @@ export class FollowerQueries {
     this.#parts.member.emit({ type: "answer", callId, outcome: { value } });
   }
 }
+
+const UNSTORED_SESSION: SessionOrigin = {
+  sessionId: NIL_UUID,
+  nonce: 0n,
+  capabilities: { client: gatewayClient },
+  sessionTimeoutMs: undefined,
+  owner: undefined,
+  sessionIndex: 0,
+  createdAtUnixMs: 0,
+};

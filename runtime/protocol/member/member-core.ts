@@ -246,6 +246,8 @@ export class MemberCore {
     switch (call.type) {
       case "snapshot":
         return { index: yield* snapshots.saveAnswered() };
+      case "sessionlessQuery":
+        return yield* this.#queries.withoutSession(call.payload, call.caller);
       case "upgrade":
         return yield* changes.upgrade(call);
       case "changeVersion":

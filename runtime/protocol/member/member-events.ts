@@ -117,6 +117,8 @@ export type MemberCall =
   | { readonly type: "start" }
   /** A query from this member's gateway, with the gateway's session. The call never fails. */
   | { readonly type: "query"; readonly payload: Uint8Array; readonly sessionId: SessionId; readonly caller: string }
+  /** A query from this member's gateway, which has no session because the store takes no writes. */
+  | { readonly type: "sessionlessQuery"; readonly payload: Uint8Array; readonly caller: string }
   | { readonly type: "snapshot" }
   | {
       readonly type: "upgrade";
@@ -159,6 +161,8 @@ export interface Answers {
   readonly start: undefined;
   /** `undefined`: the leader must answer. */
   readonly query: Uint8Array | (QueryFailure & { readonly type: "InvalidRequest" }) | undefined;
+  /** `undefined`: this member cannot answer now. */
+  readonly sessionlessQuery: Answers["query"];
   readonly snapshot: { readonly index: number };
   readonly upgrade: Upgraded;
   readonly changeVersion: Upgraded;

@@ -23,6 +23,7 @@ import type {
   Transport,
 } from "../../transport/transport.ts";
 import type { Authorize } from "../access.ts";
+import type { ServerStatus } from "../monitoring/server-status.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import { placeOf } from "./listening.ts";
 
@@ -65,6 +66,10 @@ export interface GatewayRoute {
   barrier(): Promise<unknown> | undefined;
   /** @internal Answers a query if this member is a follower and is able to. Returns `undefined` if the leader must answer. */
   queryAsFollower(query: Uint8Array, sessionId: string, caller: string): Promise<Answers["query"]> | undefined;
+  /** @internal Answers a query from this member's state. Resolves with `undefined` if the member cannot do so now. */
+  queryWithoutSession(query: Uint8Array, caller: string): Promise<Answers["query"]>;
+  /** @internal */
+  commitProblem(): ServerStatus["commitProblem"];
   report(report: ServerReport): void;
   /** @internal Called regularly with the reason while the gateway has no connection, and with `undefined` when it has one. */
   noteLink?(problem: string | undefined): void;
@@ -114,6 +119,8 @@ export class GatewayAccess {
     | "isAttemptOver"
     | "barrier"
     | "queryAsFollower"
+    | "queryWithoutSession"
+    | "commitProblem"
   > {
     const { transport, memberId, stateMachine, authorize, onReport } = this.#options;
     const link = transport.linkMembers?.();
