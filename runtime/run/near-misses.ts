@@ -69,6 +69,7 @@ const LATER_SETTINGS: readonly SettingName[] = [
   "httpJwtProviders",
   "httpJwtRequire",
   "httpLegacy",
+  "stopSnapshotTimeoutMs",
 ];
 
 /** Settings with common names: many programs have `DATA_DIR`, `LOGLEVEL` or `JWT_SECRET`. */

@@ -21,6 +21,7 @@ import { type Membership, membershipOf } from "./membership.ts";
 import { logEndpoints } from "./open-listeners.ts";
 import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions } from "./options.ts";
 import { membershipOn } from "./own-engine.ts";
+import type { SettingName } from "./setting-table.ts";
 import { Settings } from "./settings.ts";
 import { WebFront } from "./web-front.ts";
 
@@ -193,17 +194,23 @@ function requestLoggerOf(settings: Settings, { logger }: ProgramOptions): Logger
 }
 
 /**
- * The operator knows the rate and the memory of this deployment, so the settings for idempotency keys override the
+ * The operator knows the rate and the memory of this deployment, so the settings for idempotency keys and limits override the
  * program's options.
  */
 function optionsFrom(settings: Settings, program: ProgramOptions): Partial<ServerOptions> {
-  const [keptMs, bytesMax] = (["idempotencyKeptMs", "idempotencyKeysBytesMax"] as const).map((name) => {
+  const positive = (name: SettingName) => {
     if (settings.number(name) === 0) throw settings.wrong(name, "it must be at least 1");
     return settings.number(name);
-  });
+  };
+  const keptMs = positive("idempotencyKeptMs");
+  let { limits } = program;
+  for (const name of ["idempotencyKeysBytesMax", "stopSnapshotTimeoutMs"] as const) {
+    const value = positive(name);
+    if (value !== undefined) limits = { ...limits, [name]: value };
+  }
   return {
     ...(keptMs !== undefined && { idempotencyKeptMs: keptMs }),
-    ...(bytesMax !== undefined && { limits: { ...program.limits, idempotencyKeysBytesMax: bytesMax } }),
+    limits,
     insecure: settings.isOn("insecure"),
     continuousBackup: continuousBackupOf(settings),
     // `createServer` refuses any other number.

@@ -1,4 +1,4 @@
-import { ownLimit, RAISE_HEAP, type ReplicatedLimits } from "../protocol/replicated/limits.ts";
+import { inheritedLimit, RAISE_HEAP, type ReplicatedLimits } from "../protocol/replicated/limits.ts";
 import { type RowSums, weightOf } from "./row-sums.ts";
 import type { RowText } from "./row-text.ts";
 
@@ -24,7 +24,7 @@ export class DryRunMemory {
   /** Throws if the heap cannot hold this many more bytes of rows. */
   check(limits: ReplicatedLimits, bytes: number): void {
     // A change of version gets twice the usual limit, unless the heap is too small for that.
-    if (limits.tablesBytesMax >= 2 * ownLimit(limits, "tablesBytesMax")) return;
+    if (limits.tablesBytesMax >= 2 * inheritedLimit(limits, "tablesBytesMax")) return;
     const extraBytes = this.#replacedBytes + bytes;
     if (extraBytes <= Math.max(NEGLIGIBLE_BYTES, limits.tablesBytesMax - this.#sums.bytes)) return;
     this.#error = new RangeError(

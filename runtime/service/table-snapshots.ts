@@ -3,6 +3,7 @@ import type { TablesMessage } from "../../generated/tables/messages.ts";
 import { tooLargeFor } from "../protocol/replicated/limits.ts";
 import { ChunkAssembler, partsOf } from "../protocol/shared/chunk-parts.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
+import { STOP_NEEDS_SNAPSHOT } from "../protocol/shared/snapshot-advice.ts";
 import { heapLimitBytes } from "../shell/heap-gauge.ts";
 import { nextTurn } from "../shell/next-turn.ts";
 import { optionsForNewSchema } from "./check-service.ts";
@@ -238,7 +239,7 @@ function decodedRow(
       : "Keep each table and each version in the schema for as long as rows have it, and change a row only in a new version, with since";
     throw new UnreadableTablesError(
       `the schema ${name} cannot read a stored row (${problem}). ${advice}. If the rows were rewritten after this ` +
-        "snapshot, start the former code once and stop it cleanly",
+        `snapshot, start the former code once and stop it cleanly. ${STOP_NEEDS_SNAPSHOT}`,
       { cause },
     );
   }

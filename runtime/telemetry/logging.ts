@@ -4,6 +4,7 @@ import type { ServerReport } from "../protocol/server/server-events.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { keysLimit } from "../protocol/shared/overload.ts";
 import { loggableMessageOf } from "../protocol/shared/own-errors.ts";
+import { MORE_TIME_TO_STOP } from "../protocol/shared/snapshot-advice.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { callSafely, warnOnceOf } from "../shell/call-safely.ts";
 import { framesOf, placeOf } from "./error-location.ts";
@@ -362,8 +363,11 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ index, logFormat }) => ({ index, logFormat }),
   },
   snapshotSkipped: {
-    level: "info",
-    message: "the stop has stored no snapshot, so the next start applies more entries",
+    level: ({ timeoutMs }) => (timeoutMs === undefined ? "info" : "warn"),
+    message: ({ timeoutMs }) =>
+      timeoutMs === undefined
+        ? "the stop has stored no snapshot, so the next start applies more entries"
+        : `the stop has stored no snapshot within ${timeoutMs} ms, so a new release may refuse to start: ${MORE_TIME_TO_STOP}`,
   },
   leaderUnreachable: {
     level: "error",

@@ -40,17 +40,24 @@ function* leave(parts: StoppingParts): Procedure {
   // If the leader stores the snapshots for all members, it must do so before the handover.
   const savesFirst = member.isLeader && notes.isCluster && !engine.savesOnEveryMember;
   let isSaved = true;
+  let hasTimedOut = false;
+  function* saveLast(): Procedure<boolean> {
+    const endsAt = member.now + limits.stopSnapshotTimeoutMs;
+    const isStored = yield* snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
+    hasTimedOut = member.now >= endsAt;
+    return isStored;
+  }
   if (snapshotAtStop && savesFirst) {
     isSaved = yield* snapshots.saveWithin(limits.handOverSnapshotTimeoutMs);
     // Without notes any member may be the last one.
-    if (!isSaved && (notes.areMissing || (yield* isLastMember(parts))))
-      isSaved = yield* snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
+    if (!isSaved && (notes.areMissing || (yield* isLastMember(parts)))) isSaved = yield* saveLast();
   }
   member.tell({ type: "shutdown", successor: yield* handOver(parts) });
   const closed = member.ask({ type: "closeListener" });
   const savesLast = (member.isLeader || engine.savesOnEveryMember) && !savesFirst;
-  if (snapshotAtStop && savesLast) isSaved = yield* snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
-  if (!isSaved) member.report({ type: "snapshotSkipped" });
+  if (snapshotAtStop && savesLast) isSaved = yield* saveLast();
+  if (!isSaved)
+    member.report({ type: "snapshotSkipped", ...(hasTimedOut ? { timeoutMs: limits.stopSnapshotTimeoutMs } : {}) });
   yield* posted;
   yield* outcomeOf(closed);
 }

@@ -3,6 +3,7 @@ import { migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry } from "../replicated/replicated-state.ts";
 import { identityIn } from "../replicated/store-identity.ts";
 import { OPERATOR_SESSION } from "../replicated/system-port.ts";
+import { STOP_NEEDS_SNAPSHOT } from "../shared/snapshot-advice.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberNotes } from "./member-notes.ts";
@@ -129,7 +130,7 @@ export class EntryGuard {
       entry.format === 1
         ? `rename the property version if it is your own data, or ${keep}, or start the former code once with this hawser and stop it cleanly`
         : `start the former code once and stop it cleanly, or ${keep}`;
-    const advice = objection.version > version ? "start the newer code" : remedy;
+    const advice = objection.version > version ? "start the newer code" : `${remedy}. ${STOP_NEEDS_SNAPSHOT}`;
     return new EngineError(
       "ERR_STATE_MACHINE_VERSION",
       `entry ${entry.index} needs version ${objection.version} of the state machine, and this code has ${own}: ${advice}`,
@@ -142,7 +143,7 @@ function divergedError(index: number): EngineError {
     "ERR_DIVERGED",
     `the state machine diverges at entry ${index}: clients got other outcomes. In a cluster with a leader, start ` +
       "this member again, and it gets the leader's state. Otherwise start the code that answered, and stop it " +
-      `cleanly. To continue with this code's decisions and end all sessions, set acceptDivergence: ${index}`,
+      `cleanly. To continue with this code's decisions and end all sessions, set ACCEPT_DIVERGENCE=${index}, or the option acceptDivergence: ${index}`,
   );
 }
 
@@ -150,7 +151,7 @@ function misreadError(index: number, problem: string): EngineError {
   return new EngineError(
     "ERR_STATE_MACHINE_VERSION",
     `this code would misread a command in entry ${index} of the log (${problem}): start the former code once and stop it ` +
-      `cleanly. To continue with this code's reading and end all sessions, set acceptDivergence: ${index}`,
+      `cleanly. ${STOP_NEEDS_SNAPSHOT}. To continue with this code's reading and end all sessions, set ACCEPT_DIVERGENCE=${index}, or the option acceptDivergence: ${index}`,
   );
 }
 

@@ -72,7 +72,7 @@ export class Snapshots {
     const stretch = Math.min(snapshotStretchMax, Math.max(1, this.#stateBytes / limits.snapshotStretchBytes));
     const bytes = Math.min(snapshotBytes * snapshotBytesStretchMax, Math.max(snapshotBytes, this.#stateBytes));
     if (this.#entries < snapshotEntries * stretch && this.#bytes < bytes) return;
-    if (phase === "serving" && now >= this.#restsUntil && this.#isIdle() && this.#maySave)
+    if (phase === "serving" && now >= this.#restsUntil && this.#isIdle() && this.#maySave && !this.#awaitsVersion)
       procedures.start(this.#take());
   }
 
@@ -135,6 +135,12 @@ export class Snapshots {
 
   readonly #isIdle = (): boolean => !this.#isReading;
 
+  /** Whether the leader has yet to activate a version in which this code can write a snapshot. */
+  get #awaitsVersion(): boolean {
+    const { replicated, options } = this.#member;
+    return replicated.appliedIndex > 0 && replicated.service.version < options.versions.oldestVersion;
+  }
+
   get #maySave(): boolean {
     const { phase, isLeader, options } = this.#member;
     if (this.#guard.quarantineError !== undefined || this.isRestoring || phase === "stopped") return false;
@@ -152,7 +158,7 @@ export class Snapshots {
   *#takeRequested(): Procedure {
     const member = this.#member;
     if (member.now < this.#requestDueAt) yield* until(() => member.isStopping, this.#requestDueAt);
-    yield* until(() => member.phase !== "starting" && this.#isIdle());
+    yield* until(() => member.phase !== "starting" && this.#isIdle() && !this.#awaitsVersion);
     this.#isRequested = false;
     if (member.isStopping || member.replicated.appliedIndex === 0 || !this.#maySave) return;
     this.#requestDueAt = member.now + SHORT_MS;

@@ -68,14 +68,17 @@ export function tooLargeFor(heapBytes: number): string {
   return `the stored state does not fit into Node's heap of ${Math.round(heapBytes / MiB)} MiB: ${RAISE_HEAP}`;
 }
 
-/** The value that this member was configured with. The active limits inherit from the member's own. */
-export function ownLimit(active: ReplicatedLimits, name: keyof ReplicatedLimits): number {
+/** The value from which these limits inherit. For the limits of a dry run, it is the one that is active in the log. */
+export function inheritedLimit(active: ReplicatedLimits, name: keyof ReplicatedLimits): number {
   return Reflect.get(Object.getPrototypeOf(active), name);
 }
 
-/** Whether the leader has lowered a limit, as it does when its heap is too small for it. */
-export function isLowered(active: ReplicatedLimits, name: keyof ReplicatedLimits): boolean {
-  return active[name] < ownLimit(active, name);
+/** Whether the leader has lowered a limit below this member's configured value, as it does when its heap is too small. */
+export function isLowered(
+  active: ReplicatedLimits & { readonly configured?: ReplicatedLimits },
+  name: keyof ReplicatedLimits,
+): boolean {
+  return active[name] < (active.configured ?? active)[name];
 }
 
 /**

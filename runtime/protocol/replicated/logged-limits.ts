@@ -30,7 +30,8 @@ export class LoggedLimits {
     // at once.
     this.#first = own === processLimits || Object.getPrototypeOf(own) === processLimits ? FIRST_VALUES : own;
     this.#service = service;
-    this.active = Object.create(own, Object.fromEntries(NAMES.map((name) => [name, getter(name)])));
+    const getters = Object.fromEntries(NAMES.map((name) => [name, getter(name)]));
+    this.active = Object.create(own, { ...getters, configured: { value: own } });
   }
 
   /** The values that this member was configured with. */

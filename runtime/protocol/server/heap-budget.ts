@@ -106,6 +106,11 @@ export class HeapBudget {
     };
   }
 
+  /** Whether the state is larger than a leader with this heap would have let it become. */
+  get isExceeded(): boolean {
+    return PROCESS_BYTES + this.#stateBytes > this.#heapBytes * DRAIN_FRACTION;
+  }
+
   /** The memory limit for watches. Watches are not part of the state, and end with the process. */
   get watchBytesMax(): number {
     return Math.max(this.#heapBytes / 16, this.#sharedCapacity());

@@ -29,6 +29,11 @@ export class LoadGuard {
     return this.#freeBytes < 0 ? "refuse" : "wait";
   }
 
+  /** Whether this much more is expected to fit. Anything is, until the heap is nearly full. */
+  fits(chunkBytes: number): boolean {
+    return this.#freeBytes === undefined || chunkBytes <= this.#freeBytes;
+  }
+
   #freeBytesIfTight(liveBytes: number): number | undefined {
     const share = liveBytes / this.#limitBytes;
     this.#tightCount = share > TIGHT_FRACTION ? this.#tightCount + 1 : 0;

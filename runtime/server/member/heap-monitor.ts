@@ -28,6 +28,7 @@ export class HeapMonitor {
   readonly #machine: StateMachine & { tableSizes?(): TableSizes | undefined };
   readonly #onReport: (report: ServerReport) => void;
   #collection: Collection | undefined = lastCollection();
+  #replay: { readonly guard: LoadGuard; seen: Collection | undefined } | undefined;
   /** The fraction of the usable heap at which the next report is due. */
   #reportAt = FIRST_REPORT_AT;
 
@@ -90,6 +91,23 @@ export class HeapMonitor {
       else yield chunk;
     }
     yield* waiting;
+  }
+
+  /**
+   * Call this before each entry that a start replays. Throws if the heap is nearly full, and the remaining entries would not
+   * fit. Their limits cannot prevent that, because they come from a leader whose heap may have been larger.
+   */
+  checkReplay(entriesLeft: number): void {
+    const collection = lastCollection();
+    this.#replay ??= {
+      guard: new LoadGuard(this.#limitBytes, Math.min(heapUsedBytes(), collection?.liveBytes ?? Infinity)),
+      seen: collection,
+    };
+    const { guard, seen } = this.#replay;
+    this.#replay.seen = collection;
+    guard.next(1, collection === seen ? undefined : collection?.liveBytes);
+    if (!guard.fits(entriesLeft) && this.budget.isExceeded)
+      throw new EngineError("ERR_HEAP_TOO_SMALL", tooLargeFor(this.#limitBytes));
   }
 
   #update(): void {

@@ -452,8 +452,10 @@ export class MemberShell {
     const entry = readLogEntry(stored, this.core.indexBase);
     const tracing = this.#telemetry?.tracing;
     tracing?.applying(entry.index, entry.records);
-    if (this.core.phase === "starting") this.loading.advanced({ step: "replaying" });
-    else this.loading.ended();
+    if (this.core.phase === "starting") {
+      this.loading.advanced({ step: "replaying" });
+      this.#heap.checkReplay((this.#options.engine.committedIndex ?? stored.index) - stored.index);
+    } else this.loading.ended();
     this.commitProblems.clear();
     const { replicated } = this.#state;
     const { version } = replicated.service;

@@ -140,7 +140,7 @@ export async function collectChunks(
     if (byteLength > limits.etcdSnapshotBytesMax) {
       const problem = `the snapshot is longer than ${limits.etcdSnapshotBytesMax} bytes (etcdSnapshotBytesMax)`;
       throw wrongOption("snapshots", (_, the) => {
-        return `${problem}: etcd is not suitable for more; keep snapshots on the members' disks (${the("snapshots")})`;
+        return `${problem}: etcd is not suitable for more; keep snapshots on the members' disks (${the("snapshots")}). The variables for that are SNAPSHOTS, SNAPSHOTS_ADDRESS and SNAPSHOTS_IN_ETCD=false`;
       });
     }
     collected.push(chunk);
