@@ -310,6 +310,27 @@ groups:
           severity: warning
         annotations:
           description: New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For failed_jobs, retry or drop them, or new jobs are refused. For the part heap, start all members with a higher --max-old-space-size.
+      - alert: ServiceIsFull
+        expr: max by (job, problem) (hawser_server_status_problems{problem=~"(tables|jobs|failed_jobs|timers)_full"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          description: Commands that add rows, jobs or timers are refused. hawser status says whether to raise a limit or the heap.
+      - alert: JobsCannotRun
+        expr: max by (job, problem) (hawser_server_status_problems{problem="jobs_cannot_run"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          description: Jobs wait, and no worker takes their type or can read them. hawser status names the type.
+      - alert: ProblemPersists
+        expr: max by (job, problem) (hawser_server_status_problems{severity!="warning"}) == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          description: hawser status has shown this problem for 15 minutes, and says what to do. This also covers problems without an alert of their own.
       - alert: KeysAreRefused
         expr: max by (job) (increase(hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"}[10m]) > 0 or (hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"} > 0 unless hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"} offset 10m))
         for: 0s

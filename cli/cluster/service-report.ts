@@ -1,12 +1,12 @@
 import type { AdminStatus } from "../../runtime/admin/answers.ts";
-import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
+import { type Problem, problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import type { ServerStatus } from "../../runtime/server/monitoring/server-status.ts";
-import { sizeOf } from "../describe.ts";
 import { areOtherStores } from "./admin-client.ts";
 
 /** The answer of an endpoint at `/api/status`. Earlier releases leave parts out. */
 export interface StatusAnswer extends Pick<AdminStatus, "hawserVersion" | "nowUnixMs" | "readiness"> {
   readonly member: AdminStatus["member"] & Partial<Omit<ServerStatus, keyof AdminStatus["member"]>>;
+  readonly problems?: readonly Problem[];
   readonly warnings?: readonly string[];
   readonly service?: AdminStatus["service"];
 }
@@ -26,7 +26,8 @@ export interface ServiceReport {
   readonly hasBackup: boolean;
   readonly backupAgeMs: number | null;
   readonly members: readonly MemberReport[];
-  readonly problems: readonly Problem[];
+  readonly problems: readonly Finding[];
+  readonly warnings: readonly Finding[];
 }
 
 export interface MemberReport {
@@ -40,32 +41,22 @@ export interface MemberReport {
   readonly lagEntries: number | null;
 }
 
-interface Problem {
-  readonly code:
-    | "unreachable"
-    | "unready"
-    | "impaired"
-    | "warning"
-    | "keysFull"
-    | "twoStores"
-    | "noLeader"
-    | "failures"
-    | "migration"
-    | "backup";
-  readonly text: string;
-}
+/** A problem that a member reports, or one that shows only in the comparison of members. */
+type Finding = Pick<Problem, "code" | "text"> & Partial<Pick<Problem, "name" | "severity">>;
 
 /**
  * Combines the answers of all endpoints. The service's state comes from the leader, or else from the member that has
- * applied the most entries.
+ * applied the most entries. `isStrict`: warnings count as problems.
  */
-export function reportOf(asked: readonly Asked[]): ServiceReport {
+export function reportOf(asked: readonly Asked[], isStrict = false): ServiceReport {
   const answers = asked.flatMap((each) => ("answer" in each ? [each.answer] : []));
   const [speaker] = answers.toSorted(
     ({ member: one }, { member: other }) =>
       (other.term ?? -1) - (one.term ?? -1) || other.appliedIndex - one.appliedIndex,
   );
   const { member, service } = speaker ?? {};
+  const findings = [...asked.flatMap(problemsOfMember), ...(speaker ? problemsOfService(speaker, answers) : [])];
+  const isWarning = ({ severity }: Finding) => severity === "warning" && !isStrict;
   return {
     service: member?.identity?.service ?? null,
     storeId: member?.identity?.storeId ?? null,
@@ -78,7 +69,8 @@ export function reportOf(asked: readonly Asked[]): ServiceReport {
     hasBackup: member?.hasContinuousBackup === true,
     backupAgeMs: member?.continuousBackup ? Math.round(member.continuousBackup.ageMs) : null,
     members: asked.map((each) => memberOf(each, speaker)),
-    problems: [...asked.flatMap(problemsOfMember), ...(speaker ? problemsOfService(speaker, answers) : [])],
+    problems: findings.filter((finding) => !isWarning(finding)),
+    warnings: findings.filter(isWarning),
   };
 }
 
@@ -98,30 +90,37 @@ function memberOf(asked: Asked, speaker: StatusAnswer | undefined): MemberReport
   };
 }
 
-function problemsOfMember(asked: Asked): readonly Problem[] {
+function problemsOfMember(asked: Asked): readonly Finding[] {
   if ("error" in asked) return [{ code: "unreachable", text: asked.error }];
-  const { member, readiness, nowUnixMs, warnings = [] } = asked.answer;
-  const problems: Problem[] = [];
-  if (!readiness.ready)
-    problems.push({ code: "unready", text: `${member.memberId} is not ready: ${readiness.reason}` });
-  if (readiness.problem) problems.push({ code: "impaired", text: `${member.memberId}: ${readiness.problem}` });
-  for (const warning of warnings) problems.push({ code: "warning", text: `${member.memberId}: ${warning}` });
-  const { storage } = member;
-  if (storage !== undefined && storage.bytes >= STORAGE_FRACTION_MAX * storage.quotaBytes) {
-    const room = sizeOf(Math.max(0, storage.quotaBytes - storage.bytes));
-    const text = `${member.memberId}: the disk or the quota of its store is nearly full, with ${room} left. Free some space before a restart`;
-    problems.push({ code: "warning", text });
-  }
-  if (nowUnixMs - (member.keyRefusedAtUnixMs ?? 0) < KEYS_FULL_SHOWN_MS)
-    problems.push({
-      code: "keysFull",
-      text: `${member.memberId} has recently refused idempotency keys because their limit is reached`,
-    });
-  return problems;
+  const { member, readiness } = asked.answer;
+  const others = reportedBy(asked.answer, "member")
+    .filter(({ severity }) => severity !== "unready")
+    .map((problem) => ({ ...problem, text: `${member.memberId}: ${problem.text}` }));
+  if (readiness.ready) return others;
+  return [{ code: "unready", text: `${member.memberId} is not ready: ${readiness.reason}` }, ...others];
 }
 
-function* problemsOfService(speaker: StatusAnswer, answers: readonly StatusAnswer[]): Generator<Problem> {
-  const { role, leader, continuousBackup: backup } = speaker.member;
+function reportedBy(answer: StatusAnswer, wanted: Problem["scope"]): readonly Finding[] {
+  const problems = answer.problems ?? problemsOfOlderMember(answer);
+  return problems.filter(({ scope }) => scope === wanted).map(({ scope, ...finding }) => finding);
+}
+
+/** Members of 0.3.0 and earlier send only the facts. */
+function problemsOfOlderMember({ member, service, nowUnixMs, warnings }: StatusAnswer): readonly Problem[] {
+  const { term, leader } = member;
+  return problemsOf({
+    ...member,
+    ...service?.systemTables,
+    leadership: term === null ? { role: "follower", ...(leader !== null && { leader }) } : { role: "leader", term },
+    committedIndex: member.committedIndex ?? undefined,
+    isMigrationStalled: service?.isMigrationStalled ?? false,
+    certificateWarnings: warnings,
+    nowUnixMs,
+  });
+}
+
+function* problemsOfService(speaker: StatusAnswer, answers: readonly StatusAnswer[]): Generator<Finding> {
+  const { role, leader } = speaker.member;
   if (answers.some((one) => answers.some((other) => isOtherStore(one, other))))
     yield { code: "twoStores", text: "the endpoints belong to more than one store" };
   if (role !== "leader") {
@@ -129,27 +128,15 @@ function* problemsOfService(speaker: StatusAnswer, answers: readonly StatusAnswe
       leader === null ? "no member leads" : `the leader ${leader} is not among the members that have answered`;
     yield { code: "noLeader", text };
   }
-  const { failedJobs = 0, failedTimers = 0 } = speaker.service?.systemTables ?? {};
-  if (failedJobs > 0) yield { code: "failures", text: "jobs have failed: hawser jobs --failed shows them" };
-  if (failedTimers > 0) yield { code: "failures", text: "timers have failed: hawser timers --failed shows them" };
-  if (speaker.service?.isMigrationStalled)
-    yield { code: "migration", text: "a migration throws, and the log says why" };
+  yield* reportedBy(speaker, "service");
   const lacking = answers.filter(({ member }) => !member.hasContinuousBackup).map(({ member }) => member.memberId);
   if (lacking.length > 0 && lacking.length < answers.length)
     yield {
       code: "backup",
       text: `nothing is backed up while ${lacking.join(" or ")} leads: set BACKUP_TO there too, with hawser 0.2.0 or later`,
     };
-  if (backup?.problem !== undefined) yield { code: "backup", text: `the backup fails: ${backup.problem}` };
-  else if (backup !== undefined && backup.ageMs > BACKUP_AGE_MAX_MS)
-    yield { code: "backup", text: `the backup is ${roughDuration(backup.ageMs)} behind` };
-  for (const { text } of backup?.warnings ?? []) yield { code: "backup", text: `the backup is at risk: ${text}` };
 }
 
 function isOtherStore({ member: one }: StatusAnswer, { member: other }: StatusAnswer): boolean {
   return areOtherStores({ ...one, ...one.identity }, { ...other, ...other.identity });
 }
-
-const STORAGE_FRACTION_MAX = 0.8;
-const BACKUP_AGE_MAX_MS = 60_000;
-const KEYS_FULL_SHOWN_MS = 600_000;

@@ -12,26 +12,31 @@ export const statusCommand: Command = discreet({
 continuous backup. Give the admin endpoints of all members.
 
 Usage:
-  hawser status URL... [--json]
+  hawser status URL... [--json] [--strict]
 
 Options:
   --json              print one JSON object, in which each problem has a code
+  --strict            count warnings as problems, such as a backup on the disk of the data
   --token-file FILE   the file with the admin token or the operator's, if the endpoints need one. Default: the variable
                       HAWSER_ADMIN_TOKEN, or HAWSER_OPERATOR_TOKEN
   --timeout SECONDS   how long a member may take to answer. Default: 5
 
-Exit codes: 0 all is well; 1 there is a problem; 2 no endpoint has given its status.
+Exit codes: 0 there are at most warnings; 1 there is a problem; 2 no endpoint has given its status.
 
 Example:
   hawser status http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001`,
 
   async run(args, output) {
-    const { values, positionals } = parseOptions("status", args, { ...operatorOptions, json: { type: "boolean" } });
+    const { values, positionals } = parseOptions("status", args, {
+      ...operatorOptions,
+      json: { type: "boolean" },
+      strict: { type: "boolean" },
+    });
     const endpoints = endpointsOf("status", positionals);
     const token = tokenOf(values, "adminToken") ?? tokenOf(values, "operatorToken");
     const timeoutMs = timeoutOf({ timeout: "5", ...values });
     const asked = await Promise.all(endpoints.map((endpoint) => askStatus(endpoint, token, timeoutMs)));
-    const report = reportOf(asked);
+    const report = reportOf(asked, values.strict);
     const hasAnswers = asked.some((each) => "answer" in each);
     if (values.json) output.print(escaped(JSON.stringify(report)));
     else if (hasAnswers) for (const line of linesOf(report)) output.print(escaped(line));
@@ -77,6 +82,7 @@ function linesOf(report: ServiceReport): readonly string[] {
     "",
     ...aligned([["MEMBER", "ENDPOINT", "ROLE", "READY", "HAWSER", "NEWEST VERSION", "ENTRY", "LAG"], ...rows]),
     "",
+    ...report.warnings.map(({ text }) => `warning: ${text}`),
     ...(problems.length === 0 ? ["no problems"] : problems.map(({ text }) => `problem: ${text}`)),
   ];
 }

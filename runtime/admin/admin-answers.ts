@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { createRequire } from "node:module";
+import { problemsOf } from "../server/monitoring/problems.ts";
 import type { Server } from "../server/server.ts";
 import type { PrometheusTelemetry } from "../telemetry/prometheus.ts";
 import type { AdminStatus, MemberStatus, Readiness, SessionsAnswer } from "./answers.ts";
@@ -41,6 +42,8 @@ export class AdminAnswers {
   /** The server's status, with the samples after the one with this number. */
   status(afterSample: number, readiness: Readiness): AdminStatus {
     const intervalMs = limits.adminSampleIntervalMs;
+    const facts = this.#server.problemFacts();
+    const warnings = facts.certificateWarnings ?? [];
     return {
       instanceId: this.#instanceId,
       hawserVersion: this.#hawserVersion,
@@ -48,6 +51,8 @@ export class AdminAnswers {
       nowUnixMs: Date.now(),
       member: this.#memberStatus(),
       readiness,
+      problems: problemsOf(facts),
+      ...(warnings.length > 0 && { warnings }),
       service: serviceAnswer(this.#server.serviceStatus()),
       samples: this.#telemetry ? { intervalMs, series: seriesIds, samples: this.#sampler.after(afterSample) } : null,
     };

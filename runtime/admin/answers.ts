@@ -17,6 +17,10 @@ export interface AdminStatus {
   readonly nowUnixMs: number;
   readonly member: MemberStatus;
   readonly readiness: Readiness;
+  /** @internal Most severe first. */
+  readonly problems?: readonly { readonly severity: string; readonly text: string }[];
+  /** @internal The certificates that expire soon, for `hawser status` of 0.3.0 and earlier. */
+  readonly warnings?: readonly string[];
   readonly service: ServiceAnswer;
   /** The data of the charts; `null` if the endpoint has no telemetry. */
   readonly samples: SamplesAnswer | null;
@@ -140,8 +144,10 @@ export interface Readiness {
   readonly ready: boolean;
   /** Why the member is not ready; `null` if it is. */
   readonly reason: string | null;
-  /** Why commands are not committed at present, or that the clock differs. The member stays ready, because it answers queries. */
+  /** The most severe problem that impairs the member, such as a full disk. The member stays ready, because it answers queries. */
   readonly problem?: string;
+  /** The names of all problems that leave the member ready, if there are any. */
+  readonly problems?: readonly string[];
 }
 
 /** The answer of `/healthz`. Like that of `/readyz`, it contains no names. */

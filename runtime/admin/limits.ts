@@ -24,8 +24,6 @@ export class AdminLimits {
   readonly adminTokenCharactersMin: number = 16;
   /** Greatest number of characters in a token. This many fit into a request's headers. */
   readonly adminTokenCharactersMax: number = 512;
-  /** Number of committed entries that a member may have yet to apply and still count as ready. */
-  readonly adminReadyLagEntriesMax: number = 100;
   /** Time between two samples of the metrics for the charts. */
   readonly adminSampleIntervalMs: number = 2_000;
   /** Number of samples that are kept: ten minutes, in less than 200 KB. */

@@ -1,3 +1,4 @@
+import { problemsOf } from "../server/monitoring/problems.ts";
 import type { Server } from "../server/server.ts";
 import type { Health, Readiness } from "./answers.ts";
 import { type Answer, json } from "./http-answer.ts";
@@ -7,8 +8,6 @@ import { readinessOf } from "./readiness.ts";
 export class Probes {
   /** Whether the member is about to stop. It still serves, while load balancers learn that it is not ready. */
   isLeaving = false;
-  /** Returns problems that leave the member ready. Only `/api/status` shows them, because probes need no token. */
-  warnings = (): readonly string[] => [];
   readonly #server: Server;
   readonly #isLinked: (() => Promise<boolean>) | undefined;
 
@@ -35,10 +34,10 @@ export class Probes {
 
   async readiness(): Promise<Readiness> {
     if (this.isLeaving) return { ready: false, reason: "the server is about to stop" };
-    const status = this.#server.status();
-    const readiness = readinessOf(status);
-    if (!readiness.ready || status.leadership.role === "leader") return readiness;
+    const facts = this.#server.problemFacts();
+    const readiness = readinessOf(problemsOf(facts));
+    if (!readiness.ready || facts.leadership.role === "leader") return readiness;
     // Otherwise the first callers of a new member would be the ones who find out that its link does not work.
-    return (await this.#isLinked?.()) === false ? readinessOf({ ...status, isCutOff: true }) : readiness;
+    return (await this.#isLinked?.()) === false ? readinessOf(problemsOf({ ...facts, isCutOff: true })) : readiness;
   }
 }

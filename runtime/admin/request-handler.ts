@@ -126,9 +126,7 @@ export class RequestHandler {
   async #status(parameters: URLSearchParams): Promise<Answer> {
     const after = parameters.get("after") ?? "0";
     if (!/^\d{1,15}$/.test(after)) return refusal(400, "after must be the number of a sample, or 0");
-    const status = this.#answers.status(Number(after), await this.#probes.readiness());
-    const warnings = this.#probes.warnings();
-    return json(200, warnings.length === 0 ? status : { ...status, warnings });
+    return json(200, this.#answers.status(Number(after), await this.#probes.readiness()));
   }
 
   async #sessions(parameters: URLSearchParams, isWanted: () => boolean): Promise<Answer | undefined> {

@@ -105,7 +105,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
         logger,
       });
       probes = web?.serve(server, requestLoggerOf(settings, options)) ?? new Probes(server);
-      probes.warnings = () => credentials.certificates.ending().map(({ text }) => text);
+      server.certificateWarnings = () => credentials.certificates.ending().map(({ text }) => text);
       admin = await startAdmin({ server, telemetry, probes, logger: log }, settings);
       credentials.certificates.watch(membership.memberId, checkObservation({ telemetry: telemetries }, {}).telemetry);
     } catch (error) {

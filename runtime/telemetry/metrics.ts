@@ -18,7 +18,7 @@ export interface Metric {
   readonly description: string;
   /**
    * The attributes that distinguish the metric's series, each with all of its possible values. An empty list stands for
-   * the names in a service's schema, or for the statuses of HTTP.
+   * the names in a service's schema, for the names of problems, or for the statuses of HTTP.
    */
   readonly attributes: Readonly<Record<string, readonly string[]>>;
 }

@@ -422,6 +422,13 @@ export const serverMetrics = {
  * The metrics that 0.2.0 lacks. They are optional in `Catalogue`, so that programs which build a `Catalogue` still compile.
  */
 export const laterServerMetrics = {
+  "hawser.server.status.problems": {
+    kind: "gauge",
+    unit: "{problem}",
+    description:
+      "1 while this member has the problem, else 0. These are the problems that hawser status, /readyz and the admin page show, by their names.",
+    attributes: { problem: [] as readonly string[], severity: ["unready", "impaired", "problem", "warning"] },
+  },
   "hawser.server.backup.warnings": {
     kind: "gauge",
     unit: "{warning}",

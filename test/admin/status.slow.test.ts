@@ -78,6 +78,8 @@ test("the newest leader speaks for the service, and lag counts from its entry", 
     members: [{ lagEntries: 6 }, { lagEntries: 0 }, { lagEntries: 1 }],
     problems: [{ code: "backup" }],
   });
+  const firstBackup = { continuousBackup: { ageMs: 0, warnings: [{ kind: "was_empty", text: "it was empty" }] } };
+  expect(reportOf([said("b", 2, 10, firstBackup)])).toMatchObject({ problems: [], warnings: [{ code: "backup" }] });
   const partly = reportOf([said("b", 2, 10, { hasContinuousBackup: true }), follower]);
   expect(partly.problems).toEqual([{ code: "backup", text: expect.stringContaining("while c leads") }]);
   expect(reportOf([follower])).toMatchObject({ timeAheadMs: null, problems: [{ code: "noLeader" }] });
@@ -120,6 +122,12 @@ test("it shows a disk that is nearly full, and a backup on the disk of the data"
   const { url, run } = await startClub({ engine, continuousBackup: { to: at("archive") } });
   await run(() => {});
   await expect.poll(async () => (await status(url)).printed).toContain("is on the disk of the data");
+  expect(await status(url)).toMatchObject({ code: 0, printed: expect.stringMatching(/warning: .*\nno problems$/) });
+  const strict = await status(url, "--strict", "--json");
+  expect([strict.code, JSON.parse(strict.printed)]).toMatchObject([
+    1,
+    { problems: [{ code: "backup" }], warnings: [] },
+  ]);
   const figures = engine.figures?.() ?? {};
   expect((await status(url)).printed).not.toContain("nearly full");
   engine.figures = () => ({ ...figures, storageQuotaBytes: figures.storageBytes });

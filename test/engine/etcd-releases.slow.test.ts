@@ -18,6 +18,7 @@ import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cl
 import { decodeFileMessage } from "../../generated/member-snapshots/codec.ts";
 import { readinessOf } from "../../runtime/admin/readiness.ts";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
+import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 
 // Tests new releases of a state machine, and members that diverge, on three servers.
@@ -71,7 +72,10 @@ describeWithEtcd("releases on a cluster", () => {
 
     test("a follower without a version that has diverged is not ready, does not lead, and passes nothing on", async () => {
       const { cluster, wrong } = await withDivergedMember(place);
-      expect(readinessOf(wrong.status())).toEqual({ ready: false, reason: expect.stringContaining("has diverged") });
+      expect(readinessOf(problemsOf(wrong.problemFacts()))).toEqual({
+        ready: false,
+        reason: expect.stringContaining("has diverged"),
+      });
       await cluster.stop("b");
       await cluster.stop("a");
       // A vacant leadership is claimed within a tenth of the election timeout.

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -12,6 +12,7 @@ import { freePort } from "../support/child-server.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { useRegistry } from "../support/registry.ts";
+import { runHawser } from "../support/run-hawser.ts";
 import { ServiceProcess } from "../support/running-service.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -67,6 +68,11 @@ async function podsOf(name: string) {
   const archive = { BACKUP_TO: join(folder, "archive"), BACKUP_SAME_DISK: "1" };
   const settings = { ...Object.fromEntries(lines.map((line) => line.split("="))), ...archive };
   const ports = await Promise.all(Array.from({ length: spec.replicas }, () => freePort()));
+  const snapshotPorts = await Promise.all(ports.map(() => freePort()));
+  expect(container.volumeMounts).toContainEqual({
+    name: spec.volumeClaimTemplates[0].metadata.name,
+    mountPath: "/state",
+  });
   const envs = ports.map((port, at) => {
     const env: NodeJS.ProcessEnv = {
       ...settings,
@@ -76,18 +82,23 @@ async function podsOf(name: string) {
     for (const { name, value = `my-service-${at}` } of container.env) {
       env[name] = (name === "ETCD" ? etcd : `${value}`)
         .replace("/etc/my-service", secrets)
+        .replace(/^\/state/, join(folder, `volume-${at}`))
+        // Kubernetes expands only variables that come earlier in the list.
+        .replace(/\$\((\w+)\)/g, (reference, variable) => env[variable] ?? reference)
+        .replace(`my-service-${at}.${spec.serviceName}:7100`, `127.0.0.1:${snapshotPorts[at]}`)
+        .replace("0.0.0.0:7100", `127.0.0.1:${snapshotPorts[at]}`)
         .replace("0.0.0.0:7000", `127.0.0.1:${port}`)
         .replace("0.0.0.0:7001", "127.0.0.1:0")
         .replace(new RegExp(`my-service-(\\d)\\.${spec.serviceName}:7000`, "g"), (_, pod) => `127.0.0.1:${ports[pod]}`);
     }
     return env;
   });
-  const launch = (env: NodeJS.ProcessEnv) =>
-    new ServiceProcess([...sourceFlags, join(template, "src/server.ts")], env, folder);
+  const launch = (env: NodeJS.ProcessEnv, project = template) =>
+    new ServiceProcess([...sourceFlags, join(project, "src/server.ts")], env, folder);
   const authorization = readFileSync(join(secrets, "users"), "utf8").trim().replace("alice", "Bearer");
-  async function add(pod: ServiceProcess): Promise<unknown> {
+  async function add(pod: ServiceProcess, item = "a"): Promise<unknown> {
     const headers = { authorization, "content-type": "application/json" };
-    const options = { method: "POST", headers, body: '{"item":"a","count":1}' };
+    const options = { method: "POST", headers, body: JSON.stringify({ item, count: 1 }) };
     const { httpAddress, adminAddress } = await pod.serving();
     await expect.poll(async () => (await fetch(`${adminAddress}/readyz`)).status).toBe(200);
     return ((await (await fetch(`${httpAddress}/commands/Add`, options)).json()) as { count: unknown }).count;
@@ -97,11 +108,106 @@ async function podsOf(name: string) {
   return { container, envs, launch, add, emptyStore };
 }
 
+/** Two releases of a service whose command `Add` stores 5 MB for the item "large". Release 2 counts in hundreds. */
+async function twoReleases(): Promise<readonly [string, string]> {
+  const folder = mkdtempSync(join(root, "test/tmp-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [first, second] = [join(folder, "1"), join(folder, "2")];
+  mkdirSync(join(first, "src"), { recursive: true });
+  await release(first, "", 1);
+  cpSync(first, second, { recursive: true });
+  await release(second, ", note: string?", 100);
+  return [first, second];
+}
+
+async function release(project: string, moreFields: string, factor: number): Promise<void> {
+  const schema = join(project, "schema.yaml");
+  writeFileSync(
+    schema,
+    `service: stock
+caller: { role: Role }
+types: { Role: { enum: [Admin] } }
+tables: { blobs: { fields: { n: int, text: string${moreFields} }, key: n } }
+commands: { Add: { args: { item: string, count: int }, returns: { Done: { count: int } } } }
+`,
+  );
+  writeFileSync(
+    join(project, "src/server.ts"),
+    `import { run, service } from "./generated/server.ts";
+function Add({ item }, { tables: { blobs } }) {
+  for (let left = item === "large" ? 100 : 0; left > 0; left--) blobs.put({ n: blobs.size, text: "x".repeat(50_000) });
+  return { count: blobs.size * ${factor} };
+}
+await run(service({ allow: { Add: () => true }, commands: { Add } }));
+`,
+  );
+  const generate = ["generate", schema, "--out", join(project, "src/generated"), "--import-extension", ".ts"];
+  for (const args of [["release", schema], generate]) {
+    const { exitCode, printed } = await runHawser(args);
+    expect(exitCode, printed).toBe(0);
+  }
+}
+
+describeWithEtcd("three servers with more than 64 MiB", () => {
+  test("report failing snapshots without volumes; with the manifest's, they take a release and restore themselves", async () => {
+    const { envs, launch, add, emptyStore } = await podsOf("three-servers");
+    const [first, second] = await twoReleases();
+    const tokenFile = `${envs[0]?.["HAWSER_OPERATOR_TOKEN_FILE"]}`;
+    const headers = { authorization: `Bearer ${readFileSync(tokenFile, "utf8").trim()}` };
+    const withoutVolume = (env: NodeJS.ProcessEnv) =>
+      Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith("SNAPSHOTS")));
+    // No load balancer has to notice a stop here.
+    for (const env of envs) env["SHUTDOWN_DELAY_MS"] = "0";
+    let pods = envs.map((env) => launch(withoutVolume(env), first));
+    const urls = () => Promise.all(pods.map(async (pod) => (await pod.serving()).adminAddress));
+    const status = async () => (await runHawser(["status", ...(await urls()), "--token-file", tokenFile])).printed;
+    async function stopAndStart(project: string, changes: NodeJS.ProcessEnv = {}): Promise<void> {
+      expect(await Promise.all(pods.map((pod) => pod.end("SIGTERM")))).toEqual([0, 0, 0]);
+      pods = await Promise.all(envs.map((env) => restarting(() => launch({ ...env, ...changes }, project))));
+    }
+
+    for (let round = 0; round < 5; round++) for (const pod of pods) await add(pod, "large");
+    for (const url of await urls()) await fetch(`${url}/api/snapshot`, { method: "POST", headers });
+    expect(await status()).toMatch(/problem: my-service-\d: snapshots fail/);
+    expect(JSON.stringify(pods.map(({ log }) => log))).toContain(
+      "SNAPSHOTS, SNAPSHOTS_ADDRESS and SNAPSHOTS_IN_ETCD=false",
+    );
+    for (const [at, env] of [...envs.entries()].reverse()) {
+      await pods[at]?.end("SIGTERM");
+      pods[at] = launch(env, first);
+      expect(await add(pods[at])).toBe(1_500);
+    }
+
+    await stopAndStart(second);
+    for (const pod of pods) await expect.poll(() => add(pod)).toBe(150_000);
+    await expect.poll(status).toContain("no problems");
+    expect(pods.flatMap(({ log }) => log).filter(({ event }) => event === "snapshotFailed")).toEqual([]);
+
+    await stopAndStart(second, { CREATE_UNTIL: "2026-01-01T00:00:00Z", ...emptyStore("lost") });
+    for (const pod of pods) expect(await add(pod)).toBe(150_000);
+    await expect.poll(status).toContain("no problems");
+  }, 400_000);
+});
+
+/** Starts a pod again if it exits, as Kubernetes does. A member whose own snapshot is too old fetches one at its second start. */
+async function restarting(launch: () => ServiceProcess): Promise<ServiceProcess> {
+  for (let attempt = 1; ; attempt++) {
+    const pod = launch();
+    try {
+      await pod.serving();
+      return pod;
+    } catch (error) {
+      console.log("RESTART", error);
+      if (attempt === 3) throw error;
+    }
+  }
+}
+
 describeWithEtcd("as processes on loopback", () => {
   test.each(manifests)("the pods of %s pass their probes, serve a user, and show their status", async (name) => {
     const { container, envs, launch, add } = await podsOf(name);
     const endpoints: string[] = [];
-    for (const pod of envs.map(launch)) {
+    for (const pod of envs.map((env) => launch(env))) {
       const { adminAddress } = await pod.serving();
       endpoints.push(adminAddress);
       for (const probe of ["startupProbe", "livenessProbe", "readinessProbe"]) {
@@ -118,7 +224,7 @@ describeWithEtcd("as processes on loopback", () => {
 
   test.each(manifests)("the pods of %s restore a lost store once, and never begin empty later", async (name) => {
     const { envs, launch, add, emptyStore } = await podsOf(name);
-    const first = envs.map(launch);
+    const first = envs.map((env) => launch(env));
     for (const pod of first) await add(pod);
     for (const pod of first) await pod.end("SIGTERM");
 

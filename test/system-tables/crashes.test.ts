@@ -4,6 +4,7 @@ import type { ServerOptions, ServerReport } from "hawser/server";
 import type { Passes } from "hawser/service";
 import { describe, expect, test, vi } from "vitest";
 import { readinessOf } from "../../runtime/admin/readiness.ts";
+import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { build, count, type Own, schemaOf, type Types } from "../support/club.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { newDirectory, type ServedClub, serve, TOKEN } from "./served-club.ts";
@@ -87,13 +88,13 @@ describe("a stalled migration", async () => {
     vi.stubEnv("HAWSER_OPERATOR_TOKEN", TOKEN);
     const reports: ServerReport[] = [];
     const club = await stalled({ onReport: (report) => reports.push(report) });
-    expect(readinessOf(club.server.status())).toMatchObject({
+    expect(readinessOf(problemsOf(club.server.problemFacts()))).toMatchObject({
       ready: true,
       problem: expect.stringContaining("has stalled"),
     });
     for (const flags of [["--try"], []])
       expect(await runHawser(["upgrade", club.url, "--to", "1", ...flags])).toMatchObject({ exitCode: 0 });
-    expect(readinessOf(club.server.status()).problem).toBeUndefined();
+    expect(readinessOf(problemsOf(club.server.problemFacts())).problem).toBeUndefined();
     await club.run(({ tables }) => tables.counts.put(count(1)));
     expect(reports.filter((report) => "version" in report && report.version === 2).map(({ type }) => type)).toEqual([
       "versionChanged",

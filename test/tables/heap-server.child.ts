@@ -1,8 +1,10 @@
 /** Serves `heap.yaml` from a directory: `heap-server.child.ts GENERATED DIRECTORY`. It stops when its input ends. */
+
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { limits, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
+import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { additions, heapService } from "./heap-service.ts";
 
 const [generated = "", directory = ""] = process.argv.slice(2);
@@ -11,6 +13,7 @@ Object.assign(limits, { workPendingMax: Number.POSITIVE_INFINITY });
 let order = "";
 const stateMachine = heapService(definition, (context) => {
   const { blobs } = context.tables;
+  if (order === "back adding") for (let id = 0; id < 100_000; id++) additions["orders"]?.(id, context);
   if (order === "back reading") blobs.range();
   if (order === "back replacing") for (let id = 0; id < blobs.size; id++) additions["otherBlobs"]?.(id, context);
 });
@@ -28,6 +31,7 @@ for await (const line of process.stdin) {
   order = String(line).trim();
   if (order.startsWith("back"))
     await server.upgrade({ version: 1 }).catch((error: Error) => console.log(`refused ${error.message}`));
+  if (order === "problems") for (const { text } of problemsOf(server.problemFacts())) console.log(text);
   if (order === "view") view = stateMachine.snapshotView?.({ version: 2 });
   if (order === "hash") {
     const hash = createHash("sha256");

@@ -85,6 +85,7 @@ test.each([
     expect(first.child.lines).not.toContain("report stateMachineError");
     expect(real).toBeGreaterThan(0.45 * HEAP_MIB * MiB);
     expect(real).toBeLessThan(1.05 * counted);
+    expect(await first.order("problems")).toContainEqual(expect.stringMatching(/full: .*--max-old-space-size/));
     await first.stop();
 
     const second = await start(directory);
@@ -229,4 +230,27 @@ test("a trial that would exhaust the heap refuses the version, and long rows go 
     );
   }
   expect(await order("back")).toContain("report versionChanged");
+}, 180_000);
+
+test("a dry run that adds too many rows blames the heap, and passes with a larger one", async () => {
+  const directory = newStore();
+  const first = await start(directory, 64);
+  await first.add("blobs", 0, 1);
+  expect(await first.order("back adding")).toContainEqual(expect.stringMatching(/^refused .*--max-old-space-size/));
+  await first.stop();
+  expect(await (await start(directory, 512)).order("back adding")).toContain("report versionChanged");
+}, 180_000);
+
+test("a log that does not fit into the heap is refused, and a larger heap replays it", async () => {
+  const directory = newStore();
+  const first = await start(directory, 512);
+  for (let id = 0; id < 400_000; id += 500) await first.add("orders", id, 500);
+  await first.child.kill();
+  const small = launch(directory, 80);
+  expect([await small.ended(), small.errors]).toEqual([
+    { code: 1, signal: null },
+    expect.stringContaining("ERR_HEAP_TOO_SMALL"),
+  ]);
+  const { client } = await start(directory, 512);
+  expect(await client.query({ type: "GetSizes", page: 0 })).toMatchObject({ rows: 400_000 });
 }, 180_000);

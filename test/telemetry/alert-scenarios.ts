@@ -646,7 +646,26 @@ export const alertScenarios: readonly AlertScenario[] = [
     heardAt: [12, 14],
     silentAt: [9, 10.5, 16],
   },
+  listed("ServiceIsFull", "tables_full", "impaired"),
+  listed("JobsCannotRun", "jobs_cannot_run", "problem"),
+  listed("ProblemPersists", "snapshots_fail", "impaired"),
 ];
+
+/** `hawser status` shows a problem for half an hour, and a warning all the time. */
+function listed(alert: string, problem: string, severity: string): AlertScenario {
+  const series = (labels: string) => `hawser_server_status_problems{job="kv",member="a",${labels}}`;
+  return {
+    alert,
+    title: `the list of problems has ${problem}`,
+    series: {
+      [series('problem="backup_same_disk",severity="warning"')]: level([45, 1]),
+      [series(`problem="${problem}",severity="${severity}"`)]: level([5, 0], [30, 1], [10, 0]),
+    },
+    labels: { job: "kv", problem },
+    heardAt: [21, 34],
+    silentAt: [4, 36],
+  };
+}
 
 /** One of two members has a problem for half an hour, while the other one leads. */
 function lasting(alert: string, problem: string, labels: AlertScenario["labels"] = {}): AlertScenario {

@@ -404,6 +404,33 @@ export const alerts: readonly Alert[] = [
       "New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For failed_jobs, retry or drop them, or new jobs are refused. For the part heap, start all members with a higher --max-old-space-size.",
   },
   {
+    name: "ServiceIsFull",
+    severity: "critical",
+    metric: "hawser.server.status.problems",
+    expression:
+      'max by (job, problem) (hawser_server_status_problems{problem=~"(tables|jobs|failed_jobs|timers)_full"}) == 1',
+    for: "1m",
+    meaning:
+      "Commands that add rows, jobs or timers are refused. hawser status says whether to raise a limit or the heap.",
+  },
+  {
+    name: "JobsCannotRun",
+    severity: "warning",
+    metric: "hawser.server.status.problems",
+    expression: 'max by (job, problem) (hawser_server_status_problems{problem="jobs_cannot_run"}) == 1',
+    for: "5m",
+    meaning: "Jobs wait, and no worker takes their type or can read them. hawser status names the type.",
+  },
+  {
+    name: "ProblemPersists",
+    severity: "warning",
+    metric: "hawser.server.status.problems",
+    expression: 'max by (job, problem) (hawser_server_status_problems{severity!="warning"}) == 1',
+    for: "15m",
+    meaning:
+      "hawser status has shown this problem for 15 minutes, and says what to do. This also covers problems without an alert of their own.",
+  },
+  {
     name: "KeysAreRefused",
     severity: "critical",
     metric: "hawser.server.shares.refused",

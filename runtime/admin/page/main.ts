@@ -4,7 +4,7 @@ import { Connection, TokenNeeded } from "./connection.ts";
 import { element, found } from "./element.ts";
 import { formatDuration, formatTime } from "./format.ts";
 import { MemberHead } from "./member-head.ts";
-import { ProblemList, problemsOf } from "./problem-list.ts";
+import { ProblemList, sentencesOf } from "./problem-list.ts";
 import { ServiceSection } from "./service-section.ts";
 import { SessionsTable } from "./sessions-table.ts";
 import { offerThemes } from "./theme.ts";
@@ -27,7 +27,7 @@ class Page {
   readonly #trouble = new ProblemList(found("trouble", HTMLElement), this.#charts, () => this.#sessions.showFull());
   #instanceId: string | undefined;
   #readiness: Readiness = { ready: true, reason: null };
-  #serviceProblems: readonly string[] = [];
+  #problems: readonly string[] = [];
   #timer: number | undefined;
   #isAsking = false;
   /** When the server last answered, by this machine's clock; `undefined` while it answers. */
@@ -82,7 +82,7 @@ class Page {
     this.#head.show(status);
     this.#service.show(status);
     this.#readiness = status.readiness;
-    this.#serviceProblems = problemsOf(status.service);
+    this.#problems = sentencesOf(status);
     if (status.samples === null) this.#withoutTelemetry();
     else this.#charts.add(status.samples);
     this.#loading.hidden = true;
@@ -90,7 +90,7 @@ class Page {
     this.#content.hidden = false;
     this.#parts.hidden = false;
     await Promise.all([this.#sessions.refresh(), this.#service.refreshFailures()]);
-    this.#trouble.show(this.#readiness, this.#sessions.full, this.#serviceProblems);
+    this.#trouble.show(this.#readiness, this.#sessions.full, this.#problems);
   }
 
   #withoutTelemetry(): void {
@@ -136,7 +136,7 @@ class Page {
     if (elapsed === null || this.#goneSince === undefined) return;
     elapsed.textContent = `, for ${formatDuration(Date.now() - this.#goneSince)}`;
     this.#charts.age();
-    this.#trouble.show(this.#readiness, this.#sessions.full, this.#serviceProblems);
+    this.#trouble.show(this.#readiness, this.#sessions.full, this.#problems);
   }
 }
 

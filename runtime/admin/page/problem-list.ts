@@ -1,4 +1,4 @@
-import type { Readiness, ServiceAnswer } from "../answers.ts";
+import type { AdminStatus, Readiness } from "../answers.ts";
 import type { SeriesId } from "../series.ts";
 import type { Charts } from "./charts.ts";
 import { element } from "./element.ts";
@@ -19,19 +19,17 @@ export class ProblemList {
   }
 
   /** `full`: number of full sessions. */
-  show({ reason, problem }: Readiness, full: number, ofService: readonly string[]): void {
+  show({ reason }: Readiness, full: number, problems: readonly string[]): void {
     const signs = this.#signs();
-    const shown = JSON.stringify([reason, problem, full, ofService, signs]);
+    const shown = JSON.stringify([reason, full, problems, signs]);
     // If the list has not changed, its elements are kept, with the user's focus and selection.
     if (shown === this.#shown) return;
     this.#shown = shown;
     const items = signs.map(({ text, when }) =>
       element("li", {}, `${text} `, element("span", { class: "when" }, when)),
     );
-    items.unshift(...ofService.map((text) => element("li", {}, text)));
+    items.unshift(...problems.map((text) => element("li", {}, text)));
     if (full > 0) items.unshift(this.#fullSessions(full));
-    if (problem !== undefined)
-      items.unshift(element("li", {}, `${problem.charAt(0).toUpperCase()}${problem.slice(1)}.`));
     if (reason !== null) items.unshift(element("li", {}, `Not ready: ${reason}.`));
     this.#list.replaceChildren(...(items.length > 0 ? items : [element("li", { class: "none" }, this.#calm())]));
   }
@@ -61,15 +59,13 @@ export class ProblemList {
   }
 }
 
-/** The problems that a service retains until they are fixed. */
-export function problemsOf({ systemTables, isMigrationStalled }: ServiceAnswer): readonly string[] {
-  const failed = (noun: string, count = 0) =>
-    count === 0 ? [] : [count === 1 ? `1 ${noun} has failed.` : `${formatNumber(count)} ${noun}s have failed.`];
-  return [
-    ...(isMigrationStalled ? ["A migration is stalled. Its error is among the failed timers."] : []),
-    ...failed("job", systemTables?.failedJobs),
-    ...failed("timer", systemTables?.failedTimers),
-  ];
+/** The member's problems as sentences. Its readiness gives the reason why it is not ready. */
+export function sentencesOf({ problems = [] }: AdminStatus): readonly string[] {
+  return problems
+    .filter(({ severity }) => severity !== "unready")
+    .map(({ severity, text }) =>
+      severity === "warning" ? `Warning: ${text}.` : `${text.charAt(0).toUpperCase()}${text.slice(1)}.`,
+    );
 }
 
 interface Sign {

@@ -117,6 +117,10 @@ export class MemberCore {
     return this.#member.indexBase;
   }
 
+  get hasSnapshotFailed(): boolean {
+    return this.#parts.snapshots.hasFailed;
+  }
+
   get divergedIndex(): number | undefined {
     return this.#parts.guard.divergedIndex;
   }

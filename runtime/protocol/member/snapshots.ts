@@ -33,6 +33,7 @@ export class Snapshots {
   /** The last entry that has changed the state, and the last one that a stored snapshot is known to contain. */
   #changedIndex = 0;
   #savedIndex = 0;
+  #hasFailed = false;
   #isLeaving = false;
   #isRequested = false;
   /** The next requested snapshot is not taken before this instant. */
@@ -46,6 +47,11 @@ export class Snapshots {
     this.#commits = commits;
   }
 
+  /** Whether this member is responsible for snapshots, and could not store its last one. */
+  get hasFailed(): boolean {
+    return this.#hasFailed && this.#maySave;
+  }
+
   /** Notes that an entry of this length was applied, and has changed the state. */
   changed(byteLength: number): void {
     this.#entries += 1;
@@ -56,6 +62,7 @@ export class Snapshots {
   /** Begins to count again, because the present state is that of a snapshot. */
   restored(): void {
     this.isRestoring = false;
+    this.#hasFailed = false;
     this.#entries = 0;
     this.#bytes = 0;
     this.#savedIndex = this.#member.replicated.appliedIndex;
@@ -179,10 +186,14 @@ export class Snapshots {
     const outcome = yield* outcomeOf(this.#read(request));
     this.#restsUntil = member.now + Math.max(0, member.now - began - SHORT_MS);
     if ("value" in outcome) {
+      this.#hasFailed = false;
       this.#savedIndex = Math.max(this.#savedIndex, index);
       return;
     }
-    if (!this.#isInterruption(outcome.error)) member.report({ type: "snapshotFailed", index, error: outcome.error });
+    if (!this.#isInterruption(outcome.error)) {
+      this.#hasFailed ||= !(outcome.error instanceof NotLeaderError) && !this.#contains(this.#changedIndex);
+      member.report({ type: "snapshotFailed", index, error: outcome.error });
+    }
     throw outcome.error;
   }
 

@@ -106,6 +106,14 @@ export class HeapBudget {
     };
   }
 
+  /** Whether the rules leave the part with this limit so little that their tolerance may round it to nothing. */
+  isFullFor(limit: keyof LoggedValues): boolean {
+    const part = this.#parts.find((each) => each.limit === limit);
+    if (part === undefined) return false;
+    const shareBytes = this.#sharedCapacity() - part.heapBytes / PART_FACTOR;
+    return Math.min(shareBytes, this.#freeBytesBelow(ENTRY_FRACTION)) < 8 * this.#slack();
+  }
+
   /** Whether the state is larger than a leader with this heap would have let it become. */
   get isExceeded(): boolean {
     return PROCESS_BYTES + this.#stateBytes > this.#heapBytes * DRAIN_FRACTION;

@@ -45,11 +45,13 @@ import { Shipper } from "../archive/shipper.ts";
 import { backupFrames } from "../backup/backup-file.ts";
 import { spooled } from "../backup/spool.ts";
 import { limits } from "../limits.ts";
+import { CapacityMonitor } from "../monitoring/capacity-monitor.ts";
 import { CommitProblems } from "../monitoring/commit-problems.ts";
 import { LoadProgressMonitor } from "../monitoring/load-progress.ts";
 import { isLedByStranger } from "../monitoring/server-status.ts";
 import type { ServerTelemetry } from "../monitoring/server-telemetry.ts";
 import { ServiceMonitor } from "../monitoring/service-status.ts";
+import { WorkerMonitor } from "../monitoring/worker-monitor.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import { restoreSnapshot } from "../snapshots/snapshot.ts";
 import { SnapshotReader, type Store } from "../snapshots/snapshot-reader.ts";
@@ -69,6 +71,8 @@ export class MemberShell {
   readonly gate: Gate;
   readonly accessReviews: AccessReviews;
   readonly monitor: ServiceMonitor;
+  readonly capacity: CapacityMonitor;
+  readonly workers: WorkerMonitor;
   readonly loading: LoadProgressMonitor;
   readonly shipper: Shipper | undefined;
   readonly commitProblems: CommitProblems = new CommitProblems();
@@ -142,6 +146,9 @@ export class MemberShell {
     this.#sendBacklogs = new SendBacklogs((connectionId) => this.listener?.queueOf?.(connectionId), options.onReport);
     this.#heap = new HeapMonitor(replicated, stateMachine, options.limits.endpoint, options.onReport);
     this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, telemetry !== undefined);
+    const service = migratorOf(stateMachine);
+    this.capacity = new CapacityMonitor(replicated, service, this.#heap.budget);
+    this.workers = new WorkerMonitor(replicated, service && jobTypes(stateMachine));
     this.loading = new LoadProgressMonitor(options.onReport);
     this.#reader = new SnapshotReader(state, (byteLength) => this.step({ type: "stateRead", byteLength }));
     this.core = this.#newCore();
@@ -496,6 +503,8 @@ export class MemberShell {
         return;
       }
       case "propose":
+        if (effect.record.type === "TakeWork" || effect.record.type === "FinishWork")
+          this.workers.proposed(effect.record, now);
         tracing?.performed(effect);
         return;
       case "read":
@@ -563,6 +572,9 @@ export class MemberShell {
   #report({ report }: MemberEffect & { readonly type: "report" }, now: number): void {
     if (report.type === "commitFailed" && !this.commitProblems.failed(report.error, now)) return;
     if (report.type === "overloaded" && report.limit === keysLimit) this.keyRefusedAtUnixMs = Date.now();
+    if (report.type === "requestRefused" && report.limit !== undefined && this.core.phase === "serving")
+      this.capacity.refused(report.limit);
+    if (report.type === "workUnreadable") this.workers.foundUnreadable(report.capability, report.workId);
     if (report.type === "attemptFailed") this.monitor.attemptFailed(report, Date.now());
     this.#options.onReport(report);
     if (report.type === "failed") this.ended.reject(report.error);

@@ -9,6 +9,7 @@ import { laterServerMetrics, serverMetrics } from "../../telemetry/server-metric
 import type { Observe, Recorder, Telemetry } from "../../telemetry/telemetry.ts";
 import type { ListenerLoad } from "../../transport/transport.ts";
 import type { OwnLimits } from "../limit-option.ts";
+import { type Problem, problemKinds } from "./problems.ts";
 import { RequestTracing } from "./request-tracing.ts";
 import type { ServerStatus } from "./server-status.ts";
 import { collectService } from "./service-measurements.ts";
@@ -24,6 +25,7 @@ export interface MeasuredServer {
   limits(): OwnLimits;
   status(): ServerStatus;
   serviceStatus(): ServiceStatus;
+  problems(): readonly Problem[];
   tally(): Readonly<ServerTally>;
   traffic(): Readonly<Traffic>;
   load(): ServerLoad;
@@ -92,7 +94,7 @@ export class ServerTelemetry {
     const service = this.#server.serviceStatus();
     this.#collectSessions(observe);
     this.#collectLog(observe);
-    this.#collectHealth(observe, service);
+    this.#collectHealth(observe);
     this.#collectConnections(observe);
     collectService(
       observe,
@@ -149,10 +151,10 @@ export class ServerTelemetry {
     observe("hawser.server.log.lag", Math.max(0, committedIndex - appliedIndex));
   }
 
-  #collectHealth(observe: Observe, service: ServiceStatus): void {
+  #collectHealth(observe: Observe): void {
     const status = this.#server.status();
     const { phase, leadership } = status;
-    const { storageBytes, storageQuotaBytes, lacksCopies } = this.#engine.figures();
+    const { storageBytes, storageQuotaBytes } = this.#engine.figures();
     if (storageBytes !== undefined) observe("hawser.server.storage.size", storageBytes);
     if (storageQuotaBytes !== undefined) observe("hawser.server.storage.limit", storageQuotaBytes);
     observe("hawser.server.time.ahead", (status.timeAheadMs ?? 0) / 1e3);
@@ -164,17 +166,21 @@ export class ServerTelemetry {
         observe("hawser.server.backup.warnings", kinds.includes(kind) ? 1 : 0, { kind });
     }
     observe("hawser.server.loading", status.loading === undefined ? 0 : 1);
+    const present = new Set(this.#server.problems().map(({ name }) => name));
+    for (const { name, severity } of problemKinds())
+      observe("hawser.server.status.problems", present.has(name) ? 1 : 0, { problem: name, severity });
+    // The values of this older metric are a public type, so it cannot get further ones.
     const problems: Record<AttributesOf<"hawser.server.problems">["problem"], boolean | undefined> = {
-      storage_full: status.commitProblem === "storageFull",
-      storage_stalls: status.commitProblem === "storageStalls",
-      copies_missing: lacksCopies,
+      storage_full: present.has("storage_full"),
+      storage_stalls: present.has("storage_stalls"),
+      copies_missing: present.has("copies_missing"),
       snapshot_missing: status.lacksSnapshot,
       loading_stalls: status.loading?.isStalled,
       no_leader: phase === "serving" && leadership.role === "follower" && leadership.leader === undefined,
-      name_taken: status.isNameTaken,
+      name_taken: present.has("name_taken"),
       led_by_stranger: status.isLedByStranger,
-      retired: status.isRetired,
-      migration_stalls: service.isMigrationStalled,
+      retired: present.has("retired"),
+      migration_stalls: present.has("migration_stalls"),
     };
     for (const problem of keysOf(problems)) observe("hawser.server.problems", problems[problem] ? 1 : 0, { problem });
   }

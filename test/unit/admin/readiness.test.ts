@@ -1,8 +1,9 @@
-import type { ServerStatus } from "hawser/server";
 import { expect, test } from "vitest";
 import { readinessOf } from "../../../runtime/admin/readiness.ts";
+import { type ProblemFacts, problemsOf } from "../../../runtime/server/monitoring/problems.ts";
 
-const following: ServerStatus = {
+const following: ProblemFacts = {
+  nowUnixMs: 0,
   memberId: "a",
   address: "tcp://127.0.0.1:7000",
   phase: "serving",
@@ -13,12 +14,12 @@ const following: ServerStatus = {
 };
 
 test("a follower is ready while one of its members leads", () => {
-  expect(readinessOf(following)).toEqual({ ready: true, reason: null });
-  expect(readinessOf({ ...following, isLedByStranger: false })).toEqual({ ready: true, reason: null });
+  expect(readinessOf(problemsOf(following))).toEqual({ ready: true, reason: null });
+  expect(readinessOf(problemsOf({ ...following, isLedByStranger: false }))).toEqual({ ready: true, reason: null });
 });
 
 test("it is not while an unknown member leads", () => {
-  const { ready, reason } = readinessOf({ ...following, isLedByStranger: true });
+  const { ready, reason } = readinessOf(problemsOf({ ...following, isLedByStranger: true }));
   expect(ready).toBe(false);
   expect(reason).toMatch(/another service that uses the same prefix, or the option members lacks it$/);
 });

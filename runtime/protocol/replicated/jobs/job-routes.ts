@@ -82,6 +82,12 @@ export class JobRoutes {
     return this.#capable.get(capability) ?? [];
   }
 
+  /** Whether a session has this capability, or a gateway wants such jobs in a format before 3. */
+  hasWorker(capability: string): boolean {
+    const [sessionId] = this.sessionsWith(capability);
+    return sessionId !== undefined || (this.#routes.get(capability)?.demands.size ?? 0) > 0;
+  }
+
   /** The withdrawals of the entry that was applied last, in their order. */
   withdrawnIn(index: number): readonly Withdrawal[] {
     return this.#withdrawn.index === index ? this.#withdrawn.all : [];

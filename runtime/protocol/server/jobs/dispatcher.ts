@@ -298,6 +298,10 @@ export class Dispatcher implements JobLeader {
     this.#scheduler.wake(worker);
   }
 
+  hasWorker(capability: string): boolean {
+    return this.#connectedFor(capability).some(({ limit }) => limit > 0);
+  }
+
   #connectedFor(capability: string): readonly WorkerSlots[] {
     const workers = this.#scheduler.slotGroupsOf(capability) as readonly WorkerSlots[];
     return workers.filter(({ session }) => session.connection !== undefined);

@@ -60,6 +60,8 @@ spec:
             - { name: HAWSER_ADMIN_TOKEN_FILE, value: /etc/my-service/admin-token }
             - { name: HAWSER_OPERATOR_TOKEN_FILE, value: /etc/my-service/operator-token }
             - { name: NODE_OPTIONS, value: --max-old-space-size=1024 }
+            # A release needs the snapshot of the stop before it. Keep this well below terminationGracePeriodSeconds.
+            - { name: STOP_SNAPSHOT_TIMEOUT_MS, value: "60000" }
           ports:
             - { name: http, containerPort: 8080 }
             - { name: admin, containerPort: 7001 }

@@ -1,4 +1,5 @@
-# Three servers with their log in etcd. node_modules/hawser/docs/operating/kubernetes.md has the steps.
+# Three servers with their log in etcd, and their snapshots on volumes.
+# node_modules/hawser/docs/operating/kubernetes.md has the steps.
 
 apiVersion: v1
 kind: Service
@@ -19,6 +20,7 @@ spec:
   ports:
     - { name: admin, port: 7001 }
     - { name: members, port: 7000 }
+    - { name: snapshots, port: 7100 }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -76,6 +78,8 @@ spec:
             - { name: HAWSER_ADMIN_TOKEN_FILE, value: /etc/my-service/admin-token }
             - { name: HAWSER_OPERATOR_TOKEN_FILE, value: /etc/my-service/operator-token }
             - { name: NODE_OPTIONS, value: --max-old-space-size=1024 }
+            # A release needs the snapshot of the stop before it. Keep this well below terminationGracePeriodSeconds.
+            - { name: STOP_SNAPSHOT_TIMEOUT_MS, value: "60000" }
             - { name: SHUTDOWN_DELAY_MS, value: "10000" }
             - { name: ADDRESS, value: "tcp://0.0.0.0:7000" }
             - { name: CURVE_KEYS, value: /etc/my-service/server.key }
@@ -90,10 +94,16 @@ spec:
             - { name: ETCD_CA, value: /etc/my-service/etcd-ca.pem }
             - { name: ETCD_CERT, value: /etc/my-service/etcd.pem }
             - { name: ETCD_KEY, value: /etc/my-service/etcd-key.pem }
+            # etcd takes snapshots only up to 64 MiB. A member that lacks one fetches it from another member.
+            - { name: SNAPSHOTS, value: /state/snapshots }
+            - { name: SNAPSHOTS_ADDRESS, value: "https://$(MEMBER).my-service-members:7100" }
+            - { name: SNAPSHOTS_LISTEN, value: "https://0.0.0.0:7100" }
+            - { name: SNAPSHOTS_IN_ETCD, value: "false" }
           ports:
             - { name: http, containerPort: 8080 }
             - { name: admin, containerPort: 7001 }
             - { name: members, containerPort: 7000 }
+            - { name: snapshots, containerPort: 7100 }
           startupProbe:
             httpGet: { path: /healthz, port: admin }
             periodSeconds: 2
@@ -117,7 +127,14 @@ spec:
             - { name: secrets, mountPath: /etc/my-service, readOnly: true }
             # Backups pass through this folder.
             - { name: tmp, mountPath: /tmp }
+            - { name: state, mountPath: /state }
       volumes:
         # 288 is the mode 0440.
         - { name: secrets, secret: { secretName: my-service, defaultMode: 288 } }
         - { name: tmp, emptyDir: {} }
+  volumeClaimTemplates:
+    - metadata: { name: state }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }

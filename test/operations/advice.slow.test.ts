@@ -1,0 +1,87 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import { connect } from "hawser/client";
+import { type SettingValues, type StartServiceOptions, startService } from "hawser/run";
+import { expect, test, vi } from "vitest";
+import { bank } from "../http/bank.ts";
+import { api } from "../http/generated/http.ts";
+import { as, post, user, withLimits } from "../http/stage.ts";
+import { cleanup } from "../support/admin-stage.ts";
+import { operator, operatorToken } from "../support/operator-stage.ts";
+
+async function start(options: StartServiceOptions, given: SettingValues) {
+  const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} };
+  const settings = { address: "tcp://127.0.0.1:0", adminAddress: "http://127.0.0.1:0", operatorToken, ...given };
+  const started = await startService({ ...options, logger, settings });
+  cleanup(started.stop);
+  return { ...started, warnings: logger.warn.mock.calls };
+}
+
+test("after a restart on a full disk, queries are answered, and commands name the cause until space is freed", async (context) => {
+  const { at } = operator();
+  mkdirSync(at("disk"));
+  try {
+    execFileSync("mount", ["-t", "tmpfs", "-o", "size=80m", "tmpfs", at("disk")], { stdio: "pipe" });
+  } catch (error) {
+    context.skip(`no small disk can be mounted: ${error}`);
+  }
+  cleanup(() => execFileSync("umount", ["--lazy", at("disk")]));
+  const startBank = () =>
+    start({ stateMachine: bank(), api, user }, { data: at("disk/data"), httpAddress: "http://127.0.0.1:0" });
+  const deposit = (url?: string) => post(`${url}/commands/Deposit`, { account: "ann", amount: 7 }, as("ann"));
+  const first = await startBank();
+  await deposit(first.httpAddress);
+  await first.stop();
+  const { bavail, bsize } = statfsSync(at("disk"));
+  writeFileSync(at("disk/filler"), Buffer.alloc(bavail * bsize - 3 * 2 ** 20));
+
+  const { httpAddress } = await startBank();
+  expect(await post(`${httpAddress}/queries/GetMine`, {}, as("ann"))).toMatchObject({ body: { balance: 7 } });
+  expect(await post(`${httpAddress}/queries/GetMine`, {}, as("bob"))).toMatchObject({ body: { balance: 0 } });
+  withLimits({ httpCallTimeoutMs: 1_000 });
+  expect(await deposit(httpAddress)).toMatchObject({
+    status: 503,
+    body: { code: "ERR_NO_LEADER", limit: "storage", detail: expect.stringContaining("the disk is full") },
+  });
+  rmSync(at("disk/filler"));
+  await expect.poll(() => deposit(httpAddress)).toMatchObject({ status: 200 });
+});
+
+test.each(["STOP_SNAPSHOT_TIMEOUT_MS", "/api/snapshot"])(
+  "after a stop without its snapshot, %s lets the release start",
+  async (remedy) => {
+    const data = operator().at("data");
+    function startRelease(version: number, stopSnapshotTimeoutMs: number) {
+      async function* snapshot() {
+        await delay(300);
+        yield Uint8Array.of(1);
+      }
+      async function restore(chunks: AsyncIterable<Uint8Array>) {
+        for await (const _ of chunks);
+      }
+      const echo = (bytes: Uint8Array) => bytes;
+      return start(
+        { stateMachine: { version, apply: echo, query: echo, snapshot, restore } },
+        { data, stopSnapshotTimeoutMs },
+      );
+    }
+    const first = await startRelease(1, 1);
+    const client = await connect({ members: { a: first.address } });
+    await client.submit(Uint8Array.of(1));
+    await client.close();
+    await first.stop();
+    expect(first.warnings).toContainEqual([
+      expect.objectContaining({ event: "snapshotSkipped" }),
+      expect.stringContaining(remedy),
+    ]);
+    await expect(startRelease(2, 1)).rejects.toThrow(remedy);
+
+    const isRequest = remedy.startsWith("/");
+    const former = await startRelease(1, isRequest ? 1 : 60_000);
+    const headers = { authorization: `Bearer ${operatorToken}` };
+    if (isRequest) await fetch(former.adminAddress + remedy, { method: "POST", headers });
+    await former.stop();
+    expect((await startRelease(2, 1)).server.status().version).toBe(2);
+  },
+);
