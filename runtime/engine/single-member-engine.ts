@@ -51,6 +51,8 @@ export class SingleMemberEngine implements ConsensusEngine {
   #leadership: Leadership = { role: "follower" };
   #term = 0;
   #lastIndex = 0;
+  /** The last stored entry, which is known before this process claims the store. */
+  #replayEndIndex = 0;
   #snapshotIndex = 0;
   /** Bytes of payloads between `propose`, or their reading from the store, and the end of `onEntry`. */
   #heldBytes = 0;
@@ -74,7 +76,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   }
 
   get committedIndex(): number {
-    return this.#lastIndex;
+    return Math.max(this.#lastIndex, this.#replayEndIndex);
   }
 
   figures(): EngineFigures {
@@ -179,6 +181,7 @@ export class SingleMemberEngine implements ConsensusEngine {
 
   /** Reads entries only as fast as the application handles them, so that a long log is never in memory as a whole. */
   async #replay(lastIndex: number): Promise<void> {
+    this.#replayEndIndex = lastIndex;
     while (this.#delivery.appliedIndex < lastIndex) {
       this.#assertStarting();
       const batch: Entry[] = [];

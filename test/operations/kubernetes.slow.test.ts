@@ -114,20 +114,21 @@ async function twoReleases(): Promise<readonly [string, string]> {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [first, second] = [join(folder, "1"), join(folder, "2")];
   mkdirSync(join(first, "src"), { recursive: true });
-  await release(first, "", 1);
+  await release(first, 1);
   cpSync(first, second, { recursive: true });
-  await release(second, ", note: string?", 100);
+  await release(second, 2);
   return [first, second];
 }
 
-async function release(project: string, moreFields: string, factor: number): Promise<void> {
+async function release(project: string, version: 1 | 2): Promise<void> {
   const schema = join(project, "schema.yaml");
   writeFileSync(
     schema,
     `service: stock
+${version === 2 ? "release: 1" : ""}
 caller: { role: Role }
 types: { Role: { enum: [Admin] } }
-tables: { blobs: { fields: { n: int, text: string${moreFields} }, key: n } }
+tables: { blobs: { fields: { n: int, text: string${version === 2 ? ", note: string?" : ""} }, key: n } }
 commands: { Add: { args: { item: string, count: int }, returns: { Done: { count: int } } } }
 `,
   );
@@ -136,7 +137,7 @@ commands: { Add: { args: { item: string, count: int }, returns: { Done: { count:
     `import { run, service } from "./generated/server.ts";
 function Add({ item }, { tables: { blobs } }) {
   for (let left = item === "large" ? 100 : 0; left > 0; left--) blobs.put({ n: blobs.size, text: "x".repeat(50_000) });
-  return { count: blobs.size * ${factor} };
+  return { count: blobs.size * ${version === 2 ? 100 : 1} };
 }
 await run(service({ allow: { Add: () => true }, commands: { Add } }));
 `,
@@ -180,8 +181,11 @@ describeWithEtcd("three servers with more than 64 MiB", () => {
 
     await stopAndStart(second);
     for (const pod of pods) await expect.poll(() => add(pod)).toBe(150_000);
-    await expect.poll(status).toContain("no problems");
-    expect(pods.flatMap(({ log }) => log).filter(({ event }) => event === "snapshotFailed")).toEqual([]);
+    // The archive can restore the new release once it has a snapshot of that release.
+    await expect.poll(status, { timeout: 120_000, interval: 500 }).toMatch(/backup +0.0 s behind.*no problems/s);
+    expect(
+      pods.flatMap(({ log }) => log).filter(({ event }) => event === "snapshotFailed" || event === "backupFailed"),
+    ).toEqual([]);
 
     await stopAndStart(second, { CREATE_UNTIL: "2026-01-01T00:00:00Z", ...emptyStore("lost") });
     for (const pod of pods) expect(await add(pod)).toBe(150_000);
@@ -197,7 +201,6 @@ async function restarting(launch: () => ServiceProcess): Promise<ServiceProcess>
       await pod.serving();
       return pod;
     } catch (error) {
-      console.log("RESTART", error);
       if (attempt === 3) throw error;
     }
   }

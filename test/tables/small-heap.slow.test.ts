@@ -244,13 +244,13 @@ test("a dry run that adds too many rows blames the heap, and passes with a large
 test("a log that does not fit into the heap is refused, and a larger heap replays it", async () => {
   const directory = newStore();
   const first = await start(directory, 512);
-  for (let id = 0; id < 400_000; id += 500) await first.add("orders", id, 500);
+  for (let id = 0; id < 20_000; id += 50) await first.add("blobs", id, 50);
   await first.child.kill();
-  const small = launch(directory, 80);
+  const small = launch(directory, 64);
   expect([await small.ended(), small.errors]).toEqual([
     { code: 1, signal: null },
     expect.stringContaining("ERR_HEAP_TOO_SMALL"),
   ]);
   const { client } = await start(directory, 512);
-  expect(await client.query({ type: "GetSizes", page: 0 })).toMatchObject({ rows: 400_000 });
+  expect(await client.query({ type: "GetSizes", page: 0 })).toMatchObject({ rows: 20_000 });
 }, 180_000);

@@ -60,7 +60,9 @@ function metricTable(prefix: string): string {
   const rows = names.map((name) => {
     const { kind, unit, description, attributes } = metrics[name];
     const told = Object.entries(attributes).map(([attribute, values]) => {
-      const open = attribute === "status" ? "a status of HTTP" : "a name in the schema";
+      const open =
+        { status: "a status of HTTP", problem: "[its name](../operating/problems.md)" }[attribute] ??
+        "a name in the schema";
       return `\`${attribute}\`: ${values.map((value) => `\`${value}\``).join(" ") || open}`;
     });
     return [`\`${name}\``, `${kind}${UNITS[unit] ?? ""}`, [description, ...told].join("<br>")];

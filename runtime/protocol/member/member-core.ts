@@ -300,7 +300,9 @@ export class MemberCore {
   }
 
   *#backup(copyId: number): Procedure<Answers["backup"]> {
-    const { member, commits, snapshots } = this.#parts;
+    const { member, commits, snapshots, changes, leadership } = this.#parts;
+    // The code of a new release can copy the state only once its version is active.
+    if (changes.lacksVersion) yield* until(() => !leadership.isPreparing || member.isStopping);
     member.assertLeader();
     yield* member.ask({ type: "readBarrier" });
     // An empty log gets an entry first, because only the first entry activates the code's version.
