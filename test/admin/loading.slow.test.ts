@@ -125,7 +125,7 @@ test("/readyz names the problem while commands are refused", async () => {
   error = new UnavailableError(cause.message, { cause });
   const answer = client.submit(Buffer.from("add one"));
   const problem = "commands are refused: the disk is full, or the store has reached its quota";
-  await expect.poll(readiness).toEqual({ status: 200, ready: true, reason: null, problem });
+  await expect.poll(readiness).toEqual({ status: 200, ready: true, reason: null, problem, problems: ["storage_full"] });
   error = new UnavailableError("no majority");
   await expect.poll(readiness).toMatchObject({ problem: expect.stringContaining("the last commit failed") });
   error = undefined;

@@ -7,6 +7,7 @@ import { expect, test, vi } from "vitest";
 import { refusedError } from "../../runtime/protocol/client/call-errors.ts";
 import { detailOfThrown } from "../../runtime/protocol/replicated/state-machine-report.ts";
 import { problemKinds } from "../../runtime/server/monitoring/problems.ts";
+import { WorkerMonitor } from "../../runtime/server/monitoring/worker-monitor.ts";
 import { cleanup, serve } from "../support/admin-stage.ts";
 import { operator } from "../support/operator-stage.ts";
 import { bank } from "./bank.ts";
@@ -88,6 +89,12 @@ test("an HTTP worker counts between two of its requests", async () => {
   await post(`${url}/work/Letter/${headers.get("work-id")}/1/done`, { postage: 1 });
   expect(server.serviceStatus().work).toMatchObject([{ waiting: 1, running: 0 }]);
   await expectProblems();
+});
+
+test("jobs of a type that the service no longer has are named as such", () => {
+  const counts = new Map([["Fax", { delayed: 0, waiting: 1, running: 0 }]]);
+  const monitor = new WorkerMonitor({ work: { counts } } as never, ["Letter"]);
+  expect(monitor.strandedJobs(() => false, 0)).toEqual([{ jobType: "Fax", cause: "unknownType" }]);
 });
 
 test("a failed snapshot is a problem until one is stored", async () => {

@@ -176,6 +176,7 @@ describe("a store in format 3", () => {
     expect(office.reports).toContainEqual(
       expect.objectContaining({ type: "workUnreadable", workId: 1, hasOwnKey: true }),
     );
+    expect(office.server.problemFacts().strandedJobs).toEqual([{ jobType: "Mail", cause: "unreadable" }]);
     expect([seen, (await (await workerKinds.native(office)).next()).workKey]).toEqual([["usual"], "k"]);
   });
 });

@@ -3,12 +3,14 @@ import { mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "hawser/client";
 import { type SettingValues, type StartServiceOptions, startService } from "hawser/run";
+import { UnavailableError } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
 import { expect, test, vi } from "vitest";
-import { bank } from "../http/bank.ts";
-import { api } from "../http/generated/http.ts";
-import { as, post, user, withLimits } from "../http/stage.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { operator, operatorToken } from "../support/operator-stage.ts";
+import { bank } from "./bank.ts";
+import { api } from "./generated/http.ts";
+import { as, post, user, withLimits } from "./stage.ts";
 
 async function start(options: StartServiceOptions, given: SettingValues) {
   const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} };
@@ -46,6 +48,20 @@ test("after a restart on a full disk, queries are answered, and commands name th
   });
   rmSync(at("disk/filler"));
   await expect.poll(() => deposit(httpAddress)).toMatchObject({ status: 200 });
+});
+
+test("a command that finds the store full names that cause, also if the API has its session", async () => {
+  const engine = memoryEngine();
+  const { httpAddress } = await start(
+    { stateMachine: bank(), api, engine: () => engine },
+    { httpAddress: "http://127.0.0.1:0" },
+  );
+  const deposit = () => post(`${httpAddress}/commands/Deposit`, { account: "ann", amount: 7 });
+  await deposit();
+  const propose = vi.spyOn(engine, "propose").mockRejectedValue(new UnavailableError("full", { isStorageFull: true }));
+  withLimits({ httpCallTimeoutMs: 300 });
+  await expect.poll(deposit).toMatchObject({ status: 429, body: { code: "ERR_OVERLOADED", limit: "storage" } });
+  propose.mockRestore();
 });
 
 test.each(["STOP_SNAPSHOT_TIMEOUT_MS", "/api/snapshot"])(
