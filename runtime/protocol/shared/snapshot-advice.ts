@@ -3,4 +3,4 @@ export const MORE_TIME_TO_STOP =
   "raise STOP_SNAPSHOT_TIMEOUT_MS (limits.stopSnapshotTimeoutMs), or POST /api/snapshot before the stop, while no client is connected";
 
 /** Follows the advice to stop the former code cleanly, which helps only if that stop stores a snapshot. */
-export const STOP_NEEDS_SNAPSHOT = `That stop must store a snapshot: if it logs snapshotFailed, fix that cause first, and if it logs only snapshotSkipped, ${MORE_TIME_TO_STOP}`;
+export const STOP_NEEDS_SNAPSHOT: string = `That stop must store a snapshot: if it logs snapshotFailed, fix that cause first, and if it logs only snapshotSkipped, ${MORE_TIME_TO_STOP}`;
