@@ -24,7 +24,9 @@ versions:
   4:
     status: draft
     packing: byte
-    doc: An operator can pause a job type, and each job type has a reserve beyond the limits of all jobs.
+    doc: >-
+      An operator can pause a job type, and each job type has a reserve beyond the limits of all jobs. A stored refusal
+      names the limit that has caused it.
 
 frame:
   version: u8
@@ -479,6 +481,12 @@ types:
             type: LogIndex?
             since: 2
             doc: Present if the result was kept under a key. This entry applied the key's first command.
+          limit:
+            type: string<u8>?
+            since: 4
+            ignorable: true
+            example: tablesBytesMax
+            doc: The limit that has caused the refusal, if the service was full.
       ServerRequest:
         tag: 4
         doc: A server request of the session before it that is not acknowledged.

@@ -44,6 +44,7 @@ versions:
     status: frozen
     packing: byte
     doc: Adds the identity of a session, the own keys and the parts of jobs, and watches that change together.
+  5: { status: draft, packing: byte, doc: "A full service names its limit in a refusal." }
 
 frame:
   magic: zraft # 7a 72 61 66 74
@@ -313,6 +314,12 @@ types:
         fields:
           detail: Detail
           cause: { type: RefusalCause?, since: 4, ignorable: true }
+          limit:
+            type: string<u8>?
+            since: 5
+            ignorable: true
+            example: tablesBytesMax
+            doc: The limit that a full service has reached. A new request with the same command may succeed later.
       Overloaded:
         tag: 4
         since: 2

@@ -35,8 +35,8 @@ test("its commands change the protocol, call a server, test a codec, and begin a
     replace: {
       "npm ci && npm start": "npm run build",
       "npm ci && npm test": "true",
-      "  5: {": `  ${newestVersion + 1}: {`,
-      "since: 5": `since: ${newestVersion + 1}`,
+      "  6: {": `  ${newestVersion + 1}: {`,
+      "since: 6": `since: ${newestVersion + 1}`,
     },
   });
   expect(commands.at(-1)).toContain("npm run dev");

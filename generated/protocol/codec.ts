@@ -71,7 +71,7 @@ import type {
 } from "./messages.ts";
 
 /** Versions of the protocol that this codec supports. */
-export type ProtocolVersion = 1 | 2 | 3 | 4;
+export type ProtocolVersion = 1 | 2 | 3 | 4 | 5;
 
 /** A message, and the version in which it was written. */
 export interface DecodedClientMessage {
@@ -141,6 +141,8 @@ function sizeMaxClientFrame(message: ClientMessage, version: ProtocolVersion): n
       return 6 + sizeMaxClientMessageV3(message);
     case 4:
       return 6 + sizeMaxClientMessageV4(message);
+    case 5:
+      return 6 + sizeMaxClientMessageV5(message);
     default:
       return 6;
   }
@@ -532,6 +534,137 @@ function sizeMaxWorkOutcomeV4(value: WorkOutcome): number {
   }
 }
 
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxClientMessageV5(message: ClientMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "CreateSession":
+      return 14 + sizeMaxCapabilities(message.capabilities);
+    case "ContinueSession":
+      return (
+        11 +
+        wire.stringSizeMax(message.sessionId) +
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+      );
+    case "KeepAlive":
+      return 9;
+    case "ClientRequest":
+      return (
+        33 +
+        wire.bytesSize(message.payload) +
+        (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "ServerRequestAck":
+      return 9;
+    case "CloseSession":
+      return 2;
+    case "ConnectionClosed":
+      return 1;
+    case "Query":
+      return (
+        17 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "Batch":
+      return 1 + sizeMaxClientBatchV5Items(message.items);
+    case "RequestTrace":
+      return 34;
+    case "Watch":
+      return (
+        13 +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "WatchCredit":
+      return 7;
+    case "Unwatch":
+      return 5;
+    case "FinishWork":
+      return (
+        31 +
+        sizeMaxWorkOutcomeV4(message.outcome) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "TakeWork":
+      return 21 + wire.stringSizeMax(message.capability);
+    case "GroupWatches":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxClientBatchV5Items(value: ReadonlyArray<ClientMessage>): number {
+  if (!wire.isList(value)) return 0;
+  let size = 2 + value.length * 4;
+  for (const item of value) size += sizeMaxInnerClientMessageV5(item);
+  return size;
+}
+
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxInnerClientMessageV5(message: ClientMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "CreateSession":
+      return 14 + sizeMaxCapabilities(message.capabilities);
+    case "ContinueSession":
+      return (
+        11 +
+        wire.stringSizeMax(message.sessionId) +
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+      );
+    case "KeepAlive":
+      return 9;
+    case "ClientRequest":
+      return (
+        33 +
+        wire.bytesSize(message.payload) +
+        (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "ServerRequestAck":
+      return 9;
+    case "CloseSession":
+      return 2;
+    case "ConnectionClosed":
+      return 1;
+    case "Query":
+      return (
+        17 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "RequestTrace":
+      return 34;
+    case "Watch":
+      return (
+        13 +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "WatchCredit":
+      return 7;
+    case "Unwatch":
+      return 5;
+    case "FinishWork":
+      return (
+        31 +
+        sizeMaxWorkOutcomeV4(message.outcome) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "TakeWork":
+      return 21 + wire.stringSizeMax(message.capability);
+    case "GroupWatches":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
 function writeClientFrame(
   target: wire.Target,
   start: number,
@@ -553,8 +686,11 @@ function writeClientFrame(
     case 4:
       wire.setU8(target, start + 5, 4);
       return writeClientMessageV4(target, start + 6, message);
+    case 5:
+      wire.setU8(target, start + 5, 5);
+      return writeClientMessageV5(target, start + 6, message);
     default:
-      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4");
+      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5");
   }
 }
 
@@ -1536,6 +1672,155 @@ function tagOfFailureCause(value: FailureCause, path: string, offset: number): n
   }
 }
 
+/** Writes a message from its tag on, and returns where it ends. */
+function writeClientMessageV5(target: wire.Target, start: number, message: ClientMessage): number {
+  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
+  switch (message.type) {
+    case "CreateSession":
+      wire.setU8(target, start, 1);
+      return writeCreateSessionV2(target, start + 1, message);
+    case "ContinueSession":
+      wire.setU8(target, start, 2);
+      return writeContinueSessionV3(target, start + 1, message);
+    case "KeepAlive":
+      wire.setU8(target, start, 3);
+      return writeKeepAlive(target, start + 1, message);
+    case "ClientRequest":
+      wire.setU8(target, start, 4);
+      return writeClientRequestV3(target, start + 1, message);
+    case "ServerRequestAck":
+      wire.setU8(target, start, 5);
+      return writeServerRequestAck(target, start + 1, message);
+    case "CloseSession":
+      wire.setU8(target, start, 6);
+      return writeCloseSession(target, start + 1, message);
+    case "ConnectionClosed":
+      wire.setU8(target, start, 7);
+      return start + 1;
+    case "Query":
+      wire.setU8(target, start, 8);
+      return writeQueryV3(target, start + 1, message);
+    case "Batch":
+      wire.setU8(target, start, 9);
+      return writeClientBatchV5(target, start + 1, message);
+    case "RequestTrace":
+      wire.setU8(target, start, 10);
+      return writeRequestTrace(target, start + 1, message);
+    case "Watch":
+      wire.setU8(target, start, 11);
+      return writeWatch(target, start + 1, message);
+    case "WatchCredit":
+      wire.setU8(target, start, 12);
+      return writeWatchCredit(target, start + 1, message);
+    case "Unwatch":
+      wire.setU8(target, start, 13);
+      return writeUnwatch(target, start + 1, message);
+    case "FinishWork":
+      wire.setU8(target, start, 14);
+      return writeFinishWorkV4(target, start + 1, message);
+    case "TakeWork":
+      wire.setU8(target, start, 15);
+      return writeTakeWork(target, start + 1, message);
+    case "GroupWatches":
+      wire.setU8(target, start, 16);
+      return start + 1;
+    default:
+      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
+  }
+}
+
+function writeClientBatchV5(target: wire.Target, start: number, message: ClientBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeClientBatchV5Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeClientBatchV5Items(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<ClientMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  wire.setU16(target, start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ClientMessage;
+      const elementEnd = writeInnerClientMessageV5(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerClientMessageV5(target: wire.Target, start: number, message: ClientMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
+    switch (message.type) {
+      case "CreateSession":
+        wire.setU8(target, start, 1);
+        return writeCreateSessionV2(target, start + 1, message);
+      case "ContinueSession":
+        wire.setU8(target, start, 2);
+        return writeContinueSessionV3(target, start + 1, message);
+      case "KeepAlive":
+        wire.setU8(target, start, 3);
+        return writeKeepAlive(target, start + 1, message);
+      case "ClientRequest":
+        wire.setU8(target, start, 4);
+        return writeClientRequestV3(target, start + 1, message);
+      case "ServerRequestAck":
+        wire.setU8(target, start, 5);
+        return writeServerRequestAck(target, start + 1, message);
+      case "CloseSession":
+        wire.setU8(target, start, 6);
+        return writeCloseSession(target, start + 1, message);
+      case "ConnectionClosed":
+        wire.setU8(target, start, 7);
+        return start + 1;
+      case "Query":
+        wire.setU8(target, start, 8);
+        return writeQueryV3(target, start + 1, message);
+      case "RequestTrace":
+        wire.setU8(target, start, 10);
+        return writeRequestTrace(target, start + 1, message);
+      case "Watch":
+        wire.setU8(target, start, 11);
+        return writeWatch(target, start + 1, message);
+      case "WatchCredit":
+        wire.setU8(target, start, 12);
+        return writeWatchCredit(target, start + 1, message);
+      case "Unwatch":
+        wire.setU8(target, start, 13);
+        return writeUnwatch(target, start + 1, message);
+      case "FinishWork":
+        wire.setU8(target, start, 14);
+        return writeFinishWorkV4(target, start + 1, message);
+      case "TakeWork":
+        wire.setU8(target, start, 15);
+        return writeTakeWork(target, start + 1, message);
+      case "GroupWatches":
+        wire.setU8(target, start, 16);
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
 /**
  * Writes the frame of a message, as a version writes it, into `target` from `offset` on, and returns where it
  * ends.
@@ -1583,7 +1868,8 @@ export function decodeClientMessage(frame: Uint8Array): DecodedClientMessage {
   if (version === 1) return { version: 1, message: readClientMessageV1(frame, 6, frame.length) };
   if (version === 2) return { version: 2, message: readClientMessageV2(frame, 6, frame.length) };
   if (version === 3) return { version: 3, message: readClientMessageV3(frame, 6, frame.length) };
-  return { version: 4, message: readClientMessageV4(frame, 6, frame.length) };
+  if (version === 4) return { version: 4, message: readClientMessageV4(frame, 6, frame.length) };
+  return { version: 5, message: readClientMessageV5(frame, 6, frame.length) };
 }
 
 function readHeader(bytes: Uint8Array, start: number, end: number): number {
@@ -1602,8 +1888,10 @@ function readHeader(bytes: Uint8Array, start: number, end: number): number {
       return 3;
     case 4:
       return 4;
+    case 5:
+      return 5;
     default:
-      throw wire.unsupportedVersion("frame.version", start + 5, version, "1, 2, 3, 4");
+      throw wire.unsupportedVersion("frame.version", start + 5, version, "1, 2, 3, 4, 5");
   }
 }
 
@@ -2476,6 +2764,125 @@ function readFailureCause(tag: number, path: string, offset: number): FailureCau
   }
 }
 
+function readClientMessageV5(bytes: Uint8Array, start: number, end: number): ClientMessage {
+  if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
+  const tag = wire.readU8(bytes, start);
+  switch (tag) {
+    case 1:
+      return readCreateSessionV2(bytes, start + 1, end);
+    case 2:
+      return readContinueSessionV3(bytes, start + 1, end);
+    case 3:
+      return readKeepAlive(bytes, start + 1, end);
+    case 4:
+      return readClientRequestV3(bytes, start + 1, end);
+    case 5:
+      return readServerRequestAck(bytes, start + 1, end);
+    case 6:
+      return readCloseSession(bytes, start + 1, end);
+    case 7:
+      return { type: "ConnectionClosed" };
+    case 8:
+      return readQueryV3(bytes, start + 1, end);
+    case 9:
+      return readClientBatchV5(bytes, start + 1, end);
+    case 10:
+      return readRequestTrace(bytes, start + 1, end);
+    case 11:
+      return readWatch(bytes, start + 1, end);
+    case 12:
+      return readWatchCredit(bytes, start + 1, end);
+    case 13:
+      return readUnwatch(bytes, start + 1, end);
+    case 14:
+      return readFinishWorkV4(bytes, start + 1, end);
+    case 15:
+      return readTakeWork(bytes, start + 1, end);
+    case 16:
+      return { type: "GroupWatches" };
+    default:
+      throw wire.unknownDiscriminator("frame.tag", start, tag, "ClientMessage");
+  }
+}
+
+function readClientBatchV5(bytes: Uint8Array, start: number, end: number): ClientBatch {
+  const items = readClientBatchV5Items(bytes, start, end, "Batch.items");
+  return { type: "Batch", items };
+}
+
+function readClientBatchV5Items(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+): ReadonlyArray<ClientMessage> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  const countMax = (end - start - 2) / 5;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<ClientMessage>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      if (end - offset < 4) throw wire.truncatedValue("", offset, end, 4);
+      const itemLength = wire.readU32(bytes, offset);
+      const itemEnd = offset + 4 + itemLength;
+      if (itemEnd > end) throw wire.truncatedValue("", offset, end, itemEnd - offset);
+      const item = readInnerClientMessageV5(bytes, offset + 4, itemEnd, "");
+      items[index] = item;
+      offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
+}
+
+function readInnerClientMessageV5(bytes: Uint8Array, start: number, end: number, path: string): ClientMessage {
+  try {
+    if (end - start < 1) throw wire.truncatedValue(".tag", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    switch (tag) {
+      case 1:
+        return readCreateSessionV2(bytes, start + 1, end);
+      case 2:
+        return readContinueSessionV3(bytes, start + 1, end);
+      case 3:
+        return readKeepAlive(bytes, start + 1, end);
+      case 4:
+        return readClientRequestV3(bytes, start + 1, end);
+      case 5:
+        return readServerRequestAck(bytes, start + 1, end);
+      case 6:
+        return readCloseSession(bytes, start + 1, end);
+      case 7:
+        return { type: "ConnectionClosed" };
+      case 8:
+        return readQueryV3(bytes, start + 1, end);
+      case 10:
+        return readRequestTrace(bytes, start + 1, end);
+      case 11:
+        return readWatch(bytes, start + 1, end);
+      case 12:
+        return readWatchCredit(bytes, start + 1, end);
+      case 13:
+        return readUnwatch(bytes, start + 1, end);
+      case 14:
+        return readFinishWorkV4(bytes, start + 1, end);
+      case 15:
+        return readTakeWork(bytes, start + 1, end);
+      case 16:
+        return { type: "GroupWatches" };
+      default:
+        throw wire.unknownDiscriminator(".tag", start, tag, "ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
 /**
  * The frame of a message, as a version writes it.
  * Throws WireError where the message breaks the schema. The result shares its memory with other results but no
@@ -2501,6 +2908,8 @@ function sizeMaxServerFrame(message: ServerMessage, version: ProtocolVersion): n
       return 6 + sizeMaxServerMessageV3(message);
     case 4:
       return 6 + sizeMaxServerMessageV4(message);
+    case 5:
+      return 6 + sizeMaxServerMessageV5(message);
     default:
       return 6;
   }
@@ -3091,6 +3500,191 @@ function sizeMaxJobPart(value: JobPart): number {
   return 10 + (value.key === undefined ? 0 : wire.stringSizeMax(value.key));
 }
 
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxServerMessageV5(message: ServerMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "SessionCreated":
+      return (
+        29 +
+        wire.stringSizeMax(message.sessionId) +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionContinued":
+      return (
+        28 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionRejected":
+      return (
+        22 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        sizeMaxMembers(message.members) +
+        (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionClosed":
+      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+    case "KeepAliveResponse":
+      return 9;
+    case "ClientResponse":
+      return 30 + wire.bytesSize(message.result);
+    case "ServerRequest":
+      return 30 + wire.bytesSize(message.payload);
+    case "RequestError":
+      return 9 + sizeMaxRequestFailureV5(message.reason);
+    case "QueryResponse":
+      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+    case "QueryError":
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV4(message.reason);
+    case "ClusterChanged":
+      return (
+        5 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "Batch":
+      return 1 + sizeMaxServerBatchV5Items(message.items);
+    case "EpochBegan":
+      return 1 + sizeMaxPosition(message.first);
+    case "WatchAnswer":
+      return 17 + wire.bytesSize(message.result);
+    case "WatchError":
+      return 5 + sizeMaxQueryFailureV4(message.reason);
+    case "WorkRequest":
+      return (
+        35 +
+        wire.stringSizeMax(message.capability) +
+        wire.bytesSize(message.payload) +
+        (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+      );
+    case "WatchesCurrent":
+      return 9;
+    case "WatchRefused":
+      return 5 + sizeMaxQueryFailureV4(message.reason);
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxRequestFailureV5(value: RequestFailure): number {
+  if (!wire.isObject(value)) return 0;
+  switch (value.type) {
+    case "ResponseEvicted":
+      return 1;
+    case "NotLeader":
+      return 4 + (value.leaderId === undefined ? 0 : wire.stringSizeMax(value.leaderId));
+    case "InvalidRequest":
+      return 7 + wire.stringSizeMax(value.detail) + (value.limit === undefined ? 0 : wire.stringSizeMax(value.limit));
+    case "Overloaded":
+      return 5;
+    case "SessionExpired":
+      return 1;
+    case "KeyReused":
+      return 1;
+    case "KeysFull":
+      return 1;
+    case "Unsupported":
+      return 3 + wire.stringSizeMax(value.detail);
+    case "AttemptOver":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxServerBatchV5Items(value: ReadonlyArray<ServerMessage>): number {
+  if (!wire.isList(value)) return 0;
+  let size = 2 + value.length * 4;
+  for (const item of value) size += sizeMaxInnerServerMessageV5(item);
+  return size;
+}
+
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxInnerServerMessageV5(message: ServerMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "SessionCreated":
+      return (
+        29 +
+        wire.stringSizeMax(message.sessionId) +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionContinued":
+      return (
+        28 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionRejected":
+      return (
+        22 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        sizeMaxMembers(message.members) +
+        (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionClosed":
+      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+    case "KeepAliveResponse":
+      return 9;
+    case "ClientResponse":
+      return 30 + wire.bytesSize(message.result);
+    case "ServerRequest":
+      return 30 + wire.bytesSize(message.payload);
+    case "RequestError":
+      return 9 + sizeMaxRequestFailureV5(message.reason);
+    case "QueryResponse":
+      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+    case "QueryError":
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV4(message.reason);
+    case "ClusterChanged":
+      return (
+        5 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "EpochBegan":
+      return 1 + sizeMaxPosition(message.first);
+    case "WatchAnswer":
+      return 17 + wire.bytesSize(message.result);
+    case "WatchError":
+      return 5 + sizeMaxQueryFailureV4(message.reason);
+    case "WorkRequest":
+      return (
+        35 +
+        wire.stringSizeMax(message.capability) +
+        wire.bytesSize(message.payload) +
+        (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+      );
+    case "WatchesCurrent":
+      return 9;
+    case "WatchRefused":
+      return 5 + sizeMaxQueryFailureV4(message.reason);
+    default:
+      return 0;
+  }
+}
+
 function writeServerFrame(
   target: wire.Target,
   start: number,
@@ -3112,8 +3706,11 @@ function writeServerFrame(
     case 4:
       wire.setU8(target, start + 5, 4);
       return writeServerMessageV4(target, start + 6, message);
+    case 5:
+      wire.setU8(target, start + 5, 5);
+      return writeServerMessageV5(target, start + 6, message);
     default:
-      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4");
+      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5");
   }
 }
 
@@ -5160,6 +5757,284 @@ function writeWatchRefused(target: wire.Target, start: number, message: WatchRef
   return reasonEnd;
 }
 
+/** Writes a message from its tag on, and returns where it ends. */
+function writeServerMessageV5(target: wire.Target, start: number, message: ServerMessage): number {
+  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
+  switch (message.type) {
+    case "SessionCreated":
+      wire.setU8(target, start, 1);
+      return writeSessionCreatedV4(target, start + 1, message);
+    case "SessionContinued":
+      wire.setU8(target, start, 2);
+      return writeSessionContinuedV4(target, start + 1, message);
+    case "SessionRejected":
+      wire.setU8(target, start, 3);
+      return writeSessionRejectedV3(target, start + 1, message);
+    case "SessionClosed":
+      wire.setU8(target, start, 4);
+      return writeSessionClosedV2(target, start + 1, message);
+    case "KeepAliveResponse":
+      wire.setU8(target, start, 5);
+      return writeKeepAliveResponse(target, start + 1, message);
+    case "ClientResponse":
+      wire.setU8(target, start, 6);
+      return writeClientResponseV3(target, start + 1, message);
+    case "ServerRequest":
+      wire.setU8(target, start, 7);
+      return writeServerRequestV3(target, start + 1, message);
+    case "RequestError":
+      wire.setU8(target, start, 8);
+      return writeRequestErrorV5(target, start + 1, message);
+    case "QueryResponse":
+      wire.setU8(target, start, 9);
+      return writeQueryResponseV3(target, start + 1, message);
+    case "QueryError":
+      wire.setU8(target, start, 10);
+      return writeQueryErrorV4(target, start + 1, message);
+    case "ClusterChanged":
+      wire.setU8(target, start, 11);
+      return writeClusterChangedV4(target, start + 1, message);
+    case "Batch":
+      wire.setU8(target, start, 12);
+      return writeServerBatchV5(target, start + 1, message);
+    case "EpochBegan":
+      wire.setU8(target, start, 13);
+      return writeEpochBegan(target, start + 1, message);
+    case "WatchAnswer":
+      wire.setU8(target, start, 14);
+      return writeWatchAnswer(target, start + 1, message);
+    case "WatchError":
+      wire.setU8(target, start, 15);
+      return writeWatchErrorV4(target, start + 1, message);
+    case "WorkRequest":
+      wire.setU8(target, start, 16);
+      return writeWorkRequestV4(target, start + 1, message);
+    case "WatchesCurrent":
+      wire.setU8(target, start, 17);
+      return writeWatchesCurrent(target, start + 1, message);
+    case "WatchRefused":
+      wire.setU8(target, start, 18);
+      return writeWatchRefused(target, start + 1, message);
+    default:
+      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
+  }
+}
+
+function writeRequestErrorV5(target: wire.Target, start: number, message: RequestError): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "RequestError.requestId");
+  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
+  const reason = message.reason;
+  const reasonEnd = writeRequestFailureV5(target, start + 8, reason, "RequestError.reason");
+  return reasonEnd;
+}
+
+function writeRequestFailureV5(target: wire.Target, start: number, value: RequestFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
+  try {
+    switch (value.type) {
+      case "ResponseEvicted":
+        wire.setU8(target, start, 1);
+        return start + 1;
+      case "NotLeader":
+        wire.setU8(target, start, 2);
+        return writeRequestFailureV5NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        wire.setU8(target, start, 3);
+        return writeRequestFailureV5InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        wire.setU8(target, start, 4);
+        return writeRequestFailureV5Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        wire.setU8(target, start, 5);
+        return start + 1;
+      case "KeyReused":
+        wire.setU8(target, start, 6);
+        return start + 1;
+      case "KeysFull":
+        wire.setU8(target, start, 7);
+        return start + 1;
+      case "Unsupported":
+        wire.setU8(target, start, 8);
+        return writeRequestFailureV5Unsupported(target, start + 1, value);
+      case "AttemptOver":
+        wire.setU8(target, start, 9);
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeRequestFailureV5NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    wire.setU16(target, start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeRequestFailureV5InvalidRequest(
+  target: wire.Target,
+  start: number,
+  value: RequestFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  wire.setU16(target, start, detailLength);
+  const cause = value.cause;
+  wire.setU8(target, detailEnd, cause === undefined ? 0 : 1);
+  let causeEnd = detailEnd + 1;
+  if (cause !== undefined) {
+    wire.setU8(target, detailEnd + 1, tagOfRefusalCause(cause, ".cause", detailEnd + 1));
+    causeEnd = detailEnd + 2;
+  }
+  const limit = value.limit;
+  wire.setU8(target, causeEnd, limit === undefined ? 0 : 1);
+  let limitEnd = causeEnd + 1;
+  if (limit !== undefined) {
+    const limitEndField = wire.writeString(target, causeEnd + 2, limit, ".limit", causeEnd + 1);
+    const limitLength = limitEndField - (causeEnd + 2);
+    if (limitLength > 255) throw wire.tooLarge(".limit", causeEnd + 1, limitLength, "bytes", 255);
+    wire.setU8(target, causeEnd + 1, limitLength);
+    limitEnd = limitEndField;
+  }
+  return limitEnd;
+}
+
+function writeRequestFailureV5Overloaded(
+  target: wire.Target,
+  start: number,
+  value: RequestFailureOverloaded,
+): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
+function writeRequestFailureV5Unsupported(
+  target: wire.Target,
+  start: number,
+  value: RequestFailureUnsupported,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  wire.setU16(target, start, detailLength);
+  return detailEnd;
+}
+
+function writeServerBatchV5(target: wire.Target, start: number, message: ServerBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeServerBatchV5Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeServerBatchV5Items(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<ServerMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  wire.setU16(target, start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ServerMessage;
+      const elementEnd = writeInnerServerMessageV5(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerServerMessageV5(target: wire.Target, start: number, message: ServerMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
+    switch (message.type) {
+      case "SessionCreated":
+        wire.setU8(target, start, 1);
+        return writeSessionCreatedV4(target, start + 1, message);
+      case "SessionContinued":
+        wire.setU8(target, start, 2);
+        return writeSessionContinuedV4(target, start + 1, message);
+      case "SessionRejected":
+        wire.setU8(target, start, 3);
+        return writeSessionRejectedV3(target, start + 1, message);
+      case "SessionClosed":
+        wire.setU8(target, start, 4);
+        return writeSessionClosedV2(target, start + 1, message);
+      case "KeepAliveResponse":
+        wire.setU8(target, start, 5);
+        return writeKeepAliveResponse(target, start + 1, message);
+      case "ClientResponse":
+        wire.setU8(target, start, 6);
+        return writeClientResponseV3(target, start + 1, message);
+      case "ServerRequest":
+        wire.setU8(target, start, 7);
+        return writeServerRequestV3(target, start + 1, message);
+      case "RequestError":
+        wire.setU8(target, start, 8);
+        return writeRequestErrorV5(target, start + 1, message);
+      case "QueryResponse":
+        wire.setU8(target, start, 9);
+        return writeQueryResponseV3(target, start + 1, message);
+      case "QueryError":
+        wire.setU8(target, start, 10);
+        return writeQueryErrorV4(target, start + 1, message);
+      case "ClusterChanged":
+        wire.setU8(target, start, 11);
+        return writeClusterChangedV4(target, start + 1, message);
+      case "EpochBegan":
+        wire.setU8(target, start, 13);
+        return writeEpochBegan(target, start + 1, message);
+      case "WatchAnswer":
+        wire.setU8(target, start, 14);
+        return writeWatchAnswer(target, start + 1, message);
+      case "WatchError":
+        wire.setU8(target, start, 15);
+        return writeWatchErrorV4(target, start + 1, message);
+      case "WorkRequest":
+        wire.setU8(target, start, 16);
+        return writeWorkRequestV4(target, start + 1, message);
+      case "WatchesCurrent":
+        wire.setU8(target, start, 17);
+        return writeWatchesCurrent(target, start + 1, message);
+      case "WatchRefused":
+        wire.setU8(target, start, 18);
+        return writeWatchRefused(target, start + 1, message);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
 /**
  * Writes the frame of a message, as a version writes it, into `target` from `offset` on, and returns where it
  * ends.
@@ -5207,7 +6082,8 @@ export function decodeServerMessage(frame: Uint8Array): DecodedServerMessage {
   if (version === 1) return { version: 1, message: readServerMessageV1(frame, 6, frame.length) };
   if (version === 2) return { version: 2, message: readServerMessageV2(frame, 6, frame.length) };
   if (version === 3) return { version: 3, message: readServerMessageV3(frame, 6, frame.length) };
-  return { version: 4, message: readServerMessageV4(frame, 6, frame.length) };
+  if (version === 4) return { version: 4, message: readServerMessageV4(frame, 6, frame.length) };
+  return { version: 5, message: readServerMessageV5(frame, 6, frame.length) };
 }
 
 function readServerMessageV1(bytes: Uint8Array, start: number, end: number): ServerMessage {
@@ -5741,7 +6617,7 @@ function readRequestFailureV2InvalidRequest(
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
-  return { type: "InvalidRequest", detail, cause: undefined };
+  return { type: "InvalidRequest", detail, cause: undefined, limit: undefined };
 }
 
 function readRequestFailureV2Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
@@ -6300,7 +7176,7 @@ function readRequestFailureV3InvalidRequest(
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
-  return { type: "InvalidRequest", detail, cause: undefined };
+  return { type: "InvalidRequest", detail, cause: undefined, limit: undefined };
 }
 
 function readRequestFailureV3Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
@@ -6842,7 +7718,7 @@ function readRequestFailureV4InvalidRequest(
     causeEnd = detailEnd + 2;
   }
   readEnd = causeEnd;
-  return { type: "InvalidRequest", detail, cause };
+  return { type: "InvalidRequest", detail, cause, limit: undefined };
 }
 
 function readRefusalCause(tag: number, path: string, offset: number): RefusalCause {
@@ -7199,4 +8075,279 @@ function readWatchRefused(bytes: Uint8Array, start: number, end: number): WatchR
   const watchId = wire.readU32(bytes, start);
   const reason = readQueryFailureV4(bytes, start + 4, end, "WatchRefused.reason");
   return { type: "WatchRefused", watchId, reason };
+}
+
+function readServerMessageV5(bytes: Uint8Array, start: number, end: number): ServerMessage {
+  if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
+  const tag = wire.readU8(bytes, start);
+  switch (tag) {
+    case 1:
+      return readSessionCreatedV4(bytes, start + 1, end);
+    case 2:
+      return readSessionContinuedV4(bytes, start + 1, end);
+    case 3:
+      return readSessionRejectedV3(bytes, start + 1, end);
+    case 4:
+      return readSessionClosedV2(bytes, start + 1, end);
+    case 5:
+      return readKeepAliveResponse(bytes, start + 1, end);
+    case 6:
+      return readClientResponseV3(bytes, start + 1, end);
+    case 7:
+      return readServerRequestV3(bytes, start + 1, end);
+    case 8:
+      return readRequestErrorV5(bytes, start + 1, end);
+    case 9:
+      return readQueryResponseV3(bytes, start + 1, end);
+    case 10:
+      return readQueryErrorV4(bytes, start + 1, end);
+    case 11:
+      return readClusterChangedV4(bytes, start + 1, end);
+    case 12:
+      return readServerBatchV5(bytes, start + 1, end);
+    case 13:
+      return readEpochBegan(bytes, start + 1, end);
+    case 14:
+      return readWatchAnswer(bytes, start + 1, end);
+    case 15:
+      return readWatchErrorV4(bytes, start + 1, end);
+    case 16:
+      return readWorkRequestV4(bytes, start + 1, end);
+    case 17:
+      return readWatchesCurrent(bytes, start + 1, end);
+    case 18:
+      return readWatchRefused(bytes, start + 1, end);
+    default:
+      throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
+  }
+}
+
+function readRequestErrorV5(bytes: Uint8Array, start: number, end: number): RequestError {
+  if (end - start < 8) throw wire.truncatedValue("RequestError.requestId", start, end, 8);
+  const requestId = wire.readI53(bytes, start, "RequestError.requestId");
+  const reason = readRequestFailureV5(bytes, start + 8, end, "RequestError.reason");
+  return { type: "RequestError", requestId, reason };
+}
+
+function readRequestFailureV5(bytes: Uint8Array, start: number, end: number, path: string): RequestFailure {
+  try {
+    if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    let value: RequestFailure;
+    let valueEnd: number;
+    switch (tag) {
+      case 1: {
+        value = { type: "ResponseEvicted" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 2: {
+        const found = readRequestFailureV5NotLeader(bytes, start + 1, end);
+        const foundEnd = readEnd;
+        value = found;
+        valueEnd = foundEnd;
+        break;
+      }
+      case 3: {
+        const foundField = readRequestFailureV5InvalidRequest(bytes, start + 1, end);
+        const foundEndField = readEnd;
+        value = foundField;
+        valueEnd = foundEndField;
+        break;
+      }
+      case 4: {
+        const foundField3 = readRequestFailureV5Overloaded(bytes, start + 1, end);
+        const foundEndField3 = readEnd;
+        value = foundField3;
+        valueEnd = foundEndField3;
+        break;
+      }
+      case 5: {
+        value = { type: "SessionExpired" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 6: {
+        value = { type: "KeyReused" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 7: {
+        value = { type: "KeysFull" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 8: {
+        const foundField4 = readRequestFailureV5Unsupported(bytes, start + 1, end);
+        const foundEndField4 = readEnd;
+        value = foundField4;
+        valueEnd = foundEndField4;
+        break;
+      }
+      case 9: {
+        value = { type: "AttemptOver" };
+        valueEnd = start + 1;
+        break;
+      }
+      default:
+        throw wire.unknownDiscriminator("", start, tag, "RequestFailure");
+    }
+    readEnd = valueEnd;
+    return value;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readRequestFailureV5NotLeader(bytes: Uint8Array, start: number, end: number): RequestFailureNotLeader {
+  if (end - start < 1) throw wire.truncatedValue(".leaderId", start, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, start, ".leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = start + 1;
+  if (leaderIdFlag) {
+    if (end - start - 1 < 2) throw wire.truncatedValue(".leaderId", start + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, start + 1);
+    const leaderIdValueEnd = start + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) throw wire.truncatedValue(".leaderId", start + 1, end, leaderIdValueEnd - start - 1);
+    leaderId = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  readEnd = leaderIdEnd;
+  return { type: "NotLeader", leaderId };
+}
+
+function readRequestFailureV5InvalidRequest(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): RequestFailureInvalidRequest {
+  if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
+  const detailLength = wire.readU16(bytes, start);
+  const detailEnd = start + 2 + detailLength;
+  if (end - detailEnd < 1) throw wire.truncated("", start, end, { detail: detailEnd - start, cause: 1 });
+  const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  const causeFlag = wire.readBool(bytes, detailEnd, ".cause");
+  let cause: RefusalCause | undefined;
+  let causeEnd = detailEnd + 1;
+  if (causeFlag) {
+    if (end - detailEnd - 1 < 1) throw wire.truncatedValue(".cause", detailEnd + 1, end, 1);
+    const causeValueNumber = wire.readU8(bytes, detailEnd + 1);
+    cause = readRefusalCause(causeValueNumber, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  if (end - causeEnd < 1) throw wire.truncatedValue(".limit", causeEnd, end, 1);
+  const limitFlag = wire.readBool(bytes, causeEnd, ".limit");
+  let limit: string | undefined;
+  let limitEnd = causeEnd + 1;
+  if (limitFlag) {
+    if (end - causeEnd - 1 < 1) throw wire.truncatedValue(".limit", causeEnd + 1, end, 1);
+    const limitValueLength = wire.readU8(bytes, causeEnd + 1);
+    const limitValueEnd = causeEnd + 2 + limitValueLength;
+    if (limitValueEnd > end) throw wire.truncatedValue(".limit", causeEnd + 1, end, limitValueEnd - causeEnd - 1);
+    limit = wire.readString(bytes, causeEnd + 2, limitValueEnd, ".limit", causeEnd + 1);
+    limitEnd = limitValueEnd;
+  }
+  readEnd = limitEnd;
+  return { type: "InvalidRequest", detail, cause, limit };
+}
+
+function readRequestFailureV5Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
+  if (end - start < 4) throw wire.truncatedValue(".retryAfter", start, end, 4);
+  const retryAfter = wire.readU32(bytes, start);
+  readEnd = start + 4;
+  return { type: "Overloaded", retryAfter };
+}
+
+function readRequestFailureV5Unsupported(bytes: Uint8Array, start: number, end: number): RequestFailureUnsupported {
+  if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
+  const detailLength = wire.readU16(bytes, start);
+  const detailEnd = start + 2 + detailLength;
+  if (detailEnd > end) throw wire.truncatedValue(".detail", start, end, detailEnd - start);
+  const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  readEnd = detailEnd;
+  return { type: "Unsupported", detail };
+}
+
+function readServerBatchV5(bytes: Uint8Array, start: number, end: number): ServerBatch {
+  const items = readServerBatchV5Items(bytes, start, end, "Batch.items");
+  return { type: "Batch", items };
+}
+
+function readServerBatchV5Items(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+): ReadonlyArray<ServerMessage> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  const countMax = (end - start - 2) / 5;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<ServerMessage>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      if (end - offset < 4) throw wire.truncatedValue("", offset, end, 4);
+      const itemLength = wire.readU32(bytes, offset);
+      const itemEnd = offset + 4 + itemLength;
+      if (itemEnd > end) throw wire.truncatedValue("", offset, end, itemEnd - offset);
+      const item = readInnerServerMessageV5(bytes, offset + 4, itemEnd, "");
+      items[index] = item;
+      offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
+}
+
+function readInnerServerMessageV5(bytes: Uint8Array, start: number, end: number, path: string): ServerMessage {
+  try {
+    if (end - start < 1) throw wire.truncatedValue(".tag", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    switch (tag) {
+      case 1:
+        return readSessionCreatedV4(bytes, start + 1, end);
+      case 2:
+        return readSessionContinuedV4(bytes, start + 1, end);
+      case 3:
+        return readSessionRejectedV3(bytes, start + 1, end);
+      case 4:
+        return readSessionClosedV2(bytes, start + 1, end);
+      case 5:
+        return readKeepAliveResponse(bytes, start + 1, end);
+      case 6:
+        return readClientResponseV3(bytes, start + 1, end);
+      case 7:
+        return readServerRequestV3(bytes, start + 1, end);
+      case 8:
+        return readRequestErrorV5(bytes, start + 1, end);
+      case 9:
+        return readQueryResponseV3(bytes, start + 1, end);
+      case 10:
+        return readQueryErrorV4(bytes, start + 1, end);
+      case 11:
+        return readClusterChangedV4(bytes, start + 1, end);
+      case 13:
+        return readEpochBegan(bytes, start + 1, end);
+      case 14:
+        return readWatchAnswer(bytes, start + 1, end);
+      case 15:
+        return readWatchErrorV4(bytes, start + 1, end);
+      case 16:
+        return readWorkRequestV4(bytes, start + 1, end);
+      case 17:
+        return readWatchesCurrent(bytes, start + 1, end);
+      case 18:
+        return readWatchRefused(bytes, start + 1, end);
+      default:
+        throw wire.unknownDiscriminator(".tag", start, tag, "ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
 }

@@ -397,6 +397,11 @@ export interface RequestFailureInvalidRequest {
   readonly detail: Detail;
   /** Wire: since version 4. */
   readonly cause?: RefusalCause | undefined;
+  /**
+   * The limit that a full service has reached. A new request with the same command may succeed later.
+   * Wire: string<u8>, since version 5.
+   */
+  readonly limit?: string | undefined;
 }
 
 /**

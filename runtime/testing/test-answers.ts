@@ -2,7 +2,6 @@ import { refusedError } from "../protocol/client/call-errors.ts";
 import { limitReachedBy } from "../protocol/replicated/limits.ts";
 import type { RunningAttempt, StateEffect } from "../protocol/replicated/state-effect.ts";
 import { RequestError } from "../protocol/shared/errors.ts";
-import { withLimitMark } from "../protocol/shared/full-service.ts";
 import { refusalOf } from "../protocol/shared/refusal.ts";
 import { textOf } from "./test-member.ts";
 
@@ -35,6 +34,6 @@ export function answerTo(effects: readonly StateEffect[], sessionId: string, req
 }
 
 export function refusedBy(what: "command" | "query", cause: unknown): RequestError {
-  const detail = withLimitMark(refusalOf(cause), limitReachedBy(cause));
-  return Object.assign(refusedError(what, { type: "InvalidRequest", detail }), { cause });
+  const reason = { type: "InvalidRequest", detail: refusalOf(cause), limit: limitReachedBy(cause) } as const;
+  return Object.assign(refusedError(what, reason), { cause });
 }

@@ -4,8 +4,6 @@ import { httpApi } from "hawser/http";
 import { type ServerOptions, UnavailableError } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test, vi } from "vitest";
-import { refusedError } from "../../runtime/protocol/client/call-errors.ts";
-import { detailOfThrown } from "../../runtime/protocol/replicated/state-machine-report.ts";
 import { problemKinds } from "../../runtime/server/monitoring/problems.ts";
 import { WorkerMonitor } from "../../runtime/server/monitoring/worker-monitor.ts";
 import { cleanup, serve } from "../support/admin-stage.ts";
@@ -51,15 +49,13 @@ test("full tables are a problem until the limit is raised, and callers can tell 
     ...full,
     message: "the command was refused: the tables are full: delete rows, or raise limits.tablesBytesMax (200)",
   });
+  await using older = await connect({ members, codec: clientCodec(2), protocolVersionMax: 4 });
+  const refusal = await older.submit({ type: "Deposit", account: "c", amount: 1 }).catch((error: unknown) => error);
+  expect(refusal).toMatchObject({ code: full.code, message: expect.stringMatching(/tablesBytesMax \(200\)$/) });
   expect(await expectProblems("tables_full")).toContain("raise limits.tablesBytesMax");
   withLimits({ tablesBytesMax: 2_000 });
   expect(await deposit("c")).toMatchObject({ status: 200 });
   await expectProblems();
-});
-
-test("a handler's message cannot pass for a full service", () => {
-  const detail = detailOfThrown(new Error("no account x [hawser:full tablesBytesMax]"), false);
-  expect(refusedError("command", { type: "InvalidRequest", detail })).not.toHaveProperty("limit");
 });
 
 test.each([2, undefined] as const)(

@@ -3,6 +3,7 @@ import { startAdminEndpoint } from "hawser/admin";
 import { restoreBackup } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { type Context, mail } from "../support/club.ts";
 import { operatorToken } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
@@ -62,6 +63,9 @@ describe("a pause", () => {
     running.done();
     (await texts.next()).done();
     await expect.poll(office.jobs).toEqual(["2 waiting"]);
+    expect(problemsOf(office.server.problemFacts())).toContainEqual(
+      expect.objectContaining({ name: "jobs_paused", severity: "warning" }),
+    );
     expect(await hawserJobs("--resume --type Mail")).toMatchObject({ exitCode: 0, stdout: "Mail is resumed\n" });
     expect(await mails.next()).toMatchObject({ to: "held", attempt: 1 });
   });

@@ -4,7 +4,7 @@ import { holdsCommands } from "../server/commands.ts";
 import type { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { ProposalFailure } from "../server/server-events.ts";
 import { callerParts } from "../shared/caller-context.ts";
-import { STORAGE_FULL } from "../shared/full-service.ts";
+import { STORAGE_FULL } from "../shared/storage-full.ts";
 import { NotLeaderError, UnavailableError } from "./engine-errors.ts";
 import type { EntryMaker } from "./entry-maker.ts";
 import type { MemberContext } from "./member-context.ts";

@@ -422,9 +422,9 @@ export class ReplicatedState {
         session.lastServerRequestId = record.lastServerRequestId;
         this.#sessions.set(session.sessionId, session);
       } else if (record.type === "Response") {
-        const { requestId, index, refusal, failure, firstIndex } = record;
+        const { requestId, index, refusal, failure, firstIndex, limit } = record;
         const result = record.result && new Uint8Array(record.result);
-        session?.remember([{ requestId, index, result, refusal, failure, firstIndex }]);
+        session?.remember([{ requestId, index, result, refusal, failure, firstIndex, ...(limit && { limit }) }]);
       } else if (record.type === "ServerRequest") {
         const { requestId, payload, createdAt } = record;
         session?.restoreServerRequest({ requestId, payload: new Uint8Array(payload), createdAt });

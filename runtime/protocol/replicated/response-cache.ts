@@ -13,6 +13,8 @@ export interface CachedResponse {
   readonly refusal: string | undefined;
   /** Set if the replicated state refused the request itself, rather than the state machine. `refusal` is empty then. */
   readonly failure?: Failure | undefined;
+  /** The limit that has caused the refusal, if the service was full. */
+  readonly limit?: string | undefined;
   /** Set if the result was stored under an idempotency key: the entry that applied the key's first command. */
   readonly firstIndex?: number | undefined;
 }

@@ -1,5 +1,6 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { RequestId } from "../../../generated/protocol/messages.ts";
+import { limitReachedBy } from "./limits.ts";
 import type { CachedResponse } from "./response-cache.ts";
 import { ResultMemory } from "./result-memory.ts";
 import type { CommandState, Session } from "./session.ts";
@@ -48,9 +49,10 @@ export class RunAnswers {
   refused(requestId: RequestId, error: unknown, hasRules: boolean): void {
     const { sessionId } = this.#session;
     const detail = detailOfThrown(error, hasRules);
-    this.kept.push({ requestId, index: this.#index, result: undefined, refusal: detail });
+    const limit = limitReachedBy(error);
+    this.kept.push({ requestId, index: this.#index, result: undefined, refusal: detail, ...(limit && { limit }) });
     this.#effects.push(reportOfThrown("apply", sessionId, this.#index, error));
-    this.#effects.push({ type: "refused", sessionId, requestId, detail });
+    this.#effects.push({ type: "refused", sessionId, requestId, detail, ...(limit && { limit }) });
   }
 
   /**
@@ -106,8 +108,15 @@ export class RunAnswers {
       else
         effects.push({ type: "respond", sessionId, firstRequestId: requestId, results: [result], index, firstIndex });
     } else if (known.state === "refused") {
-      const { detail, failure } = known;
-      effects.push({ type: "refused", sessionId, requestId, detail, ...(failure && { failure }) });
+      const { detail, failure, limit } = known;
+      effects.push({
+        type: "refused",
+        sessionId,
+        requestId,
+        detail,
+        ...(failure && { failure }),
+        ...(limit && { limit }),
+      });
     } else effects.push({ type: "evicted", sessionId, requestId });
   }
 

@@ -25,6 +25,8 @@ export type StateEffect =
       readonly detail: string;
       /** Set if the replicated state refused the request itself, rather than the state machine. `detail` is empty then. */
       readonly failure?: Failure | undefined;
+      /** The limit that has caused the refusal, if the service was full. */
+      readonly limit?: string | undefined;
       /** @internal Set if the refusal is not stored, because the command only waits for a migration and may come again. */
       readonly isPostponed?: true;
     }

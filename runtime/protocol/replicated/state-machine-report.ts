@@ -1,6 +1,5 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { bugDetail } from "../shared/bug-detail.ts";
-import { withLimitMark } from "../shared/full-service.ts";
 import { refusalOf } from "../shared/refusal.ts";
 import { limitReachedBy } from "./limits.ts";
 
@@ -79,7 +78,7 @@ export function reportOfThrown(
  * may throw a `RangeError` on purpose to refuse a request.
  */
 export function detailOfThrown(error: unknown, hasRules: boolean): string {
-  if (!isBug(error)) return withLimitMark(refusalOf(error), limitReachedBy(error));
+  if (!isBug(error)) return refusalOf(error);
   return hasRules ? bugDetail : refusalOf(`${bugDetail}: ${refusalOf(error)}`);
 }
 

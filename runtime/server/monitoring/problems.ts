@@ -3,8 +3,8 @@
  * it. To add a problem, add a rule here and a row to docs/operating/problems.md.
  */
 import { RAISE_HEAP } from "../../protocol/replicated/limits.ts";
-import { STORAGE_FULL } from "../../protocol/shared/full-service.ts";
 import { roughDuration } from "../../protocol/shared/rough-duration.ts";
+import { STORAGE_FULL } from "../../protocol/shared/storage-full.ts";
 import type { BackupWarning } from "../archive/warnings.ts";
 import type { ReachedLimit } from "./capacity-monitor.ts";
 import type { ServerStatus } from "./server-status.ts";
@@ -25,6 +25,7 @@ export interface ProblemFacts extends ServerStatus {
   readonly nowUnixMs: number;
   readonly reachedLimits?: readonly ReachedLimit[];
   readonly strandedJobs?: readonly StrandedJobs[];
+  readonly pausedJobTypes?: readonly string[];
   readonly failedJobs?: number | undefined;
   readonly failedTimers?: number | undefined;
   readonly hasSnapshotFailed?: boolean;
@@ -134,6 +135,16 @@ const RULES: readonly Rule[] = [
   { name: "backup_fails", ...BACKUP, find: backupProblem },
   { name: "backup_damaged", ...BACKUP, find: backupRisk("damaged") },
   { name: "backup_unreadable", ...BACKUP, find: backupRisk("unreadable") },
+  {
+    name: "jobs_paused",
+    ...OF_SERVICE,
+    severity: "warning",
+    code: "jobs",
+    find: ({ pausedJobTypes }) =>
+      pausedJobTypes?.map(
+        (type) => `the job type ${type} is paused: hawser jobs URL --resume --type ${type} ends that`,
+      ),
+  },
   { name: "backup_was_empty", ...BACKUP, severity: "warning", find: backupRisk("was_empty") },
   { name: "backup_same_disk", ...BACKUP, severity: "warning", find: backupRisk("same_disk") },
   {

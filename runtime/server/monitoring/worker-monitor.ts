@@ -37,7 +37,7 @@ export class WorkerMonitor {
     const stranded: StrandedJobs[] = [];
     for (const [jobType, { waiting, running }] of this.#replicated.work.counts) {
       if (stranded.length === TYPES_SHOWN_MAX) break;
-      if (waiting === 0 || running > 0) continue;
+      if (waiting === 0 || running > 0 || this.#replicated.work.paused.has(jobType)) continue;
       const polledAt = this.#polledAt.get(jobType) ?? Number.NEGATIVE_INFINITY;
       if (!hasWorker(jobType) && now - polledAt >= POLL_PAUSE_MAX_MS) {
         const isUnknown = this.#declaredTypes?.includes(jobType) === false;

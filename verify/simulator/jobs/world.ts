@@ -61,7 +61,7 @@ export class JobWorld extends ServiceWorld {
   }
 
   override protocolVersion(): ProtocolVersion {
-    return this.random.oneOf(3, 4, 4, 4);
+    return this.random.oneOf(3, 4, 5, 5);
   }
 
   protected override firstRecords(): readonly ServiceRecord[] {
@@ -126,7 +126,7 @@ function drawJobProfile(random: Random, changesFormat: boolean): Profile {
     ...drawn,
     ...(changesFormat && { thinkMs: 1_000, durationMs: 30_000 }),
     logFormatMax: 4,
-    memberVersions: drawn.memberVersions.map(() => 4),
+    memberVersions: drawn.memberVersions.map(() => 5),
     faultEveryMs: new Map([...drawn.faultEveryMs].map(([kind, meanMs]) => [kind, everyMs * meanMs])),
   };
 }
