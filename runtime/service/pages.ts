@@ -1,9 +1,11 @@
 /** Reads the pages of a table or an index, and makes their cursors. */
+
 import { decodeCursorMessage, encodeCursorMessage } from "../../generated/page-cursor/codec.ts";
 import type { RuleReader } from "../protocol/replicated/state-machine.ts";
 import { ownError } from "../protocol/shared/own-errors.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { continuedCrc32 } from "../wire/index.ts";
+import type { TableDefinition } from "./definition.ts";
 import type { TreeKey } from "./keys.ts";
 import type { RowOrder } from "./row-order.ts";
 import type { RowText } from "./row-text.ts";
@@ -16,15 +18,17 @@ export interface PageReader {
   readBytes(): number;
 }
 
+/** What identifies a list in its cursors: first with the current names of its fields, then with their former names. */
+type Digests = readonly [number, ...number[]];
+
 export class Pager {
   readonly #order: RowOrder;
-  readonly #tag: number;
-  readonly #digests = new Map<boolean, number>();
+  readonly #table: TableDefinition;
+  readonly #digests = new Map<boolean, Digests>();
 
-  /** `tag` is the table's tag, so that cursors outlive a rename. */
-  constructor(order: RowOrder, tag: number) {
+  constructor(order: RowOrder, table: TableDefinition) {
     this.#order = order;
-    this.#tag = tag;
+    this.#table = table;
   }
 
   /**
@@ -41,8 +45,8 @@ export class Pager {
     const { filter, map, scanMax, range } = checked(given);
     // These arguments come from the caller, so wrong values are refusals and not bugs.
     if (!Number.isSafeInteger(limit) || limit < 1) throw new Error("the limit of a page must be a whole number from 1");
-    const order = this.#digestOf(Boolean(range.reverse));
-    const [first, last] = [cursor, until === "end" ? undefined : until].map((one) => this.#keyAt(one, order));
+    const digests = this.#digestsOf(Boolean(range.reverse));
+    const [first, last] = [cursor, until === "end" ? undefined : until].map((one) => this.#keyAt(one, digests));
     const rows: unknown[] = [];
     const keys: TreeKey[] = [];
     let byteLength = 0;
@@ -64,7 +68,7 @@ export class Pager {
     });
     const cursorAfter = (count: number) => {
       const key = keys[count - 1] as TreeKey;
-      return cursorAt(range.reverse ? key : this.#order.keys.above(key), order);
+      return cursorAt(range.reverse ? key : this.#order.keys.above(key), digests[0]);
     };
     return {
       rows,
@@ -73,23 +77,32 @@ export class Pager {
     };
   }
 
-  /** Identifies a list. The direction counts, because pages between the cursors of the other direction would overlap. */
-  #digestOf(isReversed: boolean): number {
+  #digestsOf(isReversed: boolean): Digests {
     const known = this.#digests.get(isReversed);
     if (known !== undefined) return known;
-    const { name, keys } = this.#order;
-    const fields = keys.fields.map((field) => `${field.name}:${field.kind}`);
-    const text = `${this.#tag}${name.replace(/^[^.]*/, "")} ${fields}${isReversed ? " reverse" : ""}`;
-    const digest = continuedCrc32(Buffer.from(text), 0) >>> 0;
-    this.#digests.set(isReversed, digest);
-    return digest;
+    const former = (this.#table.formerKeyNames ?? []).map((names) => this.#digestOf(isReversed, names));
+    const digests: Digests = [this.#digestOf(isReversed, {}), ...former];
+    this.#digests.set(isReversed, digests);
+    return digests;
+  }
+
+  /**
+   * The table's tag stands for its name, so that cursors outlive a rename. The direction counts, because pages between the
+   * cursors of the other direction would overlap.
+   */
+  #digestOf(isReversed: boolean, names: Readonly<Record<string, string>>): number {
+    const fields = this.#order.keys.fields.map(
+      ({ name, kind }) => `${Object.hasOwn(names, name) ? names[name] : name}:${kind}`,
+    );
+    const text = `${this.#table.tag}${this.#order.name.replace(/^[^.]*/, "")} ${fields}${isReversed ? " reverse" : ""}`;
+    return continuedCrc32(Buffer.from(text), 0) >>> 0;
   }
 
   /**
    * Decodes a cursor. Any key of the right type is safe, because it is only ever compared with the bounds of the
    * handler's range.
    */
-  #keyAt(cursor: string | undefined, order: number): TreeKey | undefined {
+  #keyAt(cursor: string | undefined, digests: Digests): TreeKey | undefined {
     if (cursor === undefined) return undefined;
     let key: TreeKey | undefined;
     try {
@@ -99,7 +112,7 @@ export class Pager {
       // An invalid cursor is refused below.
     }
     const isOwn = (typeof key === "number") === this.#order.keys.isNumber;
-    if (key !== undefined && isOwn && cursorAt(key, order) === cursor) return key;
+    if (key !== undefined && isOwn && digests.some((digest) => cursorAt(key, digest) === cursor)) return key;
     throw new Error("the cursor is not one of this list: start again without a cursor");
   }
 }

@@ -155,6 +155,25 @@ test("a cursor is refused after its index has got other fields of the same types
   await expect((await connect(second)).list({ cursor })).rejects.toThrow("the cursor is not one of this list");
 });
 
+test("cursors outlive renames of the fields of their index", async () => {
+  const paged = tracker
+    .replace("byStatus: status", "sorted: points")
+    .replace("returns: { issues: list<Issue> }", "pages: Issue");
+  const { first, old, deploy, next } = await deployed(paged);
+  const queries = { List: (request: Untyped, { tables }: Untyped) => tables.issues.sorted.page(request) };
+  await old.put({ issue: { ...issue, id: 2 } });
+  await deploy(first, { queries });
+  const cursors: string[] = [];
+  for (const edits of [
+    ["points: u8", "size: { type: u8, was: points }", "sorted: points", "sorted: size"],
+    ["size: { type: u8, was: points }", "cost: { type: u8, was: size }", "sorted: size", "sorted: cost"],
+  ]) {
+    cursors.push((await old.list({ limit: 1 })).next);
+    await deploy(await next(...edits), { queries });
+    for (const cursor of cursors) expect((await old.list({ cursor })).rows).toMatchObject([{ id: 2 }]);
+  }
+});
+
 /** A service whose second release has other claims, while the first is active. `add` counts the commands that were applied. */
 async function counting(claims: string, nextClaims: string, tenantOf: (claims: Untyped) => unknown) {
   const project = await Project.released(`service: count
