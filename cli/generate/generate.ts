@@ -28,7 +28,7 @@ export const generateCommand: Command = {
   usage: `Generates files from a schema.
 
 Usage:
-  hawser generate SCHEMA --out DIR [--emit NAME,…] [--check] [--wire-import MODULE] [--import-extension .js|.ts]
+  hawser generate SCHEMA --out DIR [--emit NAME,…] [--check] [--wire-import MODULE] [--import-extension EXT]
                   [--depfile FILE] [--cargo]
 
 Options:
@@ -37,7 +37,7 @@ Options:
                                 output except ${namedOnly.join(", ")}
   --check                       write nothing; list files that are not up to date and exit with 1
   --wire-import MODULE          the module with the wire runtime for the codec (default: hawser/wire)
-  --import-extension .js|.ts    how generated files import each other (default: .js; .ts needs
+  --import-extension EXT        how generated files import each other: .js (default), none (for Next.js), or .ts (needs
                                 allowImportingTsExtensions or rewriteRelativeImportExtensions)
   --depfile FILE                list the schema, its imports and its own functions in FILE, for Make, Ninja
                                 and CMake. Each successful run writes FILE, so make it the target of your rule
@@ -246,10 +246,11 @@ export function parseTarget(
 ): Omit<GenerateTask, "schema" | "check"> {
   const { out } = values;
   if (!out) throw usageError(command, `${command} needs --out DIR`);
-  const importExtension = values["import-extension"] ?? ".js";
-  if (importExtension !== ".js" && importExtension !== ".ts") {
-    throw new CommandError(`--import-extension is .js or .ts, not "${importExtension}"`);
+  const extension = values["import-extension"] ?? ".js";
+  if (extension !== ".js" && extension !== ".ts" && extension !== "none") {
+    throw new CommandError(`--import-extension is .js, .ts or none, not "${extension}"`);
   }
+  const importExtension = extension === "none" ? "" : extension;
   const wireImport = values["wire-import"] ?? "hawser/wire";
   if (!/^[^\s"'`\\]+$/.test(wireImport))
     throw new CommandError(`--wire-import is a module, such as hawser/wire, not "${wireImport}"`);

@@ -69,7 +69,7 @@ describe("hawser", () => {
     [["generate", "small.yaml"], "generate needs --out DIR (see hawser generate --help)"],
     [
       ["generate", "small.yaml", "--out", "o", "--import-extension", ".mjs"],
-      '--import-extension is .js or .ts, not ".mjs"',
+      '--import-extension is .js, .ts or none, not ".mjs"',
     ],
   ])("%j is refused in one line", (args, message) => {
     expect(hawser(...args)).toEqual({ status: 2, stdout: "", stderr: `hawser: ${message}\n` });

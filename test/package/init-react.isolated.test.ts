@@ -1,7 +1,7 @@
 /** The project of `hawser init --react`, installed from the packed package and used in Chromium. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
@@ -31,7 +31,7 @@ describeWithBrowser("a new project with a page", () => {
   });
 
   /** Runs a script of the project until `stop`, or the end of the test. */
-  async function run(script: string, more: NodeJS.ProcessEnv = {}) {
+  async function run(script: string, more: NodeJS.ProcessEnv = {}, cwd = project) {
     const [tcp, http, admin, page] = [await freePort(), await freePort(), await freePort(), await freePort()];
     const addresses = {
       ADDRESS: `tcp://127.0.0.1:${tcp}`,
@@ -39,7 +39,7 @@ describeWithBrowser("a new project with a page", () => {
       ADMIN_ADDRESS: `http://127.0.0.1:${admin}`,
     };
     const env = { ...process.env, ...addresses, PAGE_PORT: String(page), ...more };
-    const child = spawn("npm", ["run", "--silent", script], { cwd: project, env, detached: true });
+    const child = spawn("npm", ["run", "--silent", script], { cwd, env, detached: true });
     const closed = once(child, "close");
     let printed = "";
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (printed += text));
@@ -86,6 +86,11 @@ describeWithBrowser("a new project with a page", () => {
     await dev.prints(`page     ${dev.page}`);
     const [ann, bob] = [await logIn(dev.page, "Your name", "Ann (Jürgens)"), await logIn(dev.page, "Your name", "bob")];
     await ann.getByText("The shelves are empty.").waitFor();
+    // A count beyond the schema's integers passes the form's own checks.
+    await ann.getByLabel("Item").fill("pears");
+    await ann.getByLabel("Count").fill("1e20");
+    await ann.getByRole("button", { name: "Add" }).click();
+    await ann.getByText("That was not accepted. Please check what you have entered.").waitFor();
     await add(ann, "<b>apples</b>", 1);
     await shelves(bob).toEqual(["<b>apples</b>", "1"]);
     for (const _ of [1, 2]) await bob.getByRole("button", { name: "Reserve one" }).click();
@@ -125,6 +130,28 @@ describeWithBrowser("a new project with a page", () => {
     await shelves(page).toEqual(["pears", "3"]);
   });
 
+  test("the guide for Next.js gives a page that is rendered with data, and then is live", {
+    timeout: 600_000,
+  }, async () => {
+    const port = await freePort();
+    const origin = `http://127.0.0.1:${port}`;
+    const service = await run("dev");
+    const app = join(folder, "web");
+    const env = { NEXT_TELEMETRY_DISABLED: "1", NEXT_PUBLIC_SERVICE_URL: service.http, PORT: String(port) };
+    buildNextApp(app, env);
+    await service.prints("Ready in");
+    await (await run("start", env, app)).prints("Ready");
+    const page = await browser.newPage();
+    onTestFinished(() => page.close());
+    const errors: Error[] = [];
+    page.on("pageerror", (error) => errors.push(error));
+    await page.goto(origin);
+    await page.getByRole("button", { name: "Add" }).click();
+    await expect.poll(() => page.locator("output").textContent()).toBe("1");
+    expect(await (await fetch(origin)).text()).toContain("<output>1</output>");
+    expect(errors).toEqual([]);
+  });
+
   test("a command that is spread over a row does not compile, and patch does", () => {
     const edit = (file: string, old: string, text: string) =>
       writeFileSync(join(project, file), readFileSync(join(project, file), "utf8").replace(old, text));
@@ -144,3 +171,26 @@ describeWithBrowser("a new project with a page", () => {
     expect(build()).toBe("");
   });
 });
+
+/** Follows the guide in the smallest app. Next.js writes the `tsconfig.json` itself. */
+function buildNextApp(app: string, env: NodeJS.ProcessEnv): void {
+  const guide = readFileSync(join(import.meta.dirname, "../../docs/services/nextjs.md"), "utf8");
+  const dependencies = {
+    next: "16.5.3",
+    react: "19.3.1",
+    "react-dom": "19.3.1",
+    typescript: "^5",
+    "@types/node": "^20",
+    "@types/react": "^19",
+  };
+  const scripts = { start: "next start --hostname 127.0.0.1" };
+  const layout = "export default ({ children }: React.PropsWithChildren) => <html><body>{children}</body></html>;";
+  mkdirSync(join(app, "app"), { recursive: true });
+  writeFileSync(join(app, "package.json"), JSON.stringify({ scripts, dependencies }));
+  writeFileSync(join(app, "app/layout.tsx"), layout);
+  for (const [, path = "", text = ""] of guide.matchAll(/```tsx\n\/\/ (\S+)\n([\s\S]*?)```/g))
+    writeFileSync(join(app, path), text);
+  const commands = `exec >&2\n${/```sh\n([\s\S]*?)```/.exec(guide)?.[1]}npx next build`;
+  const npm = { npm_config_prefer_offline: "true", npm_config_audit: "false" };
+  execFileSync("bash", ["-ec", commands], { cwd: app, env: { ...process.env, ...npm, ...env }, stdio: "pipe" });
+}
