@@ -1,4 +1,10 @@
-import { type AcceptedValues, acceptedValues, type Bounds } from "../model/accepted-values.ts";
+import {
+  type AcceptedValues,
+  acceptedValues,
+  type Bounds,
+  hasPropertiesOf,
+  propertiesText,
+} from "../model/accepted-values.ts";
 import { baseOf, checksOf } from "../model/measure.ts";
 import type { Scaling, Step } from "../model/model.ts";
 import { physicalText } from "../model/scaling.ts";
@@ -68,6 +74,7 @@ export function isWithin(inner: AcceptedValues, outer: AcceptedValues, { isNumbe
     return extent === undefined || (size >= extent.min && size <= extent.max);
   };
   return (
+    hasPropertiesOf(inner, outer) &&
     outer.not.every((value) => inner.not.includes(value) || !isPossible(value)) &&
     outer.patterns.every((pattern) => inner.patterns.includes(pattern))
   );
@@ -86,11 +93,13 @@ export function describeAccepted({ decode, encode, natural, scaling, form }: Acc
   ].join(" ");
 }
 
-function describeSide({ extent, not, patterns }: AcceptedValues, natural: Bounds | undefined): string {
+function describeSide(values: AcceptedValues, natural: Bounds | undefined): string {
+  const { extent, not, patterns } = values;
   const parts = [
     ...(extent === undefined || natural === undefined ? [] : [boundsText(extent, natural)]),
     ...(not.length === 0 ? [] : [`not ${not.map((value) => JSON.stringify(value)).join(" or ")}`]),
     ...patterns.map((pattern) => `texts like ${pattern}`),
+    propertiesText(values) ?? "",
   ].filter((part) => part !== "");
   return parts.length === 0 ? "any" : parts.join(", ");
 }

@@ -125,6 +125,8 @@ function constraintShapes(): Readonly<Record<string, object>> {
   return {
     range: { type: "string", pattern: `^${end}\\.\\.${end}$` },
     length: range,
+    characters: range,
+    finite: { const: true },
     count: range,
     not: listOf({ type: "string" }),
     pattern: { type: "string" },

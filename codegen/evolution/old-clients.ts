@@ -149,8 +149,8 @@ export class OldClient {
       .filter((version) => version > this.#version)
       .flatMap((version) => {
         const [was, is] = [formIn(definition, version - 1), formIn(definition, version)];
-        const limits = ({ type, range, length, count }: typeof was) =>
-          [type.replace(/\?$/, ""), range, length, count].join();
+        const limits = ({ type, range, length, characters, count, finite }: typeof was) =>
+          [type.replace(/\?$/, ""), range, length, characters, count, finite].join();
         const kinds = [
           was.name !== is.name && ("renamed" as const),
           limits(was) !== limits(is) && ("grown" as const),

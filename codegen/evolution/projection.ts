@@ -1,3 +1,4 @@
+import { limitsCharacters } from "../model/characters.ts";
 import { answerFamilies, askFamilies, familiesIn } from "../model/flow-messages.ts";
 import { type CanonicalLine, canonicalLine } from "../model/line.ts";
 import { lowerVersion } from "../model/lower.ts";
@@ -99,6 +100,8 @@ export interface ConstraintsProjection {
   readonly count?: string;
   readonly not?: readonly string[];
   readonly pattern?: string;
+  readonly characters?: string;
+  readonly finite?: true;
   readonly check?: "encode";
   readonly overlong?: "reject";
   readonly bytesMax?: number;
@@ -451,7 +454,8 @@ function fieldTypeText(text: string): string {
 }
 
 function projectChecks(constraints: Constraints & VarintForm & ContentForm & ScaleForm): ConstraintsProjection {
-  const { range, length, count, not = [], pattern, check, overlong, bytesMax } = constraints;
+  const { range, length, count, not = [], pattern, finite, check, overlong, bytesMax } = constraints;
+  const characters = parseRange(constraints.characters ?? "..");
   const { encoding = "utf-8", trailingZeros, bytesMin = 0 } = constraints;
   const scaling = scalingOf(constraints);
   const form = {
@@ -470,6 +474,8 @@ function projectChecks(constraints: Constraints & VarintForm & ContentForm & Sca
     ...(count === undefined ? {} : { count: rangeText(parseRange(count)) }),
     ...(not.length === 0 ? {} : { not: not.map(String).toSorted() }),
     ...(pattern === undefined ? {} : { pattern }),
+    ...(limitsCharacters(characters) && { characters: rangeText(characters) }),
+    ...(finite && { finite }),
   };
   return { ...checks, ...(Object.keys(checks).length > 0 && check === "encode" ? { check } : {}), ...form };
 }

@@ -138,7 +138,12 @@ class Notes {
       const isOptional = is.definition.type?.endsWith("?") && !was.definition.type?.endsWith("?");
       const when = isOptional ? "their answer lacks it" : "their answer has a value beyond the old limit";
       const failure = hasGrown && read.size > 0 && `Calls of old clients of ${listText(read)} FAIL if ${when}.`;
-      this.#add(`~ ${label(name)} was ${from} and is ${to}`, hasGrown && "Stored values stay as they are.", failure);
+      const isUnlimited = hasGrown && was.definition.finite && !is.definition.finite;
+      this.#add(
+        `~ ${label(name)} was ${from} and is ${to}${isUnlimited ? " with NaN and infinities" : ""}`,
+        hasGrown && "Stored values stay as they are.",
+        failure,
+      );
     }
     if (kind === "table") this.#indexes(former, name);
     else if (kind === "command" || kind === "query") this.#answers(former, name);
@@ -258,7 +263,7 @@ class Notes {
 }
 
 function formText(form: Member["definition"]): string {
-  const limits = (["range", "length", "count"] as const).flatMap((key) =>
+  const limits = (["range", "length", "characters", "count"] as const).flatMap((key) =>
     form[key] ? ` with ${key} ${form[key]}` : [],
   );
   return shortType(form.type ?? "").replace(/^int/, (word) => (form.unit === "ms" ? "time" : word)) + limits.join("");

@@ -133,8 +133,14 @@ function acceptOfBase(step: Step, from: ProjectedVersion): JsonValue[] {
   }
 }
 
-function sideView({ extent, not, patterns }: AcceptedValues): JsonValue {
-  return { ...(extent === undefined ? {} : { min: `${extent.min}`, max: `${extent.max}` }), not, patterns };
+function sideView({ extent, not, patterns, characters, finite }: AcceptedValues): JsonValue {
+  return {
+    ...(extent === undefined ? {} : { min: `${extent.min}`, max: `${extent.max}` }),
+    not,
+    patterns,
+    ...(characters && { characters: `${characters.min}..${characters.max}` }),
+    ...(finite && { finite }),
+  };
 }
 
 function sourceView(from: ProjectedVersion): JsonValue {

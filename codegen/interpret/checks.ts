@@ -1,3 +1,4 @@
+import { charactersText, hasCharacters } from "../model/characters.ts";
 import type { Checks, Range } from "../model/model.ts";
 import {
   countOutOfRange,
@@ -20,7 +21,7 @@ export interface CheckedValue {
 
 /** Throws WireProblem if a value belongs to its type but breaks a constraint. */
 export function requireChecks(checks: readonly Checks[], { value, size = 0, path, at }: CheckedValue): void {
-  for (const { range, physicalRange, length, count, not, pattern } of checks) {
+  for (const { range, physicalRange, length, count, not, pattern, characters, finite } of checks) {
     if (typeof value === "number" || typeof value === "bigint") {
       requireRange(range, value, (limit) => outOfRange(path, at, value, limit), physicalRange && " raw number");
     }
@@ -29,6 +30,10 @@ export function requireChecks(checks: readonly Checks[], { value, size = 0, path
     if (value === undefined) continue;
     if (not?.some((refused) => String(refused) === String(value)) === true) {
       throw outOfRange(path, at, value, "which is not allowed");
+    }
+    if (finite && !Number.isFinite(value)) throw invalidValue(path, at, value, "a finite number");
+    if (characters !== undefined && !hasCharacters(String(value), characters)) {
+      throw invalidValue(path, at, value, charactersText(characters));
     }
     if (pattern !== undefined && !new RegExp(`^(?:${pattern})$`, "u").test(String(value))) {
       throw invalidValue(path, at, value, `a string like ${pattern}`);

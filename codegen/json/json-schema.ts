@@ -144,7 +144,7 @@ class Schemas {
       case "number":
         return this.#dialect.scalar(numberSchema(base, accepted(step, around)), base);
       case "float":
-        return this.#dialect.scalar(floatSchema(base), base);
+        return this.#dialect.scalar(floatSchema(base, accepted(step, around)), base);
       case "bytes":
         return this.#dialect.scalar(bytesSchema(base, accepted(step, around)), base);
       case "padding":

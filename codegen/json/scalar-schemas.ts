@@ -1,4 +1,4 @@
-import { type AcceptedValues, type Bounds, integerBounds, withoutEnds } from "../model/accepted-values.ts";
+import { type AcceptedValues, type Bounds, cut, integerBounds, withoutEnds } from "../model/accepted-values.ts";
 import { charactersOf, isUtf16 } from "../model/encodings.ts";
 import type { BytesStep, FloatStep, NumberStep, Scaling } from "../model/model.ts";
 import { physicalOf, rawOf } from "../model/scaling.ts";
@@ -49,13 +49,14 @@ export function integerSchema({ min, max }: Bounds, not: readonly number[]): Jso
   return { type: "integer", minimum: Number(min), maximum: Number(max), ...without(not) };
 }
 
-export function floatSchema({ bits }: FloatStep): JsonSchema {
+export function floatSchema({ bits }: FloatStep, { finite }: AcceptedValues): JsonSchema {
   // From here on a number is rounded to infinity.
   const beyond = 2 ** 128 - 2 ** 103;
   const limits =
     bits === 32
       ? { exclusiveMinimum: -beyond, exclusiveMaximum: beyond }
       : { minimum: -Number.MAX_VALUE, maximum: Number.MAX_VALUE };
+  if (finite) return { type: "number", ...limits };
   return {
     anyOf: [
       { type: "number", ...limits },
@@ -80,8 +81,8 @@ export function bytesSchema(step: BytesStep, accepted: AcceptedValues): JsonSche
 }
 
 /**
- * The schema of a text. JSON Schema counts characters and not bytes, so these limits are the loosest that the byte limits
- * imply.
+ * The schema of a text. JSON Schema counts characters and not bytes, so a limit in bytes becomes the loosest one that it
+ * implies.
  */
 function textSchema({ encoding, extent, fill, keepsZeros }: BytesStep, accepted: AcceptedValues): JsonSchema {
   const { min = 0n, max = safeMax } = accepted.extent ?? {};
@@ -97,7 +98,10 @@ function textSchema({ encoding, extent, fill, keepsZeros }: BytesStep, accepted:
   ].map((pattern) => ({ pattern }));
   return {
     type: "string",
-    ...limits("Length", { min: (min + widest - 1n) / widest, max: isWide ? max / 2n : max }),
+    ...limits(
+      "Length",
+      cut({ min: (min + widest - 1n) / widest, max: isWide ? max / 2n : max }, accepted.characters ?? {}),
+    ),
     ...(patterns.length > 1 ? { allOf: patterns } : patterns[0]),
     ...without(accepted.not),
   };

@@ -1,3 +1,4 @@
+import { characterBytesMax, charactersText, hasCharacters } from "./characters.ts";
 import { encodeText } from "./encodings.ts";
 import { baseOf, checksOf, numberRange } from "./measure.ts";
 import type { Checks, Extent, NumberStep, Range, Scale, Step, VersionModel } from "./model.ts";
@@ -10,6 +11,10 @@ export interface AcceptedValues {
   readonly not: readonly string[];
   /** Patterns that a value must all match, without duplicates. */
   readonly patterns: readonly string[];
+  /** The bounds of a string's length in code points, if a constraint has some. */
+  readonly characters?: Bounds | undefined;
+  /** A float is neither NaN nor infinite. */
+  readonly finite?: true;
   /** A string can only have the characters of this encoding, and its length is measured in that encoding. */
   readonly encoding?: string;
 }
@@ -49,12 +54,34 @@ export function acceptedValues(
   const nulls = base.kind === "number" && base.null !== undefined ? [String(base.null)] : [];
   const not = [...checks.flatMap((one) => (one.not ?? []).map(String)), ...nulls].filter(isAccepted);
   const patterns = checks.flatMap(({ pattern }) => (pattern === undefined ? [] : [pattern]));
+  const characters = checks.flatMap((check) => check.characters ?? []);
   return {
     extent,
     not: [...new Set(not)].toSorted(),
     patterns: [...new Set(patterns)].toSorted(),
+    ...(characters.length > 0 && { characters: characters.reduce(cut, anySize) }),
+    ...(checks.some(({ finite }) => finite) && { finite: true }),
     ...(encoding && { encoding }),
   };
+}
+
+/** How many characters an accepted text can have. Its length in bytes limits them too. */
+export function characterBounds({ extent = anySize, characters = anySize }: AcceptedValues): Bounds {
+  return cut(characters, { min: (extent.min + characterBytesMax - 1n) / characterBytesMax, max: extent.max });
+}
+
+/** Whether `characters` and `finite` of `outer` refuse no value of `inner`. */
+export function hasPropertiesOf(inner: AcceptedValues, { characters, finite }: AcceptedValues): boolean {
+  if (finite && !inner.finite) return false;
+  if (characters === undefined) return true;
+  const { min, max } = characterBounds(inner);
+  return min >= characters.min && max <= characters.max;
+}
+
+/** Describes `characters` and `finite` for people; `undefined` without them. */
+export function propertiesText({ characters, finite }: AcceptedValues): string | undefined {
+  if (finite) return "finite numbers";
+  return characters && charactersText(characters.max === sizeMax ? { min: characters.min } : characters);
 }
 
 /** The range of an integer. With `longer` forms, the maximum is that of the longest form. */
@@ -92,7 +119,7 @@ export function countedBy({ min, max }: Bounds, { times, more }: Scale): Bounds 
 }
 
 /** Intersects two ranges. An empty result keeps `extent` unchanged; the loader reports such constraints as errors. */
-function cut(extent: Bounds, range: Range): Bounds {
+export function cut(extent: Bounds, range: Range): Bounds {
   const min = range.min !== undefined && range.min > extent.min ? range.min : extent.min;
   const max = range.max !== undefined && range.max < extent.max ? range.max : extent.max;
   return min > max ? extent : { min, max };
@@ -100,12 +127,14 @@ function cut(extent: Bounds, range: Range): Bounds {
 
 /** No length is greater than a safe integer. */
 const sizeMax = 2n ** 53n - 1n;
+const anySize: Bounds = { min: 0n, max: sizeMax };
 
 /** Whether a string is among the accepted values. */
-export function isAcceptedText(text: string, { extent, not, patterns, encoding }: AcceptedValues): boolean {
+export function isAcceptedText(text: string, { extent, not, patterns, characters, encoding }: AcceptedValues): boolean {
   const size = encodeText(text, encoding)?.length;
   if (size === undefined) return false;
   if (extent !== undefined && (size < extent.min || size > extent.max)) return false;
+  if (characters !== undefined && !hasCharacters(text, characters)) return false;
   return !not.includes(text) && patterns.every((pattern) => matches(pattern, text));
 }
 

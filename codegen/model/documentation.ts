@@ -1,3 +1,4 @@
+import { charactersText } from "./characters.ts";
 import type { Checks, Lifetime, PhysicalRange, Range } from "./model.ts";
 
 /** Width of a generated comment's text. Together with its indentation a line stays under 120 columns. */
@@ -60,6 +61,8 @@ export function describeChecks(checks: Checks | undefined): string | undefined {
   const parts = [
     ...(checks.range === undefined ? [] : [`range ${describeRange(checks.physicalRange ?? checks.range)}`]),
     ...(checks.length === undefined ? [] : [`length ${describeRange(checks.length)}`]),
+    ...(checks.characters === undefined ? [] : [charactersText(checks.characters)]),
+    ...(checks.finite ? ["finite"] : []),
     ...(checks.count === undefined ? [] : [`count ${describeRange(checks.count)}`]),
     ...(checks.not === undefined || checks.not.length === 0 ? [] : [`not ${checks.not.join(" or ")}`]),
     ...(checks.pattern === undefined ? [] : [`pattern ${checks.pattern}`]),

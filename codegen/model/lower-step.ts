@@ -1,5 +1,6 @@
 import type { Constraints, FieldDefinition, ScaleForm, VarintForm } from "../schema/document.ts";
 import { countedBy, integerBounds } from "./accepted-values.ts";
+import { limitsCharacters } from "./characters.ts";
 import { endsAtZero } from "./measure.ts";
 import type { Checks, Range, Scale, Scaling, Step } from "./model.ts";
 import { parsePhysicalRange, rawRange, scalingOf } from "./scaling.ts";
@@ -13,6 +14,11 @@ export function withoutUndefined<Value extends object>(value: Value): Value {
 
 /** Adds constraints to a step. With `scaling`, the `range` is in physical values. */
 export function withChecks(step: Step, constraints: Constraints, scaling: Scaling | undefined): Step {
+  const { finite, ...others } = constraints;
+  if (finite && step.kind === "list") {
+    const item = withChecks(step.item, { finite, check: constraints.check ?? "both" }, undefined);
+    return withChecks({ ...step, item }, others, scaling);
+  }
   const checks = checksOf(constraints, scaling);
   return checks === undefined ? step : { ...step, checks: [...(step.checks ?? []), checks] };
 }
@@ -50,10 +56,13 @@ export function withFill(step: Step, { fill, terminator, value }: FieldDefinitio
 
 function checksOf(constraints: Constraints, scaling: Scaling | undefined): Checks | undefined {
   const physicalRange = scaling && constraints.range !== undefined ? parsePhysicalRange(constraints.range) : undefined;
+  const characters = rangeOf(constraints.characters);
   const checks = withoutUndefined<Checks>({
     range: scaling && physicalRange ? rawRange(physicalRange, scaling) : rangeOf(constraints.range),
     physicalRange,
     length: rangeOf(constraints.length),
+    characters: characters && limitsCharacters(characters) ? characters : undefined,
+    finite: constraints.finite,
     count: rangeOf(constraints.count),
     not: constraints.not,
     pattern: constraints.pattern,

@@ -1,10 +1,11 @@
 import { acceptedValues } from "./accepted-values.ts";
+import { characterBytesMax } from "./characters.ts";
 import { baseOf, fixedBits } from "./measure.ts";
 import type { Extent, NumberStep, Step, VersionModel } from "./model.ts";
 import { isRecursive } from "./recursion.ts";
 
 /**
- * An upper bound for a step's size in bits, from its types and its `length` and `count` constraints. `Infinity` if
+ * An upper bound for a step's size in bits, from its types and its constraints. `Infinity` if
  * there is none.
  */
 export function mostBits(step: Step, version: VersionModel): number {
@@ -26,8 +27,11 @@ function measuredMost(step: Step, version: VersionModel, most: (inner: Step) => 
       return mostOfNumber(base);
     case "float":
       return base.bits;
-    case "bytes":
-      return mostOfExtent(base.extent) + 8 * count();
+    case "bytes": {
+      const { characters } = acceptedValues(step, version, () => undefined);
+      const bytes = characters ? Math.min(count(), Number(characters.max * characterBytesMax)) : count();
+      return mostOfExtent(base.extent) + 8 * bytes;
+    }
     case "list":
       return mostOfExtent(base.extent) + (count() && count() * (most(base.item) + (base.key ? most(base.key) : 0)));
     case "sequence":

@@ -61,11 +61,12 @@ class ModelReader {
     }
   }
 
-  #checks({ range, length, count, not, ...others }: Checks, step: Step): Checks {
+  #checks({ range, length, characters, count, not, ...others }: Checks, step: Step): Checks {
     return {
       ...others,
       ...(range === undefined ? {} : { range: rangeOf(range) }),
       ...(length === undefined ? {} : { length: rangeOf(length) }),
+      ...(characters === undefined ? {} : { characters: rangeOf(characters) }),
       ...(count === undefined ? {} : { count: rangeOf(count) }),
       ...(not === undefined ? {} : { not: not.map((one) => this.#value(one, step) as typeof one) }),
     };

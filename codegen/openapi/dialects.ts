@@ -119,7 +119,8 @@ function scalarSchema(exact: JsonSchema, step: NumberStep | FloatStep | BytesSte
   const [first, second] = plain.anyOf ?? [];
   if (step.kind === "bytes") return { ...plain, ...onlyForValidators(allOf) };
   if (step.kind === "float") {
-    const number = { ...first, format: step.bits === 32 ? "float" : "double" };
+    const number = { ...(first ?? exact), format: step.bits === 32 ? "float" : "double" };
+    if (second === undefined) return number;
     return add(`Float${step.bits}`, { description: FLOAT, anyOf: [number, second] });
   }
   if (step.value === "boolean") return exact;

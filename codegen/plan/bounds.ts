@@ -1,4 +1,5 @@
 import { acceptedValues, countedBy, integerBounds } from "../model/accepted-values.ts";
+import { characterBytesMax } from "../model/characters.ts";
 import { isUtf16 } from "../model/encodings.ts";
 import { unlistedTagStep } from "../model/frame.ts";
 import { baseOf, checksOf, fixedBits, leastEntryBits, typeNamed, unlistedCase } from "../model/measure.ts";
@@ -221,7 +222,14 @@ class Costs {
         : Number(countedBy({ min: 0n, max: number }, extent.scale).max);
     const checks = step === undefined ? [] : checksOf(step, this.#version).filter(({ encodeOnly }) => !encodeOnly);
     const isList = step !== undefined && baseOf(step, this.#version).kind === "list";
-    return Math.min(own, ...checks.map(({ length, count }) => Number((isList ? count : length)?.max ?? unbounded)));
+    const ofCharacters = checks.map(({ characters }) =>
+      characters?.max === undefined ? unbounded : Number(characters.max * characterBytesMax),
+    );
+    return Math.min(
+      own,
+      ...ofCharacters,
+      ...checks.map(({ length, count }) => Number((isList ? count : length)?.max ?? unbounded)),
+    );
   }
 
   #extentMax(step: Step): bigint | undefined {

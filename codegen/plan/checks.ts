@@ -1,6 +1,7 @@
 import { integerBounds, leastCounted } from "../model/accepted-values.ts";
+import { charactersText } from "../model/characters.ts";
 import { baseOf, checksOf, leastEntryBits } from "../model/measure.ts";
-import type { ListStep, NumberStep, Range, Scale, Step, VersionModel } from "../model/model.ts";
+import type { Checks, ListStep, NumberStep, Range, Scale, Step, VersionModel } from "../model/model.ts";
 
 /** What a length or count measures. */
 export type Unit = "bytes" | "entries";
@@ -21,7 +22,12 @@ export type Check = Readonly<
     }
   /** Fails unless the whole string matches, with `invalidValue(path, offset, value, expected)`. */
   | { kind: "pattern"; pattern: string; expected: string }
+  /** Fails unless the value has the property, with `invalidValue(path, offset, value, expected)`. */
+  | { kind: "property"; property: Property; expected: string }
 >;
+
+/** A float is finite, or the number of code points in a text is within a range. */
+export type Property = Readonly<{ kind: "finite" } | { kind: "characters"; range: Range }>;
 
 /** A check that only encoders make. */
 export type EncoderCheck =
@@ -41,7 +47,8 @@ export function constraintChecks(step: Step, version: VersionModel, side: "decod
   const isScaled = base.kind === "number" && base.scaling !== undefined;
   // The range applies to the rounded raw number, so `ScalePlan` checks it.
   if (isScaled && side === "encode") return [];
-  return checksOf(step, version).flatMap(({ range, length, count, not = [], pattern, encodeOnly }): Check[] => {
+  return checksOf(step, version).flatMap((checks): Check[] => {
+    const { range, length, count, not = [], pattern, encodeOnly } = checks;
     if (side === "decode" && encodeOnly) return [];
     return [
       ...rangeChecks("value", "outOfRange", range, base.kind === "number" ? integerBounds(base) : {}, isScaled),
@@ -50,9 +57,18 @@ export function constraintChecks(step: Step, version: VersionModel, side: "decod
       ...not.map((one) =>
         limit("value", "==", typeof one === "string" ? one : BigInt(one), "outOfRange", "which is not allowed"),
       ),
+      ...propertyChecks(checks),
       ...(pattern === undefined ? [] : [{ kind: "pattern", pattern, expected: `a string like ${pattern}` } as const]),
     ];
   });
+}
+
+function propertyChecks({ finite, characters }: Checks): readonly Check[] {
+  if (finite) return [{ kind: "property", property: { kind: "finite" }, expected: "a finite number" }];
+  if (characters === undefined) return [];
+  return [
+    { kind: "property", property: { kind: "characters", range: characters }, expected: charactersText(characters) },
+  ];
 }
 
 /** The checks that a size fits the length field `number`. If they pass, the encoder writes `(size + more) / times`. */

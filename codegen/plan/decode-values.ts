@@ -443,6 +443,11 @@ export class ValuePlanner {
       this.fail(mismatch, "invalidValue", path, at, local, literal(check.expected));
       return;
     }
+    if (check.kind === "property") {
+      const lacks = { kind: "lacks", local, property: check.property } as const;
+      this.fail(lacks, "invalidValue", path, at, local, literal(check.expected));
+      return;
+    }
     const subject = check.subject === "value" ? local : size;
     const isBroken = compare(subject, check.operator, literal(check.bound));
     this.fail(isBroken, check.error, path, at, subject, literal(check.reason));

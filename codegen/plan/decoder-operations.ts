@@ -1,6 +1,7 @@
 import type { Values } from "../model/conditions.ts";
 import type { BytesStep, Case, Decider, FloatStep, NumberStep, Part, Plain, Scale, Step } from "../model/model.ts";
 import type { SchemaValue } from "../schema/document.ts";
+import type { Property } from "./checks.ts";
 import type { ScalePlan } from "./scales.ts";
 
 /**
@@ -103,6 +104,7 @@ export type Condition = Readonly<
   | { kind: "among"; local: Local; values: Values; isNot: boolean }
   | { kind: "flag"; local: Local; is: boolean }
   | { kind: "mismatch"; local: Local; pattern: string }
+  | { kind: "lacks"; local: Local; property: Property }
   | { kind: "differs"; local: Local; value: SchemaValue; step: Step }
   | { kind: "bytesDiffer"; at: Offset; bytes: readonly number[] }
 >;

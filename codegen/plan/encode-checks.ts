@@ -18,7 +18,8 @@ export interface Checked extends Site {
 export function addChecks(body: EncoderBody, checks: readonly EncoderCheck[], checked: Checked): void {
   const { shapes } = body.context;
   for (const check of checks) {
-    const isOfValue = check.kind === "pattern" || (check.kind === "limit" && check.subject === "value");
+    const isOfValue =
+      check.kind === "pattern" || check.kind === "property" || (check.kind === "limit" && check.subject === "value");
     const subject = isOfValue ? checked.value : checked.size && asLength(checked.size);
     if (subject === undefined) throw new Error(`a check of the kind ${check.kind} has nothing to look at`);
     const [of, shown] = isOfValue ? [compared(subject, shapes), unary("shown", subject)] : [subject, subject];
@@ -29,6 +30,9 @@ export function addChecks(body: EncoderBody, checks: readonly EncoderCheck[], ch
     } else if (check.kind === "pattern") {
       const { pattern, expected } = check;
       body.fail({ kind: "mismatch", of, pattern, shape: boolShape }, "invalidValue", checked, shown, expected);
+    } else if (check.kind === "property") {
+      const { property, expected } = check;
+      body.fail({ kind: "lacks", of, property, shape: boolShape }, "invalidValue", checked, shown, expected);
     } else if (check.kind === "tooLarge")
       body.fail(binary(of, ">", check.max), "tooLarge", checked, of, check.unit, check.max);
     else if (check.kind === "movesPadding") {

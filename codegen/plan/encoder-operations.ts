@@ -193,7 +193,7 @@ export type ValueOperation =
 
 export function isCheck(operation: ValueOperation): operation is EncoderCheck {
   const { kind } = operation;
-  return ["limit", "pattern", "tooLarge", "movesPadding", "multiple"].includes(kind);
+  return ["limit", "pattern", "property", "tooLarge", "movesPadding", "multiple"].includes(kind);
 }
 
 /** The checks that an encoder makes for a list or map. `planValue` plans the operations after its elements. */

@@ -1,6 +1,7 @@
 import type { BitOrder } from "../model/bit-layout.ts";
 import type { Values } from "../model/conditions.ts";
 import type { FloatStep, NumberStep, VersionModel } from "../model/model.ts";
+import type { Property } from "./checks.ts";
 import type { Literal } from "./literals.ts";
 import type { BoundedScale } from "./numbers.ts";
 import type { ScalePlan } from "./scales.ts";
@@ -76,6 +77,7 @@ export type Term =
       | { kind: "among"; of: Term; values: Values; isNot: boolean }
       | { kind: "hasByte" | "endsWith"; of: Term; byte: number }
       | { kind: "mismatch"; of: Term; pattern: string }
+      | { kind: "lacks"; of: Term; property: Property }
       | { kind: "differs"; of: Term; literal: Literal }
       /** Whether an enum's number has no name in this version. */
       | { kind: "isUnnamed"; of: Term; version: VersionModel }

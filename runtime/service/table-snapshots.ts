@@ -165,7 +165,7 @@ class ChunkReader {
   }
 
   #ownRow(bytes: Uint8Array): [StoredTable, Row] {
-    const { message, version } = decodedRow(this.#database.definition, bytes);
+    const { message, version } = decodedRow(this.#database.definition, bytes, this.#database.storedCatalog);
     const table = this.#tables.get(message.type);
     if (table === undefined) throw new Error(`the definition has no table for the row ${message.type}`);
     if (this.#checked?.table !== table || this.#checked.version !== version) {
@@ -228,6 +228,7 @@ function decodedChunk(chunk: Uint8Array): TablesMessage {
 function decodedRow(
   { name, codecs, shortForm }: ServiceDefinition,
   bytes: Uint8Array,
+  stored: StoredCatalog | undefined,
 ): ReturnType<FamilyCodec["decode"]> {
   try {
     if (codecs.row === undefined) throw new Error("the schema has no tables");
@@ -238,7 +239,7 @@ function decodedRow(
       ? "If the store is older than oldest, deploy that release first. If it has run another branch, use hawser recover"
       : "Keep each table and each version in the schema for as long as rows have it, and change a row only in a new version, with since";
     throw new UnreadableTablesError(
-      `the schema ${name} cannot read a stored row (${problem}). ${advice}. If the rows were rewritten after this ` +
+      `the schema ${name} cannot read a stored row (${problem}). ${stored?.finiteAdvice(cause) ?? advice}. If the rows were rewritten after this ` +
         `snapshot, start the former code once and stop it cleanly. ${STOP_NEEDS_SNAPSHOT}`,
       { cause },
     );

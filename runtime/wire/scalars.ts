@@ -45,6 +45,11 @@ export function readF64Le(bytes: Uint8Array, offset: number): number {
   return scratch.getFloat64(0);
 }
 
+/** Generated code calls this, because a type of its schema can hide the global `Number`. */
+export function isFiniteNumber(value: number): boolean {
+  return Number.isFinite(value);
+}
+
 /** Rounds to the nearest number of single precision; a number that would become infinite is refused. */
 export function writeF32(target: Target, offset: number, value: number, path: string): void {
   target.view.setFloat32(offset, checkSingle(value, path, offset));

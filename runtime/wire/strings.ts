@@ -226,3 +226,10 @@ function utf8Size(value: string): number {
   }
   return size;
 }
+
+/** The number of code points in a text. */
+export function characterCount(text: string): number {
+  let count = 0;
+  for (let at = 0; at < text.length; at += (text.codePointAt(at) as number) > 0xffff ? 2 : 1) count += 1;
+  return count;
+}

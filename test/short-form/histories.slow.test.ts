@@ -111,8 +111,8 @@ class World {
       const values = fields.map(({ id, name, kind, isOptional, isWide }) => {
         if (!now.some((one) => one.id === id)) return [name, ANY];
         const value: Untyped = id in record ? record[id] : fallbacks.get(id);
-        fits &&= value === undefined ? isOptional : isWide || (value !== 70_000 && value !== "a long text");
-        if (value === undefined || kind === "number" || kind === "text") return [name, value];
+        fits &&= value === undefined ? isOptional : isWide || ![70_000, Infinity, "a long text"].includes(value);
+        if (value === undefined || kind === "number" || kind === "float" || kind === "text") return [name, value];
         if (kind === "parts") return [name, value.map((part: Stored) => seen(part, state.part, today.part))];
         return [name, kind === "status" ? status(value) : value.map(status)];
       });
@@ -140,7 +140,7 @@ function written(record: Stored, fields: readonly Field[], state: State): object
   const nameOf = (id: unknown) => state.values.find((one) => one.id === id)?.name;
   const values = fields.map(({ id, name, kind }) => {
     const value: Untyped = record[id];
-    if (value === undefined || kind === "number" || kind === "text") return [name, value];
+    if (value === undefined || kind === "number" || kind === "float" || kind === "text") return [name, value];
     if (kind === "parts") return [name, value.map((part: Stored) => written(part, state.part, state))];
     return [name, kind === "status" ? nameOf(value) : value.map(nameOf)];
   });

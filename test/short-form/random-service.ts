@@ -1,7 +1,7 @@
 /** A service in the short form that changes at random. Its parts have ids, so the model knows them whatever their names are. */
 import { stringify } from "yaml";
 
-export type Kind = "number" | "text" | "status" | "statuses" | "parts";
+export type Kind = "number" | "float" | "text" | "status" | "statuses" | "parts";
 
 export interface Field {
   readonly id: number;
@@ -130,14 +130,14 @@ export class RandomService {
   }
 
   #newField(isOfPart: boolean): Field {
-    const field = { ...this.#field(this.pick(KINDS.slice(0, isOfPart ? 4 : 5))), was: null };
+    const field = { ...this.#field(this.pick(isOfPart ? KINDS.slice(0, -1) : KINDS)), was: null };
     this.#touched.add(field);
     if (this.#random() < 0.4) return Object.assign(field, { isOptional: true });
     const released = this.state.values.filter((one) => !one.isNew);
     // The value stays for this release, so that the fallback has a name.
     const value = this.pick(released);
     this.#touched.add(value);
-    const fallback = { number: 7, text: "old", status: value.id, statuses: [], parts: [] }[field.kind];
+    const fallback = { number: 7, float: 0.5, text: "old", status: value.id, statuses: [], parts: [] }[field.kind];
     this.fallbacks.set(field.id, fallback);
     return Object.assign(field, { fallback });
   }
@@ -180,9 +180,11 @@ export class RandomService {
     const mapping = <One extends Named>(all: readonly One[], body: (one: One) => object) =>
       Object.fromEntries(shuffled(all).map((one) => [one.name, { ...body(one), was: one.was }]));
     const fieldsOf = (fields: readonly Field[]) =>
-      mapping(fields, ({ kind, isOptional, isWide, fallback }) => ({
+      mapping(fields, ({ id, kind, isOptional, isWide, fallback }) => ({
         type: (kind === "number" && !isWide ? "u8" : TYPES[kind]) + (isOptional ? "?" : ""),
-        length: kind === "text" ? (isWide ? "..40" : "..4") : undefined,
+        finite: kind === "float" && isWide ? false : undefined,
+        // A text is limited in bytes, in characters, or first in bytes and then in characters.
+        [id % 3 > (isWide ? 0 : 1) ? "characters" : "length"]: kind === "text" ? (isWide ? "..40" : "..4") : undefined,
         fallback: kind === "status" ? nameOf(fallback) : fallback,
       }));
     const order = this.isReleased
@@ -217,6 +219,7 @@ export class RandomService {
       const isLarge = isWide && isRare;
       const makers = {
         number: () => (isLarge ? 70_000 : this.pick([1, 2, 255])),
+        float: () => (isLarge ? Infinity : 1.5),
         text: () => (isLarge ? "a long text" : this.pick(["a", "é"])),
         status,
         statuses: () => [status(), status()],
@@ -228,5 +231,12 @@ export class RandomService {
   }
 }
 
-const KINDS: readonly Kind[] = ["number", "text", "status", "statuses", "parts"];
-const TYPES = { number: "int", text: "string", status: "Status", statuses: "list<Status>", parts: "list<Part>" };
+const KINDS: readonly Kind[] = ["number", "float", "text", "status", "statuses", "parts"];
+const TYPES = {
+  number: "int",
+  float: "number",
+  text: "string",
+  status: "Status",
+  statuses: "list<Status>",
+  parts: "list<Part>",
+};

@@ -6,6 +6,7 @@ import { boundedScale } from "../../plan/numbers.ts";
 import type { Shape } from "../../plan/shapes.ts";
 import { cast, integerText, joined, member, operand, quoted, signedText } from "./c-text.ts";
 import { type CodecFile, patternRefusal } from "./codec-file.ts";
+import { lacksProperty } from "./literals.ts";
 import { localName, type Scope } from "./names.ts";
 import { lengthText } from "./numbers.ts";
 
@@ -170,6 +171,8 @@ export class DecoderExpressions {
         );
       case "flag":
         return (condition.is ? "" : "!") + this.name(condition.local);
+      case "lacks":
+        return lacksProperty(condition.property, this.name(condition.local));
       case "mismatch":
         throw patternRefusal(condition.pattern, `${this.#planned.name}.${condition.local.name}`);
       case "differs":

@@ -1,7 +1,9 @@
 import { bytesOfText } from "../../interpret/forms.ts";
 import type { Values } from "../../model/conditions.ts";
+import type { Property } from "../../plan/checks.ts";
 import type { Literal } from "../../plan/literals.ts";
 import type { Shape } from "../../plan/shapes.ts";
+import { lacksText } from "../property-text.ts";
 import { cannotExpress } from "../unsupported.ts";
 import { address, cast, floatText, integerText, joined, member, operand, quoted, sized } from "./c-text.ts";
 import type { CTypes, Member } from "./value-types.ts";
@@ -166,4 +168,12 @@ function boundsOf(shape: Shape): { readonly min: bigint; readonly max: bigint } 
   const { bits, isSigned } = shape.kind === "integer" ? shape : { bits: 64, isSigned: true };
   const count = 2n ** BigInt(bits);
   return isSigned ? { min: -count / 2n, max: count / 2n - 1n } : { min: 0n, max: count - 1n };
+}
+
+/** The condition that a value lacks a property. */
+export function lacksProperty(property: Property, value: string): string {
+  return lacksText(property, {
+    isNotFinite: `!wire_is_finite(${value})`,
+    characterCount: `wire_characters(${member(value, "data")}, ${member(value, "size")})`,
+  });
 }

@@ -5,6 +5,7 @@ import type { Shape } from "../../plan/shapes.ts";
 import { cast, integerText, joined, member, operand, quoted } from "./c-text.ts";
 import { type CodecFile, patternRefusal } from "./codec-file.ts";
 import type { Comparison } from "./literals.ts";
+import { lacksProperty } from "./literals.ts";
 import { localName, type Scope } from "./names.ts";
 import { lengthText } from "./numbers.ts";
 import { printDecoder } from "./print-decoder.ts";
@@ -121,6 +122,8 @@ export class TermPrinter {
         return `wire_has(${data}, ${size}, ${term.byte})`;
       case "endsWith":
         return `${size} > 0 && (uint8_t)${data}[${size} - 1] == ${term.byte}`;
+      case "lacks":
+        return lacksProperty(term.property, of);
       case "mismatch":
         throw patternRefusal(term.pattern, this.#owner + ("name" in term.of ? `.${term.of.name}` : ""));
       case "differs":

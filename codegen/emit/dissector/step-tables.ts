@@ -209,7 +209,7 @@ function plain(value: unknown): LuaValue {
   return typeof value === "number" || typeof value === "boolean" ? value : String(value);
 }
 
-/** The constraints that a decoder checks. Patterns are omitted, because Lua has no regular expressions. */
+/** The limits that a decoder checks. The dissector only shows a value that breaks `pattern`, `characters` or `finite`. */
 function checksTable(all: readonly Checks[] | undefined): readonly LuaTable[] | undefined {
   const tables = (all ?? [])
     .filter(({ encodeOnly }) => encodeOnly !== true)

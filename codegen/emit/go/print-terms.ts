@@ -6,7 +6,7 @@ import { std } from "./libraries.ts";
 import { LocalNames } from "./names.ts";
 import { lengthText } from "./numbers.ts";
 import { printDecoder } from "./print-decoder.ts";
-import { receiver } from "./value-types.ts";
+import { lacksProperty, receiver } from "./value-types.ts";
 
 /** Prints the terms of one encoder function. The variable `b` has the frame from its first byte on. */
 export class TermPrinter {
@@ -100,6 +100,8 @@ export class TermPrinter {
         return `${shape.kind === "text" ? std.strings : std.bytes}.IndexByte(${this.text(term.of, depth + 1)}, ${term.byte}) >= 0`;
       case "endsWith":
         return `len(${of}) > 0 && ${indexed(of)}[len(${of})-1] == ${term.byte}`;
+      case "lacks":
+        return lacksProperty(term.property, of);
       case "mismatch":
         return `!${this.#file.pattern(term.pattern)}.MatchString(${of})`;
       case "differs":

@@ -1,5 +1,7 @@
+import type { Property } from "../../plan/checks.ts";
 import type { Literal } from "../../plan/literals.ts";
 import type { IntegerShape, Shape, Shapes } from "../../plan/shapes.ts";
+import { lacksText } from "../property-text.ts";
 import { cannotExpress } from "../unsupported.ts";
 import { bytesText, quoted } from "./go-text.ts";
 import { std } from "./libraries.ts";
@@ -191,3 +193,11 @@ const plainTypes = {
   offset: "int",
   length: "int64",
 } as const;
+
+/** The condition that a value lacks a property. */
+export function lacksProperty(property: Property, value: string): string {
+  return lacksText(property, {
+    isNotFinite: `${std.math}.IsNaN(float64(${value})) || ${std.math}.IsInf(float64(${value}), 0)`,
+    characterCount: `${std.utf8}.RuneCountInString(${value})`,
+  });
+}

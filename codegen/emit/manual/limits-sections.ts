@@ -7,7 +7,7 @@ import { headerGroups } from "./frame-section.ts";
 import { describedIn, isVersioned, type ManualSource, messagesOf, messageTitle } from "./manual-source.ts";
 import { allFields } from "./notation-section.ts";
 import { maxSizeText } from "./sizes.ts";
-import { limitLines, withoutOptional } from "./type-facts.ts";
+import { elementChecks, limitLines, withoutOptional } from "./type-facts.ts";
 
 /** Lists every constraint besides the type, and the error that a decoder reports for a violation. */
 export function limitsSection(source: ManualSource): Section {
@@ -48,14 +48,16 @@ function limitedThings(source: ManualSource): Limited[] {
 
 function limitedFields(owner: string, anchor: string, fields: readonly Part[]): Limited[] {
   return fields.flatMap(({ name = "", step }) => {
-    const { checks = [] } = withoutOptional(step);
+    const value = withoutOptional(step);
+    const checks = [...(value.checks ?? []), ...elementChecks(value)];
     return checks.map((one) => ({ name: codeLink(anchorWithin(anchor, name), `${owner}.${name}`), checks: one }));
   });
 }
 
 function limitedInType({ name, kind, step }: NamedType): Limited[] {
   const anchor = anchorOfType(name);
-  if (kind === "alias") return (step.checks ?? []).map((checks) => ({ name: codeLink(anchor, name), checks }));
+  if (kind === "alias")
+    return [...(step.checks ?? []), ...elementChecks(step)].map((checks) => ({ name: codeLink(anchor, name), checks }));
   if (step.kind === "sequence") return limitedFields(name, anchor, fieldsOf(step));
   return describedIn(step).flatMap((one) =>
     limitedFields(`${name}.${one.name}`, anchorWithin(anchor, one.name), one.fields),
@@ -63,11 +65,11 @@ function limitedInType({ name, kind, step }: NamedType): Limited[] {
 }
 
 /** The error code for each line of the limits. */
-function codeLines({ range, length, count, not, pattern, encodeOnly }: Checks): Lines {
+function codeLines({ range, length, count, not, pattern, characters, finite, encodeOnly }: Checks): Lines {
   const outOfRange = [range, length, count].filter((found) => found !== undefined).length + (not !== undefined ? 1 : 0);
   const codes = [
     ...Array<string>(outOfRange).fill("ERR_WIRE_OUT_OF_RANGE"),
-    ...(pattern === undefined ? [] : ["ERR_WIRE_INVALID_VALUE"]),
+    ...[characters, finite, pattern].flatMap((found) => (found === undefined ? [] : "ERR_WIRE_INVALID_VALUE")),
   ];
   return codes.map((name) => (encodeOnly ? ["no error"] : [code(name)]));
 }
@@ -145,9 +147,13 @@ function decodingRows(source: ManualSource): Row[] {
 /** The row for values that break another rule than a limit. */
 function invalidValues(source: ManualSource): Row | undefined {
   const roles = new Set<Role["kind"] | undefined>(allFields(source).map(({ role }) => role?.kind));
-  const hasPattern = limitedThings(source).some(({ checks }) => checks.pattern !== undefined && !checks.encodeOnly);
+  const has = (key: keyof Checks) =>
+    limitedThings(source).some(({ checks }) => checks[key] !== undefined && !checks.encodeOnly);
+  const hasPattern = has("pattern");
   const reasons = [
     ...(hasPattern ? ["a text does not match its pattern"] : []),
+    ...(has("characters") ? ["a text has too few or too many characters"] : []),
+    ...(has("finite") ? ["a float that must be finite is NaN or infinite"] : []),
     ...(roles.has("constant") ? ["a constant has the wrong value"] : []),
     ...(roles.has("check") ? ["a checksum does not match its bytes"] : []),
   ];

@@ -1,3 +1,4 @@
+import { charactersText } from "../../model/characters.ts";
 import { deciderText } from "../../model/conditions.ts";
 import { baseOf, checksOf, typeNamed } from "../../model/measure.ts";
 import type { Checks, ChoiceStep, Decider, Lifetime, Part, PhysicalRange, Range, Step } from "../../model/model.ts";
@@ -59,7 +60,14 @@ export function withoutOptional(step: Step): Step {
 
 /** The limits of a field's value: those of its type and its own. */
 export function fieldLimits({ step }: Part, { model }: ManualSource): Lines {
-  return checksOf(withoutOptional(step), model.all).flatMap((checks) => limitLines(checks));
+  const value = withoutOptional(step);
+  return [...checksOf(value, model.all), ...elementChecks(value)].flatMap((checks) => limitLines(checks));
+}
+
+/** The constraint `finite` of a list or map, which the model has at the elements. */
+export function elementChecks(step: Step): readonly Checks[] {
+  if (step.kind !== "list") return [];
+  return step.item.kind === "float" ? (step.item.checks ?? []) : elementChecks(step.item);
 }
 
 /** How the value of a number follows from the wire, if it has a scale or an offset. */
@@ -70,7 +78,7 @@ export function scalingLines(step: Step, { model }: ManualSource): Lines {
 
 /** `1 to 36`, `at least 1 byte`. If only one side checks the limit, the line says which one. */
 export function limitLines(checks: Checks): Lines {
-  const { range, physicalRange, length, count, not = [], pattern, encodeOnly } = checks;
+  const { range, physicalRange, length, count, not = [], pattern, characters, finite, encodeOnly } = checks;
   const lines: Phrase[] = [];
   if (range !== undefined) {
     const text = rangeText(range, undefined);
@@ -79,6 +87,8 @@ export function limitLines(checks: Checks): Lines {
   if (length !== undefined) lines.push([rangeText(length, ["byte", "bytes"])]);
   if (count !== undefined) lines.push([rangeText(count, ["entry", "entries"])]);
   if (not.length > 0) lines.push(["not ", code(not.map((value) => schemaValueText(value)).join(", "))]);
+  if (characters !== undefined) lines.push([charactersText(characters)]);
+  if (finite) lines.push(["finite"]);
   if (pattern !== undefined) lines.push(["matches ", code(pattern)]);
   return encodeOnly ? lines.map((line) => [...line, ", checked when encoding only"]) : lines;
 }

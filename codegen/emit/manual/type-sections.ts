@@ -40,7 +40,7 @@ import { proseBlocks, proseLines } from "./prose.ts";
 import { registryTable, reservedNames } from "./registry-table.ts";
 import { caseRuler, structRuler } from "./ruler.ts";
 import { rulerSize } from "./ruler-size.ts";
-import { limitLines, scalingLines, typePhrase } from "./type-facts.ts";
+import { elementChecks, limitLines, scalingLines, typePhrase } from "./type-facts.ts";
 
 /** Describes every named type, in the order of the schema. */
 export function typesSection(source: ManualSource): Section {
@@ -99,7 +99,7 @@ function kindBlocks(type: NamedType, anchor: string, source: ManualSource): read
 
 function aliasBlocks({ unit, as, step, example }: NamedType, source: ManualSource): Block[] {
   const meaning = as === undefined ? "" : as === "instant" ? ", a moment" : ", a duration";
-  const limits = (step.checks ?? []).flatMap(limitLines);
+  const limits = [...(step.checks ?? []), ...elementChecks(step)].flatMap(limitLines);
   const items: Phrase[] = [
     ["On the wire: ", ...typePhrase(step, source)],
     ...(step.kind === "function" ? [["Read and written by the function ", code(step.name)]] : []),

@@ -1,7 +1,8 @@
 import type { Scale, SequenceType } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
-import type { EncoderCheck } from "../../plan/checks.ts";
+import type { EncoderCheck, Property } from "../../plan/checks.ts";
 import { operand, positionText } from "../arithmetic-text.ts";
+import { lacksText } from "../property-text.ts";
 import type { CodecModule } from "./codec-module.ts";
 import { type PythonWriter, quoted } from "./python-text.ts";
 
@@ -39,6 +40,8 @@ export function emitChecks(
       );
     } else if (check.kind === "pattern")
       refuse(`not ${file.pattern(check.pattern)}.fullmatch(${value})`, "invalidValue", value, quoted(check.expected));
+    else if (check.kind === "property")
+      refuse(lacksProperty(check.property, `${value}`), "invalidValue", value, quoted(check.expected));
     else if (check.kind === "tooLarge")
       refuse(`${size} > ${check.max}`, "tooLarge", size, `"${check.unit}"`, check.max);
     else if (check.kind === "movesPadding") {
@@ -58,4 +61,14 @@ export function unscaledText(size: string, scale: Scale): string {
 
 function sumText(size: string, { more }: Scale): string {
   return operand(positionText({ base: size, delta: more }));
+}
+
+/** The condition that a value lacks a property. */
+export function lacksProperty(property: Property, value: string): string {
+  // A field can hide the module `math`. Every comparison with NaN is false.
+  return lacksText(property, {
+    isNotFinite: `not ${-Number.MAX_VALUE} <= ${value} <= ${Number.MAX_VALUE}`,
+    characterCount: `len(${value})`,
+    or: "or",
+  });
 }

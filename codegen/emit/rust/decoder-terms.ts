@@ -201,6 +201,8 @@ export class DecoderTerms {
         return spelling.among(this.value(one.local), one.values, one.isNot);
       case "flag":
         return one.is ? this.text(one.local) : not(this.text(one.local));
+      case "lacks":
+        return this.#file.spelling.lacks(this.value(one.local), one.property);
       case "mismatch":
         return this.#file.mismatch(one.pattern, this.value(one.local));
       case "differs":

@@ -123,6 +123,8 @@ export class EncoderTerms {
         return `${receiver(this.bytes(term.of))}.contains(&${term.byte})`;
       case "endsWith":
         return `${receiver(this.bytes(term.of))}.last() == Some(&${term.byte})`;
+      case "lacks":
+        return this.#file.spelling.lacks(of, term.property);
       case "mismatch":
         return this.#file.mismatch(term.pattern, of);
       case "isVariant": {

@@ -1,7 +1,9 @@
 import { bytesOfText } from "../../interpret/forms.ts";
 import type { Values } from "../../model/conditions.ts";
 import { pascalCase } from "../../model/naming.ts";
+import type { Property } from "../../plan/checks.ts";
 import type { Literal } from "../../plan/literals.ts";
+import { lacksText } from "../property-text.ts";
 import { cannotExpress } from "../unsupported.ts";
 import { binary, cast, not, receiver, reference } from "./expressions.ts";
 import { bytesText, floatText, type Lines, quoted } from "./rust-text.ts";
@@ -240,6 +242,15 @@ export class Spelling {
     if (pattern === undefined) return String(isNot);
     if (/^-?\d+$/.test(pattern)) return binary(subject, isNot ? "!=" : "==", pattern);
     return `${isNot ? "!" : ""}matches!(${subject}, ${pattern})`;
+  }
+
+  /** The condition that a value lacks a property. */
+  lacks(value: Value, property: Property): string {
+    const subject = this.subject(value).replace(/^[&*]+/, "");
+    return lacksText(property, {
+      isNotFinite: `!${subject}.is_finite()`,
+      characterCount: `${subject}.chars().count()`,
+    });
   }
 
   /** Compares with a constant, which need not fit the type. */

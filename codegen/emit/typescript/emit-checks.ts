@@ -1,7 +1,8 @@
 import type CodeBlockWriter from "code-block-writer";
 import type { Plain, Scale, SequenceType } from "../../model/model.ts";
-import type { EncoderCheck } from "../../plan/checks.ts";
+import type { EncoderCheck, Property } from "../../plan/checks.ts";
 import { operand, positionText } from "../arithmetic-text.ts";
+import { lacksText } from "../property-text.ts";
 import { throwIf } from "./codec-file.ts";
 
 /** The names of a value in the surrounding code. Every member but the first two is an expression. */
@@ -40,6 +41,9 @@ export function emitChecks(writer: CodeBlockWriter, checks: readonly EncoderChec
           value,
           JSON.stringify(check.expected),
         );
+        break;
+      case "property":
+        refuse(lacksProperty(check.property, `${value}`), "invalidValue", value, JSON.stringify(check.expected));
         break;
       case "tooLarge":
         refuse(`${size} > ${check.max}`, "tooLarge", size, `"${check.unit}"`, check.max);
@@ -84,4 +88,12 @@ export function unscaledText(size: string, scale: Scale): string {
 
 function sumText(size: string, { more }: Scale): string {
   return operand(positionText({ base: size, delta: more }));
+}
+
+/** The condition that a value lacks a property. */
+export function lacksProperty(property: Property, value: string): string {
+  return lacksText(property, {
+    isNotFinite: `!wire.isFiniteNumber(${value})`,
+    characterCount: `wire.characterCount(${value})`,
+  });
 }

@@ -216,6 +216,7 @@ function requireExpressible(step: Step): void {
   const isLong = number?.value === "bigint";
   const constructs = {
     "a pattern": checks.some(({ pattern }) => pattern !== undefined),
+    "characters or finite": checks.some(({ characters, finite }) => characters ?? finite),
     "not, except for a bigint on both sides": checks.some(({ not, encodeOnly }) => not && (!isLong || encodeOnly)),
     "a range of a bigint or a float": (isLong || step.kind === "float") && checks.some(({ range }) => range),
     "a number with longer forms": number?.longer !== undefined,

@@ -452,5 +452,5 @@ function contentStart(at: Position, extent: Extent): Position {
 }
 
 function needsSize(one: ValueOperation): boolean {
-  return one.kind === "limit" ? one.subject === "size" : one.kind !== "pattern" && one.kind !== "noTerminator";
+  return one.kind === "limit" ? one.subject === "size" : !["pattern", "property", "noTerminator"].includes(one.kind);
 }

@@ -1,5 +1,11 @@
 import { isList, isRecord, type Value } from "../../interpret/value.ts";
-import { type AcceptedValues, acceptedValues, isAcceptedText, matches } from "../../model/accepted-values.ts";
+import {
+  type AcceptedValues,
+  acceptedValues,
+  characterBounds,
+  isAcceptedText,
+  matches,
+} from "../../model/accepted-values.ts";
 import type { Scaling, Step } from "../../model/model.ts";
 import { physicalOf } from "../../model/scaling.ts";
 import { unusedTag } from "../../model/unused-tag.ts";
@@ -49,6 +55,11 @@ function outside(site: ValueSite, base: Step, inner: AcceptedValues, outer: Acce
       if (base.value !== "number" && base.value !== "bigint") return [];
       if (base.scaling !== undefined) return outsidePhysical(base.scaling, inner, outer);
       return outsideIntegers(base.value === "bigint" ? (value) => value : Number, inner, outer);
+    case "float":
+      if (!inner.finite || outer.finite) return [];
+      return Object.entries({ nan: Number.NaN, above: Infinity, below: -Infinity }).map(([name, value]) =>
+        brokenValue(`finite-${name}`, "finite", value, `${value} is not finite.`),
+      );
     case "bytes":
       if (base.form === "utf8") return outsideTexts(String(site.value), inner, outer);
       if (base.form !== "bytes" || base.extent.kind === "fixed") return [];
@@ -105,8 +116,19 @@ function outsideTexts(example: string, inner: AcceptedValues, outer: AcceptedVal
   return [
     ...sized,
     ...excluded.map((text) => brokenValue(`not-${JSON.stringify(text)}`, "not", text, "A text that is not allowed.")),
+    ...outsideCharacters(example, inner, outer),
     ...patterns,
   ];
+}
+
+function outsideCharacters(example: string, inner: AcceptedValues, outer: AcceptedValues): readonly BrokenValue[] {
+  const others = { ...inner, characters: outer.characters };
+  const counts = outsideSizes({ ...inner, extent: inner.characters }, { ...outer, extent: characterBounds(outer) });
+  return counts.flatMap(({ end, size, note }) => {
+    const candidates = ["😀", "a", ...example].map((character) => character.repeat(size));
+    const text = candidates.find((candidate) => isAcceptedText(candidate, others));
+    return text === undefined ? [] : [brokenValue(`characters-${end}`, "characters", text, note)];
+  });
 }
 
 interface OutsideEnd {

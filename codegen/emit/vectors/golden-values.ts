@@ -78,7 +78,9 @@ class GoldenValues {
           return golden(sample.name, value, `The raw number is ${sample.value}. ${sample.note}`);
         });
       case "float":
-        return floatSamples(base.bits).map(ofSample);
+        return floatSamples(base.bits)
+          .filter(({ value }) => Number.isFinite(value) || !this.#accepted(site).finite)
+          .map(ofSample);
       case "bytes":
         return this.#bytes(base, site);
       case "choice":

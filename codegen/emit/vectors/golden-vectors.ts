@@ -209,7 +209,7 @@ function ofExample(message: string, { name, value }: MessageExample): Candidate 
 }
 
 /** NaN has many bit patterns, and encoders may choose different ones. */
-function notANumber({ step }: ValueSite, { version }: VectorSource): ReturnType<typeof leniencies> {
-  if (contentOf(step, version).kind !== "float") return [];
+function notANumber({ step, checks }: ValueSite, { version }: VectorSource): ReturnType<typeof leniencies> {
+  if (contentOf(step, version).kind !== "float" || checks.some(({ finite }) => finite)) return [];
   return [{ id: "/nan", value: Number.NaN, note: "No number, with the usual bits.", kind: "range" }];
 }

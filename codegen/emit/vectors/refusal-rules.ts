@@ -16,6 +16,8 @@ export const refusalRules = {
   length: "ERR_WIRE_OUT_OF_RANGE",
   utf8: "ERR_WIRE_INVALID_UTF8",
   encoding: "ERR_WIRE_INVALID_TEXT",
+  characters: "ERR_WIRE_INVALID_VALUE",
+  finite: "ERR_WIRE_INVALID_VALUE",
   pattern: "ERR_WIRE_INVALID_VALUE",
   "count-beyond": "ERR_WIRE_TRUNCATED",
   "count-negative": "ERR_WIRE_OUT_OF_RANGE",

@@ -81,6 +81,9 @@ export function textSamples(
     { name: "nul", value: "a\0b", note: "A zero byte is a character like any other." },
     { name: "bom", value: "\ufeffa", note: "A byte order mark is a character like any other." },
   ];
+  const most = accepted.characters?.max;
+  if (most !== undefined && most <= sampleSizeMax)
+    written.push({ name: "most-characters", value: "😀".repeat(Number(most)), note: "Each code point counts once." });
   return [...sized, ...written.filter(({ value }) => isAcceptedText(value, accepted))];
 }
 

@@ -70,7 +70,7 @@ export function inKeyOrder<Entry>(
 const lifetime = ["since", "removed", "deprecated"];
 const varintForm = ["bytesMax", "overlong"];
 const contentForm = ["encoding", "trailingZeros", "bytesMin"];
-const constraints = ["range", "not", "length", "count", "pattern", "check"];
+const constraints = ["range", "finite", "not", "length", "characters", "count", "pattern", "check"];
 
 const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
   version: ["status", "packing", "wire", "doc"],

@@ -55,8 +55,8 @@ function lintLimit(context: LintContext, { name, site, definition }: TypedThing,
   if (context.document.frame.maxSize !== undefined) return;
   const isWhole = part === site.type;
   const word = sizeWord(part);
-  const limit = isWhole ? definition[word] : undefined;
-  if (limit !== undefined && parseRange(limit).max !== undefined) return;
+  const limits = isWhole ? [definition[word], definition.characters] : [];
+  if (limits.some((limit = "..") => parseRange(limit).max !== undefined)) return;
   const subject = isWhole ? `"${name}"` : `${typeText(part)} in "${name}"`;
   const most = lengthRangeOf(part.length).max;
   const message = `${subject} has a ${word} of up to ${most}, and no constraint limits it`;

@@ -1,3 +1,4 @@
+import { characterBytesMax } from "../../model/characters.ts";
 import { parsePhysicalRange, physicalText, rawRange } from "../../model/scaling.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
@@ -32,6 +33,8 @@ export function checkConstraints(context: RuleContext): void {
     const isPhysical = integers !== undefined && [...base.constraints, site.own].some(hasScale);
     if (applicable && isPhysical) checkPhysicalRange(context, site, base, integers);
     else if (applicable) checkRanges(context, site, base, integers);
+    if (applicable) checkCharacters(context, site, base);
+    if (applicable) checkFinite(context, site, base.type);
     checkPattern(context, site);
     checkNot(context, site, base.type, integers);
     checkWithoutEffect(context, site, base.type);
@@ -55,7 +58,7 @@ function* constraintSitesOf(context: RuleContext): Generator<ConstraintSite> {
   }
 }
 
-const constraintKeys = ["range", "not", "length", "count", "pattern"] as const;
+const constraintKeys = ["range", "not", "length", "characters", "count", "pattern", "finite"] as const;
 
 /** The types that each constraint applies to, for diagnostics. */
 const purposes: Readonly<Record<(typeof constraintKeys)[number], string>> = {
@@ -63,7 +66,9 @@ const purposes: Readonly<Record<(typeof constraintKeys)[number], string>> = {
   not: "integers and strings",
   length: "strings and bytes",
   count: "lists and maps",
+  characters: "strings",
   pattern: "strings",
+  finite: "floats, and lists and maps of plain floats",
 };
 
 function canHave(key: (typeof constraintKeys)[number], type: TypeExpression): boolean {
@@ -76,9 +81,19 @@ function canHave(key: (typeof constraintKeys)[number], type: TypeExpression): bo
       return type.kind === "string" || type.kind === "bytes";
     case "count":
       return type.kind === "list" || type.kind === "map";
+    case "characters":
     case "pattern":
       return type.kind === "string";
+    case "finite":
+      return holdsFloats(type);
   }
+}
+
+/** Whether a type is a float, or a list or map of floats. Named types are not followed. */
+export function holdsFloats(type: TypeExpression): boolean {
+  if (type.kind === "list") return holdsFloats(type.element);
+  if (type.kind === "map") return holdsFloats(type.value);
+  return /^f(32|64)/.test(typeText(type));
 }
 
 function checkApplicable(context: RuleContext, site: ConstraintSite, base: TypeExpression): boolean {
@@ -128,6 +143,33 @@ function checkRanges(
     return;
   }
   checkSomethingLeft(context, site, left, inherited);
+}
+
+/** R002, R003 and R007 for `characters`. */
+function checkCharacters(
+  context: RuleContext,
+  { own, pointer }: ConstraintSite,
+  { type, constraints }: BaseType,
+): void {
+  if (own.characters === undefined || type.kind !== "string") return;
+  const carried = { min: 0n, max: lengthRangeOf(type.length).max };
+  if (!checkRange(context, `${pointer}/characters`, own.characters, type, carried)) return;
+  let left: IntegerRange | undefined = carried;
+  for (const { characters, length = ".." } of [...constraints, own]) {
+    const { min = 0n, max = "" } = parseRange(length);
+    left &&= cutRange(left, characters);
+    left &&= cutRange(left, `${(min + characterBytesMax - 1n) / characterBytesMax}..${max}`);
+  }
+  if (left !== undefined) return;
+  const message = `no value is left: the other limits allow no text of ${own.characters} characters`;
+  context.reportValue("R007", `${pointer}/characters`, message, "widen or remove one of the limits");
+}
+
+/** All uses of a named list share the code for its elements, so only its definition can limit them. */
+function checkFinite(context: RuleContext, { own, pointer, type }: ConstraintSite, base: TypeExpression): void {
+  if (own.finite === undefined || type.kind !== "named" || (base.kind !== "list" && base.kind !== "map")) return;
+  const message = `finite cannot limit the elements of the named type ${type.name}`;
+  context.reportKey("R001", `${pointer}/finite`, message, `write it where the ${base.kind} is defined`);
 }
 
 /** R002, R003 and R007 for a number with a scale. */

@@ -1,4 +1,4 @@
-import { acceptedValues } from "../../model/accepted-values.ts";
+import { acceptedValues, hasPropertiesOf, propertiesText } from "../../model/accepted-values.ts";
 import { conditionOf } from "../../model/conditions.ts";
 import { lowerVersion } from "../../model/lower.ts";
 import { baseOf, fieldsOf, sequencesOf, typeNamed } from "../../model/measure.ts";
@@ -169,7 +169,12 @@ function shrinkage(before: Step, after: Step, all: VersionModel): string | undef
       Reflect.get(before, "value") !== Reflect.get(after, "value");
     return isBig ? `${other} in TypeScript and JSON; u53 and i53 are the widest that stay numbers` : other;
   }
-  const [was, is] = [before, after].map((step) => acceptedValues(step, all, () => undefined).extent);
+  const earlier = acceptedValues(before, all, () => undefined);
+  const later = acceptedValues(after, all, () => undefined);
+  if (!hasPropertiesOf(earlier, later))
+    return `takes only ${propertiesText(later)}, but the one before it takes other values too`;
+  const was = earlier.extent;
+  const is = later.extent;
   if (was !== undefined && is !== undefined && (is.min > was.min || is.max < was.max))
     return `takes ${is.min}..${is.max}, but the one before it takes ${was.min}..${was.max}`;
   if (before.kind === "list" && after.kind === "list")

@@ -77,6 +77,8 @@ const withoutMeaning = [
   "length",
   "count",
   "pattern",
+  "characters",
+  "finite",
   "check",
   "default",
   "ignorable",

@@ -168,7 +168,16 @@ function primitiveProblems(at: ValueSite, value: SchemaValue): ValueProblem[] {
   }
   if (name === "ipv4" || name === "ipv6")
     return isIP(String(value)) === Number(name.at(-1)) ? [] : [wrongKind(at, "an address", value)];
-  return typeof value === "number" ? [] : [wrongKind(at, "a number", value)];
+  if (typeof value !== "number") return [wrongKind(at, "a number", value)];
+  const rounded = name.startsWith("f32") ? Math.fround(value) : value;
+  if (Number.isFinite(rounded) || finiteConstraint(at).length === 0) return [];
+  const message = `${value} is not a finite ${name}`;
+  return [{ rule: "E003", pointer: at.pointer, message, hint: "change the value, or the constraint finite" }];
+}
+
+/** The only constraint that a list or map passes on to its elements. */
+function finiteConstraint({ base }: ValueSite): readonly Constraints[] {
+  return base.constraints.some(({ finite }) => finite) ? [{ finite: true }] : [];
 }
 
 function physicalProblems(at: ValueSite, carried: IntegerRange, value: SchemaValue): ValueProblem[] {
@@ -212,7 +221,7 @@ function integerProblems(at: ValueSite, range: IntegerRange, value: SchemaValue)
 
 function rangeProblems(
   at: ValueSite,
-  key: "range" | "length" | "count",
+  key: "range" | "length" | "characters" | "count",
   number: bigint,
   shown: string,
 ): ValueProblem[] {
@@ -250,8 +259,10 @@ function textProblems(at: ValueSite, value: string): ValueProblem[] {
   }
   const patterns = at.base.constraints.flatMap(({ pattern }) => (pattern === undefined ? [] : [pattern]));
   const broken = patterns.filter((pattern) => !matches(pattern, value));
+  const characters = [...value].length;
   return [
     ...lengthProblems(at, bytes.length),
+    ...rangeProblems(at, "characters", BigInt(characters), `a text of ${characters} characters`),
     ...notProblems(at, value),
     ...broken.map((pattern) => ({
       rule: "E003" as const,
@@ -307,7 +318,7 @@ function listProblems(at: ValueSite, element: TypeExpression, value: SchemaValue
   return [
     ...rangeProblems(at, "count", BigInt(value.length), `a count of ${value.length}`),
     ...value.flatMap((item, index) =>
-      valueProblems(at.context, element, [], item, child(at.pointer, index), at.around),
+      valueProblems(at.context, element, finiteConstraint(at), item, child(at.pointer, index), at.around),
     ),
   ];
 }
@@ -323,7 +334,7 @@ function mapProblems(at: ValueSite, type: TypeExpression & { kind: "map" }, valu
         ...problem,
         atKey: true,
       }));
-      return [...inKey, ...valueProblems(at.context, type.value, [], entry, pointer, at.around)];
+      return [...inKey, ...valueProblems(at.context, type.value, finiteConstraint(at), entry, pointer, at.around)];
     }),
   ];
 }

@@ -2,6 +2,7 @@
  * Collects the declarations of a short file, wherever they are written, into one list for each kind. It does not look
  * at earlier releases.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { pascalCase } from "../../model/naming.ts";
 import { type CallKind, callKinds } from "../../model/service-model.ts";
@@ -9,6 +10,7 @@ import { parseFieldType, TypeSyntaxError } from "../../model/type-expression.ts"
 import { nearestName } from "../../nearest-name.ts";
 import type { DiagnosticSink } from "../diagnostics.ts";
 import type { SchemaValue, TypeDefinition } from "../document.ts";
+import { holdsFloats } from "../rules/constraint-rules.ts";
 import { visitType } from "../rules/rule-context.ts";
 import { child, type SchemaSource } from "../schema-source.ts";
 import {
@@ -41,6 +43,8 @@ export interface Declared extends Renamed {
 /** A field, or an alias. The type in `form` is already in the long form. */
 export interface Field extends Declared {
   readonly form: Form;
+  /** The file does not say `finite`, and `form` has it only because the type is `number`. */
+  readonly isFiniteByDefault?: boolean;
   readonly fallback?: SchemaValue;
 }
 
@@ -170,7 +174,24 @@ export class Declarations {
     const hard = (["pattern", "not"] as const).find((key) => key in form);
     if (hard !== undefined && form.example === undefined)
       this.#report(at, `${name} has ${hard}, so it needs an example`, "add example: with a value that it accepts");
-    return { ...this.#declared(name, at, field), form, ...picked(field, "fallback") };
+    return { ...this.#declared(name, at, field), ...this.#withFinite(form, field, at), ...picked(field, "fallback") };
+  }
+
+  /** The long form has no `finite: false`, because its floats take every value by default. */
+  #withFinite(
+    { finite, ...form }: ShortField,
+    written: ShortField,
+    at: string,
+  ): Pick<Field, "form" | "isFiniteByDefault"> {
+    // After a problem the type may not parse.
+    if (this.#file.sink.diagnostics.length > 0) return { form };
+    const hasFloats = holdsFloats(parseFieldType(form.type).type);
+    if (finite === false && !hasFloats)
+      this.#report(`${at}/finite`, `finite: false has no effect on ${written.type}`, "write it beside the type number");
+    // A file without calls has no history, so a default could change the frozen versions of a long file that imports it.
+    const isService = callKinds.some((kind) => this.#file.document[sectionOf[kind]] !== undefined);
+    const isFiniteByDefault = isService && finite === undefined && hasFloats && /\bnumber\b/.test(written.type);
+    return { form: finite || isFiniteByDefault ? { ...form, finite: true } : form, isFiniteByDefault };
   }
 
   #longType(written: string, at: string): string {

@@ -170,12 +170,9 @@ export class TypeMerger {
    * grown.
    */
   #releasedForm(label: string, now: Field, old: Form & History, formerName?: string): Form & History & { doc: string } {
-    const { example = old.example, ...form } = now.form;
+    const { example = old.example, ...form } = this.#currentForm(now, old);
     const was = resolved(old, (name) => own(this.#history.types, name));
-    const is = resolved(
-      form,
-      (name) => Reflect.get(this.#today.types.get(name) ?? {}, "form") ?? own(this.#next.file.imported, name),
-    );
+    const is = resolved(form, (name) => this.#currentAlias(name));
     const isSameName = bare(old.type) === bare(form.type);
     // An alias may replace a plain type with the same bytes and limits, and the other way round.
     const [from, to] = isSameName ? [old, form] : [was, is];
@@ -194,6 +191,11 @@ export class TypeMerger {
         this.#refuseChange(now, `${label} was released without a ${key}, so it may exceed this one`);
       else earlier[key] = limit;
     }
+    if (from.finite && !to.finite) earlier.finite = true;
+    if (to.finite && !from.finite) {
+      const hint = "write finite: false beside number. Or add a field with a new name, and fill it in a migration";
+      this.#next.refuse(now.at, `${label} was released with NaN and infinities, so it cannot become finite`, hint);
+    }
     const hasGrown = Object.keys(earlier).some((key) => key !== "name");
     const isPlain = !isSameName && (hasGrown || old.before !== undefined);
     // The forms of a field are compared as written, so either all of them use a named type or none does.
@@ -208,6 +210,19 @@ export class TypeMerger {
     if (Object.keys(earlier).length > 0) field.before = { ...old.before, [this.#next.since().since ?? 1]: earlier };
     this.#addExample(field);
     return field;
+  }
+
+  /** A `number` that was released with NaN and infinities keeps them, because rows and old clients may have them. */
+  #currentForm({ form, isFiniteByDefault }: Field, old: Form): Form {
+    const { finite: _, ...unlimited } = form;
+    return isFiniteByDefault && !resolved(old, (name) => own(this.#history.types, name)).finite ? unlimited : form;
+  }
+
+  #currentAlias(name: string): object | undefined {
+    const now = this.#today.types.get(name);
+    if (now?.kind !== "type") return own(this.#next.file.imported, name);
+    const old = own(this.#history.types, name);
+    return old !== undefined && "type" in old ? this.#currentForm(now, old) : now.form;
   }
 
   #refuseChange({ at }: Field, message: string): void {
@@ -341,6 +356,8 @@ function resolved(form: Form, typeNamed: (name: string) => object | undefined, d
 
 /** The limit that a type's width implies. A wider type may state it as an explicit constraint. */
 function naturalLimit(type: string, key: (typeof LIMITS)[number]): string | undefined {
+  // The rules then check that the released limit in bytes allows no text beyond the new one.
+  if (key === "characters") return "0..";
   const [, sign, width] = (key === "range" ? /^([ui])(8|16|32)\??$/ : /^\w+<(u)(8|16)\b/).exec(type) ?? [];
   if (width === undefined) return undefined;
   const count = 2 ** Number(width);
@@ -367,7 +384,7 @@ function spaceless(type: string): string {
   return type.replaceAll(" ", "");
 }
 
-const LIMITS = ["range", "length", "count"] as const;
+const LIMITS = ["range", "length", "characters", "count"] as const;
 
 /** The keys that cannot change between releases. */
 const FIXED = ["pattern", "not", "scale", "offset", "encoding"] as const;

@@ -53,7 +53,9 @@ class Samples {
       case "bytes":
       case "fixedBytes": {
         const fixed = type.kind === "fixedBytes" ? type.byteCount : type.length;
-        const size = this.#size(typeof fixed === "number" ? fixed : undefined, limits.length, 4);
+        const bytes = this.#size(typeof fixed === "number" ? fixed : undefined, limits.length, 4);
+        const { min = 0, max = bytes } = parseRange(limits.characters ?? "..");
+        const size = Math.min(Math.max(Number(min), Math.min(bytes, Number(max))), SAMPLE_SIZE_MAX);
         return "text".padEnd(size, "x").slice(0, size);
       }
       case "sized":

@@ -29,7 +29,9 @@ export interface Renamed {
 export const formKeys = [
   "range",
   "length",
+  "characters",
   "count",
+  "finite",
   "pattern",
   "not",
   "unit",
@@ -42,7 +44,9 @@ export const formKeys = [
 /** A type with its limits. */
 export type Form = Pick<FieldDefinition, "type" | (typeof formKeys)[number]>;
 
-export interface ShortField extends Form, Renamed {
+export interface ShortField extends Omit<Form, "finite">, Renamed {
+  /** Whether NaN and infinities are refused. By default a `number` refuses them, unless it was released with them. */
+  readonly finite?: boolean;
   /** The value of a new field in old rows and calls. */
   readonly fallback?: SchemaValue;
 }
@@ -50,7 +54,7 @@ export interface ShortField extends Form, Renamed {
 export type ShortFields = Readonly<Record<string, string | ShortField>>;
 
 /** A named type. It has one of `type`, `enum`, `cases` and `fields`; only an answer may have none. */
-export interface ShortType extends Partial<Form>, Renamed {
+export interface ShortType extends Partial<Omit<ShortField, "fallback">> {
   readonly enum?: readonly (string | Readonly<Record<string, ShortValue>>)[];
   readonly cases?: Readonly<Record<string, ShortFields | null>>;
   readonly fields?: ShortFields;

@@ -6,12 +6,12 @@
 # constraint-not-applicable.yaml:34:29 R001 constraint: range is for integers, not for string<u8>
 #    |
 # 34 |   Name: { type: string<u8>, range: 1.., count: 1.., example: a, doc: "A name." }
-#    |                             ^^^^^ this type can have not, length, pattern
+#    |                             ^^^^^ this type can have not, length, characters, pattern
 #
 # constraint-not-applicable.yaml:34:41 R001 constraint: count is for lists and maps, not for string<u8>
 #    |
 # 34 |   Name: { type: string<u8>, range: 1.., count: 1.., example: a, doc: "A name." }
-#    |                                         ^^^^^ this type can have not, length, pattern
+#    |                                         ^^^^^ this type can have not, length, characters, pattern
 #
 # constraint-not-applicable.yaml:35:36 R001 constraint: pattern is for strings, not for list<u8, Name>
 #    |

@@ -136,7 +136,8 @@ function dissectorFaults(examined: Examined, folder: string): readonly string[] 
   const hasChecksum = examined.loaded.text.includes("check<");
   return examined.subjects.flatMap((subject) => {
     const sent = Samples.of(examined, subject).vectors.filter(
-      (one) => one.hex !== "" && !("rule" in one && (one.rule === "pattern" || hasChecksum)),
+      (one) =>
+        one.hex !== "" && !("rule" in one && (["pattern", "characters", "finite"].includes(one.rule) || hasChecksum)),
     );
     writeFileSync(frames, sent.map(({ hex }) => hex).join("\n"));
     const { packets } = dissectWithLua54(frames, protocol, script, subject.family.name);

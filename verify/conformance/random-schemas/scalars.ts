@@ -171,7 +171,10 @@ export class Scalars {
     const isText = kind === "string";
     const encoding = isText && draw.may("encodings") ? draw.pick(encodings) : undefined;
     const lengths = ["1..", "..8", "2..4"].map((length) => ({ length }));
-    const limit: Definition = draw.pick([...lengths, ...(isText ? [{ not: ["x"] }, { pattern: "[a-z]*" }] : [])]);
+    const limit: Definition = draw.pick([
+      ...lengths,
+      ...(isText ? [{ not: ["x"] }, { pattern: "[a-z]*" }, { characters: "1..2" }] : []),
+    ]);
     const keys = { ...(encoding && { encoding }), ...(draw.may("constraints", 0.4) && limit) } as Definition;
     const value = encoding?.includes("16") ? "a" : "ab";
     const odd = draw.has("textCases") ? [draw.pick(["20", "07", "1..2", "true", "a b", "é", ",i", " c", "0x1"])] : [];
@@ -199,7 +202,11 @@ export class Scalars {
       any: () => (draw.chance(0.2) && !(draw.isPacked && place.depth > 0) ? this.flag() : this.integer()),
       ...{ varints: () => this.varint(), enums: () => this.enumeration(), texts: text, rest: text, counts: text },
       encodings: () => this.text(place, "string"),
-      floats: () => ({ type: draw.order(draw.pick(["f32", "f64"])), value: draw.pick([1.5, 0, -2]) }),
+      floats: () => ({
+        type: draw.order(draw.pick(["f32", "f64"])),
+        value: draw.pick([1.5, 0, -2]),
+        ...(draw.may("constraints", 0.4) && { keys: { finite: true } }),
+      }),
       addresses: () => draw.pick(addresses),
       functions: () => ({ type: "function<digits>", value: digitsExample }),
     });

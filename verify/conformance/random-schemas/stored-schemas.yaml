@@ -54,3 +54,33 @@ a struct with a constant may start inside a byte:
           bits: { type: "list<few, i5>", example: [1], doc: d }
           inner: { type: Inner, doc: d }
           fill: { type: align<1>, doc: d }
+
+floats are finite and texts have limits in characters, wherever they stand:
+  versions: { 1: { status: draft, packing: byte, doc: d }, 2: { status: draft, packing: byte, doc: d } }
+  frame: { version: u8, tag: u8 }
+  types:
+    Price: { type: f64, finite: true, example: 1.5, doc: d }
+    Ratio: { type: f32, example: 1.5, doc: d }
+    Name: { type: string<v32>, characters: 1..3, example: 日本語, doc: d }
+  messages:
+    m:
+      Floats:
+        tag: 1
+        doc: d
+        fields:
+          price: Price
+          ratio: { type: Ratio?, finite: true }
+          any: { type: "list<u8, f64>", example: [1], doc: d }
+          grid: { type: "list<u8, list<u8, f64>>", finite: true, example: [[1]], doc: d }
+          byName: { type: "map<u8, Name, f32>", finite: true, example: { a: 1 }, doc: d }
+          lenient: { type: f64, finite: true, check: encode, example: 1, doc: d }
+          widened: { type: f64, before: { 2: { finite: true } }, example: 1, doc: d }
+      Texts:
+        tag: 2
+        doc: d
+        fields:
+          name: { type: Name?, characters: 2.. }
+          names: { type: "list<u8, Name>", doc: d }
+          wide: { type: string<u8>, encoding: utf-16le, characters: 2..2, example: ab, doc: d }
+          fixed: { type: "string[8]", characters: ..2, example: ab, doc: d }
+          grown: { type: string<u8>, characters: ..4, before: { 2: { characters: 0.., length: ..4 } }, example: a, doc: d }

@@ -375,6 +375,18 @@ static bool wire_same_float(double one, double other) {
   return wire_bits64(one) == wire_bits64(other) || (one != one && other != other);
 }
 
+/** NaN and the infinities have all bits of the exponent set. */
+static inline bool wire_is_finite(double value) {
+  return (wire_bits64(value) >> 52 & 0x7ff) != 0x7ff;
+}
+
+/** Counts the code points of a text in UTF-8. */
+static inline uint64_t wire_characters(const void *data, size_t size) {
+  uint64_t count = 0;
+  for (size_t at = 0; at < size; at++) count += (((const uint8_t *)data)[at] & 0xc0) != 0x80;
+  return count;
+}
+
 /** Reads a varint, and returns its end. */
 static inline ptrdiff_t wire_varint(wire_codec *w, ptrdiff_t at, ptrdiff_t end, int bits, uint64_t *value) {
   *value = 0;

@@ -1,4 +1,4 @@
-import { type AcceptedValues, acceptedValues } from "../../../model/accepted-values.ts";
+import { type AcceptedValues, acceptedValues, cut } from "../../../model/accepted-values.ts";
 import { charactersOf, escapedUtf8, isUtf16 } from "../../../model/encodings.ts";
 import { baseOf, endsAtZero, numberRange, typeNamed } from "../../../model/measure.ts";
 import type {
@@ -65,7 +65,7 @@ export function unnamedExpression(step: Step, context: ValueContext): string {
     case "number":
       return orNull(numberExpression(base, accepted), base.null !== undefined);
     case "float":
-      return base.bits === 32 ? "fc.float()" : "fc.double()";
+      return `fc.${base.bits === 32 ? "float" : "double"}(${accepted.finite ? "{ noNaN: true, noDefaultInfinity: true }" : ""})`;
     case "bytes":
       return orNull(bytesExpression(base, accepted, context), isNullable(base.extent));
     case "list": {
@@ -229,7 +229,18 @@ function orNull(expression: string, isNullable: boolean): string {
   return isNullable ? `fc.option(${expression}, { nil: null })` : expression;
 }
 
-function textExpression({ extent, exact, not, patterns, encoding }: Accepted, { use }: ValueContext): string {
+function textExpression(accepted: Accepted, context: ValueContext): string {
+  const { extent, characters, encoding, patterns } = accepted;
+  if (characters === undefined || extent === undefined) return sizedText(accepted, context);
+  const { min, max } = characters;
+  if (patterns.length > 0)
+    return `${sizedText(accepted, context)}.filter((value) => [...value].length >= ${min} && [...value].length <= ${max})`;
+  // Without a pattern, the bounds of the size hold for the number of characters too.
+  const unit = isUtf16(encoding) ? 2n : 1n;
+  return sizedText({ ...accepted, extent: cut(extent, { min: min * unit, max: max * unit }) }, context);
+}
+
+function sizedText({ extent, exact, not, patterns, encoding }: Accepted, { use }: ValueContext): string {
   const inUnits = (bytes: string, round: string) => (isUtf16(encoding) ? `Math.${round}(${bytes} / 2)` : bytes);
   // No text in UTF-16 has an odd size. The encoder refuses the shorter one, and the message is drawn again.
   const min = exact === undefined ? inUnits(String(extent?.min ?? 0n), "ceil") : inUnits(exact, "floor");

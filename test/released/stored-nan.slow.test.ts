@@ -1,0 +1,87 @@
+/** In 0.3.0 a `number` of the short form took NaN, and cursors depended on the names of fields. */
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { Project } from "../short-form/project.ts";
+import { sourceFlags } from "../support/node-flags.ts";
+import { commit04a4acd8, describeWithReleasedSources, runReleased } from "./released-code.ts";
+
+const schema = `service: shop
+tables:
+  items: { fields: { id: id, rank: int, price: number }, indexes: { byRank: rank } }
+commands:
+  Put: { args: { id: id, price: number } }
+queries:
+  List: { pages: number }
+`;
+
+/** Runs `calls` on a server. With `isKilled` the commands are only in the log, and in no snapshot. */
+function program(calls: string, isKilled = false): string {
+  return `import { startServer } from "hawser/server";
+    import { lmdbEngine } from "hawser/server/lmdb";
+    import { connect } from "./generated/client.ts";
+    import { service } from "./generated/server.ts";
+    const Put = ({ id, price }, { tables }) => void tables.items.put({ id, rank: id, price });
+    const List = (request, { tables }) => tables.items.byRank.page(request, { map: ({ price }) => price });
+    const stateMachine = service({ commands: { Put }, queries: { List } });
+    const engine = lmdbEngine({ directory: "data" });
+    const server = await startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine });
+    const client = await connect(server.address);
+    ${calls};
+    ${isKilled ? 'process.kill(process.pid, "SIGKILL")' : "await client.$client.close(); await server.stop()"};`;
+}
+
+function runIn(cwd: string): string {
+  const { stdout, stderr } = spawnSync(process.execPath, [...sourceFlags, "main.ts"], {
+    cwd,
+    encoding: "utf8",
+    timeout: 60_000,
+  });
+  return (stdout + stderr).trim();
+}
+
+async function listToday(project: Project, request: object = {}): Promise<string> {
+  const generated = await project.run("generate", "--out", project.path("generated"), "--import-extension", ".ts");
+  expect(generated).toMatchObject({ exitCode: 0 });
+  project.write(program(`console.log(String((await client.list(${JSON.stringify(request)})).rows))`), "main.ts");
+  return runIn(project.folder);
+}
+
+describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored NaN", (sources) => {
+  function oldProject(main: string, isReleased: boolean): { project: Project; printed: string } {
+    const project = new Project(schema);
+    project.write(main, "main.ts");
+    const folder = mkdtempSync(join(sources(), "shop-"));
+    cpSync(project.folder, folder, { recursive: true });
+    const hawser = (command: string, ...args: string[]) =>
+      runReleased(sources(), commit04a4acd8.command, command, join(folder, "schema.yaml"), ...args);
+    if (isReleased) hawser("release", "--yes");
+    hawser("generate", "--out", join(folder, "generated"), "--import-extension", ".ts");
+    const printed = runIn(folder);
+    cpSync(folder, project.folder, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+    return { project, printed };
+  }
+
+  test("keeps its release, its catalog and its rows, and its cursors after a rename", async () => {
+    const calls = `await client.put({ id: 1, price: 5 }); await client.put({ id: 2, price: NaN });
+      console.log((await client.list({ limit: 1 })).next)`;
+    const { project, printed: cursor } = oldProject(program(calls), true);
+    const catalog = project.read("generated/catalog.ts");
+    expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
+    expect(await listToday(project)).toBe("5,NaN");
+    expect(project.read("generated/catalog.ts")).toBe(catalog);
+    await project.edit("rank: int", "place: { type: int, was: rank }", "byRank: rank", "byRank: place").release();
+    expect(await listToday(project, { cursor })).toBe("NaN");
+  });
+
+  test.each([
+    ["a snapshot", false],
+    ["the last command of its log", true],
+  ])("without a release, loses no NaN in %s", async (_, isKilled) => {
+    const { project } = oldProject(program("await client.put({ id: 1, price: NaN })", isKilled), false);
+    expect(await listToday(project)).toMatch(/price is NaN.*To keep that, run hawser recover/);
+    expect(await project.run("recover", project.path("data"))).toMatchObject({ exitCode: 0 });
+    expect(await listToday(project)).toMatch(/^NaN$/m);
+  });
+});
