@@ -11,7 +11,7 @@ caller: { role: Role }
 
 types:
   Role: { enum: [Admin, Customer, Worker] }
-  Item: { type: string, length: 1..255, example: apples }
+  Item: { type: string, characters: 1..255, example: apples }
   Count: { type: int, range: 0.., example: 5 }
 
 tables:

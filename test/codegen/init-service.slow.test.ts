@@ -83,6 +83,7 @@ test("init says what it has written, and what comes next", () => {
     "go",
     "node_modules",
     "package.json",
+    "pnpm-workspace.yaml",
     "python",
     "schema.yaml",
     "src",

@@ -1,8 +1,9 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { projectFiles } from "../../cli/init/project-files.ts";
 import { useRegistry } from "../support/registry.ts";
 import { outputOfSmallService, runSmallService } from "./small-service.ts";
 
@@ -73,6 +74,28 @@ test("in a project, by a link to the clone", { timeout: minutes }, () => {
   type("npm install", project);
   expect(runSmallService(project, ["npx", "--no-install", "hawser"])).toEqual(outputOfSmallService);
 });
+
+test.each(["service", "protocol"] as const)(
+  "pnpm installs a new %s, and its tests pass",
+  { timeout: minutes },
+  async (kind) => {
+    const project = join(folder, `new-${kind}`);
+    // These are the files of `hawser init`, which would pack the package once more.
+    const choice = {
+      kind,
+      languages: [],
+      hasPage: kind === "service",
+      directoryName: "shop",
+      hawser: "file:hawser.tgz",
+    };
+    for (const { path, content } of await projectFiles(clone, choice)) {
+      mkdirSync(dirname(join(project, path)), { recursive: true });
+      writeFileSync(join(project, path), content);
+    }
+    type(`cp ${tools}/hawser-*.tgz hawser.tgz`, project);
+    expect(type("pnpm install && pnpm test", project)).toMatch(/ pass [1-9]/);
+  },
+);
 
 test("the manual has a way for each package manager, by a file and from git", () => {
   const managers = ways.map(({ command = "" }) => /^(npm install|pnpm add|yarn add) /.exec(command)?.[1]);

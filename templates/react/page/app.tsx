@@ -53,6 +53,10 @@ function nameAsToken(name: string): string {
 
 function Status() {
   const { status, isOutdated } = useClient();
-  if (isOutdated) return <a href="./">Load the new release</a>;
-  return <output className={status}>{status}</output>;
+  return (
+    <>
+      {isOutdated && <a href="./">Load the new release</a>}
+      <output className={status}>{status}</output>
+    </>
+  );
 }

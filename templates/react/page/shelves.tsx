@@ -1,5 +1,6 @@
 import { useCommand, usePages } from "../src/generated/react.ts";
 import type { Shelf } from "../src/generated/types.ts";
+import { errorText } from "./error-text.ts";
 
 export function Shelves() {
   const add = useCommand("Add");
@@ -17,7 +18,7 @@ export function Shelves() {
         </label>
         <button type="submit">Add</button>
       </form>
-      <p role="alert">{(error ?? add.error)?.message}</p>
+      <p role="alert">{errorText(error ?? add.error)}</p>
       <ul className={isStale ? "stale" : undefined}>
         {rows.map((shelf) => (
           <Row key={shelf.item} shelf={shelf} />
@@ -38,7 +39,7 @@ export function Shelves() {
 function Row({ shelf: { item, count } }: { shelf: Shelf }) {
   const reserve = useCommand("Reserve");
   const order = useCommand("Order");
-  const problem = reserve.refusal ? "None left" : (reserve.error ?? order.error)?.message;
+  const problem = reserve.refusal ? "None left" : errorText(reserve.error ?? order.error);
   return (
     <li>
       <span>{item}</span>

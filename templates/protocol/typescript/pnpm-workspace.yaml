@@ -1,0 +1,6 @@
+# Only for pnpm: which packages may run their install scripts. npm reads allowScripts in package.json instead.
+packages: [.]
+allowBuilds:
+  esbuild: false
+  lmdb: false
+  msgpackr-extract: false
