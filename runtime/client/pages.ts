@@ -46,11 +46,21 @@ export function subscribePages<Codec extends ClientCodec, Type extends string = 
   query: Asking<QueryOf<Codec>, Codec["queryResult"], Type>,
   listener: (state: PagesState<AnswerOf<Codec["queryResult"], Type, QueryResultOf<Codec>>>) => void,
 ): LiveList<AnswerOf<Codec["queryResult"], Type, QueryResultOf<Codec>>> {
+  return resumePages(client as never, query as object, listener as () => void, 0) as never;
+}
+
+/** Like `subscribePages`, for a list that had `rowCount` rows before. It shows none until it has loaded as many again. */
+export function resumePages(
+  client: Client,
+  query: object,
+  listener: (state: PagesState<unknown>) => void,
+  rowCount: number,
+): LiveList<unknown> {
   const { cursor, until, limit = 20 } = query as Bounds & { readonly limit?: number };
   if ((cursor ?? until) !== undefined) throw new InvalidArgumentError("a live list sets cursor and until by itself");
   const open: Open = (bounds, changed) =>
-    client.subscribe({ ...(query as object), limit, ...bounds } as never, changed) as Page["watch"];
-  return new PageChain(open, limit, listener as () => void) as LiveList<unknown> as never;
+    client.subscribe({ ...query, limit, ...bounds } as never, changed) as Page["watch"];
+  return new PageChain(open, limit, listener, rowCount);
 }
 
 export const FIRST_PAGES: PagesState<never> = {
@@ -101,20 +111,22 @@ class PageChain implements LiveList<PageAnswer> {
    */
   #change: { readonly at: number; readonly count: number; readonly rows: number; readonly pages: Page[] } | undefined;
   #rowsWanted: number;
-  #pagesMax = SPARE_PAGES;
+  #pagesMax: number;
   #mayRestart = false;
-  #isRestarting = false;
+  #isRestarting: boolean;
   #state: PagesState<PageAnswer> = FIRST_PAGES;
   /** The states of the pages that `#state` was made from. */
   #shown: readonly unknown[] = [];
   #reported = this.#state;
   #isStopped = false;
 
-  constructor(open: Open, limit: number, listener: (state: PagesState<PageAnswer>) => void) {
+  constructor(open: Open, limit: number, listener: (state: PagesState<PageAnswer>) => void, rowCount: number) {
     this.#open = open;
     this.#limit = limit;
     this.#listener = listener;
-    this.#rowsWanted = limit;
+    this.#rowsWanted = Math.max(limit, rowCount);
+    this.#pagesMax = SPARE_PAGES + Math.ceil(rowCount / Math.max(1, limit));
+    this.#isRestarting = rowCount > limit;
     this.#replace(0, 0, [undefined, undefined]);
   }
 

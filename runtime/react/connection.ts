@@ -1,5 +1,6 @@
 import { type Client, connect } from "../client/client.ts";
 import type { BytesCodec, ClientCodec } from "../client/codec.ts";
+import { limits } from "../client/limits.ts";
 import type { ConnectOptions } from "../client/options.ts";
 import { tabSession } from "../client/tab-session.ts";
 import { isSessionError, RequestError } from "../protocol/shared/errors.ts";
@@ -43,8 +44,10 @@ export class Connection {
   /** The state during server-side rendering, and so during hydration. */
   readonly initial: ConnectionState;
   state: ConnectionState;
-  /** Whether `close` was called after the last `open`. */
-  isClosed = false;
+  /** Until then a closed connection may open again, because strict mode and `Activity` repeat effects. */
+  isUnmounted = false;
+  /** The number of commands that wait for a microtask. Later commands wait too, so that all keep their order. */
+  deferredSends = 0;
   readonly #options: ConnectOptions;
   readonly #user: string | undefined;
   readonly #listeners = new Set<() => void>();
@@ -61,6 +64,10 @@ export class Connection {
     this.state = this.initial;
   }
 
+  get requestTimeoutMs(): number {
+    return this.#options.requestTimeoutMs ?? limits.requestTimeoutMs;
+  }
+
   readonly subscribe = (listener: () => void): (() => void) => {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -74,8 +81,7 @@ export class Connection {
   }
 
   open(): void {
-    this.#end();
-    this.isClosed = false;
+    this.close();
     this.#run = new AbortController();
     const { signal } = this.#run;
     this.#serve(signal).catch((error: Error) => {
@@ -85,15 +91,17 @@ export class Connection {
     });
   }
 
-  close(): void {
-    this.isClosed = true;
-    this.#end();
-    // Notifies even if the state is unchanged, because a command may be waiting for the first client. Deferred, because
-    // strict mode reopens at once.
-    queueMicrotask(() => this.#tell());
+  /** Returns the function to call when the provider is gone for good. */
+  mount(): () => void {
+    this.isUnmounted = false;
+    return () => {
+      this.isUnmounted = true;
+      // A command may be waiting for the first client. Deferred, because React allows no update in this effect.
+      queueMicrotask(() => this.#tell());
+    };
   }
 
-  #end(): void {
+  close(): void {
     this.#run?.abort();
     this.#run = undefined;
     this.watches.reset();

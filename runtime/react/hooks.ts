@@ -5,6 +5,7 @@ import {
   type ReactNode,
   useContext,
   useEffect,
+  useInsertionEffect,
   useMemo,
   useSyncExternalStore,
 } from "react";
@@ -161,6 +162,8 @@ function useConnection(
   const key = JSON.stringify([members, user, user === undefined && typeof token === "string" && token, enabled]);
   // The key stands for the props, because each render may have a new object of members.
   const connection = useMemo(() => new Connection({ ...options, members }, user, enabled), [key]);
+  // Only this kind of effect is neither repeated by strict mode nor cleaned up when `Activity` hides the provider.
+  useInsertionEffect(() => connection.mount(), [connection]);
   useEffect(() => connection.setToken(token), [connection, token]);
   useEffect(() => {
     if (enabled) connection.open();

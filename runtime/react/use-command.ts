@@ -2,8 +2,8 @@ import { useMemo, useSyncExternalStore } from "react";
 import type { Client } from "../client/client.ts";
 import type { AnswerOf, ClientCodec, CommandOf, ResultOf } from "../client/codec.ts";
 import type { SubmitOptions } from "../client/options.ts";
-import { RequestError } from "../protocol/shared/errors.ts";
 import type { Connection } from "./connection.ts";
+import { withFirstClient } from "./first-client.ts";
 import type { Hooks } from "./hooks.ts";
 import { partsOf } from "./use-shared.ts";
 
@@ -113,11 +113,7 @@ class CommandStore {
     const onShown = () => this.#unshown.delete(call) && this.#show();
     let outcome: Outcome;
     try {
-      const known = this.#connection.state.client;
-      // The caller may change its arguments while the command waits.
-      const command = { ...(known ? args : structuredClone(args)), type: this.#type };
-      const client = known ?? (await firstClient(this.#connection));
-      const answer: unknown = await client.submit(command as never, { ...options, onShown });
+      const answer = await this.#submit(args, { ...options, onShown });
       outcome = { ...NO_OUTCOME, [this.#refusals.includes(Object(answer).type) ? "refusal" : "result"]: answer };
     } catch (error) {
       outcome = { ...NO_OUTCOME, error: error as Error };
@@ -128,6 +124,23 @@ class CommandStore {
     return outcome;
   }
 
+  async #submit(args: object, options: SubmitOptions): Promise<unknown> {
+    const connection = this.#connection;
+    // Strict mode aborts the first run of an effect at once. That command must not be sent, or it would be applied twice.
+    const isDeferred = options.signal !== undefined || connection.deferredSends > 0;
+    const mustWait = isDeferred || connection.state.client === undefined;
+    const command = { ...(mustWait ? copyOf(args) : args), type: this.#type };
+    if (isDeferred) {
+      connection.deferredSends += 1;
+      await Promise.resolve();
+      connection.deferredSends -= 1;
+    }
+    const submit = (client: Client, timeoutMs = options.timeoutMs) =>
+      client.submit(command as never, { ...options, timeoutMs });
+    const { client } = connection.state;
+    return client ? submit(client) : withFirstClient(connection, options, submit);
+  }
+
   #show(outcome?: Outcome): void {
     const optimistic = [...this.#unshown].map(({ args }) => args);
     this.state = { ...this.state, ...outcome, isPending: this.#pendingCount > 0, optimistic };
@@ -135,19 +148,14 @@ class CommandStore {
   }
 }
 
-/** Waits for the client, because a user can send a command before the first connection is open. */
-function firstClient(connection: Connection): Promise<Client> {
-  return new Promise((resolve, reject) => {
-    const look = (): void => {
-      const { client, status, error } = connection.state;
-      if (client === undefined && status === "connecting" && error === undefined && !connection.isClosed) return;
-      stop();
-      if (client !== undefined) resolve(client);
-      else reject(error ?? new RequestError("ERR_CLOSED", "not-applied", "the provider has no client"));
-    };
-    const stop = connection.subscribe(look);
-    look();
-  });
+/** The caller may change its arguments while the command waits. */
+function copyOf(args: object): object {
+  try {
+    return structuredClone(args);
+  } catch {
+    // The proxies of state libraries cannot be cloned, but they can be encoded.
+    return args;
+  }
 }
 
 const NO_OUTCOME: Outcome = { result: undefined, refusal: undefined, error: undefined };

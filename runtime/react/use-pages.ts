@@ -1,6 +1,6 @@
 import { useId, useMemo } from "react";
 import type { AnswerOf, Asking, ClientCodec, QueryOf, QueryResultOf } from "../client/codec.ts";
-import { FIRST_PAGES, type LiveList, type PagesState, subscribePages } from "../client/pages.ts";
+import { FIRST_PAGES, type LiveList, type PagesState, resumePages } from "../client/pages.ts";
 import type { Hooks, UseWatchOptions } from "./hooks.ts";
 import type { Source } from "./shared-watches.ts";
 import { keyOf, partsOf, usePrevious, useShared } from "./use-shared.ts";
@@ -33,9 +33,17 @@ export function pagesHook<Codec extends ClientCodec>(hooks: Hooks<Codec>): UsePa
     // Each component has a list of its own, because `more` of one must not lengthen another.
     const id = useId();
     const key = typeof bytes === "string" ? `${id} ${bytes}` : bytes;
+    // The watch stops while `Activity` hides the component. The list then loads as many rows as it had.
+    const loaded = useMemo(() => ({ rowCount: 0 }), [connection, String(key)]);
     const source: Source<PagesState<unknown>> = {
       without: (error) => (error === undefined ? FIRST_PAGES : { ...NO_PAGES, error }),
-      start: (client, changed) => subscribePages(client, query as never, changed),
+      start(client, changed) {
+        const listener = ({ rows }: PagesState<unknown>): void => {
+          if (rows.length > 0) loaded.rowCount = rows.length;
+          changed();
+        };
+        return resumePages(client, query as object, listener, loaded.rowCount);
+      },
     };
     const state = useShared(connection, key, source, NO_PAGES);
     const rows = usePrevious(connection, state.rows, state.isLoading && state.rows.length === 0, keepPrevious);

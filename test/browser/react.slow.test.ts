@@ -197,6 +197,8 @@ for (const version of ["18.3.1", "19.3.1"]) {
     tokenTests();
     connectionTests();
     commandTests();
+    effectTests();
+    if (version.startsWith("19")) activityTests();
     pageTests();
   });
 }
@@ -427,6 +429,84 @@ function commandTests(): void {
     await shows("b2,c1", "2");
     await run("list.more()");
     await shows("b2,c1,d1", "2");
+  });
+}
+
+/** A component that adds one item in each run of an effect, and aborts that command in the cleanup. */
+function effectsProgram(url: string, { effect = "useEffect", hidden = "" } = {}): string {
+  return `import * as React from "react";
+    import { flushSync } from "react-dom";
+    import { createRoot } from "react-dom/client";
+    import { ClientProvider, useClient, useCommand, usePages, useWatch } from "../../templates/typescript/src/generated/react.ts";
+    function Child() {
+      const add = (globalThis.add = useCommand("Add"));
+      const list = (globalThis.list = usePages({ type: "ListShelves", limit: 1 }));
+      const { data } = useWatch({ type: "Read", item: "a" });
+      React.${effect}(() => {
+        const controller = new AbortController();
+        add.send({ item: "a", count: 1 }, { signal: controller.signal });
+        return () => controller.abort();
+      }, []);
+      return <p>{[useClient().status, add.error?.code ?? add.result?.count, data?.count, list.rows.length].join()}</p>;
+    }
+    const token = new Promise((resolve) => (globalThis.logIn = () => resolve("ann.Admin")));
+    const root = (globalThis.root = createRoot(document.querySelector("main")));
+    globalThis.render = (mode) => {
+      const wrap = (name, node) => name === "${hidden}" ? <React.Activity mode={mode}>{node}</React.Activity> : node;
+      const provider = <ClientProvider url="${url}" user="ann" token={() => token}>{wrap("child", <Child />)}</ClientProvider>;
+      root.render(<React.StrictMode>{wrap("provider", provider)}</React.StrictMode>);
+    };
+    flushSync(() => render("visible"));`;
+}
+
+function effectTests(): void {
+  test("before the first connection, a command in an effect waits, and others end by their options", async () => {
+    const { members } = await startWarehouse();
+    const { run, shows } = await openPage(members, { program: effectsProgram(members.a) });
+    await shows("connecting,,,0");
+    for (const [options, expected] of [
+      ["timeoutMs: 20", "ERR_TIMEOUT not-applied"],
+      ["signal: AbortSignal.timeout(20)", "ERR_ABORTED not-applied"],
+      ["signal: AbortSignal.abort()", "ERR_ABORTED not-applied"],
+      ["timeoutMs: -1", "ERR_INVALID_ARGUMENT"],
+    ]) {
+      const sent = `add.send({ item: "a", count: 100 }, { ${options} })`;
+      expect(await run(`${sent}.then(({ error }) => error.code + " " + error.outcome)`)).toContain(expected);
+    }
+    await run('add.send({ item: "a", count: 10 }), logIn()');
+    await shows("connected,11,11,1");
+  });
+
+  test("a waiting command fails when its provider unmounts", async () => {
+    const { members } = await startWarehouse();
+    const { run } = await openPage(members, { program: effectsProgram(members.a) });
+    const unmount =
+      'const sent = add.send({ item: "a", count: 1 }); root.unmount(); sent.then(({ error }) => error.code)';
+    expect(await run(unmount)).toBe("ERR_CLOSED");
+  });
+}
+
+function activityTests(): void {
+  test.each([
+    { hidden: "provider", effect: "useEffect" },
+    { hidden: "provider", effect: "useLayoutEffect" },
+    { hidden: "child", effect: "useEffect" },
+  ])("all hooks continue after Activity has hidden the $hidden, with $effect", async (options) => {
+    const warehouse = await startWarehouse();
+    for (let at = 0; at < 22; at++) await warehouse.add(`b${at}`, 1);
+    await warehouse.add("a", 0);
+    const { run, shows } = await openPage(warehouse.members, { program: effectsProgram(warehouse.members.a, options) });
+    await run("logIn()");
+    await shows("connected,1,1,1");
+    // These are more pages than a list loads by itself.
+    for (let rows = 2; rows <= 20; rows++) {
+      await run("list.more()");
+      await shows(`connected,1,1,${rows}`);
+    }
+    await run('render("hidden")');
+    await expect.poll(() => warehouse.watches()).toBe(0);
+    await run('render("visible")');
+    await shows("connected,2,2,20");
   });
 }
 
