@@ -1,9 +1,9 @@
 /** In 0.3.0 a `number` of the short form took NaN, and cursors depended on the names of fields. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
-import { Project } from "../short-form/project.ts";
+import { expect, onTestFinished, test } from "vitest";
+import { runHawser } from "../support/run-hawser.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { commit04a4acd8, describeWithReleasedSources, runReleased } from "./released-code.ts";
 
@@ -32,7 +32,8 @@ function program(calls: string, isKilled = false): string {
     ${isKilled ? 'process.kill(process.pid, "SIGKILL")' : "await client.$client.close(); await server.stop()"};`;
 }
 
-function runIn(cwd: string): string {
+function runIn(cwd: string, main: string): string {
+  writeFileSync(join(cwd, "main.ts"), main);
   const { stdout, stderr } = spawnSync(process.execPath, [...sourceFlags, "main.ts"], {
     cwd,
     encoding: "utf8",
@@ -41,25 +42,29 @@ function runIn(cwd: string): string {
   return (stdout + stderr).trim();
 }
 
-async function listToday(project: Project, request: object = {}): Promise<string> {
-  const generated = await project.run("generate", "--out", project.path("generated"), "--import-extension", ".ts");
-  expect(generated).toMatchObject({ exitCode: 0 });
-  project.write(program(`console.log(String((await client.list(${JSON.stringify(request)})).rows))`), "main.ts");
-  return runIn(project.folder);
+async function hawser(project: string, command: string, ...args: readonly string[]): Promise<void> {
+  const { exitCode, printed } = await runHawser([command, join(project, "schema.yaml"), ...args]);
+  expect(exitCode, printed).toBe(0);
+}
+
+async function listToday(project: string, request: object = {}): Promise<string> {
+  await hawser(project, "generate", "--out", join(project, "generated"), "--import-extension", ".ts");
+  return runIn(project, program(`console.log(String((await client.list(${JSON.stringify(request)})).rows))`));
 }
 
 describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored NaN", (sources) => {
-  function oldProject(main: string, isReleased: boolean): { project: Project; printed: string } {
-    const project = new Project(schema);
-    project.write(main, "main.ts");
+  /** Runs `main` with 0.3.0, and copies the project to where it finds today's hawser. */
+  function oldProject(main: string, isReleased: boolean): { project: string; printed: string } {
     const folder = mkdtempSync(join(sources(), "shop-"));
-    cpSync(project.folder, folder, { recursive: true });
-    const hawser = (command: string, ...args: string[]) =>
+    writeFileSync(join(folder, "schema.yaml"), schema);
+    const oldHawser = (command: string, ...args: string[]) =>
       runReleased(sources(), commit04a4acd8.command, command, join(folder, "schema.yaml"), ...args);
-    if (isReleased) hawser("release", "--yes");
-    hawser("generate", "--out", join(folder, "generated"), "--import-extension", ".ts");
-    const printed = runIn(folder);
-    cpSync(folder, project.folder, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+    if (isReleased) oldHawser("release", "--yes");
+    oldHawser("generate", "--out", join(folder, "generated"), "--import-extension", ".ts");
+    const printed = runIn(folder, main);
+    const project = mkdtempSync(join(import.meta.dirname, "../tmp-"));
+    onTestFinished(() => rmSync(project, { recursive: true }));
+    cpSync(folder, project, { recursive: true, filter: (path) => !path.endsWith(".sock") });
     return { project, printed };
   }
 
@@ -67,11 +72,14 @@ describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored Na
     const calls = `await client.put({ id: 1, price: 5 }); await client.put({ id: 2, price: NaN });
       console.log((await client.list({ limit: 1 })).next)`;
     const { project, printed: cursor } = oldProject(program(calls), true);
-    const catalog = project.read("generated/catalog.ts");
-    expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
+    const read = (name: string) => readFileSync(join(project, name), "utf8");
+    const catalog = read("generated/catalog.ts");
+    await hawser(project, "check", "--released");
     expect(await listToday(project)).toBe("5,NaN");
-    expect(project.read("generated/catalog.ts")).toBe(catalog);
-    await project.edit("rank: int", "place: { type: int, was: rank }", "byRank: rank", "byRank: place").release();
+    expect(read("generated/catalog.ts")).toBe(catalog);
+    const renamed = read("schema.yaml").replace("rank: int", "place: { type: int, was: rank }");
+    writeFileSync(join(project, "schema.yaml"), renamed.replace("byRank: rank", "byRank: place"));
+    await hawser(project, "release", "--yes");
     expect(await listToday(project, { cursor })).toBe("NaN");
   });
 
@@ -81,7 +89,7 @@ describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored Na
   ])("without a release, loses no NaN in %s", async (_, isKilled) => {
     const { project } = oldProject(program("await client.put({ id: 1, price: NaN })", isKilled), false);
     expect(await listToday(project)).toMatch(/price is NaN.*To keep that, run hawser recover/);
-    expect(await project.run("recover", project.path("data"))).toMatchObject({ exitCode: 0 });
+    await hawser(project, "recover", join(project, "data"));
     expect(await listToday(project)).toMatch(/^NaN$/m);
   });
 });

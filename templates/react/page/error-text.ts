@@ -5,7 +5,7 @@ export function errorText(error: Error | undefined): string | undefined {
   if (error === undefined) return undefined;
   if (isRequestError(error) && error.outcome !== "not-applied")
     return "We could not confirm this. Please check the list before you try again.";
-  switch ("code" in error ? error.code : undefined) {
+  switch ((error as { code?: string }).code) {
     case "ERR_INVALID_ARGUMENT":
     case "ERR_INVALID_REQUEST":
       return "That was not accepted. Please check what you have entered.";
