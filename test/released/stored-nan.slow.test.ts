@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { runHawser } from "../support/run-hawser.ts";
 import { sourceFlags } from "../support/node-flags.ts";
+import { runHawser } from "../support/run-hawser.ts";
 import { commit04a4acd8, describeWithReleasedSources, runReleased } from "./released-code.ts";
 
 const schema = `service: shop
