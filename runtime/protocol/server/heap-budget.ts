@@ -1,5 +1,6 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { WITH_RESERVES } from "../replicated/jobs/job-reserve.ts";
+import type { LoggedValues } from "../replicated/logged-limits.ts";
 import type { LimitRule, NextEntry } from "./limit-rules.ts";
 
 /** The state of a member, as its limits count it and as it really occupies the heap. */
