@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join, relative } from "node:path";
 import { type Client, connect } from "hawser/client";
 import { type Server, type ServerOptions, type StateMachine, startServer } from "hawser/server";
@@ -112,10 +112,14 @@ export async function peopleIn(directory: string): Promise<unknown> {
 
 /** The files below a directory that have the mark, found without any code of hawser. */
 export function markedFiles(directory: string): readonly string[] {
-  return readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name))
-    .filter((path) => readFileSync(path).includes(mark))
-    .map((path) => relative(directory, path))
-    .sort();
+  return (
+    readdirSync(directory, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map((entry) => join(entry.parentPath, entry.name))
+      // Node 24 also lists what is behind a link to a folder.
+      .filter((path) => realpathSync(path) === join(realpathSync(directory), relative(directory, path)))
+      .filter((path) => readFileSync(path).includes(mark))
+      .map((path) => relative(directory, path))
+      .sort()
+  );
 }
