@@ -16,7 +16,9 @@ export function storedSchemaText({ imports: _, functions, ...document }: SchemaD
   const families = Object.entries(document.messages).filter(([family]) => !derived.includes(family));
   // The folders of an imported module depend on where packages are installed.
   const module = functions === undefined ? {} : { functions: `./${posix.basename(functions)}` };
-  const whole = { ...document, messages: Object.fromEntries(families), ...module };
+  // Earlier releases cannot read a schema with this key.
+  const shortForm = document.shortForm && { ...document.shortForm, presentation: undefined };
+  const whole = { ...document, shortForm, messages: Object.fromEntries(families), ...module };
   // `hawser recover` rebuilds the history from a short-form service's text, so that text keeps everything except docs.
   return valueText(whole, [], document.shortForm === undefined ? shortened : withoutDoc);
 }

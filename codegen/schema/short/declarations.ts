@@ -41,6 +41,8 @@ export interface Declared extends Renamed {
 /** A field, or an alias. The type in `form` is already in the long form. */
 export interface Field extends Declared {
   readonly form: Form;
+  /** Whether the type is `time`, or a list or map of it. */
+  readonly hasTimes: boolean;
   readonly fallback?: SchemaValue;
 }
 
@@ -170,7 +172,8 @@ export class Declarations {
     const hard = (["pattern", "not"] as const).find((key) => key in form);
     if (hard !== undefined && form.example === undefined)
       this.#report(at, `${name} has ${hard}, so it needs an example`, "add example: with a value that it accepts");
-    return { ...this.#declared(name, at, field), form, ...picked(field, "fallback") };
+    const hasTimes = /\btime[\s>?]*$/.test(field.type);
+    return { ...this.#declared(name, at, field), form, hasTimes, ...picked(field, "fallback") };
   }
 
   #longType(written: string, at: string): string {

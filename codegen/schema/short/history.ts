@@ -46,7 +46,13 @@ export function withDocs(document: SchemaDocument, from: string, to: string): Sc
 /** The schema after a release: all versions are frozen, and the keys that only a draft needs are removed. */
 export function asReleased(loaded: SchemaDocument): SchemaDocument {
   const document = asWritten(loaded);
-  const { was: _was, fallbacks: _fallbacks, replacements = {}, ...record } = document.shortForm ?? { format: 1 };
+  const {
+    was: _was,
+    fallbacks: _fallbacks,
+    presentation: _presentation,
+    replacements = {},
+    ...record
+  } = document.shortForm ?? { format: 1 };
   const released = Object.entries(replacements).flatMap(([name, all]) => {
     const values = Reflect.get(document.types[name] ?? {}, "values") ?? {};
     const known = Object.entries(all).filter(([value]) => Object.hasOwn(values, value));

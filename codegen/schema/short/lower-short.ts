@@ -12,6 +12,7 @@ import { asReleased } from "./history.ts";
 import { ServiceMerger } from "./merge-service.ts";
 import { TypeMerger } from "./merge-types.ts";
 import { byName, NextRelease, type Question } from "./next-release.ts";
+import { declaredPresentation } from "./presentation.ts";
 import { oldestServed, withoutRetired } from "./retire.ts";
 import { noDoc, own, picked } from "./short-document.ts";
 
@@ -58,7 +59,12 @@ function merged(history: SchemaDocument, today: Declarations, next: NextRelease,
   const types = withCaller(merger.types(), history, today, next);
   const { unusedAnswers } = service;
   const record = { migrations, replacements: sorted(merger.replacements), unusedAnswers, ...draftWords(today) };
-  const shortForm: ShortFormRecord = { format: 1, formerNames: formerNames(history, next), ...record };
+  const shortForm: ShortFormRecord = {
+    format: 1,
+    formerNames: formerNames(history, next),
+    ...record,
+    presentation: declaredPresentation(today),
+  };
   const long = {
     protocol: document.service,
     doc,

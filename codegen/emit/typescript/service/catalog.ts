@@ -1,3 +1,4 @@
+import { annotatedShapes } from "../../../json/annotated-shapes.ts";
 import { jsonShapes, type Shape } from "../../../json/json-shapes.ts";
 import type { Model } from "../../../model/model.ts";
 import { familyNamed } from "../../../model/service-model.ts";
@@ -29,7 +30,7 @@ export function catalogDeclaration(model: Model, document: SchemaDocument): stri
   }[];${renames ? "\n  readonly renames: readonly (readonly [former: string, name: string])[];" : ""}
 } = {
   schema: ${JSON.stringify(storedSchemaText(document))},
-  json: ${JSON.stringify(JSON.stringify(storedShapes(model)))},
+  json: ${JSON.stringify(JSON.stringify(storedShapes(model, document)))},
   layouts: [
 ${lines(layoutsOf(model))}  ],
   commands: [
@@ -47,8 +48,8 @@ function renamesIn(model: Model, { formerNames = {} }: ShortFormRecord): readonl
 }
 
 /** The shapes of the stored families and of the claims, and of all that they use. */
-function storedShapes(model: Model): Readonly<Record<string, Shape>> {
-  const shapes = jsonShapes(model);
+function storedShapes(model: Model, document: SchemaDocument): Readonly<Record<string, Shape>> {
+  const shapes = annotatedShapes(model, document);
   const families = model.caller === undefined ? storedFamilies : [...storedFamilies, claimsFamily];
   const used = new Set(families.flatMap((family) => familyNamed(model, family)?.typeName ?? []));
   for (const name of used) for (const inner of namesIn(shapes[name])) used.add(inner);
