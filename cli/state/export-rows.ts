@@ -1,8 +1,11 @@
 import { MIXED_VERSION, VERSION_PROPERTY } from "../../runtime/protocol/replicated/system-port.ts";
+import { jsonText, withIsoTimes } from "../../runtime/service/row-shapes.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { escaped } from "../store/log-lines.ts";
-import type { CsvOptions } from "./csv/read-csv.ts";
+import { columnsOf } from "./csv/columns.ts";
+import type { CsvOptions } from "./csv/dialect.ts";
 import { type ListRequest, type OpenSource, printAll, reading } from "./lists.ts";
+import { type TableShape, tableShapeOf } from "./table-shape.ts";
 
 export interface ExportOptions {
   readonly table: string;
@@ -14,15 +17,19 @@ export interface ExportOptions {
   readonly hasVersion: boolean;
   /** Whether the table may be in the middle of its migration. */
   readonly mayBeMixed: boolean;
+  readonly hasIsoTimes: boolean;
+  /** Whether the key comes first, and then the fields as the schema's author has ordered them. */
+  readonly hasSchemaOrder: boolean;
 }
 
 /** Prints rows, and says on standard error which version they have. */
 export function exportRows(request: ListRequest, options: ExportOptions, output: CommandOutput): Promise<void> {
-  const { table, csv, hasVersion } = options;
+  const { table, csv, hasVersion, hasIsoTimes, hasSchemaOrder } = options;
   return reading(request, output, async (source) => {
     const before = await versionOf(source, options);
-    const known = before === MIXED_VERSION ? undefined : before;
-    const columns = csv && (await (await import("./csv/columns.ts")).columnsOf(await source.schema(), table, known));
+    const shape = csv || hasIsoTimes || hasSchemaOrder ? await tableShapeOf(await source.schema(), table) : undefined;
+    const order = shape && hasSchemaOrder ? await schemaOrderOf(source, table, shape) : undefined;
+    const converted = (line: string) => (shape && hasIsoTimes ? withIsoTimes(line, shape.row, shape.shapes) : line);
     if (before === undefined && hasVersion) throw new CommandError("the server does not say its version");
     const batches = await source.lines("rows", request.parameters);
     // The service has read the rows between these two requests.
@@ -31,18 +38,40 @@ export function exportRows(request: ListRequest, options: ExportOptions, output:
       () => changed(batches),
     );
     if (version !== undefined) output.printError(noteOf(version, options));
-    if (csv === undefined || columns === undefined) {
+    if (csv === undefined || shape === undefined) {
       const end = hasVersion ? `,"${VERSION_PROPERTY}":${JSON.stringify(version)}}` : "}";
-      return printAll(batches, (lines) => lines.map((line) => escaped(line.slice(0, -1) + end)).join("\n"), output);
+      const textOf = (line: string) => escaped(inOrder(converted(line), order).slice(0, -1) + end);
+      return printAll(batches, (lines) => lines.map(textOf).join("\n"), output);
     }
+    // In the short form, rows lack the fields that were removed up to their version.
+    const columns = columnsOf(shape, typeof version === "number" ? version : 0).filter(
+      ({ isRemoved }) => !isRemoved || !shape.isShortForm,
+    );
+    if (order !== undefined) columns.sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
     const { CsvWriter } = await import("./csv/write-csv.ts");
     const writer = new CsvWriter(columns, csv, hasVersion ? String(version) : undefined);
     // CSV has no escapes for control characters. A file needs them as they are, but a terminal would obey them.
     const shown = (text: string) =>
       process.stdout.isTTY ? text.replace(/^\ufeff/, "").replace(/[^\t\n]+/g, escaped) : text;
     output.print(shown(writer.header));
-    await printAll(batches, (lines) => shown(writer.rows(lines)), output);
+    await printAll(batches, (lines) => shown(writer.rows(lines.map(converted))), output);
+    const atRisk = [...writer.columnsAtRisk].join(", ");
+    if (atRisk !== "")
+      output.printError(
+        `warning: a spreadsheet may change dates or control characters in ${atRisk}. --escape-text prevents that`,
+      );
   });
+}
+
+async function schemaOrderOf(source: OpenSource, table: string, { row }: TableShape): Promise<readonly string[]> {
+  const key = (await source.tables()).find(({ name }) => name === table)?.key ?? [];
+  return [...new Set([...key, ...(row.fieldOrder ?? []), ...row.fields.map(({ name }) => name)])];
+}
+
+function inOrder(line: string, order: readonly string[] | undefined): string {
+  if (order === undefined) return line;
+  const entries = Object.entries(JSON.parse(line)).sort(([a], [b]) => order.indexOf(a) - order.indexOf(b));
+  return jsonText(Object.fromEntries(entries));
 }
 
 type Version = number | typeof MIXED_VERSION;

@@ -1,12 +1,16 @@
 import { fstatSync, statSync } from "node:fs";
-import { buffer } from "node:stream/consumers";
+import { setImmediate } from "node:timers/promises";
 import { limits } from "../../runtime/admin/limits.ts";
 import { CommandError } from "../command.ts";
 import type { InputFile } from "../input-file.ts";
 import { BATCH_LINES } from "./admin-commands.ts";
-import type { CsvOptions } from "./csv/read-csv.ts";
-import type { RowLine } from "./import-plan.ts";
-import { inUtf8, LineError, LineSplitter, type TextLine, wholeText } from "./text-lines.ts";
+import type { CsvOptions } from "./csv/dialect.ts";
+import { importedRow } from "./import-json.ts";
+import type { TimeOptions } from "./import-times.ts";
+import { Spool } from "./spool.ts";
+import type { TableShape } from "./table-shape.ts";
+import { decoded, inUtf8, LineError, LineSplitter, type TextLine } from "./text-lines.ts";
+import { ValueError } from "./value-error.ts";
 
 export interface FileOptions {
   readonly table: string;
@@ -15,71 +19,110 @@ export interface FileOptions {
   readonly encoding: string | undefined;
   /** `undefined` for JSON lines. */
   readonly csv: CsvOptions | undefined;
+  readonly times: TimeOptions;
 }
 
-/** Rows that are checked together before one of them is put. */
-export interface Section {
-  readonly lines: readonly RowLine[];
+export interface FileContext {
+  /** `undefined` only for JSON lines, if the service does not report the table's types. */
+  readonly shape: TableShape | undefined;
+  /** The version that the rows must have. */
+  readonly version: number;
+  readonly warn: (text: string) => void;
+}
+
+/** Some consecutive rows of a file, as the JSON that the service takes. */
+export interface RowBatch {
+  readonly rows: readonly TextLine[];
   /** The fields that a CSV file has no column for. */
   readonly absent: readonly string[];
-  readonly isLast: boolean;
+  /** Whether to import the rows so far without waiting for more, because a pipe of JSON lines may never end. */
+  readonly isDue?: boolean;
 }
 
-/** A file is one section. A pipe of JSON lines may never end, so it has one for each batch. Throws `LineError`. */
-export async function* sectionsOf(
+/** Throws `LineError`, or a CommandError. */
+export function batchesOf(file: InputFile, options: FileOptions, context: FileContext): AsyncIterable<RowBatch> {
+  return options.csv === undefined ? jsonBatches(file, options, context) : csvBatches(file, options, context);
+}
+
+async function* csvBatches(file: InputFile, options: FileOptions, context: FileContext): AsyncGenerator<RowBatch> {
+  const { path, encoding, csv, times } = options;
+  const size = fileSizeOf(path) ?? 0;
+  if (size > CSV_BYTES_MAX) throw tooLarge(file, String(size));
+  const { columnsOf } = await import("./csv/columns.ts");
+  const { readCsv } = await import("./csv/read-csv.ts");
+  const { RECORD_LENGTH_MAX } = await import("./csv/records.ts");
+  const columns = columnsOf(context.shape as TableShape, context.version);
+  const chunks = encoding === undefined ? limited(file) : inUtf8(limited(file), encoding);
+  // CSV is read twice. A pipe does not allow that, and a file could change in between.
+  const copy = new Spool<string>();
+  try {
+    for await (const text of decoded(chunks, RECORD_LENGTH_MAX)) copy.append(text);
+    for (const batch of readCsv(copy, columns, { ...csv, times, warn: context.warn })) {
+      yield batch;
+      // Lets the timer of the progress run.
+      await setImmediate();
+    }
+  } finally {
+    copy.close();
+  }
+}
+
+async function* limited(file: InputFile): AsyncGenerator<Uint8Array> {
+  let byteCount = 0;
+  for await (const chunk of file.chunks) {
+    byteCount += chunk.length;
+    if (byteCount > CSV_BYTES_MAX) throw tooLarge(file, `at least ${byteCount}`);
+    yield chunk;
+  }
+}
+
+function tooLarge({ name }: InputFile, size: string): CommandError {
+  return new CommandError(`${name} has ${size} bytes, the limit for CSV is ${CSV_BYTES_MAX}: split it`);
+}
+
+async function* jsonBatches(
   file: InputFile,
-  { table, path, encoding, csv }: FileOptions,
-  schema: string | undefined,
-): AsyncGenerator<Section> {
-  const chunks = encoding === undefined ? file.chunks : inUtf8(file.chunks, encoding);
-  const rowOf = (line: TextLine) => new FileLine(file.name, line);
-  if (csv !== undefined) {
-    const [{ columnsOf }, { readCsv }] = await Promise.all([import("./csv/columns.ts"), import("./csv/read-csv.ts")]);
-    const columns = await columnsOf(schema, table);
-    const bytes = await buffer(chunks);
-    if (bytes.length > CSV_BYTES_MAX)
-      throw new CommandError(`${file.name} has ${bytes.length} bytes, the limit for CSV is ${CSV_BYTES_MAX}: split it`);
-    const { rows, absent } = readCsv(wholeText(bytes), columns, csv);
-    return yield { lines: rows.map(rowOf), absent, isLast: true };
-  }
-  let lines: RowLine[] = [];
-  let isPipe: boolean | undefined;
-  for await (const line of jsonLines(chunks)) {
-    isPipe ??= !(path === "-" ? fstatSync(0) : statSync(path)).isFile();
-    if (lines.push(rowOf(line)) < BATCH_LINES || !isPipe) continue;
-    yield { lines, absent: [], isLast: false };
-    lines = [];
-  }
-  yield { lines, absent: [], isLast: true };
-}
-
-/** A line of a file. Its name is built on demand, because a file can have millions of lines. */
-class FileLine implements RowLine {
-  readonly number: number;
-  readonly text: string;
-  readonly #file: string;
-
-  constructor(file: string, { number, text }: TextLine) {
-    this.number = number;
-    this.text = text;
-    this.#file = file;
-  }
-
-  get name(): string {
-    return `${this.#file}, line ${this.number}`;
-  }
-}
-
-async function* jsonLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<TextLine> {
+  options: FileOptions,
+  { shape, warn }: FileContext,
+): AsyncGenerator<RowBatch> {
+  const { path, encoding, times } = options;
+  const isPipe = fileSizeOf(path) === undefined;
   const splitter = new LineSplitter(limits.adminOrderBytesMax);
-  const checked = (line: TextLine) => {
-    if (line.text.startsWith("{") && line.text !== "{") return line;
-    const cure = /^[[{]/.test(line.text) ? "jq -c writes such lines" : "for CSV, give --csv";
-    throw new LineError(line.number, `each line must be one complete object; ${cure}`);
+  const rules = { ...times, isExport: false, warn };
+  const rowOf = ({ number, text }: TextLine): TextLine => {
+    if (!text.startsWith("{") || text === "{") {
+      const cure = /^[[{]/.test(text) ? "jq -c writes such lines" : "for CSV, give --csv";
+      throw new LineError(number, `each line must be one complete object; ${cure}`);
+    }
+    try {
+      return { number, text: shape === undefined ? text : importedRow(text, shape, rules) };
+    } catch (error) {
+      throw error instanceof ValueError ? new LineError(number, error.message) : error;
+    }
   };
-  for await (const chunk of chunks) for (const line of splitter.push(chunk)) yield checked(line);
-  for (const line of splitter.end()) yield checked(line);
+  let count = 0;
+  for await (const chunk of encoding === undefined ? file.chunks : inUtf8(file.chunks, encoding)) {
+    const rows: TextLine[] = [];
+    for (const line of splitter.push(chunk)) {
+      rows.push(rowOf(line));
+      count += 1;
+      if (isPipe && count % BATCH_LINES === 0) yield { rows: rows.splice(0), absent: [], isDue: true };
+    }
+    yield { rows, absent: [] };
+  }
+  yield { rows: Array.from(splitter.end(), rowOf), absent: [] };
 }
 
-/** The text must fit into one string of V8. */
+/** `undefined` unless the input is a regular file. */
+function fileSizeOf(path: string): number | undefined {
+  try {
+    const status = path === "-" ? fstatSync(0) : statSync(path);
+    return status.isFile() ? status.size : undefined;
+  } catch {
+    // Reading reports the reason.
+    return undefined;
+  }
+}
+
+/** No row of CSV is imported before its end, so an endless pipe would fill the disk. */
 const CSV_BYTES_MAX = 500 * 1024 * 1024;

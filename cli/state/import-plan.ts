@@ -1,26 +1,36 @@
+import { getHeapStatistics } from "node:v8";
 import type { RowFacts } from "../../runtime/protocol/replicated/system-port.ts";
 import { type AdminCommandLine, RefusedLine } from "./admin-commands.ts";
+import { LineIndex } from "./line-index.ts";
 
 /** A row of a file, as JSON. */
 export interface RowLine extends AdminCommandLine {
   readonly number: number;
 }
 
+interface BlockedRow {
+  readonly line: RowLine;
+  readonly uniques: RowFacts["uniques"];
+}
+
 /**
  * Finds the conflicts between the rows of an import, and an order in which no row takes a unique value before another
- * row has released it.
+ * row has released it. Only the rows that must wait for another stay on the heap.
  */
 export class ImportPlan {
   readonly #table: string;
   readonly #onlyNew: boolean;
-  readonly #byKey = new Map<string, RowLine>();
+  readonly #byText = new LineIndex();
+  readonly #byKey = new LineIndex();
   /** The line that takes each value, by index and value. */
-  readonly #byValue = new Map<string, RowLine>();
-  /** The unique values of the rows that change some. */
-  readonly #uniques = new Map<RowLine, RowFacts["uniques"]>();
+  readonly #byValue = new LineIndex();
+  /** The lines that make a stored row give up its value, by index and key. */
+  readonly #releases = new LineIndex();
   #free: RowLine[] = [];
-  /** The rows that take a value which a stored row has. */
-  readonly #blocked = new Set<RowLine>();
+  /** The rows that take a value which a stored row has, by line. */
+  readonly #blocked = new Map<number, BlockedRow>();
+  /** How much more of the heap those rows may use. */
+  #spareBytes = getHeapStatistics().total_available_size * 0.6;
 
   constructor(table: string, onlyNew: boolean) {
     this.#table = table;
@@ -29,20 +39,18 @@ export class ImportPlan {
 
   /** Throws `RefusedLine` if an earlier line has the row's key, or one of its unique values. */
   add(line: RowLine, { key, isStored, uniques: given }: Omit<RowFacts, "ids">): void {
-    const first = this.#byKey.get(key);
     // A row that appears twice with the same values loses nothing.
-    if (first?.text === line.text) return;
-    if (first !== undefined) throw new RefusedLine(`line ${first.number} has the key ${key} too`, line);
-    this.#byKey.set(key, line);
+    if (this.#byText.claim(line.text, line.number) !== undefined) return;
+    const first = this.#byKey.claim(key, line.number);
+    if (first !== undefined)
+      throw new RefusedLine(`line ${first} has the key ${key} too. To apply both lines in turn, give --in-order`, line);
     const uniques = this.#onlyNew && isStored ? [] : given;
     for (const { index, value } of uniques) {
-      if (value === undefined) continue;
-      const other = this.#byValue.get(index + value);
-      if (other !== undefined) throw this.#conflict(line, index, `line ${other.number} has ${value} too`);
-      this.#byValue.set(index + value, line);
+      if (isStored) this.#releases.claim(index + key, line.number);
+      const other = value === undefined ? undefined : this.#byValue.claim(index + value, line.number);
+      if (other !== undefined) throw this.#conflict(line, index, `line ${other} has ${value} too`);
     }
-    if (uniques.length > 0) this.#uniques.set(line, uniques);
-    if (uniques.some(({ holder }) => holder !== undefined)) this.#blocked.add(line);
+    if (uniques.some(({ holder }) => holder !== undefined)) this.#block({ line, uniques });
     else this.#free.push(line);
   }
 
@@ -58,17 +66,25 @@ export class ImportPlan {
    * log entry. Throws `RefusedLine` for a value that a stored row keeps.
    */
   blockedGroups(): readonly (readonly RowLine[])[] {
-    const awaited = new Map([...this.#blocked].map((line) => [line, this.#awaitedBy(line)]));
+    const awaited = new Map([...this.#blocked.values()].map((row) => [row.line, this.#awaitedBy(row)]));
     return components(awaited).map((group) => group.sort((one, other) => one.number - other.number));
   }
 
-  #awaitedBy(line: RowLine): readonly RowLine[] {
-    return (this.#uniques.get(line) ?? []).flatMap(({ index, value, holder }) => {
+  #block(row: BlockedRow): void {
+    this.#blocked.set(row.line.number, row);
+    this.#spareBytes -= BLOCKED_ROW_BYTES + 4 * row.line.text.length;
+    if (this.#spareBytes > 0) return;
+    const problem = `${this.#blocked.size} rows take unique values that stored rows have, which is too many for the heap`;
+    throw new RefusedLine(`${problem}: raise --max-old-space-size in NODE_OPTIONS`, row.line);
+  }
+
+  #awaitedBy({ line, uniques }: BlockedRow): readonly RowLine[] {
+    return uniques.flatMap(({ index, value, holder }) => {
       if (holder === undefined) return [];
+      const releasing = this.#releases.get(index + holder);
+      if (releasing !== undefined) return this.#blocked.get(releasing)?.line ?? [];
       const other = this.#byKey.get(holder);
-      if (other !== undefined && this.#uniques.get(other)?.some((unique) => unique.index === index))
-        return this.#blocked.has(other) ? [other] : [];
-      const keeps = other === undefined ? "" : `, which line ${other.number} does not change`;
+      const keeps = other === undefined ? "" : `, which line ${other} does not change`;
       throw this.#conflict(line, index, `the stored row ${holder} has ${value}${keeps}`);
     });
   }
@@ -113,3 +129,6 @@ function components<Node>(edges: ReadonlyMap<Node, readonly Node[]>): Node[][] {
   }
   return found;
 }
+
+/** An estimate for the objects of a row, and for its share of the graph. */
+const BLOCKED_ROW_BYTES = 800;

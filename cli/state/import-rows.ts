@@ -1,22 +1,30 @@
 import {
   type CheckedRows,
+  type RowFacts,
   type TableSummary,
   VERSION_PROPERTY,
 } from "../../runtime/protocol/replicated/system-port.ts";
 import { lastIdAbove } from "../../runtime/protocol/shared/imported-ids.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { inputFile } from "../input-file.ts";
+import { withProgress } from "../progress.ts";
 import { countText } from "../schema/schema-file.ts";
 import { escaped } from "../store/log-lines.ts";
 import { type AdminCommandLine, type AdminCommands, inBatches, RefusedLine } from "./admin-commands.ts";
-import { type FileOptions, type Section, sectionsOf } from "./import-file.ts";
+import { batchesOf, type FileOptions, type RowBatch } from "./import-file.ts";
+import { importedRow } from "./import-json.ts";
 import { ImportPlan, type RowLine } from "./import-plan.ts";
 import { served } from "./lists.ts";
 import { parametersOf } from "./source.ts";
+import { SpooledRows } from "./spooled-rows.ts";
+import { type TableShape, tableShapeOf } from "./table-shape.ts";
 import { LineError } from "./text-lines.ts";
+import { ValueError } from "./value-error.ts";
 
 export interface ImportOptions extends FileOptions {
   readonly onlyNew: boolean;
+  /** Whether to apply each line in turn, without looking for conflicts between lines. */
+  readonly isInOrder: boolean;
   /** The JSON of the row that must be stored. */
   readonly was: string | undefined;
   /** The version that the user says the rows have. */
@@ -34,12 +42,20 @@ export async function importRows(
   const service = served(orders.leader);
   const schema = await service.schema();
   const summary = (await service.tables()).find(({ name }) => name === options.table);
+  const needsShape = options.csv !== undefined || Object.values(options.times).some(Boolean);
+  const shape = needsShape || (schema && summary) ? await tableShapeOf(schema, options.table) : undefined;
   const file = inputFile(options.path);
-  const rowImport = new Import(orders, options, { canCheck: schema !== undefined, summary }, output);
+  const rowImport = new Import(orders, options, { canCheck: schema !== undefined, summary }, file.name, output);
   try {
-    const sections = sectionsOf(file, options, schema);
-    if (options.was !== undefined) await rowImport.repair(sections, options.was, file.name);
-    else for await (const section of sections) await rowImport.put(section);
+    const version = options.version ?? orders.leader.version ?? 1;
+    const batches = batchesOf(file, options, { shape, version, warn: (text) => rowImport.note(`warning: ${text}`) });
+    if (options.was !== undefined) await rowImport.repair(batches, storedRowIn(options.was, shape));
+    else
+      await withProgress(
+        output,
+        () => rowImport.progress,
+        () => rowImport.put(batches),
+      );
   } catch (error) {
     const isRefused = error instanceof RefusedLine || error instanceof LineError;
     const column = error instanceof LineError && error.column !== undefined ? `, column ${error.column}` : "";
@@ -57,10 +73,21 @@ export async function importRows(
     throw error;
   } finally {
     file.close();
+    rowImport.close();
     if (orders.lastId !== undefined) output.printError(`context.id is moved: new ids are above ${orders.lastId}`);
   }
   output.print(`${countText(rowImport.readCount, "row")} read, ${orders.changedCount} changed`);
   return 0;
+}
+
+/** The row of `--was`. It comes from an export, so the options for the file's times do not apply to it. */
+function storedRowIn(was: string, shape: TableShape | undefined): AdminCommandLine {
+  const line = { name: "--was", text: was.replace(/[\r\n]/g, " ").trim() || "null" };
+  try {
+    return shape ? { ...line, text: importedRow(line.text, shape, { isExport: true, warn() {} }) } : line;
+  } catch (error) {
+    throw error instanceof ValueError ? new RefusedLine(error.message, line) : error;
+  }
 }
 
 /** What the leader reported before the import. */
@@ -71,8 +98,16 @@ interface Target {
   readonly summary: TableSummary | undefined;
 }
 
+/** Each row is read, then checked, then put. All rows of a file finish one step before the next step starts. */
 class Import {
   readCount = 0;
+  #checkedCount = 0;
+  readonly #fileName: string;
+  readonly #unchecked: SpooledRows;
+  /** The checked rows that wait for no other row. */
+  readonly #ready: SpooledRows;
+  /** The fields that the file has no column for. */
+  #absent: readonly string[] = [];
   readonly #orders: AdminCommands;
   readonly #options: ImportOptions;
   readonly #canCheck: boolean;
@@ -89,7 +124,13 @@ class Import {
   #farId = 0;
   #hasVersions = false;
 
-  constructor(orders: AdminCommands, options: ImportOptions, { canCheck, summary }: Target, output: CommandOutput) {
+  constructor(
+    orders: AdminCommands,
+    options: ImportOptions,
+    { canCheck, summary }: Target,
+    fileName: string,
+    output: CommandOutput,
+  ) {
     const { leader } = orders;
     if (!canCheck && options.lastId)
       throw new CommandError(`${leader.memberId} runs an earlier hawser, which cannot move context.id`);
@@ -101,6 +142,9 @@ class Import {
     this.#key = summary?.key ?? [];
     this.#activeVersion = summary?.isClosed ? undefined : leader.version;
     this.#output = output;
+    this.#fileName = fileName;
+    this.#unchecked = new SpooledRows(fileName);
+    this.#ready = new SpooledRows(fileName);
     this.#plan = new ImportPlan(options.table, options.onlyNew);
   }
 
@@ -109,42 +153,82 @@ class Import {
     return this.#options.version === undefined && !this.#hasVersions ? this.#activeVersion : undefined;
   }
 
-  async repair(sections: AsyncIterable<Section>, was: string, fileName: string): Promise<void> {
-    for await (const { lines, absent } of sections) {
-      if (lines.length !== 1) throw new CommandError(`--was needs exactly one new row in ${fileName}`);
-      const pair = [...lines, { name: "--was", text: was.replace(/[\r\n]/g, " ").trim() || "null" }];
-      if (absent.length > 0) await this.#check(pair, absent);
-      await this.#orders.send(this.#path("put", this.#options.lastId), pair);
-      this.readCount = 1;
-    }
+  get progress(): string {
+    const { doneCount, changedCount } = this.#orders;
+    if (doneCount > 0) return `${doneCount} done, ${changedCount} changed`;
+    return this.readCount === 0 ? `reading ${this.#fileName}` : `${this.readCount} read, ${this.#checkedCount} checked`;
   }
 
-  async put(section: Section): Promise<void> {
-    this.#hasVersions ||= section.lines.some(({ text }) => saysVersion(text));
-    const lastId = this.#canCheck ? await this.#planChecked(section) : this.#planUnchecked(section);
-    const groups = section.isLast ? this.#plan.blockedGroups() : [];
-    for (const group of groups) await this.#checkCycle(group);
-    this.readCount += section.lines.length;
-    await this.#orders.sendAll(this.#path("put", lastId), [...this.#plan.takeFree(), ...groups], this.#output);
-    if (section.isLast && this.#farId > (this.#orders.lastId ?? 0))
-      this.#note(
+  async repair(batches: AsyncIterable<RowBatch>, was: AdminCommandLine): Promise<void> {
+    for await (const batch of batches) {
+      this.#add(batch);
+      if (this.readCount > 1) break;
+    }
+    if (this.readCount !== 1) throw new CommandError(`--was needs exactly one new row in ${this.#fileName}`);
+    const pair = [...this.#unchecked, was];
+    if (this.#absent.length > 0) await this.#check(pair, this.#absent);
+    await this.#orders.send(this.#path("put", this.#options.lastId), pair);
+  }
+
+  async put(batches: AsyncIterable<RowBatch>): Promise<void> {
+    for await (const batch of batches) {
+      this.#add(batch);
+      if (batch.isDue) await this.#checkAndPut(false);
+    }
+    await this.#checkAndPut(true);
+    if (this.#farId > (this.#orders.lastId ?? 0))
+      this.note(
         `context.id is not moved past the key ${this.#farId}, because a field of 32 bits might not hold the ids then. ` +
           `If this table takes keys from context.id, repeat the import with --last-id ${this.#farId}`,
       );
   }
 
+  /** Prints each text once. */
+  note(text: string): void {
+    if (!this.#notes.has(text)) this.#output.printError(escaped(text));
+    this.#notes.add(text);
+  }
+
+  close(): void {
+    this.#unchecked.clear();
+    this.#ready.clear();
+  }
+
+  #add({ rows, absent }: RowBatch): void {
+    this.#hasVersions ||= rows.some(({ text }) => saysVersion(text));
+    this.#unchecked.append(rows);
+    this.#absent = absent;
+    this.readCount += rows.length;
+  }
+
+  async #checkAndPut(isLast: boolean): Promise<void> {
+    const lastId = this.#canCheck ? await this.#planChecked() : await this.#planUnchecked();
+    this.#unchecked.clear();
+    const groups = isLast ? this.#plan.blockedGroups() : [];
+    for (const group of groups) await this.#checkCycle(group);
+    const path = this.#path("put", lastId);
+    await inBatches(concatenated(this.#ready, groups), (batch) => this.#orders.send(path, batch));
+    this.#ready.clear();
+  }
+
+  #schedule(batch: readonly RowLine[], facts: readonly RowFacts[]): void {
+    const { isInOrder } = this.#options;
+    if (!isInOrder) for (const [position, line] of batch.entries()) this.#plan.add(line, facts[position] as RowFacts);
+    this.#ready.append(isInOrder ? batch : this.#plan.takeFree());
+    this.#checkedCount += batch.length;
+  }
+
   /** Returns the number that `context.id` must be above. */
-  async #planChecked({ lines, absent }: Section): Promise<number> {
+  async #planChecked(): Promise<number> {
     const ids: number[] = [];
     let presentId = 0;
     let steps: readonly string[] = [];
-    await inBatches(lines, async (batch) => {
-      const { rows, lastId, earlierSteps } = await this.#check(batch, absent);
-      [presentId, steps] = [lastId, earlierSteps];
-      for (const [position, facts] of rows.entries()) {
-        this.#plan.add(batch[position] as RowLine, facts);
-        ids.push(...facts.ids);
-      }
+    await inBatches<RowLine>(this.#unchecked, async (batch) => {
+      const { rows, lastId, earlierSteps } = await this.#check(batch, this.#absent);
+      presentId = lastId;
+      steps = earlierSteps;
+      this.#schedule(batch, rows);
+      for (const facts of rows) ids.push(...facts.ids);
     });
     if (steps.length > 0 && this.assumedVersion !== undefined) this.#doubt(steps);
     if (this.#options.lastId !== undefined) return this.#options.lastId;
@@ -161,18 +245,19 @@ class Import {
     const version = this.assumedVersion;
     const problem = `the file does not say which version its rows have, and rows from before ${steps.join(" and ")} would be wrong`;
     if (this.#options.csv === undefined)
-      this.#note(`warning: ${problem}. They count as version ${version}; --rows-version has this checked`);
+      this.note(`warning: ${problem}. They count as version ${version}; --rows-version has this checked`);
     else
       throw new RefusedLine(`${problem}. If they have the current version, give --rows-version ${version}`, undefined);
   }
 
   /** Finds at least the keys that are written in the same way twice. */
-  #planUnchecked({ lines }: Section): undefined {
+  async #planUnchecked(): Promise<undefined> {
     const { leader } = this.#orders;
-    this.#note(
+    this.note(
       `warning: ${leader.memberId} runs an earlier hawser, which does not validate the file first and does not move context.id`,
     );
-    for (const line of lines) this.#plan.add(line, { key: keyIn(line, this.#key), isStored: false, uniques: [] });
+    const factsOf = (line: RowLine) => ({ key: keyIn(line, this.#key), isStored: false, ids: [], uniques: [] });
+    await inBatches<RowLine>(this.#unchecked, async (batch) => this.#schedule(batch, batch.map(factsOf)));
   }
 
   /** Refuses a cycle that is too large for one entry, before anything has changed. Small cycles are not worth the request. */
@@ -195,16 +280,23 @@ class Import {
   }
 
   #path(action: "put" | "check", lastId: number | undefined): string {
-    const { table, onlyNew, was } = this.#options;
+    const { table, onlyNew, was, isInOrder } = this.#options;
     const version = this.#options.version ?? (was === undefined ? this.assumedVersion : undefined);
-    const newer = this.#canCheck && { version: version?.toString(), "last-id": lastId?.toString() };
+    const newer = this.#canCheck && {
+      version: version?.toString(),
+      "last-id": lastId?.toString(),
+      "in-order": isInOrder && action === "put",
+    };
     return `api/rows/${action}?${parametersOf({ table, new: onlyNew, was: was !== undefined, ...newer })}`;
   }
+}
 
-  #note(text: string): void {
-    if (!this.#notes.has(text)) this.#output.printError(text);
-    this.#notes.add(text);
-  }
+function* concatenated(
+  rows: Iterable<RowLine>,
+  groups: Iterable<readonly RowLine[]>,
+): Generator<RowLine | readonly RowLine[]> {
+  yield* rows;
+  yield* groups;
 }
 
 function saysVersion(text: string): boolean {

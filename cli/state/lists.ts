@@ -6,6 +6,7 @@ import { CommandError, type CommandOutput } from "../command.ts";
 import { asCommandError } from "../describe.ts";
 import { escaped } from "../store/log-lines.ts";
 import type { Source, StateValues } from "./source.ts";
+import type { ReportedSchema } from "./table-shape.ts";
 
 export interface ListRequest {
   readonly command: string;
@@ -20,8 +21,8 @@ export interface OpenSource {
   tables(): Promise<readonly TableSummary[]>;
   /** The active version of the service; `undefined` if its release does not report it. */
   version(): Promise<number | undefined>;
-  /** The schema, as a store keeps it; `undefined` if the service's release does not report it. */
-  schema(): Promise<string | undefined>;
+  /** `undefined` if the service's release does not report it. */
+  schema(): Promise<ReportedSchema | undefined>;
   /** The list shows the state at some moment before this resolves. */
   lines(name: ListName, parameters: URLSearchParams): Promise<AsyncIterable<string[]> | Iterable<string[]>>;
 }
@@ -77,7 +78,7 @@ export function served(member: Leader): OpenSource {
     version: async () => (await get<{ version?: number | null }>("api/leader")).version ?? undefined,
     async schema() {
       try {
-        return (await get<{ schema: string }>("api/schema")).schema;
+        return await get<ReportedSchema>("api/schema");
       } catch (error) {
         if (error instanceof UnknownPath) return undefined;
         throw error;
@@ -110,7 +111,7 @@ async function stored(path: string, { functions }: StateValues, output: CommandO
   return {
     tables: async () => inspection.tables(),
     version: async () => version,
-    schema: async () => inspection.json().schema,
+    schema: async () => inspection.json(),
     lines: async (name, parameters) => split(linesOf(stateList(name, inspection, parameters))),
   };
 }

@@ -2,9 +2,10 @@ import { IMPORTED_ID_MAX } from "../../runtime/protocol/shared/imported-ids.ts";
 import { type Command, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
 import { AdminCommands, RefusedLine } from "./admin-commands.ts";
-import type { CsvOptions } from "./csv/read-csv.ts";
+import { type CsvOptions, DIALECTS } from "./csv/dialect.ts";
 import { exportRows } from "./export-rows.ts";
 import { type ImportOptions, importRows } from "./import-rows.ts";
+import { TIME_UNITS } from "./import-times.ts";
 import { printList } from "./lists.ts";
 import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from "./source.ts";
 
@@ -26,19 +27,27 @@ Options:
   --reverse           begins with the highest key
   --with-version      adds "$version" to each row, so that an import refuses it in another version of the service
   --mid-migration     prints a table in the middle of its migration, although only some rows are converted
+  --iso-times         prints times like 2026-01-31T09:30:00.000Z
+  --schema-order      prints the key first, and then the fields in the order of the schema
   --put               adds or replaces the rows of FILE or standard input. It checks a whole file before it changes
                       a row, and moves context.id past the imported keys. An import is safe to repeat
   --new               leaves a row as it is if its key exists
+  --in-order          applies each line in turn, so that a later line replaces an earlier one with its key
   --was ROW           puts one row, and only if the stored one is still this JSON
   --rows-version N    the version of the service whose values the rows have, whatever their "$version" says
   --last-id ID        moves context.id above this number instead of the keys. 0 leaves it as it is
   --encoding NAME     the encoding of a file that is neither UTF-8 nor UTF-16, such as windows-1252
+  --time-unit UNIT    what the file's numbers for times count: s, ms, us, ns, or a spreadsheet's days in UTC
+  --utc               reads dates and times without an offset as UTC
+  --truncate-times    drops the digits of a time that its field cannot hold, such as microseconds
   --delete            deletes the row with this complete key
   --csv               prints or reads CSV, with a column "$version". A FILE that ends in .csv or .tsv needs no --csv
   --delimiter CHAR    a comma, a semicolon, | or tab. Default: a comma, or what the file uses
   --decimal CHAR      the decimal mark: a point or a comma. Default: a point, or what the file's numbers show
   --skip-column NAME  leaves this column of a CSV file out. Give it once for each
   --raw               CSV for programs: no byte order mark, no "$version", no apostrophes against spreadsheets
+  --dialect NAME      who wrote the file: spreadsheet, raw, or postgres-text for the default format of COPY
+  --escape-text       prints CSV with escapes for the texts that a spreadsheet would still change, such as a CRLF
 ${stateUsage}
 
 Exit codes: 0 done; 1 a row was refused, or there was none to delete; 2 the command could not run, or was cut off.
@@ -66,12 +75,20 @@ Examples:
       const csv = csvOptionsOf(values, values.csv === true);
       const hasVersion = values["with-version"] === true || (csv !== undefined && !csv.isRaw);
       const keyParts = index === undefined ? parts.length : 0;
-      const options = { table, keyParts, csv, hasVersion, mayBeMixed: values["mid-migration"] === true };
+      const options = {
+        table,
+        keyParts,
+        csv,
+        hasVersion,
+        mayBeMixed: values["mid-migration"] === true,
+        hasIsoTimes: values["iso-times"] === true,
+        hasSchemaOrder: values["schema-order"] === true,
+      };
       await exportRows({ command: "rows", source, values, name: "rows", parameters }, options, output);
       return 0;
     }
     refuseOptions("rows", values, [...EXPORT_OPTIONS, ...(values.put ? ["delete"] : CSV_OPTIONS)], "in this change");
-    if (values.was !== undefined) refuseOptions("rows", values, ["new"], "with --was");
+    if (values.was !== undefined) refuseOptions("rows", values, ["new", "in-order"], "with --was");
     if (index !== undefined) throw usageError("rows", "a change needs a table, not an index");
     if (values.put ? parts.length > 1 : parts.length === 0)
       throw usageError("rows", values.put ? "--put reads one file" : "--delete needs the key of a row");
@@ -101,14 +118,39 @@ async function deleteRow(orders: AdminCommands, path: string, key: readonly stri
 
 function csvOptionsOf(values: Values, isCsv: boolean): CsvOptions | undefined {
   if (!isCsv)
-    return void refuseOptions("rows", values, ["raw", "delimiter", "decimal", "skip-column"], "without --csv");
+    return void refuseOptions(
+      "rows",
+      values,
+      ["raw", "delimiter", "decimal", "skip-column", "dialect", "escape-text"],
+      "without --csv",
+    );
   const { decimal, raw } = values;
   const delimiter = values.delimiter === "tab" || values.delimiter === "\\t" ? "\t" : values.delimiter;
   if (delimiter !== undefined && !/^[,;|\t]$/.test(delimiter))
     throw usageError("rows", "--delimiter must be a comma, a semicolon, | or tab");
   if (decimal !== undefined && decimal !== "." && decimal !== ",")
     throw usageError("rows", "--decimal must be a point or a comma");
-  return { delimiter, decimal, isRaw: raw, skipped: values["skip-column"] };
+  const dialect = choiceOf("dialect", values.dialect, DIALECTS);
+  if (raw) refuseOptions("rows", values, ["escape-text"], "with --raw");
+  if (dialect === "spreadsheet") refuseOptions("rows", values, ["raw"], "with --dialect spreadsheet");
+  return {
+    delimiter,
+    decimal,
+    isRaw: raw,
+    dialect,
+    skipped: values["skip-column"],
+    escapesText: values["escape-text"],
+  };
+}
+
+function choiceOf<Choice extends string>(
+  option: string,
+  given: string | undefined,
+  choices: readonly Choice[],
+): Choice | undefined {
+  const choice = choices.find((name) => name === given);
+  if (choice !== given) throw usageError("rows", `--${option} must be one of ${choices.join(", ")}`);
+  return choice;
 }
 
 function importOptionsOf(values: Values, table: string, path: string): ImportOptions {
@@ -129,8 +171,14 @@ function importOptionsOf(values: Values, table: string, path: string): ImportOpt
     path,
     was,
     encoding,
-    csv: csvOptionsOf(values, values.csv === true || /\.[ct]sv$/i.test(path)),
+    csv: csvOptionsOf(values, values.csv === true || values.dialect !== undefined || /\.[ct]sv$/i.test(path)),
+    times: {
+      unit: choiceOf("time-unit", values["time-unit"], [...TIME_UNITS, "days"]),
+      isUtc: values.utc,
+      truncates: values["truncate-times"],
+    },
     onlyNew: values.new === true,
+    isInOrder: values["in-order"] === true,
     version: whole("rows-version", 1, 2 ** 32 - 1),
     lastId: whole("last-id", 0, IMPORTED_ID_MAX),
   };
@@ -138,8 +186,31 @@ function importOptionsOf(values: Values, table: string, path: string): ImportOpt
 
 type Values = ReturnType<typeof parseOptions<typeof OPTIONS>>["values"];
 
-const EXPORT_OPTIONS = ["from", "to", "after", "reverse", "limit", "with-version", "mid-migration"];
-const IMPORT_OPTIONS = ["new", "was", "rows-version", "last-id", "encoding", "skip-column"];
+const EXPORT_OPTIONS = [
+  "from",
+  "to",
+  "after",
+  "reverse",
+  "limit",
+  "with-version",
+  "mid-migration",
+  "iso-times",
+  "schema-order",
+  "escape-text",
+];
+const IMPORT_OPTIONS = [
+  "new",
+  "was",
+  "rows-version",
+  "last-id",
+  "encoding",
+  "skip-column",
+  "in-order",
+  "time-unit",
+  "utc",
+  "truncate-times",
+  "dialect",
+];
 const CSV_OPTIONS = ["csv", "raw", "delimiter", "decimal"];
 
 const OPTIONS = {
@@ -149,12 +220,20 @@ const OPTIONS = {
   reverse: { type: "boolean" },
   "with-version": { type: "boolean" },
   "mid-migration": { type: "boolean" },
+  "iso-times": { type: "boolean" },
+  "schema-order": { type: "boolean" },
+  "escape-text": { type: "boolean" },
   put: { type: "boolean" },
   new: { type: "boolean" },
   was: { type: "string" },
   "rows-version": { type: "string" },
   "last-id": { type: "string" },
   encoding: { type: "string" },
+  "in-order": { type: "boolean" },
+  "time-unit": { type: "string" },
+  utc: { type: "boolean" },
+  "truncate-times": { type: "boolean" },
+  dialect: { type: "string" },
   delete: { type: "boolean" },
   csv: { type: "boolean" },
   raw: { type: "boolean" },

@@ -75,21 +75,27 @@ export class LineSplitter {
   }
 }
 
-/** The text of a whole file in UTF-8 or UTF-16, without its byte order mark. Throws `LineError`. */
-export function wholeText(bytes: Uint8Array): string {
-  try {
-    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
-  } catch (error) {
-    // The splitter names the line.
-    const splitter = new LineSplitter(Number.POSITIVE_INFINITY);
-    for (const lines of [splitter.push(bytes), splitter.end()]) for (const _ of lines);
-    throw error;
+/** The text of a file in UTF-8 or UTF-16, with its byte order mark. Throws `LineError`. */
+export async function* decoded(chunks: AsyncIterable<Uint8Array>, lineLengthMax: number): AsyncGenerator<string> {
+  // The splitter finds invalid text, and names its line.
+  const splitter = new LineSplitter(lineLengthMax);
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let bytes = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    for (const _ of splitter.push(chunk));
+    bytes = Buffer.concat([bytes, chunk]);
+    if (decoder === undefined && bytes.length < 2) continue;
+    decoder ??= new TextDecoder(encodingOf(bytes), { ignoreBOM: true });
+    yield decoder.decode(bytes, { stream: true });
+    bytes = Buffer.alloc(0);
   }
+  for (const _ of splitter.end());
+  yield bytes.toString();
 }
 
 /** Converts a file from an encoding that `TextDecoder` knows to UTF-8. Throws `LineError`. */
 export async function* inUtf8(chunks: AsyncIterable<Uint8Array>, encoding: string): AsyncGenerator<Uint8Array> {
-  const decoder = new TextDecoder(encoding);
+  const decoder = new TextDecoder(encoding, { ignoreBOM: true });
   const splitter = new LineSplitter(Number.POSITIVE_INFINITY);
   const checked = (text: string) => {
     const [valid = "", invalid] = text.split("\ufffd", 2);

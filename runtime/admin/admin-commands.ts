@@ -22,9 +22,9 @@ export type AdminCommandReader = (body: string, parameters: URLSearchParams, jso
 /** By path. Each body has JSON lines. */
 export const adminCommandReaders: Readonly<Record<string, AdminCommandReader>> = {
   "/api/rows/put": (body, parameters, json) => {
-    checkParameters(parameters, ["table", "operator", "version", "last-id"], ["new", "was", "cycle"]);
+    checkParameters(parameters, ["table", "operator", "version", "last-id"], ["new", "was", "cycle", "in-order"]);
     const order = rowsToPut(body, parameters, json);
-    refuseRepeatedKeys(order, json);
+    if (!parameters.has("in-order")) refuseRepeatedKeys(order, json);
     return order;
   },
   "/api/rows/delete": (body, parameters, json) => {
@@ -102,7 +102,10 @@ function refuseRepeatedKeys({ table, changes }: RowsCommand, json: StateJson): v
     const first = positions.get(key) ?? position;
     positions.set(key, first);
     if (!isDeepStrictEqual(rows[first], row))
-      throw new AdminCommandError(`the row at position ${first} has the key ${key} too, with other values`, position);
+      throw new AdminCommandError(
+        `the row at position ${first} has the key ${key} too, with other values. The parameter in-order applies both`,
+        position,
+      );
   }
 }
 

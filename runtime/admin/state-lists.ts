@@ -22,7 +22,7 @@ export function stateList(name: ListName, inspection: Inspection, parameters: UR
       ? { limit, items: mapped(inspection.jobs(selection), (job) => ({ text: json.jobText(job) })) }
       : { limit, items: mapped(inspection.timers(selection), (timer) => ({ text: json.timerText(timer) })) };
   }
-  checkParameters(parameters, ["table", "index", "prefix", "from", "to", "after", "limit"], ["reverse"]);
+  checkParameters(parameters, ["table", "index", "prefix", "from", "to", "after", "limit"], ["reverse", "iso-times"]);
   const [table, index, reverse] = [
     tableOf(parameters),
     parameters.get("index") ?? undefined,
@@ -33,7 +33,11 @@ export function stateList(name: ListName, inspection: Inspection, parameters: UR
     return text === null ? undefined : json.readKey(table, index, text);
   });
   const rows = inspection.rows(table, { index, prefix, from, to, reverse, [reverse ? "before" : "after"]: after });
-  const items = mapped(rows, (row) => ({ text: json.rowText(table, row), key: () => json.keyText(table, index, row) }));
+  const hasIsoTimes = parameters.has("iso-times");
+  const items = mapped(rows, (row) => ({
+    text: json.rowText(table, row, { hasIsoTimes }),
+    key: () => json.keyText(table, index, row),
+  }));
   return { limit, items };
 }
 

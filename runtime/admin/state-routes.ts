@@ -51,7 +51,8 @@ function tablesOf(server: Server, parameters: URLSearchParams): Answer {
 
 function schemaOf(server: Server, parameters: URLSearchParams): Answer {
   checkParameters(parameters, [], []);
-  return json(200, { schema: inspectionOf(server).json().schema });
+  const { schema, shapes } = inspectionOf(server).json();
+  return json(200, { schema, shapes });
 }
 
 function checkRows(server: Server, body: string, parameters: URLSearchParams): object {

@@ -14,8 +14,10 @@ import { hexBytes, hexText } from "../wire/json/scalar-texts.ts";
 import type { JsonShapes } from "../wire/json/shapes.ts";
 import type { KeyField, Message, ServiceDefinition, ServiceFamily } from "./definition.ts";
 import { tableNamed, unknownName } from "./findings.ts";
+import { NANOSECONDS_IN, parseIsoTime } from "./iso-times.ts";
 import { checkPart } from "./keys.ts";
 import type { ServiceCatalog } from "./layouts.ts";
+import { resolved, rowShapeOf, withIsoTimes } from "./row-shapes.ts";
 import { indexKey } from "./stored-table.ts";
 
 /** Throws `InvalidArgumentError` if the definition has no catalog. */
@@ -30,6 +32,7 @@ export function stateJsonOf(definition: ServiceDefinition): StateJson {
 
 class CatalogJson implements StateJson {
   readonly schema: string;
+  readonly shapes: JsonShapes;
   readonly #definition: ServiceDefinition;
   readonly #rows: JsonCodec<Message>;
   readonly #pieces: JsonCodec<Message>;
@@ -47,15 +50,18 @@ class CatalogJson implements StateJson {
       return jsonCodec<Message>(shapes, typeName, () => checks);
     };
     this.schema = catalog.schema;
+    this.shapes = shapes;
     this.#definition = definition;
     this.#rows = codecOf("row", "RowMessage");
     this.#pieces = codecOf("work", "WorkMessage");
     this.#results = codecOf("workResult", "WorkResultMessage");
   }
 
-  rowText(table: string, row: object): string {
+  rowText(table: string, row: object, { hasIsoTimes = false } = {}): string {
     const message = { type: tableNamed(this.#definition, table).message, row };
-    return this.#rows.toJson(message).slice(`{"type":"${message.type}","row":`.length, -1);
+    const text = this.#rows.toJson(message).slice(`{"type":"${message.type}","row":`.length, -1);
+    const shape = hasIsoTimes ? rowShapeOf(this.shapes, table) : undefined;
+    return shape === undefined ? text : withIsoTimes(text, shape, this.shapes);
   }
 
   readRow(table: string, text: string): ReturnType<StateJson["readRow"]> {
@@ -84,7 +90,7 @@ class CatalogJson implements StateJson {
       if (!Array.isArray(parts)) throw new TypeError("a key must be an array in JSON");
       return parts.map((json, position) => {
         const field = fields[position];
-        if (field !== undefined) return partOf(field, json, owner);
+        if (field !== undefined) return partOf(field, this.#timeIn(json, table, field) ?? json, owner);
         const names = fields.map(({ name }) => name).join(", ");
         throw new TypeError(`the key of ${owner} is [${names}], but the number of parts is ${parts.length}`);
       });
@@ -101,6 +107,17 @@ class CatalogJson implements StateJson {
 
   timerText(timer: TimerSummary): string {
     return plainJson(timer);
+  }
+
+  /** The digits of a time, if a part of a key is one in ISO 8601. */
+  #timeIn(json: unknown, table: string, { name }: KeyField): string | undefined {
+    const field = rowShapeOf(this.shapes, table)?.fields.find((candidate) => candidate.name === name);
+    const unit = field && resolved(field.shape, this.shapes).time?.unit;
+    const time = typeof json === "string" ? parseIsoTime(json) : undefined;
+    if (unit === undefined || time === undefined) return undefined;
+    if (time.hasOffset && time.nanoseconds % NANOSECONDS_IN[unit] === 0n)
+      return String(time.nanoseconds / NANOSECONDS_IN[unit]);
+    throw new TypeError(`${name} needs a time in whole ${unit} and with its offset, like 2026-01-31 09:30Z`);
   }
 
   #keyFields(table: string, index: string | undefined): readonly KeyField[] {

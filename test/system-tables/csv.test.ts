@@ -1,12 +1,14 @@
 import { Readable } from "node:stream";
-import { buffer } from "node:stream/consumers";
+import { text as joined } from "node:stream/consumers";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { columnsOf } from "../../cli/state/csv/columns.ts";
+import { type CsvOptions, DIALECTS } from "../../cli/state/csv/dialect.ts";
 import { readingsOf } from "../../cli/state/csv/numbers.ts";
-import { type CsvOptions, readCsv } from "../../cli/state/csv/read-csv.ts";
+import { type ReadOptions, readCsv } from "../../cli/state/csv/read-csv.ts";
 import { CsvWriter } from "../../cli/state/csv/write-csv.ts";
-import { inUtf8, LineError, wholeText } from "../../cli/state/text-lines.ts";
+import { tableShapeOf } from "../../cli/state/table-shape.ts";
+import { decoded, inUtf8, LineError } from "../../cli/state/text-lines.ts";
 import { stateJsonOf } from "../../runtime/service/state-json.ts";
 import { build, schemaOf } from "../support/club.ts";
 
@@ -55,13 +57,17 @@ const { definition } = await build(
     .replace("row: User, key: [id]", "row: User, key: [text]"),
 );
 const json = stateJsonOf(definition);
-const columns = await columnsOf(json.schema, "users");
+const columns = columnsOf(await tableShapeOf(json, "users"), 1);
+
+function rowsIn(text: string | readonly string[], chosen: typeof columns, options?: Partial<ReadOptions>) {
+  return [...readCsv([text].flat(), chosen, { warn() {}, ...options })].flatMap(({ rows }) => rows);
+}
 
 /** Reads a file with the columns of some fields. Returns its rows, or the error with its place. */
-function read(fields: string, text: string, options?: CsvOptions): unknown {
+function read(fields: string, text: string | readonly string[], options?: Partial<ReadOptions>): unknown {
   const chosen = columns.filter(({ name }) => fields.split(" ").includes(name));
   try {
-    return readCsv(text, chosen, options).rows.map((row) => JSON.parse(row.text));
+    return rowsIn(text, chosen, options).map((row) => JSON.parse(row.text));
   } catch (error) {
     if (!(error instanceof LineError)) throw error;
     return `${error.number}:${error.column}: ${error.message}`;
@@ -69,7 +75,15 @@ function read(fields: string, text: string, options?: CsvOptions): unknown {
 }
 
 describe("an export", () => {
-  const pieces = fc.constantFrom(..."'\"=+-@ \t\r\n,;|\0\x1a\ufeff017.E/:é😀", "TRUE", "E+18", "Jan", "sep=", "null");
+  const pieces = fc.constantFrom(
+    ..."'\"=+-@ \t\r\n,;|\0\x1a\ufeff017.E/:é😀",
+    "TRUE",
+    "E+18",
+    "Jan",
+    "Monday",
+    "sep=",
+    "null",
+  );
   const text = fc.oneof(fc.string({ unit: pieces, maxLength: 6 }), fc.string({ unit: "binary" }));
   const optional = <Value>(value: fc.Arbitrary<Value>) => fc.option(value, { nil: undefined });
   const big = fc.oneof(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), fc.constant(1234567890123450000n));
@@ -108,21 +122,43 @@ describe("an export", () => {
     delimiter: fc.constantFrom(undefined, ",", ";", "\t", "|"),
     decimal: fc.constantFrom(undefined, ".", "," as const),
     isRaw: fc.boolean(),
+    escapesText: fc.boolean(),
   });
   const written = (chosen: typeof columns, form: CsvOptions, lines: readonly string[], version?: string) => {
     const writer = new CsvWriter(chosen, form, version);
-    return wholeText(Buffer.from(`${writer.header}\n${writer.rows(lines)}\n`));
+    return `${writer.header}\n${writer.rows(lines)}\n`;
   };
 
   test("is read back as the same rows, without being told its delimiter or decimal mark", () => {
-    const property = fc.property(fc.array(row, { minLength: 1, maxLength: 3 }), options, (rows, form) => {
-      const lines = rows.map((one) => json.rowText("users", one));
-      const back = readCsv(written(columns, form, lines, "3"), columns, { isRaw: form.isRaw }).rows;
-      const values = back.map((one) => json.readRow("users", one.text));
-      expect(values.map((one) => [json.rowText("users", one.row), one.version])).toEqual(lines.map((one) => [one, 3]));
-    });
+    const property = fc.property(
+      fc.array(row, { minLength: 1, maxLength: 3 }),
+      options,
+      fc.boolean(),
+      (rows, form, hasIsoTimes) => {
+        const exported = rows.map((value) => json.rowText("users", value, { hasIsoTimes }));
+        const lines = rows.map((one) => json.rowText("users", one));
+        const back = rowsIn(written(columns, form, exported, "3"), columns, { isRaw: form.isRaw });
+        const values = back.map((one) => json.readRow("users", one.text));
+        expect(values.map((one) => [json.rowText("users", one.row), one.version])).toEqual(
+          lines.map((one) => [one, 3]),
+        );
+      },
+    );
     fc.assert(property, { numRuns: 500 });
   });
+
+  test.each(["Monday, January 5, 2026", "Mo. 5.1.2026", "5 de enero de 2026", "a\r\nb"])(
+    "escapes %j only if it is asked to",
+    (value) => {
+      const lines = [JSON.stringify({ text: value })];
+      const plain = new CsvWriter(columns.slice(0, 1), {}, undefined);
+      expect(plain.rows(lines).replaceAll('"', "")).toBe(value);
+      expect([...plain.columnsAtRisk]).toEqual(["text"]);
+      expect(written(columns.slice(0, 1), { escapesText: true }, lines)).toBe(
+        `\ufefftext,$escaped\n""${JSON.stringify(value)}"",text\n`,
+      );
+    },
+  );
 
   test("with three decimals before an exponent is not read as thousands", () => {
     expect(readingsOf("3,154e+22")).toEqual([{ number: "3.154e+22", mark: "," }]);
@@ -231,7 +267,7 @@ describe("a cell", () => {
     ["at", "01/02/2026", "with its offset"],
     ["at", "2026-01-02 10:00:00", "with its offset"],
     ["at", "2026-02-30T10:00:00Z", "not an unambiguous time"],
-    ["at", "2026-01-02T10:00:00.0001Z", "not an unambiguous time"],
+    ["at", "2026-01-02T10:00:00.0001Z", "give --truncate-times"],
     ["at", "46023", "number for a day"],
     ["list", '[1],"text":"b"', "needs JSON"],
   ])("of the %s %j is refused: %s", (field, text, problem) => {
@@ -285,19 +321,74 @@ describe("a file", () => {
     expect(read("text note", text)).toContain(error);
   });
 
+  test("gives the same rows, with the same lines, wherever its pieces end", () => {
+    const cell = fc.constantFrom("a", "é", "", '""', '"b\r\n""c"', '"\r"', "\\N", "\\\\n", '5"');
+    const line = fc.tuple(cell, fc.constant("\t"), cell, fc.constantFrom("\n", "\r\n", "\r"));
+    const property = fc.property(
+      fc.array(line),
+      fc.constantFrom(...DIALECTS),
+      fc.integer({ min: 1, max: 9 }),
+      (lines, dialect, length) => {
+        for (const end of ["", "\x1a", "too short"]) {
+          const text = `\ufefftext\tnote\r\n${lines.flat().join("")}${end}`;
+          const pieces = text.match(new RegExp(`.{1,${length}}`, "gs")) ?? [];
+          expect(read("text note", pieces, { dialect })).toEqual(read("text note", text, { dialect }));
+        }
+      },
+    );
+    fc.assert(property);
+  });
+
+  test.each<[string, CsvOptions, string | undefined | RegExp]>([
+    ['text\tnote\na\t27" monitor', {}, '27" monitor'],
+    ['text\tnote\na\t"27" monitor', {}, /^2:2: the cell contains a quote.*--dialect postgres-text/],
+    ["text\tnote\na\t\\N", {}, /^2:2 .*--dialect postgres-text .*--dialect spreadsheet/],
+    ["text\tnote\na\t\\N", { isRaw: true }, /--dialect postgres-text .*--dialect raw/],
+    ["text\tnote\na\t\\N", { dialect: "raw" }, "\\N"],
+    ["text\tnote\na\t\\N\n\\.\n", { dialect: "postgres-text" }, undefined],
+    ["text\tnote\na\tb\\nc", {}, /backslashes .*--dialect postgres-text/],
+    ['text\tnote\na\t"b"', {}, /quotes .*--dialect postgres-text/],
+    ["text\tnote\na\tC:\\new\\docs", {}, "C:\\new\\docs"],
+    ["text,note\na,\\303\\xa9\\,", { dialect: "postgres-text" }, "é,"],
+    ["text\tnote\na\t\\303", { dialect: "postgres-text" }, /not UTF-8/],
+    ["text\tnote\na\tb\\", { dialect: "postgres-text" }, /ends with a backslash/],
+    ['text,note\na,""', {}, /--raw .*--dialect spreadsheet/],
+    ["text,note\na,'007", {}, /--raw .*--dialect spreadsheet/],
+    ["text,note\na,'007", { dialect: "spreadsheet" }, "007"],
+    ["text,note,$version\na,'007,1", {}, "007"],
+    ['"text","note"\n"a",""', {}, undefined],
+    ["\ufefftext,note\na,'Monday 5 January", {}, "'Monday 5 January"],
+    ["text,note,$escaped\na,edited,note", {}, /Put it in quotes, or remove/],
+  ])("%j with %j has the note %s", (text, options, expected) => {
+    const rows = read("text note", text, options);
+    if (expected instanceof RegExp) expect(rows).toMatch(expected);
+    else expect(rows).toSatisfy((found) => Array.isArray(found) && found[0].note === expected);
+  });
+
+  test.each([
+    ["text;note\r\na;'007", "--raw"],
+    ["text\tnote\na\t", "--dialect postgres-text"],
+  ])("%j, which is more likely a spreadsheet's, gets a warning that names %s", (text, option) => {
+    const warnings: string[] = [];
+    expect(read("text note", text, { warn: (warning) => warnings.push(warning) })).toHaveLength(1);
+    expect(warnings).toEqual([expect.stringContaining(option)]);
+  });
+
   test("may have columns that the user has named to be skipped", () => {
     expect(read("text", "Total,text,total\n1,a,2\n3,,", { skipped: ["total"] })).toEqual([{ text: "a" }, { text: "" }]);
   });
 
   test("may be UTF-8 or UTF-16, and needs the name of another encoding", async () => {
     const text = "text\né€";
+    const textOf = (bytes: Buffer) => joined(decoded(Readable.from(Array.from(bytes, (byte) => Buffer.of(byte))), 100));
     for (const mark of ["", "\ufeff"]) {
       const wide = () => Buffer.from(mark + text, "utf16le");
-      expect([Buffer.from(mark + text), wide(), wide().swap16()].map(wholeText)).toEqual([text, text, text]);
+      for (const bytes of [Buffer.from(mark + text), wide(), wide().swap16()])
+        expect(read("text", await textOf(bytes))).toEqual([{ text: "é€" }]);
     }
     const windows = Buffer.from("text\n\xe9\x80", "latin1");
-    expect(() => wholeText(windows)).toThrow(expect.objectContaining({ number: 2 }));
-    const converted = async (encoding: string) => wholeText(await buffer(inUtf8(Readable.from([windows]), encoding)));
+    await expect(textOf(windows)).rejects.toMatchObject({ number: 2 });
+    const converted = (encoding: string) => joined(inUtf8(Readable.from([windows]), encoding));
     expect(await converted("windows-1252")).toBe(text);
     await expect(converted("utf-8")).rejects.toMatchObject({ number: 2, message: "the text is not utf-8" });
   });

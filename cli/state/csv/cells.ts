@@ -1,24 +1,13 @@
 import type { Scaling } from "../../../codegen/model/model.ts";
 import { physicalOf, rawOf } from "../../../codegen/model/scaling.ts";
-import { parseJson, shortened } from "../../../runtime/wire/json/parse-json.ts";
-import { type DecimalMark, instantOf, type Reading, readingsOf } from "./numbers.ts";
-import { booleanOf, unprotect } from "./spreadsheet-text.ts";
-
-/** A field of a row, as far as its cells need to know it. The service checks ranges, patterns and nested values. */
-export interface Column {
-  readonly name: string;
-  /** A `token` is a string in JSON that never has spaces around it, such as a UUID. */
-  readonly kind: "text" | "token" | "boolean" | "integer" | "bigint" | "float" | "enum" | "json";
-  /** What an empty cell means. */
-  readonly empty: "text" | "absent" | "null" | "refused";
-  /** Whether a file may lack the column. */
-  readonly mayBeLeftOut: boolean;
-  /** The values of an enum. */
-  readonly names: readonly string[];
-  /** For an instant: the digits that its unit has after the second. */
-  readonly instantDigits: number | undefined;
-  readonly scaling?: Scaling | undefined;
-}
+import { parseJson } from "../../../runtime/wire/json/parse-json.ts";
+import { enumValueOf, importedJson, withoutBytesPrefix } from "../import-json.ts";
+import { type TimeRules, timeOfNumber, timeOfText } from "../import-times.ts";
+import { shown, ValueError } from "../value-error.ts";
+import { type Column, columnOf } from "./columns.ts";
+import { type DecimalMark, type Reading, readingsOf } from "./numbers.ts";
+import { type PostgresArray, parsePostgresArray } from "./postgres.ts";
+import { booleanOf, ESCAPED_COLUMN, unprotect } from "./spreadsheet-text.ts";
 
 /** What the whole file says about its cells. */
 export interface CellRules {
@@ -30,31 +19,45 @@ export interface CellRules {
   readonly hasCommas: boolean;
   /** The columns with a number that is longer than a spreadsheet would have left it. */
   readonly exactColumns: ReadonlySet<Column>;
+  readonly times: TimeRules;
 }
 
-export class CellError extends Error {
-  override readonly name = "CellError";
-}
-
-/** The JSON of a cell's value; `undefined` if the field is absent. A cell is `undefined` if it is empty. Throws `CellError`. */
+/** The JSON of a cell's value; `undefined` if the field is absent. A cell is `undefined` if it is empty. Throws `ValueError`. */
 export function jsonOfCell(column: Column, given: string | undefined, rules: CellRules): string | undefined {
   const cell = column.kind === "text" || given === "" ? given : given?.trim() || undefined;
   const isString = column.kind === "text" || column.kind === "token";
   if (cell === undefined || (cell === "" && !isString)) {
-    if (column.empty === "refused") throw new CellError("the cell is empty, and the field needs a value");
-    return { text: '""', null: "null", absent: undefined }[column.empty];
+    if (column.empty === "refused") throw new ValueError(EMPTY_CELL);
+    return { text: '""', null: "null", absent: undefined, conditional: undefined }[column.empty];
   }
   if (isNumeric(column)) return numberJson(column, cell, rules);
   const text = rules.isRaw ? cell : unprotect(cell);
+  const { shape } = column;
   if (isString) {
     if (!rules.isRaw && /^\d(?:[.,]\d+)?E\+\d\d+$/.test(cell)) throw roundedError(cell);
-    return JSON.stringify(text);
+    return JSON.stringify(shape.kind === "bytes" ? withoutBytesPrefix(text) : text);
   }
-  if (column.kind === "json" || (column.kind === "enum" && text.startsWith("{"))) return checkedJson(text);
-  if (column.kind === "enum") return JSON.stringify(nameOf(text, column.names));
+  if (shape.kind === "list" && text.startsWith("{"))
+    return itemJson(column, parsePostgresArray(text), {
+      ...rules,
+      isRaw: true,
+      decimal: { mark: ".", source: "an array" },
+    });
+  if (column.kind === "json" || (column.kind === "enum" && text.startsWith("{")))
+    return nestedJson(column, text, rules);
+  if (shape.kind === "enum") {
+    const name = enumValueOf(text, shape);
+    if (name === undefined) throw new ValueError(`${shown(text)} is not one of ${shape.names.join(", ")}`);
+    return JSON.stringify(name);
+  }
   const value = booleanOf(text);
-  if (value === undefined) throw new CellError(`${shown(cell)} is neither true nor false`);
+  if (value === undefined) throw new ValueError(`${shown(cell)} is neither true nor false`);
   return String(value);
+}
+
+/** The JSON of a text that an export has escaped. Throws `ValueError`. */
+export function jsonOfEscaped(cell: string): string {
+  return JSON.stringify(parsed(cell, `. Put it in quotes, or remove its column's name from ${ESCAPED_COLUMN}`));
 }
 
 export function isNumeric({ kind }: Column): boolean {
@@ -64,10 +67,6 @@ export function isNumeric({ kind }: Column): boolean {
 /** Whether a number is too precise for spreadsheets, which keep 15 digits of a number, and write zeros for the others. */
 export function isBeyondSpreadsheets(number: string): boolean {
   return /^-?\d{15}0*[1-9]\d*$/.test(number);
-}
-
-export function shown(cell: string): string {
-  return JSON.stringify(shortened(cell));
 }
 
 /**
@@ -89,24 +88,21 @@ function numberJson(column: Column, cell: string, rules: CellRules): string {
   const readings = readingsOf(text).filter(({ mark }) => !isProtected || mark !== ",");
   const quoted = (digits: string | bigint) => (column.kind === "bigint" ? `"${digits}"` : `${digits}`);
   const isUntouched = isProtected || rules.isRaw;
-  if (column.instantDigits !== undefined && readings.length === 0) {
-    const instant = instantOf(text, column.instantDigits);
-    if (instant !== undefined) return quoted(instant);
-    throw new CellError(`${shown(cell)} is not an unambiguous time in the field's unit: ${INSTANT_FORM}`);
-  }
+  const { time } = column.shape;
+  if (time !== undefined && readings.length === 0) return quoted(timeOfText(text, time, rules.times));
   const { number } = (isProtected ? readings[0] : chosen(readings, column, cell, rules)) ?? {};
-  if (number === undefined) throw new CellError(`${shown(cell)} is not a number`);
+  if (number === undefined) throw new ValueError(`${shown(cell)} is not a number`);
   if (column.scaling !== undefined && isBetweenSteps(Number(number), column.scaling))
-    throw new CellError(`${shown(cell)} would be rounded, because the field has steps of ${column.scaling.scale}`);
+    throw new ValueError(`${shown(cell)} would be rounded, because the field has steps of ${column.scaling.scale}`);
   if (column.kind === "float") return number;
   if (/e/i.test(number)) throw roundedError(cell);
-  if (column.instantDigits !== undefined && !isUntouched && /^\d{5}(?:\.|$)/.test(number))
-    throw new CellError(`${shown(cell)} may be a spreadsheet's number for a day: ${INSTANT_FORM}`);
   const [, digits] = /^(-?\d+)(?:\.0+)?$/.exec(number) ?? [];
-  if (digits === undefined) throw new CellError(`${shown(cell)} is not a whole number`);
   // A round number, such as 10^18, is more likely intended than rounded.
-  const looksRounded = /^-?\d{12}(?!000)\d{3}0+$/.test(digits) && !rules.exactColumns.has(column);
+  const looksRounded = /^-?\d{12}(?!000)\d{3}0+$/.test(digits ?? "") && !rules.exactColumns.has(column);
   if (looksRounded && !isUntouched) throw roundedError(cell);
+  if (time !== undefined)
+    return quoted(timeOfNumber(number, time, isProtected ? { ...rules.times, isExport: true } : rules.times));
+  if (digits === undefined) throw new ValueError(`${shown(cell)} is not a whole number`);
   return quoted(digits === "-0" ? "0" : digits);
 }
 
@@ -117,35 +113,41 @@ function chosen(readings: readonly Reading[], column: Column, cell: string, rule
   if (decimal !== undefined) {
     const reading = readings.find(({ mark }) => mark === decimal.mark);
     if (reading !== undefined) return reading;
-    throw new CellError(`${shown(cell)} does not fit the decimal mark "${decimal.mark}" of ${decimal.source}`);
+    throw new ValueError(`${shown(cell)} does not fit the decimal mark "${decimal.mark}" of ${decimal.source}`);
   }
   if (second === undefined || (rules.hasCommas && column.kind === "float" && cell.includes("."))) return first;
-  throw new CellError(`${shown(cell)} can be ${first.number} or ${second.number}: give --decimal . or --decimal ,`);
+  throw new ValueError(`${shown(cell)} can be ${first.number} or ${second.number}: give --decimal . or --decimal ,`);
 }
 
-function nameOf(text: string, names: readonly string[]): string {
-  if (names.includes(text)) return text;
-  const [name, other] = names.filter((one) => one.toLowerCase() === text.toLowerCase());
-  if (name !== undefined && other === undefined) return name;
-  throw new CellError(`${shown(text)} is not one of ${names.join(", ")}`);
+/** The JSON of one of PostgreSQL's arrays, or of an item. */
+function itemJson(column: Column, item: PostgresArray[number], rules: CellRules): string | undefined {
+  if (typeof item === "string") return jsonOfCell(column, item, rules);
+  if (item === undefined && column.empty === "null") return "null";
+  if (item === undefined) throw new ValueError("the list cannot hold NULL: remove it, for example with array_remove");
+  if (column.shape.kind !== "list") throw new ValueError("the array has more dimensions than the field");
+  const inner = columnOf({ name: column.name, shape: column.shape.item }, column.table);
+  return `[${item.map((value) => itemJson(inner, value, rules))}]`;
 }
 
-/** The text is passed on unchanged, because parsing would round its numbers. It must be exactly one JSON value. */
-function checkedJson(text: string): string {
+function nestedJson({ shape, table }: Column, text: string, { times }: CellRules): string {
+  const json = parsed(text, /^\(|"=>|\]=\{/.test(text) ? ". In PostgreSQL, select the column with to_json" : "");
+  return importedJson(json, shape, table, times) ?? text.trim().replace(/[\r\n]/g, " ");
+}
+
+function parsed(text: string, advice: string): unknown {
   try {
-    parseJson(text);
+    return parseJson(text);
   } catch (cause) {
-    throw new CellError(`the cell needs JSON: ${(cause as Error).message}`, { cause });
+    throw new ValueError(`the cell needs JSON: ${(cause as Error).message}${advice}`, { cause });
   }
-  return text.trim().replace(/[\r\n]/g, " ");
 }
 
-function roundedError(cell: string): CellError {
+function roundedError(cell: string): ValueError {
   const cure = "write all its digits, and an apostrophe before them";
-  return new CellError(`${shown(cell)} looks like a number that a spreadsheet has rounded: ${cure}`);
+  return new ValueError(`${shown(cell)} looks like a number that a spreadsheet has rounded: ${cure}`);
 }
 
-const INSTANT_FORM = "write it with its offset, like 2026-01-31T09:30:00Z or 2026-01-31 10:30+01:00";
+export const EMPTY_CELL = "the cell is empty, and the field needs a value";
 const FLOAT_WORDS: ReadonlyMap<string, string> = new Map([
   ["nan", "NaN"],
   ["infinity", "Infinity"],

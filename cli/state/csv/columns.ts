@@ -1,59 +1,57 @@
-import { measureOf } from "../../../codegen/interpret/number-meaning.ts";
-import { jsonShapes } from "../../../codegen/json/json-shapes.ts";
-import { baseOf } from "../../../codegen/model/measure.ts";
-import { isShortForm } from "../../../runtime/service/layouts.ts";
-import type { JsonField, JsonRecordShape, JsonShape, JsonShapes } from "../../../runtime/wire/json/shapes.ts";
-import { CommandError } from "../../command.ts";
-import { storedModel } from "../stored-schema.ts";
-import type { Column } from "./cells.ts";
+import type { Scaling } from "../../../codegen/model/model.ts";
+import { type AnnotatedShape, resolved } from "../../../runtime/service/row-shapes.ts";
+import type { JsonField, JsonShape } from "../../../runtime/wire/json/shapes.ts";
+import { isInVersion } from "../../../runtime/wire/json/versions.ts";
+import type { TableShape } from "../table-shape.ts";
 
-/**
- * One column for each field of a table's rows. `schema` is as a store keeps it. In the short form, the rows of a `version` lack the
- * fields that were removed up to it. Throws a CommandError.
- */
-export async function columnsOf(schema: string | undefined, table: string, version = 0): Promise<readonly Column[]> {
-  if (schema === undefined)
-    throw new CommandError("the server runs an earlier hawser, which does not report the types that CSV needs");
-  const model = await storedModel({ schema });
-  const tables = model.tables ?? {};
-  const row = Object.hasOwn(tables, table) ? tables[table]?.row : undefined;
-  if (row === undefined)
-    throw new CommandError(`the service has no table '${table}', only ${Object.keys(tables).join(", ")}`);
-  const shapes: JsonShapes = jsonShapes(model, (shape, step) => {
-    const { as, unit = "" } = measureOf(step, model.all);
-    const base = baseOf(step, model.all);
-    const scaled = base.kind === "number" && base.scaling ? { ...shape, scaling: base.scaling } : shape;
-    return as === "instant" ? { ...scaled, instantDigits: FRACTION_DIGITS[unit] } : scaled;
-  });
-  const resolved = (shape: JsonShape): JsonShape & Partial<Pick<Column, "instantDigits" | "scaling">> =>
-    shape.kind === "named" ? resolved(shapes[shape.name] as JsonShape) : shape;
-  const columnOf = (field: JsonField): Column => {
-    const outer = resolved(field.shape);
-    const isNullable = outer.kind === "nullable";
-    const shape = isNullable ? resolved(outer.item) : outer;
-    const isOptional = field.isOptional === true;
-    const mayBeLeftOut = isOptional || field.default !== undefined;
-    // A cell has only one way to be empty, so JSON tells null from absent.
-    const kind = isNullable && isOptional ? "json" : KINDS[shape.kind];
-    const isText = shape.kind === "text" || shape.kind === "bytes";
-    const withoutValue = mayBeLeftOut ? "absent" : "refused";
-    return {
-      name: field.name,
-      kind,
-      empty: isOptional ? "absent" : isNullable ? "null" : isText ? "text" : withoutValue,
-      mayBeLeftOut: mayBeLeftOut || isNullable,
-      names: shape.kind === "enum" ? shape.names : [],
-      instantDigits: kind === "integer" || kind === "bigint" ? outer.instantDigits : undefined,
-      scaling: outer.scaling,
-    };
-  };
-  const { fields } = resolved({ kind: "named", name: row }) as JsonRecordShape;
-  return fields
-    .filter(({ versions }) => !isShortForm(schema) || (versions?.removed ?? Infinity) > version)
-    .map(columnOf);
+/** A field of a row, as far as its cells need to know it. The service checks ranges, patterns and nested values. */
+export interface Column {
+  readonly name: string;
+  readonly formerNames: readonly string[];
+  /** A `token` is a string in JSON that never has spaces around it, such as a UUID. */
+  readonly kind: "text" | "token" | "boolean" | "integer" | "bigint" | "float" | "enum" | "json";
+  /** What an empty cell means. `conditional` is absent, unless the row's other fields demand a value. */
+  readonly empty: "text" | "absent" | "conditional" | "null" | "refused";
+  /** Whether a file may lack the column. */
+  readonly mayBeLeftOut: boolean;
+  readonly isRemoved: boolean;
+  /** The shape of a value other than null. */
+  readonly shape: AnnotatedShape;
+  readonly scaling: Scaling | undefined;
+  readonly table: TableShape;
 }
 
-const FRACTION_DIGITS: Readonly<Record<string, number>> = { s: 0, ms: 3, us: 6, ns: 9 };
+/** One column for each field that any version has. `version` is that of the rows. */
+export function columnsOf(table: TableShape, version: number): readonly Column[] {
+  return table.row.fields.map((field) => columnOf(field, table, version));
+}
+
+export function columnOf(field: JsonField, table: TableShape, version = 1): Column {
+  const { name, isOptional = false, versions = { since: 1 } } = field;
+  const outer: AnnotatedShape & { readonly scaling?: Scaling } = resolved(field.shape, table.shapes);
+  const isNullable = outer.kind === "nullable";
+  const shape = isNullable ? resolved(outer.item, table.shapes) : outer;
+  const emptyMeaning = (): Column["empty"] => {
+    const isStored = isInVersion(versions, version);
+    if (isOptional) return field.conditionalDefault !== undefined && isStored ? "conditional" : "absent";
+    if (isNullable) return "null";
+    if (shape.kind === "text" || shape.kind === "bytes") return "text";
+    // A default is for rows from before the field. It must not replace a value that somebody forgot.
+    return isStored || field.default === undefined ? "refused" : "absent";
+  };
+  return {
+    name,
+    formerNames: versions.formerNames?.map((former) => former.name) ?? [],
+    // A cell has only one way to be empty, so JSON tells null from absent.
+    kind: isNullable && isOptional ? "json" : KINDS[shape.kind],
+    empty: emptyMeaning(),
+    mayBeLeftOut: isOptional || isNullable || field.default !== undefined,
+    isRemoved: (versions.removed ?? Infinity) <= version,
+    shape,
+    scaling: outer.scaling,
+    table,
+  };
+}
 
 const KINDS: Readonly<Record<JsonShape["kind"], Column["kind"]>> = {
   text: "text",

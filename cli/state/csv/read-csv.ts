@@ -1,17 +1,20 @@
-import { CsvError, parse } from "csv-parse/sync";
 import { MIXED_VERSION, VERSION_PROPERTY } from "../../../runtime/protocol/replicated/system-port.ts";
+import { type Deciders, defaultOf, withConstants } from "../../../runtime/wire/json/deciders.ts";
+import type { TimeOptions } from "../import-times.ts";
 import { LineError, type TextLine } from "../text-lines.ts";
-import { CellError, type CellRules, type Column, isBeyondSpreadsheets, isNumeric, jsonOfCell, shown } from "./cells.ts";
-import { type DecimalMark, readingsOf } from "./numbers.ts";
+import { shown, ValueError } from "../value-error.ts";
+import { type CellRules, EMPTY_CELL, isBeyondSpreadsheets, isNumeric, jsonOfCell, jsonOfEscaped } from "./cells.ts";
+import type { Column } from "./columns.ts";
+import { type CsvOptions, type Layout, layoutOf } from "./dialect.ts";
+import { DialectCheck, mayBeFromDatabase } from "./dialect-check.ts";
+import { namesOf, type Place, placesOf } from "./header.ts";
+import { readingsOf } from "./numbers.ts";
+import { type CsvRecord, recordsOf } from "./records.ts";
+import { ESCAPED_COLUMN } from "./spreadsheet-text.ts";
 
-/** The form of a CSV file, as far as the user has said it. */
-export interface CsvOptions {
-  readonly delimiter?: string | undefined;
-  readonly decimal?: DecimalMark | undefined;
-  /** The file is from or for a program: no apostrophes protect its cells, and `""` is an empty text. */
-  readonly isRaw?: boolean | undefined;
-  /** The names of the columns that an import leaves out. */
-  readonly skipped?: readonly string[] | undefined;
+export interface ReadOptions extends CsvOptions {
+  readonly times?: TimeOptions | undefined;
+  readonly warn: (text: string) => void;
 }
 
 export interface CsvRows {
@@ -21,160 +24,132 @@ export interface CsvRows {
   readonly absent: readonly string[];
 }
 
-interface CsvRecord {
-  readonly line: number;
-  /** An empty cell is `undefined`. */
-  readonly cells: readonly (string | undefined)[];
-}
-
-/** Reads a whole file. Throws `LineError`. */
-export function readCsv(text: string, columns: readonly Column[], options: CsvOptions = {}): CsvRows {
-  const [declaration = "", declared] = /^"?sep=([^"\r\n])"?\1*(?=[\r\n])/i.exec(text) ?? [];
-  // `copy` on Windows appends the character 0x1a.
-  const body = text.slice(declaration.length, /[\r\n]\cZ$/.test(text) ? -1 : undefined);
-  // The names of fields have none of these characters.
-  const firstLine = /\S[^\r\n]*/.exec(body)?.[0] ?? "";
-  const delimiter = options.delimiter ?? declared ?? (/[,;|]/.exec(firstLine) ?? /\t/.exec(firstLine))?.[0] ?? ",";
-  const isPadded = firstLine.includes(`${delimiter} `) && firstLine.split(delimiter).slice(1).every(startsWithSpace);
-  const isRaw = options.isRaw === true;
-  const [header, ...records] = recordsOf(body, delimiter, isPadded, isRaw);
-  if (header === undefined) throw new LineError(1, "the file is empty: it needs a line with the names of the columns");
-  const placed = placedColumns(header, columns, options.skipped ?? []);
-  const rules = { isRaw, hasCommas: delimiter === ",", ...evidenceIn(records, placed, options.decimal) };
-  const absent = columns.filter((column) => !placed.includes(column));
-  const nulls = absent.flatMap(({ name, empty }) => (empty === "null" ? [`"${name}":null`] : []));
-  const rows = records.map((record) => {
-    if (!isRaw && header.cells.every((cell, at) => cell === record.cells[at]))
-      throw new LineError(record.line, "the line repeats the names of the columns: remove it");
-    return { number: record.line, text: `{${[...propertiesOf(record, placed, rules), ...nulls]}}` };
-  });
-  return { rows, absent: absent.map(({ name }) => name) };
-}
-
-function startsWithSpace(name: string): boolean {
-  return name.startsWith(" ");
-}
-
 /**
- * Leaves out the rows without a value. The library's line count is not used, because it counts a CRLF within a cell as two
- * lines.
+ * Reads the pieces of a file twice, because its last cell can decide what its first one means. The first pass yields no
+ * rows, and only lets the caller do other work. Throws `LineError`.
  */
-function recordsOf(text: string, delimiter: string, trim: boolean, isRaw: boolean): readonly CsvRecord[] {
-  const records: CsvRecord[] = [];
-  let line = 1;
-  try {
-    parse(text, {
-      delimiter,
-      trim,
-      record_delimiter: ["\r\n", "\n", "\r"],
-      relax_column_count: true,
-      cast: isRaw && ((cell, { quoting }) => (quoting ? cell : cell || undefined)),
-      on_record(given: readonly (string | undefined)[]) {
-        const cells = isRaw ? given : given.map((cell) => cell || undefined);
-        if (cells.some((cell) => (isRaw ? cell !== undefined : cell?.trim()))) records.push({ line, cells });
-        line += 1;
-        for (const cell of cells) line += cell?.match(/\r\n?|\n/g)?.length ?? 0;
-        return null;
-      },
-    });
-  } catch (error) {
-    if (!(error instanceof CsvError)) throw error;
-    const problem =
-      error.code === "CSV_QUOTE_NOT_CLOSED"
-        ? "the quote that opens this cell is never closed"
-        : "the cell contains a quote: put the whole cell in quotes, and double those within it";
-    throw new LineError(line, problem, String(Number(error["index"]) + 1));
-  }
-  return records;
-}
-
-/** The column at each position of the file; `undefined` for one without a name. */
-function placedColumns(
-  { line, cells }: CsvRecord,
+export function* readCsv(
+  pieces: Iterable<string>,
   columns: readonly Column[],
-  skipped: readonly string[],
-): readonly (Column | undefined)[] {
-  const known = [...columns, VERSION_COLUMN];
-  const placed: (Column | undefined)[] = [];
-  for (const [at, cell] of cells.entries()) {
-    const name = cell?.trim() ?? "";
-    const exact = known.filter((column) => column.name === name);
-    const [column, other] = exact.length > 0 ? exact : known.filter((one) => folded(one.name) === folded(name));
-    const refusal = (problem: string) => new LineError(line, `${shown(name)} ${problem}`, String(at + 1));
-    if (skipped.some((one) => folded(one) === folded(name))) {
-      placed.push(SKIPPED_COLUMN);
-      continue;
+  options: ReadOptions,
+): Generator<CsvRows> {
+  const layout = layoutOf(pieces, options);
+  let survey: Survey | undefined;
+  for (const records of recordsOf(pieces, layout)) {
+    for (const record of records) {
+      if (survey === undefined) survey = new Survey(record, columns, layout, options);
+      else survey.add(record);
     }
-    if (name !== "" && column === undefined) {
-      const names = columns.map((one) => one.name).join(", ");
-      const isExport = cells.some((one) => one?.trim() === VERSION_COLUMN.name);
-      const older = isExport
-        ? `. If ${VERSION_COLUMN.name} is an older version, the field may have another name now`
-        : "";
-      throw refusal(
-        `is not a field. The first line must name the columns, which are ${names}. --skip-column leaves out another${older}`,
-      );
-    }
-    if (other !== undefined) throw refusal(`can be ${column?.name} or ${other.name}: write it as the schema does`);
-    if (column !== undefined && placed.includes(column)) throw refusal(`repeats column ${placed.indexOf(column) + 1}`);
-    placed.push(column);
+    yield { rows: [], absent: [] };
   }
-  const missing = columns.filter((column) => !column.mayBeLeftOut && !placed.includes(column));
-  if (missing.length > 0)
-    throw new LineError(line, `no column is named ${missing.map(({ name }) => name).join(" or ")}`);
-  return placed.slice(0, placed.findLastIndex((column) => column !== undefined) + 1);
+  if (survey === undefined) throw new LineError(1, "the file is empty: it needs a line with the names of the columns");
+  const { header, places } = survey;
+  const rules = survey.finish();
+  const absent = columns.filter((column) => !places.includes(column));
+  const nulls = absent.flatMap(({ name, empty }) => (empty === "null" ? [`"${name}":null`] : []));
+  const conditional = columns.filter((column) => column.empty === "conditional" && places.includes(column));
+  const rowOf = (record: CsvRecord): TextLine => {
+    if (!rules.isRaw && header.cells.every((cell, at) => cell === record.cells[at]))
+      throw new LineError(record.line, "the line repeats the names of the columns: remove it");
+    const text = `{${[...propertiesOf(record, places, rules), ...nulls]}}`;
+    const filled = conditional.find((column) => getsDefault(column, JSON.parse(text)));
+    if (filled) throw new LineError(record.line, EMPTY_CELL, `${places.indexOf(filled) + 1} (${filled.name})`);
+    return { number: record.line, text };
+  };
+  for (const records of recordsOf(pieces, layout))
+    yield { rows: records.filter(({ line }) => line > header.line).map(rowOf), absent: absent.map(({ name }) => name) };
 }
 
-function folded(name: string): string {
-  return name.toLowerCase().replace(/[\s_-]/g, "");
-}
+/** Collects what the whole file says about its cells. */
+class Survey {
+  readonly header: CsvRecord;
+  readonly places: readonly Place[];
+  readonly #layout: Layout;
+  readonly #options: ReadOptions;
+  readonly #dialectCheck: DialectCheck | undefined;
+  readonly #exactColumns = new Set<Column>();
+  #decimal: CellRules["decimal"];
 
-function evidenceIn(
-  records: readonly CsvRecord[],
-  placed: readonly (Column | undefined)[],
-  given: DecimalMark | undefined,
-): Pick<CellRules, "decimal" | "exactColumns"> {
-  let decimal: CellRules["decimal"] = given && { mark: given, source: "--decimal" };
-  const exactColumns = new Set<Column>();
-  for (const { line, cells } of records)
-    for (const [at, column] of placed.entries()) {
-      const cell = cells[at]?.trim();
-      if (cell === undefined || column === undefined || !isNumeric(column)) continue;
+  constructor(header: CsvRecord, columns: readonly Column[], layout: Layout, options: ReadOptions) {
+    this.header = header;
+    this.places = placesOf(header, columns, options.skipped ?? []);
+    this.#layout = layout;
+    this.#options = options;
+    if (options.dialect === undefined && mayBeFromDatabase(layout, header, this.places))
+      this.#dialectCheck = new DialectCheck(layout, header.cells.length);
+    if (options.decimal !== undefined) this.#decimal = { mark: options.decimal, source: "--decimal" };
+    else if (layout.dialect === "postgres-text") this.#decimal = { mark: ".", source: "PostgreSQL" };
+  }
+
+  add(record: CsvRecord): void {
+    for (const [at, column] of this.places.entries()) {
+      if (typeof column === "string") continue;
+      this.#dialectCheck?.add(record, at, column);
+      const cell = isNumeric(column) ? record.cells[at]?.trim() : undefined;
+      if (cell === undefined) continue;
       const [reading, other] = readingsOf(cell);
       if (reading === undefined || other !== undefined) continue;
-      decimal ??= reading.mark && { mark: reading.mark, source: `${shown(cell)} in line ${line}` };
-      if (isBeyondSpreadsheets(reading.number)) exactColumns.add(column);
+      this.#decimal ??= reading.mark && { mark: reading.mark, source: `${shown(cell)} in line ${record.line}` };
+      if (isBeyondSpreadsheets(reading.number)) this.#exactColumns.add(column);
     }
-  return { decimal, exactColumns };
+  }
+
+  finish(): CellRules {
+    const { dialect, delimiter, preambleLength, hasCarriageReturns } = this.#layout;
+    const { times, warn } = this.#options;
+    this.#dialectCheck?.finish(warn);
+    const isRaw = dialect !== "spreadsheet";
+    // Most spreadsheets drop the byte order mark of an export when they save it, or change its line ends.
+    const isUnsaved = isRaw || (preambleLength === 1 && !hasCarriageReturns);
+    return {
+      isRaw,
+      hasCommas: delimiter === ",",
+      decimal: this.#decimal,
+      exactColumns: this.#exactColumns,
+      times: { ...times, warn, isExport: isUnsaved && this.places.includes(VERSION_PROPERTY) },
+    };
+  }
 }
 
-function propertiesOf({ line, cells }: CsvRecord, placed: readonly (Column | undefined)[], rules: CellRules): string[] {
-  if (cells.length < placed.length)
-    throw new LineError(line, `the row ends after ${cells.length} of ${placed.length} cells`, String(cells.length + 1));
-  return cells.flatMap((cell, at) => {
-    const column = placed[at];
-    if (column === SKIPPED_COLUMN) return [];
-    if (column === undefined) {
-      if (!cell?.trim()) return [];
+function propertiesOf({ line, cells }: CsvRecord, places: readonly Place[], rules: CellRules): string[] {
+  if (cells.length < places.length)
+    throw new LineError(line, `the row ends after ${cells.length} of ${places.length} cells`, String(cells.length + 1));
+  const escaped = places.includes(ESCAPED_COLUMN) ? cells[places.indexOf(ESCAPED_COLUMN)]?.split(/[\s']/) : undefined;
+  const properties: string[] = [];
+  for (const [at, cell] of cells.entries()) {
+    const place = places[at] ?? "unnamed";
+    if (place === "unnamed" && cell?.trim()) {
       const problem = `${shown(cell)} is in a column without a name. A cell that contains the delimiter needs quotes`;
       throw new LineError(line, problem, String(at + 1));
     }
     try {
-      const isMixed = column === VERSION_COLUMN && cell === MIXED_VERSION;
-      const json = isMixed ? `"${MIXED_VERSION}"` : jsonOfCell(column, cell, rules);
-      return json === undefined ? [] : [`"${column.name}":${json}`];
+      if (place === VERSION_PROPERTY && cell?.trim()) properties.push(`"${place}":${versionJson(cell.trim())}`);
+      if (typeof place === "string") continue;
+      const isEscaped = cell !== undefined && escaped?.some((name) => namesOf(place).includes(name));
+      const json = isEscaped ? jsonOfEscaped(cell) : jsonOfCell(place, cell, rules);
+      if (json !== undefined) properties.push(`"${place.name}":${json}`);
     } catch (error) {
-      throw error instanceof CellError ? new LineError(line, error.message, `${at + 1} (${column.name})`) : error;
+      throw error instanceof ValueError
+        ? new LineError(line, error.message, `${at + 1} (${namesOf(place)[0]})`)
+        : error;
     }
-  });
+  }
+  return properties;
 }
 
-const VERSION_COLUMN: Column = {
-  name: VERSION_PROPERTY,
-  kind: "integer",
-  empty: "absent",
-  mayBeLeftOut: true,
-  names: [],
-  instantDigits: undefined,
-};
-const SKIPPED_COLUMN: Column = { ...VERSION_COLUMN, name: "", kind: "text" };
+function versionJson(cell: string): string {
+  if (cell === MIXED_VERSION) return JSON.stringify(cell);
+  const [, digits] = /^'?\+?0*(\d{1,10})(?:[.,]0+)?$/.exec(cell) ?? [];
+  if (digits === undefined) throw new ValueError(`${shown(cell)} is not a version`);
+  return digits;
+}
+
+/** Whether the service would fill in the default of a field with `when`, because the row's other fields demand a value. */
+function getsDefault({ name, table }: Column, row: Readonly<Record<string, unknown>>): boolean {
+  let deciders: Deciders = withConstants(table.row, undefined);
+  for (const field of table.row.fields) {
+    if (field.name === name) return !Object.hasOwn(row, name) && defaultOf(field, deciders) !== undefined;
+    deciders = { name: field.name, value: row[field.name], outer: deciders };
+  }
+  return false;
+}

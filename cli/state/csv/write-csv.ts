@@ -1,12 +1,17 @@
 import { stringify } from "csv-stringify/sync";
 import { VERSION_PROPERTY } from "../../../runtime/protocol/replicated/system-port.ts";
-import { type Column, isNumeric } from "./cells.ts";
-import { instantText, readingsOf } from "./numbers.ts";
-import type { CsvOptions } from "./read-csv.ts";
-import { protect, SAVED_DIGITS_MAX } from "./spreadsheet-text.ts";
+import { isoTimeOf } from "../../../runtime/service/iso-times.ts";
+import { jsonText } from "../../../runtime/service/row-shapes.ts";
+import { isNumeric } from "./cells.ts";
+import type { Column } from "./columns.ts";
+import type { CsvOptions } from "./dialect.ts";
+import { readingsOf } from "./numbers.ts";
+import { ESCAPED_COLUMN, NEEDS_QUOTES, needsEscaping, protect, SAVED_DIGITS_MAX } from "./spreadsheet-text.ts";
 
 /** Turns the JSON lines of a table into CSV that `readCsv` reads back as the same rows. Its texts end without a line break. */
 export class CsvWriter {
+  /** The columns with a text that a spreadsheet may change, and that was not escaped. */
+  readonly columnsAtRisk: Set<string> = new Set();
   readonly #columns: readonly Column[];
   readonly #options: CsvOptions;
   readonly #version: readonly string[];
@@ -21,23 +26,35 @@ export class CsvWriter {
   /** Excel reads UTF-8 only after a byte order mark. */
   get header(): string {
     const names = [...this.#columns.map(({ name }) => name), ...this.#version.map(() => VERSION_PROPERTY)];
+    if (this.#options.escapesText) names.push(ESCAPED_COLUMN);
     return (this.#options.isRaw ? "" : "\ufeff") + this.#text([names]);
   }
 
   rows(lines: readonly string[]): string {
-    const cellsOf = (line: string) => {
-      const row: Readonly<Record<string, unknown>> = JSON.parse(line);
-      const fieldOf = ({ name }: Column) => (Object.hasOwn(row, name) ? row[name] : undefined);
-      return [...this.#columns.map((column, at) => this.#cell(column, fieldOf(column), at === 0)), ...this.#version];
-    };
-    return this.#text(lines.map(cellsOf));
+    return this.#text(lines.map((line) => this.#cells(JSON.parse(line))));
+  }
+
+  #cells(row: Readonly<Record<string, unknown>>): readonly (string | undefined)[] {
+    const { isRaw, escapesText } = this.#options;
+    const escaped: string[] = [];
+    const cells = this.#columns.map((column, at) => {
+      const value = Object.hasOwn(row, column.name) ? row[column.name] : undefined;
+      const isAtRisk = !isRaw && column.kind === "text" && typeof value === "string" && needsEscaping(value);
+      if (isAtRisk && escapesText) {
+        escaped.push(column.name);
+        return JSON.stringify(value);
+      }
+      if (isAtRisk) this.columnsAtRisk.add(column.name);
+      return this.#cell(column, value, at === 0);
+    });
+    cells.push(...this.#version);
+    if (escapesText) cells.push(escaped.length > 0 ? protect(escaped.join(" ")) : undefined);
+    return cells;
   }
 
   #text(records: readonly (readonly (string | undefined)[])[]): string {
-    // Cells with any common delimiter are quoted, because a spreadsheet may split at another delimiter, and a formula could
-    // start there.
-    const quoted_match = /^$|[,;|\t\r\n]|^\s|\s$/;
-    return stringify(records as unknown[], { delimiter: this.#options.delimiter ?? ",", quoted_match, eof: false });
+    const { delimiter = "," } = this.#options;
+    return stringify(records as unknown[], { delimiter, quoted_match: NEEDS_QUOTES, eof: false });
   }
 
   #cell(column: Column, value: unknown, isFirst: boolean): string | undefined {
@@ -50,10 +67,12 @@ export class CsvWriter {
     return this.#options.isRaw ? text : protect(text);
   }
 
-  #number({ instantDigits }: Column, value: unknown): string {
+  #number({ shape: { time } }: Column, value: unknown): string {
     const { isRaw, decimal = ".", delimiter = "," } = this.#options;
     const text = typeof value === "string" ? value : jsonText(value);
-    const instant = instantDigits === undefined ? undefined : instantText(BigInt(text), instantDigits);
+    // With --iso-times, the row has its times as texts already.
+    if (time !== undefined && text.endsWith("Z")) return text;
+    const instant = time?.isExportedAsText ? isoTimeOf(BigInt(text), time.unit) : undefined;
     if (instant !== undefined) return instant;
     const isKept = /^-?[\d.]+$/.test(text) && text !== "-0.0" && text.replace("-", "").length <= SAVED_DIGITS_MAX;
     if (!isRaw && !isKept) return `'${text}`;
@@ -61,11 +80,4 @@ export class CsvWriter {
     // With a fourth decimal, 1.234 cannot be taken for a thousand.
     return (delimiter !== "," || decimal !== ".") && readingsOf(local).length > 1 ? `${local}0` : local;
   }
-}
-
-/** `JSON.stringify` would drop the sign of -0. */
-function jsonText(value: unknown): string {
-  if (typeof value !== "object" || value === null) return Object.is(value, -0) ? "-0.0" : JSON.stringify(value);
-  if (Array.isArray(value)) return `[${value.map(jsonText)}]`;
-  return `{${Object.entries(value).map(([key, entry]) => `${JSON.stringify(key)}:${jsonText(entry)}`)}}`;
 }

@@ -90,7 +90,7 @@ export class RowBrowser {
   #find(): void {
     const parts = Array.from(this.#parts.querySelectorAll("input"), ({ value }) => value);
     while (parts.at(-1) === "") parts.pop();
-    this.#search = new URLSearchParams({ table: this.#chosen.name, limit: String(PAGE_ROWS) });
+    this.#search = new URLSearchParams({ table: this.#chosen.name, limit: String(PAGE_ROWS), "iso-times": "" });
     if (this.#order.value !== "") this.#search.set("index", this.#order.value);
     if (parts.length > 0) this.#search.set(this.#match.value, JSON.stringify(parts));
     void this.#turn([FIRST]);

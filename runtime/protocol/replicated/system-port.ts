@@ -1,5 +1,6 @@
 import type { MigrationMode, SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { Action, ZoneRules } from "../../../generated/tables/messages.ts";
+import type { JsonShapes } from "../../wire/json/shapes.ts";
 import type { ApplyContext, WorkId } from "./state-machine.ts";
 
 /** What a member and its operator need of a service whose schema has `systemTables`. */
@@ -187,12 +188,13 @@ export interface Inspection {
 export interface StateJson {
   /** The schema, as a store keeps it. */
   readonly schema: string;
-  rowText(table: string, row: object): string;
+  readonly shapes: JsonShapes;
+  rowText(table: string, row: object, options?: { readonly hasIsoTimes: boolean }): string;
   /** `version` is the value of `VERSION_PROPERTY`, if the text has it. */
   readRow(table: string, text: string): { readonly row: object; readonly version: RowPut["version"] };
   /** The parts of a row's key in the table or in an index, as an array. */
   keyText(table: string, index: string | undefined, row: object): string;
-  /** Reads the first parts of a key, or all. A number or a boolean may also be a string. */
+  /** Reads the first parts of a key, or all. A number or a boolean may also be a string, and a time may be in ISO 8601. */
   readKey(table: string, index: string | undefined, text: string): readonly unknown[];
   jobText(job: JobSummary): string;
   timerText(timer: TimerSummary): string;

@@ -1,0 +1,33 @@
+import { isShortForm } from "../../runtime/service/layouts.ts";
+import { type AnnotatedShape, rowShapeOf, tableRowsOf } from "../../runtime/service/row-shapes.ts";
+import type { JsonRecordShape, JsonShapes } from "../../runtime/wire/json/shapes.ts";
+import { CommandError } from "../command.ts";
+import { storedShapes } from "./stored-schema.ts";
+
+/** What a service or a store reports about its types. */
+export interface ReportedSchema {
+  /** As a store keeps it. */
+  readonly schema: string;
+  /** A server that runs hawser 0.3.0 does not report them. */
+  readonly shapes?: JsonShapes;
+}
+
+/** The JSON of a table's rows. */
+export interface TableShape {
+  readonly row: AnnotatedShape & JsonRecordShape;
+  readonly shapes: JsonShapes;
+  readonly isShortForm: boolean;
+}
+
+/** Throws a CommandError. */
+export async function tableShapeOf(reported: ReportedSchema | undefined, table: string): Promise<TableShape> {
+  if (reported === undefined)
+    throw new CommandError(
+      "the server runs an earlier hawser, which does not report the types that CSV and times need",
+    );
+  const shapes = reported.shapes && tableRowsOf(reported.shapes) ? reported.shapes : await storedShapes(reported);
+  const row = rowShapeOf(shapes, table);
+  if (row !== undefined) return { row, shapes, isShortForm: isShortForm(reported.schema) };
+  const names = Object.keys(tableRowsOf(shapes) ?? {});
+  throw new CommandError(`the service has no table '${table}', only ${names.join(", ")}`);
+}
