@@ -13,7 +13,7 @@ export function withoutSecrets(message: string): string {
 
 /** Whether a text looks random. Two independent tests are used, because each alone misses too many keys. */
 function looksRandom(text: string): boolean {
-  if (keyFileName.test(text)) return false;
+  if (keyFileName.test(text) || timeWithOffset.test(text)) return false;
   return hasRandomCase(text, 1 / 2) || (signsWithin.test(text) && !urlScheme.test(text));
 }
 
@@ -38,6 +38,7 @@ const keyLike = /[a-z0-9.\-:+=^!/*?&<>()[\]{}@%$#]{20,}/gi;
 const signsWithin = /[a-z0-9].*[+=^!*?&<>()[\]{}%$#].*[a-z0-9]|=$/i;
 /** Matches the beginning of a URL, in which an IPv6 address has brackets. */
 const urlScheme = /\b[a-z][a-z\d]+:\/\//;
+const timeWithOffset = /^(?:\d{4}-\d\d-\d\dT)?\d\d:[\d:.]+\+[\d:]+$/;
 const keyFileName = /\.(?:key|pub)$/;
 /** Matches three capitals. A path such as /Users/Bob followed by a UUID has fewer, and so does not match. */
 const threeCapitals = /(?:[A-Z][^A-Z]*){3}/;
