@@ -20,6 +20,8 @@ export interface FileOptions {
   /** `undefined` for JSON lines. */
   readonly csv: CsvOptions | undefined;
   readonly times: TimeOptions;
+  /** The version that the user says the rows have. */
+  readonly version?: number | undefined;
 }
 
 export interface FileContext {
@@ -88,7 +90,8 @@ async function* jsonBatches(
   const { path, encoding, times } = options;
   const isPipe = fileSizeOf(path) === undefined;
   const splitter = new LineSplitter(limits.adminOrderBytesMax);
-  const rules = { ...times, isExport: false, warn };
+  // An export of JSON lines tells its user to import it with --rows-version.
+  const rules = { ...times, isExport: options.version !== undefined, warn };
   const rowOf = ({ number, text }: TextLine): TextLine => {
     if (!text.startsWith("{") || text === "{") {
       const cure = /^[[{]/.test(text) ? "jq -c writes such lines" : "for CSV, give --csv";

@@ -27,8 +27,6 @@ export interface ImportOptions extends FileOptions {
   readonly isInOrder: boolean;
   /** The JSON of the row that must be stored. */
   readonly was: string | undefined;
-  /** The version that the user says the rows have. */
-  readonly version: number | undefined;
   /** Where the user wants `context.id`. */
   readonly lastId: number | undefined;
 }

@@ -1,10 +1,14 @@
 import { connect } from "hawser/client";
+import { service } from "hawser/service";
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { expect, test } from "vitest";
+import type { Untyped } from "../short-form/project.ts";
 import { pageOpener, violations } from "../support/admin-page.ts";
 import { ask, cleanup, serve, token } from "../support/admin-stage.ts";
 import { describeWithBrowser } from "../support/browser.ts";
+import { buildService } from "../support/build-service.ts";
 import { build, clubOf, count, mail, type Own, REFUSE, runner, schemaOf } from "../support/club.ts";
+import { ISO, MS, schemas } from "../system-tables/type-cases.ts";
 
 const built = await build(schemaOf(1));
 const MARKUP = "<img src=x onerror=alert(1)>";
@@ -78,6 +82,20 @@ describeWithBrowser("the page of a service", () => {
     await page.getByRole("button", { name: "Forget the operator's token" }).click();
     expect(await page.locator("main").textContent()).not.toMatch(secret);
     expect(await page.evaluate("sessionStorage.length")).toBe(0);
+  });
+
+  test("shows a time in ISO 8601, and finds a row by it", async () => {
+    const { definition } = await buildService<Untyped>(schemas.short);
+    const handlers: Untyped = { commands: { Run: () => ({ type: "RunResult" }) } };
+    const served = await serve({ operatorToken: token }, { stateMachine: service(definition, handlers) });
+    const changes = Array.from({ length: 25 }, (_, id) => ({ put: { id, at: MS + id, wait: 30_000 } }));
+    await served.server.order({ type: "ChangeRows", table: "things", changes, onlyNew: false }, "test");
+    const rows = (await unlocked(served)).locator("#rows");
+    await rows.getByRole("combobox", { name: "Search by" }).selectOption("byAt");
+    await rows.getByLabel("at", { exact: true }).fill(ISO);
+    await rows.getByRole("button", { name: "Search" }).click();
+    await rows.getByText("Rows 1–1").waitFor();
+    expect(await rows.locator("td").allTextContents()).toEqual(["0", ISO, "30000"]);
   });
 
   test("pages through rows, and searches by key and by index", async () => {

@@ -17,7 +17,6 @@ import { newDirectory, type ServedClub, serve, TOKEN } from "./served-club.ts";
 // Tests what keeps imports and exports from losing or misreading rows.
 
 const [first, second] = [await build(schemaOf(1)), await build(schemaOf(2))];
-const hawser = (...args: string[]) => runHawser(["rows", ...args]);
 const rowsOf = ({ server }: ServedClub, table = "counts") => [...(server.inspect()?.rows(table) ?? [])];
 const counts = (length: number, mailOf: (id: number) => number = (id) => id) =>
   Array.from({ length }, (_, id) => count(id, { mail: `m${mailOf(id)}` }));
@@ -26,6 +25,13 @@ beforeEach(() => {
   vi.stubEnv("HAWSER_OPERATOR_TOKEN", TOKEN);
   return () => void vi.unstubAllEnvs();
 });
+
+/** Leaves out the lines of progress, which only a busy machine prints. */
+async function hawser(...args: string[]) {
+  const outcome = await runHawser(["rows", ...args]);
+  const progress = /^(?:reading .*|\d+ read, \d+ checked|\d+ done, \d+ changed)\n/gm;
+  return { ...outcome, stderr: outcome.stderr.replace(progress, ""), printed: outcome.printed.replace(progress, "") };
+}
 
 function fileWith(content: string | readonly object[], name = "rows.jsonl"): string {
   const path = join(newDirectory(), name);
@@ -93,6 +99,16 @@ describe("a file with a conflict", () => {
     const taken = { error: expect.stringContaining("same mail: the row [ 1 ] of counts"), position: 0 };
     expect(await post(club, "", [count(2, { mail: "a" })])).toEqual(taken);
   });
+});
+
+test("--in-order applies each line in turn, so the last row of a key wins, or with --new the first", async () => {
+  const club = await serve(first);
+  const rows = (id: number) => ["old", "new", "old", "last"].map((mail) => count(id, { mail: mail + id }));
+  expect(await put(club, rows(1))).toMatchObject(refused("give --in-order"));
+  expect((await put(club, rows(1), "--in-order")).stdout).toBe("4 rows read, 4 changed\n");
+  expect((await put(club, rows(2), "--in-order", "--new")).stdout).toBe("4 rows read, 1 changed\n");
+  expect(await post(club, "&in-order", [...rows(3), count(4, { mail: "old3" })])).toMatchObject({ changed: 5 });
+  expect(rowsOf(club).map(({ mail }) => mail)).toEqual(["last1", "old2", "last3", "old3"]);
 });
 
 describe("unique values", () => {

@@ -72,7 +72,9 @@ export class DialectCheck {
   }
 
   #copyTextAdvice(): string {
-    const otherwise = `--dialect ${this.#layout.dialect} for any other`;
+    const isRaw = this.#layout.dialect === "raw";
+    const raw = this.#isTabSeparated ? "--dialect raw" : "--raw";
+    const otherwise = isRaw ? `${raw} for any other` : `${raw} for a database's CSV, or --dialect spreadsheet`;
     return `in the text format of PostgreSQL's COPY: give --dialect postgres-text for such a file, or ${otherwise}`;
   }
 }

@@ -1,0 +1,125 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { columnsOf } from "../../cli/state/csv/columns.ts";
+import { cellsOfCopyLine, parsePostgresArray } from "../../cli/state/csv/postgres.ts";
+import { readCsv } from "../../cli/state/csv/read-csv.ts";
+import { importedRow } from "../../cli/state/import-json.ts";
+import { TIME_UNITS, type TimeOptions, timeOfText } from "../../cli/state/import-times.ts";
+import { LineIndex } from "../../cli/state/line-index.ts";
+import { Spool } from "../../cli/state/spool.ts";
+import { tableShapeOf } from "../../cli/state/table-shape.ts";
+import { annotatedShapes } from "../../codegen/json/annotated-shapes.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
+import { loadSchema } from "../../codegen/schema/load.ts";
+import { storedSchemaText } from "../../codegen/schema/stored-schema.ts";
+import { isoTimeOf } from "../../runtime/service/iso-times.ts";
+import { withIsoTimes } from "../../runtime/service/row-shapes.ts";
+import { fullRow, ISO, MS, schemas } from "./type-cases.ts";
+
+function reported(text: string) {
+  const loaded = loadSchema(text, "schema.yaml");
+  if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
+  const { document } = loaded;
+  return { schema: storedSchemaText(document), shapes: annotatedShapes(lowerSchema(document), document) };
+}
+
+const short = reported(schemas.short);
+const table = await tableShapeOf(short, "things");
+const imported = (text: string, options: TimeOptions = {}, shape = table) =>
+  JSON.parse(importedRow(text, shape, { ...options, isExport: false, warn() {} }));
+
+test("times are found at any depth, and a duration is not one", () => {
+  const text = withIsoTimes(JSON.stringify(fullRow), table.row, table.shapes);
+  expect(text).not.toContain(String(MS));
+  expect(JSON.parse(text)).toMatchObject({ times: [ISO], wait: 30_000 });
+  expect(imported(text)).toEqual(fullRow);
+});
+
+test("a stored schema alone shows its times, and the numbers of a possible duration are not refused", async () => {
+  expect(short.schema).not.toContain("presentation");
+  const stored = await tableShapeOf({ schema: short.schema }, "things");
+  const row = (at: unknown) => ({ at, born: at, visit: { at }, payment: { type: "Card", until: at }, wait: 30_000 });
+  expect(imported(JSON.stringify(row(ISO)), {}, stored)).toEqual(row(MS));
+});
+
+test.each<[unknown, TimeOptions, number | string]>([
+  [0, {}, 0],
+  [2 ** 53 - 1, {}, 2 ** 53 - 1],
+  [46023, {}, "--time-unit days"],
+  [46053.3958333333, { unit: "days" }, MS],
+  [20260131, {}, "a date without separators"],
+  [MS / 1000, {}, "--time-unit s"],
+  [MS * 1000, {}, "--time-unit us"],
+  [MS / 1000 + 0.25, { unit: "s" }, MS + 250],
+  [MS, { unit: "s" }, "outside the years"],
+  [MS + 0.5, {}, "--truncate-times"],
+  ["1969-12-31 23:59:59.9995Z", { truncates: true }, -1],
+  ["2026-01-01", {}, "--utc"],
+  ["2026-01-01", { isUtc: true }, Date.UTC(2026, 0)],
+  ["infinity", {}, "not an unambiguous time"],
+])("the time %j with %j gives %j", (at, options, expected) => {
+  const read = () => imported(JSON.stringify({ at }), options).at;
+  if (typeof expected === "string") expect(read).toThrow(expected);
+  else expect(read()).toBe(expected);
+});
+
+test("converting a time keeps the other numbers of its row for the service to check", () => {
+  const others = '"whole":9007199254740993,"amount":-0.0}';
+  expect(importedRow(`{"at":"${ISO}",${others}`, table, { isExport: false, warn() {} })).toBe(`{"at":${MS},${others}`);
+});
+
+test("a blank cell gets no default in a version that has its field", async () => {
+  const added =
+    "id: Id, prio: { type: Id, since: 2, default: 3 }, more: { type: Id, when: kind=Open, since: 2, default: 3 }";
+  const text = schemas.long
+    .replace(/Thing: .*/, `Thing: { doc: A., struct: { at: At?, kind: State, ${added} } }`)
+    .replace("doc: A. } }", "doc: A. }, 2: { status: draft, packing: byte, doc: A. } }");
+  const shape = await tableShapeOf(reported(text), "things");
+  const read = (version: number, cells: string) => () => [
+    ...readCsv([`id,kind,prio,more\n1,${cells}`], columnsOf(shape, version), { warn() {} }),
+  ];
+  expect(read(2, "Open,,1")).toThrow("the cell is empty");
+  expect(read(2, "Open,1,")).toThrow("the cell is empty");
+  expect(read(2, "InProgress,1,")).not.toThrow();
+  expect(read(1, "Open,,")).not.toThrow();
+});
+
+test("a time in any unit is read back from its text", () => {
+  const property = fc.property(fc.bigInt(-(10n ** 10n), 10n ** 11n), fc.constantFrom(...TIME_UNITS), (value, unit) => {
+    expect(timeOfText(isoTimeOf(value, unit) ?? "", { unit }, {})).toBe(value);
+  });
+  fc.assert(property);
+});
+
+test("any texts are read back from PostgreSQL's lines and arrays", () => {
+  const text = fc.string({ unit: fc.constantFrom(...'\\\t\n"{},Nnx1é', "NULL") });
+  const property = fc.property(fc.array(fc.option(text, { nil: undefined }), { minLength: 1 }), (values) => {
+    const cells = values.map(
+      (value) => value?.replace(/[\\\t\n]/g, (mark) => JSON.stringify(mark).slice(1, -1)) ?? "\\N",
+    );
+    expect(cellsOfCopyLine(cells.join("\t"), "\t")).toEqual(values);
+    const items = values.map((value) => (value === undefined ? "NULL" : `"${value.replace(/["\\]/g, "\\$&")}"`));
+    expect(parsePostgresArray(`{{${items}}}`)).toEqual([values]);
+  });
+  fc.assert(property);
+});
+
+test.each(["{", "{a,}", '{"a}', "{a}b", '{"a":1}', "{{{{{{{}}}}}}}"])("%s is no array", (text) => {
+  expect(() => parsePostgresArray(text)).toThrow("neither a list");
+});
+
+test("an index of lines keeps the first line of each text while it grows", () => {
+  const index = new LineIndex();
+  const lines = Array.from({ length: 1000 }, (_, line) => line);
+  expect(lines.flatMap((line) => index.claim(`[${line}]`, line) ?? [])).toEqual([]);
+  expect(lines.map((line) => index.claim(`[${line}]`, 5000))).toEqual(lines);
+  expect([index.get("[7]"), index.get("[1000]")]).toEqual([7, undefined]);
+});
+
+test("a spool gives its items twice, from memory and from its file", () => {
+  const spool = new Spool<string>();
+  for (const item of ["a".repeat(4_200_000), "é", "b\n"]) spool.append(item);
+  expect([...spool, ...spool].map((item) => item.slice(0, 2))).toEqual(["aa", "é", "b\n", "aa", "é", "b\n"]);
+  spool.close();
+});

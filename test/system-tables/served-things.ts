@@ -1,0 +1,54 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { startAdminEndpoint } from "hawser/admin";
+import { type Server, type ServerOptions, startServer } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
+import { onTestFinished } from "vitest";
+import { type Outcome, runHawser } from "../support/run-hawser.ts";
+import { newDirectory, TOKEN } from "./served-club.ts";
+
+/** A running service with the table `things`. It stops with the test. */
+export interface ServedThings {
+  readonly server: Server;
+  readonly url: string;
+  rows(...args: string[]): Promise<Outcome>;
+  put(content: string, ...args: string[]): Promise<Outcome>;
+  /** The JSON of all rows. */
+  stored(): Promise<readonly Record<string, unknown>[]>;
+  stop(): Promise<void>;
+}
+
+export async function serveThings(
+  stateMachine: ServerOptions["stateMachine"],
+  engine: ServerOptions["engine"] = memoryEngine(),
+): Promise<ServedThings> {
+  const folder = newDirectory();
+  const server = await startServer({
+    memberId: "a",
+    address: "tcp://127.0.0.1:0",
+    engine,
+    stateMachine,
+    onReport() {},
+  });
+  const admin = await startAdminEndpoint({ server, operatorToken: TOKEN });
+  const stop = () => server.stop().then(() => admin.stop());
+  onTestFinished(stop);
+  writeFileSync(join(folder, "token"), TOKEN);
+  const rows = (...args: string[]) =>
+    runHawser(["rows", admin.address, "things", "--token-file", join(folder, "token"), ...args]);
+  return {
+    server,
+    url: admin.address,
+    rows,
+    stop,
+    put(content, ...args) {
+      writeFileSync(join(folder, "rows"), content);
+      return rows("--put", join(folder, "rows"), ...args);
+    },
+    stored: async () =>
+      (await rows()).stdout
+        .split("\n")
+        .filter(Boolean)
+        .map((line) => JSON.parse(line)),
+  };
+}

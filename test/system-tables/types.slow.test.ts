@@ -1,0 +1,154 @@
+/** Every type goes through `hawser rows` and a real server, in both forms of schema. */
+import { execFileSync } from "node:child_process";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { service } from "hawser/service";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { findPostgres, startPostgres } from "../../examples/postgresql/postgres-server.ts";
+import { Project, type Untyped } from "../short-form/project.ts";
+import { buildService } from "../support/build-service.ts";
+import { runHawser } from "../support/run-hawser.ts";
+import { newDirectory, TOKEN } from "./served-club.ts";
+import { serveThings } from "./served-things.ts";
+import { fullRow, ISO, MS, schemas, typeCases } from "./type-cases.ts";
+
+const FORMS = ["short", "long"] as const;
+const built = { short: await buildService<Untyped>(schemas.short), long: await buildService<Untyped>(schemas.long) };
+const handlers: Untyped = { commands: { Run: () => ({ type: "RunResult" }) } };
+const start = (form: "short" | "long") => serveThings(service(built[form].definition, handlers));
+const DONE = { exitCode: 0, stderr: expect.not.stringContaining("warning") };
+const refused = (text: string) => ({ exitCode: 1, stderr: expect.stringContaining(text) });
+
+describe.each(FORMS)("in the %s form", (form) => {
+  test.each(Object.entries(typeCases))("%s is read in each spelling", async (name, { value, cells, json = [] }) => {
+    const { put, stored } = await start(form);
+    const lines = [value, ...json].map((given, id) => JSON.stringify({ id, [name]: given }));
+    const records = cells.map((cell, at) => `${100 + at},"${cell.replaceAll('"', '""')}"`);
+    expect(await put(lines.join("\n"))).toMatchObject(DONE);
+    expect(await put(`\ufeffid,${name}\n${records.join("\n")}`, "--csv")).toMatchObject(DONE);
+    expect((await stored()).map((row) => row[name])).toEqual([...lines, ...records].map(() => value));
+  });
+
+  test.each([
+    "",
+    "--iso-times --schema-order",
+    "--csv",
+    "--csv --raw",
+    "--csv --iso-times --schema-order --escape-text",
+  ])('the export "%s" comes back', async (options) => {
+    const args = options.split(" ").filter(Boolean);
+    const from = await start(form);
+    const to = await start(form);
+    await from.put(`${JSON.stringify(fullRow)}\n{"id":2}`);
+    const { stdout } = await from.rows(...args);
+    expect(await to.put(stdout, ...args.filter((arg) => arg === "--csv" || arg === "--raw"))).toMatchObject(DONE);
+    expect(await to.stored()).toEqual([fullRow, { id: 2 }]);
+    expect(stdout.includes(String(MS))).toBe(!args.includes("--iso-times"));
+    expect(/^\W*id\b/.test(stdout)).toBe(args.includes("--schema-order"));
+  });
+
+  test("a backup knows the times and the order of fields, and a time selects rows", async () => {
+    const { put, server } = await start(form);
+    await put(`{"id":1,"at":${MS},"wait":30000,"times":[${MS}]}\n{"id":2,"at":0}`);
+    const backup = join(newDirectory(), "backup");
+    await writeFile(backup, server.backup());
+    const { stdout } = await runHawser(["rows", backup, "things.byAt", "--from", ISO, "--iso-times", "--schema-order"]);
+    expect(stdout).toBe(`{"id":1,"at":"${ISO}","wait":30000,"times":["${ISO}"]}\n`);
+  });
+
+  test.each<[string | number, string, number]>([
+    [46023, "--time-unit days", Date.UTC(2026, 0)],
+    [46023, "--time-unit ms", 46023],
+    [MS / 1000, "--time-unit s", MS],
+    ["2026-01-31 09:30:00.000854+00", "--truncate-times", MS],
+    ["2026-01-31 09:30", "--utc", MS],
+  ])("the time %j needs %s", async (given, option, at) => {
+    const { put, stored } = await start(form);
+    const files = [[`id,at\n1,${given}`, "--csv"], [JSON.stringify({ id: 2, times: [given] })]] as const;
+    for (const [content, ...args] of files) {
+      expect(await put(content, ...args)).toMatchObject(refused(option));
+      expect(await put(content, ...args, ...option.split(" "))).toMatchObject(DONE);
+    }
+    expect(await stored()).toEqual([
+      { id: 1, at },
+      { id: 2, times: [at] },
+    ]);
+  });
+});
+
+test("an export of the short form keeps its look, and imports even with times in 1970", async () => {
+  const { put, rows, stored } = await start("short");
+  await put(`{"id":1,"at":46023}\n{"id":2,"at":${MS}}`, "--time-unit", "ms");
+  const csv = (await rows("--csv")).stdout;
+  expect(csv).toMatch(/^\ufeffamount,at,born,.*\n,46023,.*\n,'1769851800000,/);
+  const warned = { exitCode: 0, stderr: expect.stringMatching(/warning: .*--time-unit/) };
+  expect(await put(csv, "--csv")).toMatchObject(warned);
+  expect(await put((await rows("--with-version")).stdout)).toMatchObject(warned);
+  expect(await put((await rows()).stdout, "--rows-version", "1")).toMatchObject(warned);
+  expect(await put(csv.replaceAll("\n", "\r\n"), "--csv")).toMatchObject(refused("--time-unit days"));
+  expect(await put('{"id":1,"whole":"2026-01-31T09:30:00+00:00"}')).toMatchObject(refused("09:30:00+00:00"));
+  expect(await stored()).toEqual([
+    { id: 1, at: 46023 },
+    { id: 2, at: MS },
+  ]);
+});
+
+test("a release changes neither what a blank cell means, nor which files can be read", async () => {
+  vi.stubEnv("HAWSER_OPERATOR_TOKEN", TOKEN);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const fields = "title: string, cost: int";
+  const project = await Project.released(
+    `service: things\ntables:\n  things: { fields: { id: id, at: time, ${fields} } }\ncommands:\n  Run: {}\n`,
+  );
+  const deploy = async () =>
+    serveThings(
+      (await project.build()).service(handlers, { upgrade: "manual" }),
+      lmdbEngine({ directory: project.path("data") }),
+    );
+  const first = await deploy();
+  expect(await first.put(`id,at,title,cost\n1,${ISO},a,7`, "--csv")).toMatchObject(DONE);
+  const csv = (await first.rows("--csv")).stdout;
+  const json = (await first.rows()).stdout;
+  await first.stop();
+  await project
+    .edit(fields, "name: { type: string, was: title }, prio: { type: int, fallback: 3, was: null }")
+    .release();
+  expect(project.read("schema.history.yaml")).not.toContain("presentation");
+
+  const { put, stored, url, server } = await deploy();
+  const unchanged = { stdout: "1 row read, 0 changed\n" };
+  expect(await put(csv, "--csv")).toMatchObject(unchanged);
+  expect(await put(json)).toMatchObject(unchanged);
+  expect(await runHawser(["upgrade", url])).toMatchObject({ exitCode: 0 });
+  await expect.poll(() => server.status().isRewriting).toBeFalsy();
+  expect(await put(`id,at,name,prio\n1,${ISO},a,9`, "--csv")).toMatchObject(DONE);
+  expect(await put(`id,at,name,prio\n1,${ISO},a,`, "--csv")).toMatchObject(refused("(prio): the cell is empty"));
+  expect(await put('{"id":1,"at":0,"name":"a","prio":null}')).toMatchObject(refused("prio: is null"));
+  expect(await put("id,other", "--csv")).toMatchObject(refused("which are at, id, name, prio."));
+  expect(await stored()).toEqual([{ id: 1, at: MS, name: "a", prio: 9 }]);
+});
+
+test.skipIf(findPostgres() === undefined && process.env["CI"] === undefined)(
+  "PostgreSQL's exports are refused with an option, which then reads them",
+  async () => {
+    await using postgres = await startPostgres();
+    const { host, port, user, password } = postgres.options;
+    const env = { PGHOST: host, PGPORT: String(port), PGUSER: user, PGPASSWORD: password, PGTZ: "Europe/Berlin" };
+    const psql = (sql: string) =>
+      execFileSync(join(findPostgres() ?? "", "psql"), ["-XAtc", sql, "postgres"], { env, encoding: "utf8" });
+    const values = Object.entries(typeCases).map(([name, { sql }]) => `${sql} as "${name}"`);
+    psql(`create table things as select 1 as id, ${values}; insert into things (id) values (2)`);
+    for (const form of FORMS)
+      for (const [sql, option] of [
+        ["copy things to stdout (header)", "--dialect postgres-text"],
+        ["copy things to stdout (format csv, header)", "--raw"],
+        ["select row_to_json(things) from things", undefined],
+      ] as const) {
+        const { put, stored } = await start(form);
+        if (option) expect(await put(psql(sql), "--csv")).toMatchObject(refused(option));
+        expect(await put(psql(sql), ...(option ? ["--csv", ...option.split(" ")] : []))).toMatchObject(DONE);
+        expect(await stored()).toEqual([fullRow, { id: 2 }]);
+      }
+  },
+);
