@@ -2,13 +2,12 @@ import { connect } from "hawser/client";
 import { service } from "hawser/service";
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { expect, test } from "vitest";
-import type { Untyped } from "../short-form/project.ts";
 import { pageOpener, violations } from "../support/admin-page.ts";
 import { ask, cleanup, serve, token } from "../support/admin-stage.ts";
 import { describeWithBrowser } from "../support/browser.ts";
-import { buildService } from "../support/build-service.ts";
+import { type AnyTypes, buildService } from "../support/build-service.ts";
 import { build, clubOf, count, mail, type Own, REFUSE, runner, schemaOf } from "../support/club.ts";
-import { ISO, MS, schemas } from "../system-tables/type-cases.ts";
+import { ISO, MS, schemas } from "../support/type-cases.ts";
 
 const built = await build(schemaOf(1));
 const MARKUP = "<img src=x onerror=alert(1)>";
@@ -85,8 +84,8 @@ describeWithBrowser("the page of a service", () => {
   });
 
   test("shows a time in ISO 8601, and finds a row by it", async () => {
-    const { definition } = await buildService<Untyped>(schemas.short);
-    const handlers: Untyped = { commands: { Run: () => ({ type: "RunResult" }) } };
+    const { definition } = await buildService<AnyTypes<"things">>(schemas.short);
+    const handlers = { queries: {}, work: {}, commands: { Run: () => ({ type: "RunResult" }) } };
     const served = await serve({ operatorToken: token }, { stateMachine: service(definition, handlers) });
     const changes = Array.from({ length: 25 }, (_, id) => ({ put: { id, at: MS + id, wait: 30_000 } }));
     await served.server.order({ type: "ChangeRows", table: "things", changes, onlyNew: false }, "test");

@@ -1,4 +1,5 @@
 import { generatorTests } from "./generator-tests.ts";
+import { importTests } from "./import-tests.ts";
 import { jobFormatTests } from "./job-format-tests.ts";
 import { migrationTests } from "./migration-tests.ts";
 import { packageTests } from "./package-tests.ts";
@@ -12,5 +13,6 @@ describeWithReleasedCode(commit4cc4c648, "the code of 0.2.0", (packages) => {
   surfaceTests(commit4cc4c648, () => packages().sources);
   generatorTests(commit4cc4c648, () => packages().sources);
   migrationTests(() => packages().sources);
+  importTests(() => packages().sources);
   jobFormatTests(() => packages().sources);
 });

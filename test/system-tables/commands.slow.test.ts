@@ -15,7 +15,7 @@ import { build, clubOf, count, mail, type Own, schemaOf, type Types } from "../s
 import { sourceFlags } from "../support/node-flags.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { SharedLog } from "../support/shared-log.ts";
-import { newDirectory, type ServedClub, serve, TOKEN } from "./served-club.ts";
+import { newDirectory, type ServedClub, serve, TOKEN, withoutProgress } from "./served-club.ts";
 
 // Tests hawser rows, work and timers, and what hawser log, upgrade and compact say about system tables.
 
@@ -28,7 +28,7 @@ const withoutCommandLayouts = {
     catalog: { ...(built.definition.catalog as ServiceCatalog), commands: undefined },
   },
 };
-const hawser = (...args: string[]) => runHawser(args);
+const hawser = (...args: string[]) => runHawser(args).then(withoutProgress);
 const users = (length: number) => Array.from({ length }, (_, id) => ({ id, mail: `user${id}@example.com` }));
 const linesOf = (rows: readonly object[]) => rows.map((row) => `${JSON.stringify(row)}\n`).join("");
 const patiently = { timeout: 30_000 };

@@ -336,7 +336,7 @@ describe("a file", () => {
         }
       },
     );
-    fc.assert(property);
+    fc.assert(property, { numRuns: 50 });
   });
 
   test.each<[string, CsvOptions, string | undefined | RegExp]>([

@@ -15,7 +15,7 @@ import { loadSchema } from "../../codegen/schema/load.ts";
 import { storedSchemaText } from "../../codegen/schema/stored-schema.ts";
 import { isoTimeOf } from "../../runtime/service/iso-times.ts";
 import { withIsoTimes } from "../../runtime/service/row-shapes.ts";
-import { fullRow, ISO, MS, schemas } from "./type-cases.ts";
+import { fullRow, ISO, MS, schemas } from "../support/type-cases.ts";
 
 function reported(text: string) {
   const loaded = loadSchema(text, "schema.yaml");
@@ -73,7 +73,7 @@ test("a blank cell gets no default in a version that has its field", async () =>
   const added =
     "id: Id, prio: { type: Id, since: 2, default: 3 }, more: { type: Id, when: kind=Open, since: 2, default: 3 }";
   const text = schemas.long
-    .replace(/Thing: .*/, `Thing: { doc: A., struct: { at: At?, kind: State, ${added} } }`)
+    .replace("id: Id", `kind: State, ${added}`)
     .replace("doc: A. } }", "doc: A. }, 2: { status: draft, packing: byte, doc: A. } }");
   const shape = await tableShapeOf(reported(text), "things");
   const read = (version: number, cells: string) => () => [

@@ -12,11 +12,12 @@ import { ImportPlan } from "../../cli/state/import-plan.ts";
 import { lastIdAbove } from "../../runtime/protocol/shared/imported-ids.ts";
 import { begin, build, clubOf, count, type Own, schemaOf, type Types } from "../support/club.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { newDirectory, type ServedClub, serve, TOKEN } from "./served-club.ts";
+import { newDirectory, type ServedClub, serve, TOKEN, withoutProgress } from "./served-club.ts";
 
 // Tests what keeps imports and exports from losing or misreading rows.
 
 const [first, second] = [await build(schemaOf(1)), await build(schemaOf(2))];
+const hawser = (...args: string[]) => runHawser(["rows", ...args]).then(withoutProgress);
 const rowsOf = ({ server }: ServedClub, table = "counts") => [...(server.inspect()?.rows(table) ?? [])];
 const counts = (length: number, mailOf: (id: number) => number = (id) => id) =>
   Array.from({ length }, (_, id) => count(id, { mail: `m${mailOf(id)}` }));
@@ -25,13 +26,6 @@ beforeEach(() => {
   vi.stubEnv("HAWSER_OPERATOR_TOKEN", TOKEN);
   return () => void vi.unstubAllEnvs();
 });
-
-/** Leaves out the lines of progress, which only a busy machine prints. */
-async function hawser(...args: string[]) {
-  const outcome = await runHawser(["rows", ...args]);
-  const progress = /^(?:reading .*|\d+ read, \d+ checked|\d+ done, \d+ changed)\n/gm;
-  return { ...outcome, stderr: outcome.stderr.replace(progress, ""), printed: outcome.printed.replace(progress, "") };
-}
 
 function fileWith(content: string | readonly object[], name = "rows.jsonl"): string {
   const path = join(newDirectory(), name);

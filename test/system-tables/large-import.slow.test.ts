@@ -6,15 +6,16 @@ import { expect, onTestFinished, test } from "vitest";
 import { batchesOf } from "../../cli/state/import-file.ts";
 import { build, clubOf, schemaOf } from "../support/club.ts";
 import { sourceFlags } from "../support/node-flags.ts";
-import { newDirectory, TOKEN } from "./served-club.ts";
-import { serveThings } from "./served-things.ts";
+import { operatorToken } from "../support/operator-stage.ts";
+import { serveThings } from "../support/served-things.ts";
+import { newDirectory } from "./served-club.ts";
 
 const built = await build(schemaOf(1));
 
 function importInto(url: string, path: string) {
   const main = join(import.meta.dirname, "../../cli/main.ts");
   const args = ["--max-old-space-size=256", ...sourceFlags, main, "rows", url, "users", "--put", path];
-  const env = { ...process.env, HAWSER_OPERATOR_TOKEN: TOKEN };
+  const env = { ...process.env, HAWSER_OPERATOR_TOKEN: operatorToken };
   const running = promisify(execFile)(process.execPath, args, { env });
   onTestFinished(() => void running.child.kill());
   return running;

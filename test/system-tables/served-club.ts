@@ -9,6 +9,7 @@ import type { ServiceOptions } from "hawser/service";
 import { onTestFinished } from "vitest";
 import type { BuiltService } from "../support/build-service.ts";
 import { type Club, clubOf, type Own, runner, type Types } from "../support/club.ts";
+import type { Outcome } from "../support/run-hawser.ts";
 
 export const TOKEN = "the-token-of-the-operator";
 export const READER_TOKEN = "the-token-of-a-dashboard";
@@ -25,6 +26,12 @@ export function newDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "hawser-state-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   return directory;
+}
+
+/** Leaves out an import's lines of progress, which it prints for a small file only on a busy machine. */
+export function withoutProgress(outcome: Outcome): Outcome {
+  const progress = /^(?:reading \S+|\d+ read, \d+ checked|\d+ done, \d+ changed)\n/gm;
+  return { ...outcome, stderr: outcome.stderr.replace(progress, ""), printed: outcome.printed.replace(progress, "") };
 }
 
 /** A server with a disk and an admin endpoint. It stops with the test. */

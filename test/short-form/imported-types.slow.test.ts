@@ -6,12 +6,12 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { service } from "hawser/service";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { findPostgres, startPostgres } from "../../examples/postgresql/postgres-server.ts";
-import { Project, type Untyped } from "../short-form/project.ts";
 import { buildService } from "../support/build-service.ts";
+import { operatorToken } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { newDirectory, TOKEN } from "./served-club.ts";
-import { serveThings } from "./served-things.ts";
-import { fullRow, ISO, MS, schemas, typeCases } from "./type-cases.ts";
+import { serveThings } from "../support/served-things.ts";
+import { fullRow, ISO, MS, schemas, typeCases } from "../support/type-cases.ts";
+import { Project, type Untyped } from "./project.ts";
 
 const FORMS = ["short", "long"] as const;
 const built = { short: await buildService<Untyped>(schemas.short), long: await buildService<Untyped>(schemas.long) };
@@ -49,9 +49,9 @@ describe.each(FORMS)("in the %s form", (form) => {
   });
 
   test("a backup knows the times and the order of fields, and a time selects rows", async () => {
-    const { put, server } = await start(form);
+    const { put, server, folder } = await start(form);
     await put(`{"id":1,"at":${MS},"wait":30000,"times":[${MS}]}\n{"id":2,"at":0}`);
-    const backup = join(newDirectory(), "backup");
+    const backup = join(folder, "backup");
     await writeFile(backup, server.backup());
     const { stdout } = await runHawser(["rows", backup, "things.byAt", "--from", ISO, "--iso-times", "--schema-order"]);
     expect(stdout).toBe(`{"id":1,"at":"${ISO}","wait":30000,"times":["${ISO}"]}\n`);
@@ -95,7 +95,7 @@ test("an export of the short form keeps its look, and imports even with times in
 });
 
 test("a release changes neither what a blank cell means, nor which files can be read", async () => {
-  vi.stubEnv("HAWSER_OPERATOR_TOKEN", TOKEN);
+  vi.stubEnv("HAWSER_OPERATOR_TOKEN", operatorToken);
   onTestFinished(() => void vi.unstubAllEnvs());
   const fields = "title: string, cost: int";
   const project = await Project.released(

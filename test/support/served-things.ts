@@ -1,16 +1,19 @@
-import { writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startAdminEndpoint } from "hawser/admin";
 import { type Server, type ServerOptions, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { onTestFinished } from "vitest";
-import { type Outcome, runHawser } from "../support/run-hawser.ts";
-import { newDirectory, TOKEN } from "./served-club.ts";
+import { operatorToken } from "./operator-stage.ts";
+import { type Outcome, runHawser } from "./run-hawser.ts";
 
 /** A running service with the table `things`. It stops with the test. */
 export interface ServedThings {
   readonly server: Server;
   readonly url: string;
+  /** For the files of the test. */
+  readonly folder: string;
   rows(...args: string[]): Promise<Outcome>;
   put(content: string, ...args: string[]): Promise<Outcome>;
   /** The JSON of all rows. */
@@ -22,7 +25,8 @@ export async function serveThings(
   stateMachine: ServerOptions["stateMachine"],
   engine: ServerOptions["engine"] = memoryEngine(),
 ): Promise<ServedThings> {
-  const folder = newDirectory();
+  const folder = mkdtempSync(join(tmpdir(), "hawser-things-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
   const server = await startServer({
     memberId: "a",
     address: "tcp://127.0.0.1:0",
@@ -30,15 +34,16 @@ export async function serveThings(
     stateMachine,
     onReport() {},
   });
-  const admin = await startAdminEndpoint({ server, operatorToken: TOKEN });
+  const admin = await startAdminEndpoint({ server, operatorToken });
   const stop = () => server.stop().then(() => admin.stop());
   onTestFinished(stop);
-  writeFileSync(join(folder, "token"), TOKEN);
+  writeFileSync(join(folder, "token"), operatorToken);
   const rows = (...args: string[]) =>
     runHawser(["rows", admin.address, "things", "--token-file", join(folder, "token"), ...args]);
   return {
     server,
     url: admin.address,
+    folder,
     rows,
     stop,
     put(content, ...args) {
