@@ -11,7 +11,7 @@ import { NEEDS_QUOTES, unprotect } from "./spreadsheet-text.ts";
 /** Whether a database can have written a file that starts like this. */
 export function mayBeFromDatabase(layout: Layout, header: CsvRecord, places: readonly Place[]): boolean {
   return (
-    layout.preambleLength === 0 && !layout.isPadded && header.quoted.length === 0 && !places.includes(VERSION_PROPERTY)
+    layout.preambleLength === 0 && !layout.isPadded && header.quoted.size === 0 && !places.includes(VERSION_PROPERTY)
   );
 }
 
@@ -34,7 +34,7 @@ export class DialectCheck {
   add({ line, cells, quoted }: CsvRecord, at: number, column: Column): void {
     const { dialect } = this.#layout;
     const cell = cells[at] ?? "";
-    const isQuoted = quoted.includes(at);
+    const isQuoted = quoted.has(at);
     const doubt = (problem: string) => new LineError(line, problem, `${at + 1} (${column.name})`);
     if (cell === "\\N" && !isQuoted && (this.#isTabSeparated || dialect !== "raw"))
       throw doubt(`\\N is NULL ${this.#copyTextAdvice()}`);

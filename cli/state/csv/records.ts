@@ -9,7 +9,7 @@ export interface CsvRecord {
   /** A cell without a value is `undefined`. */
   readonly cells: readonly (string | undefined)[];
   /** The positions of the cells that are in quotes. */
-  readonly quoted: readonly number[];
+  readonly quoted: ReadonlySet<number>;
 }
 
 /** Splits a text that comes in pieces, and leaves out the rows without a value. Throws `LineError`. */
@@ -61,12 +61,12 @@ function splitCsv(text: string, line: number, layout: Layout, isLast: boolean): 
       relax_quotes: delimiter === "\t",
       on_record(given: readonly string[], { bytes: end }) {
         const source = bytes.toString("utf8", start, end);
-        const quoted = source.includes('"') ? quotedCells(source, given, layout, split.nextLine) : [];
+        const quoted = source.includes('"') ? quotedCells(source, given, layout, split.nextLine) : NONE;
         const isRaw = dialect === "raw";
-        const cells = given.map((cell, at) => (cell !== "" || (isRaw && quoted.includes(at)) ? cell : undefined));
+        const cells = given.map((cell, at) => (cell !== "" || (isRaw && quoted.has(at)) ? cell : undefined));
         if (cells.some((cell) => (isRaw ? cell !== undefined : cell?.trim())))
           split.records.push({ line: split.nextLine, cells, quoted });
-        split.nextLine += quoted.length === 0 ? 1 : (source.match(/\r\n?|\n/g)?.length ?? 0);
+        split.nextLine += quoted.size === 0 ? 1 : (source.match(/\r\n?|\n/g)?.length ?? 0);
         split.length += source.length;
         start = end;
         return null;
@@ -85,15 +85,15 @@ function splitCsv(text: string, line: number, layout: Layout, isLast: boolean): 
  * Finds the quoted cells in the text of a record. The library reports them only to `cast`, which makes it several times
  * slower. This also refuses text after a closing quote, which `relax_quotes` lets pass.
  */
-function quotedCells(source: string, cells: readonly string[], layout: Layout, line: number): readonly number[] {
-  const quoted: number[] = [];
+function quotedCells(source: string, cells: readonly string[], layout: Layout, line: number): ReadonlySet<number> {
+  const quoted = new Set<number>();
   let offset = 0;
   for (const [at, cell] of cells.entries()) {
     while (layout.isPadded && source[offset] !== layout.delimiter && /\s/.test(source.charAt(offset))) offset += 1;
     if (source[offset] === '"') {
       const written = `"${cell.replaceAll('"', '""')}"`;
       if (!source.startsWith(written, offset)) throw quoteError(STRAY_QUOTE, line, at, layout);
-      quoted.push(at);
+      quoted.add(at);
       offset += written.length;
     }
     offset = source.indexOf(layout.delimiter, offset) + 1;
@@ -114,7 +114,7 @@ function splitCopyText(text: string, firstLine: number, { delimiter }: Layout): 
     const line = firstLine + index;
     try {
       // pg_dump ends the rows with this line.
-      return source === "\\." ? [] : [{ line, cells: cellsOfCopyLine(source, delimiter), quoted: [] }];
+      return source === "\\." ? [] : [{ line, cells: cellsOfCopyLine(source, delimiter), quoted: NONE }];
     } catch (error) {
       throw error instanceof ValueError ? new LineError(line, error.message) : error;
     }
@@ -124,4 +124,5 @@ function splitCopyText(text: string, firstLine: number, { delimiter }: Layout): 
 
 /** Far more than a service takes in one row, because a column may be skipped. */
 export const RECORD_LENGTH_MAX: number = 16 * 1024 * 1024;
+const NONE: ReadonlySet<number> = new Set();
 const STRAY_QUOTE = "the cell contains a quote: put the whole cell in quotes, and double those within it";

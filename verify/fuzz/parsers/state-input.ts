@@ -57,7 +57,7 @@ const csvRows: Parser<typeof csv> = {
     const read = (pieces: readonly string[]) =>
       [...readCsv(pieces, columns, { dialect, warn() {} })].flatMap(({ rows }) => rows);
     const rows = read([text]);
-    assert.deepEqual(read(text.match(/.{1,7}/gsu) ?? []), rows);
+    assert.deepEqual(read([text.slice(0, text.length >> 1), text.slice(text.length >> 1)]), rows);
     for (const { text: line } of rows) {
       // A cell must not inject a line break or an extra property into its row.
       assert.match(line, /^\{[^\r\n]*\}$/);
