@@ -18,17 +18,16 @@ export interface ExportOptions {
   /** Whether the table may be in the middle of its migration. */
   readonly mayBeMixed: boolean;
   readonly hasIsoTimes: boolean;
-  /** Whether the key comes first, and then the fields as the schema's author has ordered them. */
-  readonly hasSchemaOrder: boolean;
+  readonly hasKeyFirst: boolean;
 }
 
 /** Prints rows, and says on standard error which version they have. */
 export function exportRows(request: ListRequest, options: ExportOptions, output: CommandOutput): Promise<void> {
-  const { table, csv, hasVersion, hasIsoTimes, hasSchemaOrder } = options;
+  const { table, csv, hasVersion, hasIsoTimes, hasKeyFirst } = options;
   return reading(request, output, async (source) => {
     const before = await versionOf(source, options);
-    const shape = csv || hasIsoTimes || hasSchemaOrder ? await tableShapeOf(await source.schema(), table) : undefined;
-    const order = shape && hasSchemaOrder ? await schemaOrderOf(source, table, shape) : undefined;
+    const shape = csv || hasIsoTimes || hasKeyFirst ? await tableShapeOf(await source.schema(), table) : undefined;
+    const order = shape && hasKeyFirst ? await keyFirstOrderOf(source, table, shape) : undefined;
     const converted = (line: string) => (shape && hasIsoTimes ? withIsoTimes(line, shape.row, shape.shapes) : line);
     if (before === undefined && hasVersion) throw new CommandError("the server does not say its version");
     const batches = await source.lines("rows", request.parameters);
@@ -63,9 +62,9 @@ export function exportRows(request: ListRequest, options: ExportOptions, output:
   });
 }
 
-async function schemaOrderOf(source: OpenSource, table: string, { row }: TableShape): Promise<readonly string[]> {
+async function keyFirstOrderOf(source: OpenSource, table: string, { row }: TableShape): Promise<readonly string[]> {
   const key = (await source.tables()).find(({ name }) => name === table)?.key ?? [];
-  return [...new Set([...key, ...(row.fieldOrder ?? []), ...row.fields.map(({ name }) => name)])];
+  return [...new Set([...key, ...row.fields.map(({ name }) => name)])];
 }
 
 function inOrder(line: string, order: readonly string[] | undefined): string {

@@ -28,7 +28,7 @@ Options:
   --with-version      adds "$version" to each row, so that an import refuses it in another version of the service
   --mid-migration     prints a table in the middle of its migration, although only some rows are converted
   --iso-times         prints times like 2026-01-31T09:30:00.000Z
-  --schema-order      prints the key first, and then the fields in the order of the schema
+  --key-first         prints the fields of the key before the others
   --put               adds or replaces the rows of FILE or standard input. It checks a whole file before it changes
                       a row, and moves context.id past the imported keys. An import is safe to repeat
   --new               leaves a row as it is if its key exists
@@ -82,7 +82,7 @@ Examples:
         hasVersion,
         mayBeMixed: values["mid-migration"] === true,
         hasIsoTimes: values["iso-times"] === true,
-        hasSchemaOrder: values["schema-order"] === true,
+        hasKeyFirst: values["key-first"] === true,
       };
       await exportRows({ command: "rows", source, values, name: "rows", parameters }, options, output);
       return 0;
@@ -195,7 +195,7 @@ const EXPORT_OPTIONS = [
   "with-version",
   "mid-migration",
   "iso-times",
-  "schema-order",
+  "key-first",
   "escape-text",
 ];
 const IMPORT_OPTIONS = [
@@ -221,7 +221,7 @@ const OPTIONS = {
   "with-version": { type: "boolean" },
   "mid-migration": { type: "boolean" },
   "iso-times": { type: "boolean" },
-  "schema-order": { type: "boolean" },
+  "key-first": { type: "boolean" },
   "escape-text": { type: "boolean" },
   put: { type: "boolean" },
   new: { type: "boolean" },

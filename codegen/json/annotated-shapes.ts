@@ -8,9 +8,7 @@ import { jsonShapes, type Shape } from "./json-shapes.ts";
 /** The shapes with what imports, exports and the admin page need in addition. runtime/service/row-shapes.ts reads them. */
 export function annotatedShapes(model: Model, document: SchemaDocument): Readonly<Record<string, Shape>> {
   const { shortForm } = document;
-  const { timeUnits = {}, fieldOrder = {} } = shortForm
-    ? (shortForm.presentation ?? inferredPresentation(document))
-    : {};
+  const { timeUnits = {} } = shortForm ? (shortForm.presentation ?? inferredPresentation(document)) : {};
   const shapes = jsonShapes(model, (shape, step) => {
     const { as, unit = "" } = measureOf(step, model.all);
     const base = baseOf(step, model.all);
@@ -21,15 +19,13 @@ export function annotatedShapes(model: Model, document: SchemaDocument): Readonl
     const unit = timeUnits[path];
     return unit === undefined ? shape : asTime(shape, { unit, ...(!shortForm?.presentation && { isInferred: true }) });
   };
-  const rows = Object.values(model.tables ?? {}).map(({ row }) => row);
   const annotated = Object.entries(shapes).map(([name, shape]) => {
     if (shape.kind !== "record") return [name, withShortTimes(shape, name)];
     const fields = shape.fields.map((field) => ({
       ...field,
       shape: withShortTimes(field.shape, `${name}.${field.name}`),
     }));
-    const order = rows.includes(name) && { fieldOrder: fieldOrder[name] ?? fields.map((field) => field.name) };
-    return [name, { ...shape, fields, ...order }];
+    return [name, { ...shape, fields }];
   });
   const tableRows = Object.fromEntries(Object.entries(model.tables ?? {}).map(([name, { row }]) => [name, row]));
   const family = shapes["RowMessage"];

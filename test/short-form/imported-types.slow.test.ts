@@ -30,31 +30,31 @@ describe.each(FORMS)("in the %s form", (form) => {
     expect((await stored()).map((row) => row[name])).toEqual([...lines, ...records].map(() => value));
   });
 
-  test.each([
-    "",
-    "--iso-times --schema-order",
-    "--csv",
-    "--csv --raw",
-    "--csv --iso-times --schema-order --escape-text",
-  ])('the export "%s" comes back', async (options) => {
-    const args = options.split(" ").filter(Boolean);
-    const from = await start(form);
-    const to = await start(form);
-    await from.put(`${JSON.stringify(fullRow)}\n{"id":2}`);
-    const { stdout } = await from.rows(...args);
-    expect(await to.put(stdout, ...args.filter((arg) => arg === "--csv" || arg === "--raw"))).toMatchObject(DONE);
-    expect(await to.stored()).toEqual([fullRow, { id: 2 }]);
-    expect(stdout.includes(String(MS))).toBe(!args.includes("--iso-times"));
-    expect(/^\W*id\b/.test(stdout)).toBe(args.includes("--schema-order"));
-  });
+  test.each(["", "--iso-times --key-first", "--csv", "--csv --raw", "--csv --iso-times --key-first --escape-text"])(
+    'the export "%s" comes back',
+    async (options) => {
+      const args = options.split(" ").filter(Boolean);
+      const from = await start(form);
+      const to = await start(form);
+      await from.put(`${JSON.stringify(fullRow)}\n{"id":2}`);
+      const { stdout } = await from.rows(...args);
+      expect(await to.put(stdout, ...args.filter((arg) => arg === "--csv" || arg === "--raw"))).toMatchObject(DONE);
+      expect(await to.stored()).toEqual([fullRow, { id: 2 }]);
+      expect(stdout.includes(String(MS))).toBe(!args.includes("--iso-times"));
+      expect(/^\W*id\b/.test(stdout)).toBe(args.includes("--key-first"));
+    },
+  );
 
-  test("a backup knows the times and the order of fields, and a time selects rows", async () => {
+  test("a backup knows the times, and a time selects rows", async () => {
     const { put, server, folder } = await start(form);
     await put(`{"id":1,"at":${MS},"wait":30000,"times":[${MS}]}\n{"id":2,"at":0}`);
     const backup = join(folder, "backup");
     await writeFile(backup, server.backup());
-    const { stdout } = await runHawser(["rows", backup, "things.byAt", "--from", ISO, "--iso-times", "--schema-order"]);
-    expect(stdout).toBe(`{"id":1,"at":"${ISO}","wait":30000,"times":["${ISO}"]}\n`);
+    const { stdout } = await runHawser(["rows", backup, "things.byAt", "--from", ISO, "--iso-times", "--key-first"]);
+    const times = `"times":["${ISO}"]`;
+    expect(stdout).toBe(
+      `{"id":1,"at":"${ISO}",${form === "short" ? `${times},"wait":30000` : `"wait":30000,${times}`}}\n`,
+    );
   });
 
   test.each<[string | number, string, number]>([

@@ -1,14 +1,12 @@
-/** What a short file says about showing its rows, and its history does not record: times, and the order of fields. */
+/** What a short file says about showing its rows, and its history does not record: which numbers are times. */
 import type { Presentation, SchemaDocument } from "../document.ts";
 import type { Declarations, Field, Fields } from "./declarations.ts";
 
-export function declaredPresentation({ types, answers, tables }: Declarations): Presentation {
+export function declaredPresentation({ types, answers }: Declarations): Presentation {
   const members = new Map<string, Member>();
-  const fieldOrder: Record<string, readonly string[]> = {};
   const add = (path: string, { form, hasTimes }: Field) => members.set(path, { ...form, hasTimes });
   const addRecord = (owner: string, { fields }: Fields) => {
     for (const field of fields) add(`${owner}.${field.name}`, field);
-    if (tables.some(({ row }) => row === owner)) fieldOrder[owner] = fields.map(({ name }) => name);
   };
   for (const [name, answer] of answers) addRecord(name, answer);
   for (const [name, type] of types) {
@@ -16,7 +14,7 @@ export function declaredPresentation({ types, answers, tables }: Declarations): 
     else if (type.kind === "struct") addRecord(name, type);
     else if (type.kind === "union") for (const record of type.cases) addRecord(name + record.name, record);
   }
-  return { timeUnits: timeUnitsOf(members), fieldOrder };
+  return { timeUnits: timeUnitsOf(members) };
 }
 
 /**
@@ -38,7 +36,7 @@ export function inferredPresentation({ types }: SchemaDocument): Presentation {
     else if ("union" in type)
       for (const [caseName, { fields }] of Object.entries(type.cases)) addRecord(name + caseName, fields);
   }
-  return { timeUnits: timeUnitsOf(members), fieldOrder: {} };
+  return { timeUnits: timeUnitsOf(members) };
 }
 
 /** A field or an alias. */
