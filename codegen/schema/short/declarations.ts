@@ -45,6 +45,8 @@ export interface Field extends Declared {
   readonly form: Form;
   /** The file does not say `finite`, and `form` has it only because the type is `number`. */
   readonly isFiniteByDefault?: boolean;
+  /** Whether the type is `time`, or a list or map of it. */
+  readonly hasTimes: boolean;
   readonly fallback?: SchemaValue;
 }
 
@@ -174,7 +176,13 @@ export class Declarations {
     const hard = (["pattern", "not"] as const).find((key) => key in form);
     if (hard !== undefined && form.example === undefined)
       this.#report(at, `${name} has ${hard}, so it needs an example`, "add example: with a value that it accepts");
-    return { ...this.#declared(name, at, field), ...this.#withFinite(form, field, at), ...picked(field, "fallback") };
+    const hasTimes = /\btime[\s>?]*$/.test(field.type);
+    return {
+      ...this.#declared(name, at, field),
+      ...this.#withFinite(form, field, at),
+      hasTimes,
+      ...picked(field, "fallback"),
+    };
   }
 
   /** The long form has no `finite: false`, because its floats take every value by default. */
