@@ -41,7 +41,8 @@ export function stateList(name: ListName, inspection: Inspection, parameters: UR
 }
 
 function jobItems(inspection: Inspection, parameters: URLSearchParams): StateList["items"] {
-  checkParameters(parameters, ["limit", "type"], ["failed"]);
+  checkParameters(parameters, ["limit", "type"], ["failed", "iso-times"]);
+  const options = { hasIsoTimes: parameters.has("iso-times") };
   const json = inspection.json();
   const type = parameters.get("type");
   const known = inspection.jobTypes();
@@ -50,7 +51,9 @@ function jobItems(inspection: Inspection, parameters: URLSearchParams): StateLis
       `the service has no job type ${JSON.stringify(type)}. It has ${known.join(", ") || "none"}`,
     );
   const jobs = inspection.jobs({ onlyFailed: parameters.has("failed") });
-  return mapped(jobs, (job) => (type === null || job.piece?.type === type ? { text: json.jobText(job) } : undefined));
+  return mapped(jobs, (job) =>
+    type === null || job.piece?.type === type ? { text: json.jobText(job, options) } : undefined,
+  );
 }
 
 /** One page as JSON. It ends early if its items are long. */

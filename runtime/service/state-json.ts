@@ -100,9 +100,12 @@ class CatalogJson implements StateJson {
     }
   }
 
-  jobText({ piece, result, ...job }: JobSummary): string {
-    const resultText = result === undefined ? "" : `,"result":${this.#results.toJson(result)}`;
-    return `${JSON.stringify(job).slice(0, -1)},"piece":${piece ? this.#pieces.toJson(piece) : null}${resultText}}`;
+  jobText({ piece, result, ...job }: JobSummary, { hasIsoTimes = false } = {}): string {
+    const shown = (text: string, name: string) =>
+      hasIsoTimes ? withIsoTimes(text, { kind: "named", name }, this.shapes) : text;
+    const pieceText = piece ? shown(this.#pieces.toJson(piece), "WorkMessage") : null;
+    const resultText = result ? `,"result":${shown(this.#results.toJson(result), "WorkResultMessage")}` : "";
+    return `${JSON.stringify(job).slice(0, -1)},"piece":${pieceText}${resultText}}`;
   }
 
   timerText(timer: TimerSummary): string {

@@ -1,7 +1,9 @@
 /** Every type goes through `hawser rows` and a real server, in both forms of schema. */
+
 import { execFileSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { connect } from "hawser/client";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { service } from "hawser/service";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -92,6 +94,31 @@ test("an export of the short form keeps its look, and imports even with times in
     { id: 1, at: 46023 },
     { id: 2, at: MS },
   ]);
+});
+
+test("the admin page gets the times of a job as times, and an import keeps to finite and characters", async () => {
+  const { definition, clientCodec } = await buildService<Untyped>(`service: things
+tables:
+  things: { fields: { id: id, price: number, name: { type: string, characters: ..2 } } }
+commands:
+  Run: {}
+jobs:
+  Remind: { args: { at: time, count: int } }
+`);
+  const Run = (_: unknown, { work }: Untyped) => {
+    work.add({ type: "Remind", at: MS, count: MS });
+    return { type: "RunResult" };
+  };
+  const { server, url, put } = await serveThings(
+    service(definition, { commands: { Run }, work: { Remind: {} } } as Untyped),
+  );
+  await using client = await connect({ members: { a: server.address }, codec: clientCodec(1) });
+  await client.submit({ type: "Run" });
+  const answer = await fetch(`${url}/api/jobs?iso-times`, { headers: { authorization: `Bearer ${operatorToken}` } });
+  expect(await answer.json()).toMatchObject({ jobs: [{ piece: { at: ISO, count: MS } }] });
+  expect(await put("id,price,name\n1,NaN,a", "--csv")).toMatchObject(refused("finite"));
+  expect(await put("id,price,name\n1,1,abc", "--csv")).toMatchObject(refused("at most 2 characters"));
+  expect(await put("id,price,name\n1,1,起重", "--csv")).toMatchObject(DONE);
 });
 
 test("a release changes neither what a blank cell means, nor which files can be read", async () => {

@@ -2,13 +2,14 @@
 import type { Presentation, SchemaDocument } from "../document.ts";
 import type { Declarations, Field, Fields } from "./declarations.ts";
 
-export function declaredPresentation({ types, answers }: Declarations): Presentation {
+export function declaredPresentation({ types, answers, calls }: Declarations): Presentation {
   const members = new Map<string, Member>();
   const add = (path: string, { form, hasTimes }: Field) => members.set(path, { ...form, hasTimes });
   const addRecord = (owner: string, { fields }: Fields) => {
     for (const field of fields) add(`${owner}.${field.name}`, field);
   };
   for (const [name, answer] of answers) addRecord(name, answer);
+  for (const call of calls) if (call.kind === "work") addRecord(call.name, call);
   for (const [name, type] of types) {
     if (type.kind === "type") add(name, type);
     else if (type.kind === "struct") addRecord(name, type);

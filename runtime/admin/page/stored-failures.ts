@@ -23,7 +23,7 @@ export class StoredFailures {
   /** Rejects with the errors of the connection. */
   async refresh(): Promise<void> {
     const [jobs, timers] = await Promise.all([
-      this.#connection.get<{ jobs: FailedJob[]; hasMore: boolean }>(`/api/jobs?failed&limit=${ITEMS_MAX}`),
+      this.#connection.get<{ jobs: FailedJob[]; hasMore: boolean }>(`/api/jobs?failed&iso-times&limit=${ITEMS_MAX}`),
       this.#connection.get<{ timers: FailedTimer[]; hasMore: boolean }>(`/api/timers?failed&limit=${ITEMS_MAX}`),
     ]);
     this.#show("jobs", jobs.jobs.map(ofJob), jobs.hasMore);

@@ -204,7 +204,7 @@ export interface StateJson {
   keyText(table: string, index: string | undefined, row: object): string;
   /** Reads the first parts of a key, or all. A number or a boolean may also be a string, and a time may be in ISO 8601. */
   readKey(table: string, index: string | undefined, text: string): readonly unknown[];
-  jobText(job: JobSummary): string;
+  jobText(job: JobSummary, options?: { readonly hasIsoTimes: boolean }): string;
   timerText(timer: TimerSummary): string;
 }
 
