@@ -83,15 +83,22 @@ test("a failure replaces an earlier success, and no commit excuses it", async ()
 test("the cheapest checks come first, and short test files share a process", () => {
   const times = { "test/long.test.ts": 500, build: 30, "test/b.test.ts": 2, "test/a.test.ts": 1 };
   write(".git/times.json", JSON.stringify(times));
-  const run = open(Object.keys(times).map((name) => ({ name, inputs: "everything", needs: ["install"] })));
+  const run = open(Object.keys(times).map((name) => ({ name, inputs: "everything" })));
   expect(run.planOf(run.stale())).toMatchObject({
-    alone: ["install"],
+    alone: [],
     together: [
       expect.stringMatching(/ test.a.test.ts test.b.test.ts$/),
       "build",
       expect.stringMatching(/run test.long.test.ts$/),
     ],
   });
+});
+
+test("an install runs once, before the checks that need it", async () => {
+  const installed = join(folder, ".git/installed");
+  const needs = [`mkdir ${installed}`];
+  const run = open(["-d", "-e"].map((flag) => ({ name: `test ${flag} ${installed}`, inputs: "everything", needs })));
+  expect(await runStale(run)).toBe(0);
 });
 
 test("vitest's result is recorded for each test file", async () => {

@@ -40,22 +40,24 @@ export class CheckRun {
   /** Keeps the order of the checks, except that short test files share a process, which saves loading their modules again. */
   planOf(checks: readonly Check[]): Plan {
     const together: Step[] = [];
+    const needs = new Map<Step, readonly Step[]>();
     let batch: { readonly index: number; seconds: number } | undefined;
     for (const check of checks) {
-      if (!isTestFile(check.name)) {
-        together.push(check.name);
+      if (!isTestFile(check.name) || check.needs?.length) {
+        const step = isTestFile(check.name) ? `${VITEST} ${check.name}` : check.name;
+        together.push(step);
+        needs.set(step, check.needs ?? []);
         continue;
       }
       const seconds = Math.max(1, this.record.secondsOf(check.name) ?? UNKNOWN_SECONDS);
-      if (batch === undefined || batch.seconds + seconds > BATCH_SECONDS) {
+      if (batch === undefined || batch.seconds + seconds > (batch.index === 0 ? FIRST_BATCH_SECONDS : BATCH_SECONDS)) {
         batch = { index: together.length, seconds: 0 };
-        // Unlike the flag, the variable also overrides the setting of each project.
-        together.push("VITEST_MAX_WORKERS=1 npx vitest run");
+        together.push(VITEST);
       }
       batch.seconds += seconds;
       together[batch.index] += ` ${check.name}`;
     }
-    return { alone: [...new Set(checks.flatMap(({ needs = [] }) => needs))], together, width: WIDTH };
+    return { alone: [], together, needs, width: WIDTH };
   }
 
   /** Returns the exit code. The record is saved after each step, so `changed` continues an interrupted run. */
@@ -102,5 +104,9 @@ export function bringUpToDate(script: "codegen" | "build"): void {
 
 /** Tests often wait for a timer or a program, so one step more than processors keeps them all busy. */
 const WIDTH = availableParallelism() + 1;
+/** Unlike the flag, the variable also overrides the setting of each project. */
+const VITEST = "VITEST_MAX_WORKERS=1 npx vitest run";
 const BATCH_SECONDS = 120;
+/** A step prints at its end, and the first result should come soon. */
+const FIRST_BATCH_SECONDS = 15;
 const UNKNOWN_SECONDS = 15;

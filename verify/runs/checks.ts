@@ -6,7 +6,7 @@ export interface Check {
   /** A command, or the path of a test file. */
   readonly name: string;
   readonly inputs: Inputs;
-  /** Commands that install something for it. Each runs once, before all checks. */
+  /** Commands that install something for it. Each runs once. */
   readonly needs?: readonly Step[];
 }
 

@@ -29,12 +29,17 @@ export interface Plan {
   readonly alone: readonly Step[];
   /** Steps that use one processor each. They begin in this order. */
   readonly together: readonly Step[];
+  /** The steps that install something for one of those. Each runs once, just before the first step that needs it. */
+  readonly needs?: ReadonlyMap<Step, readonly Step[]>;
   /** How many of those run at once. Default: one for each processor. */
   readonly width?: number;
 }
 
 /** Runs all steps, also after one has failed, so that one run shows every failure. Returns the exit code. */
-export async function runPlan({ alone, together, width }: Plan, onEnd?: (result: Result) => void): Promise<number> {
+export async function runPlan(
+  { alone, together, needs, width }: Plan,
+  onEnd?: (result: Result) => void,
+): Promise<number> {
   const results: Result[] = [];
   const run = async (step: Step, prints: Printing) => {
     const result = await runStep(step, prints);
@@ -43,7 +48,15 @@ export async function runPlan({ alone, together, width }: Plan, onEnd?: (result:
   };
   for (const step of alone) await run(step, "at once");
   const queue = [...together];
-  await inParallel(() => queue.shift(), run, width);
+  const installs = new Map<Step, Promise<void>>();
+  const runWithNeeds = async (step: Step, prints: Printing) => {
+    for (const needed of needs?.get(step) ?? []) {
+      if (!installs.has(needed)) installs.set(needed, run(needed, prints));
+      await installs.get(needed);
+    }
+    await run(step, prints);
+  };
+  await inParallel(() => queue.shift(), runWithNeeds, width);
   console.log(`\n${summary(results)}`);
   return results.every(({ hasPassed }) => hasPassed) ? 0 : 1;
 }
