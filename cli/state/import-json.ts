@@ -46,6 +46,9 @@ export function importedJson(json: unknown, root: JsonShape, table: TableShape, 
         const hasFallback = table.isShortForm && isNullAbsent && !isOptional && versions.removed === undefined;
         if (hasFallback && object[name] === null)
           throw errorAt(`${path}.${name}`, "is null, and the field needs a value");
+        // An export from before the field lacks it rightly, so this cannot be refused.
+        if (hasFallback && !Object.hasOwn(object, name))
+          rules.warn(`a row without ${name} gets its fallback, even if the stored row has another value`);
       }
     },
   };

@@ -22,7 +22,7 @@ export interface TimeRules extends TimeOptions {
 export function timeOfText(text: string, { unit }: TimeAnnotation, options: TimeOptions): bigint {
   const time = parseIsoTime(text);
   if (time !== undefined && (time.hasOffset || options.isUtc)) return inUnit(time.nanoseconds, unit, text, options);
-  const otherwise = time === undefined ? "" : ", or give --utc if it is in UTC";
+  const otherwise = time === undefined ? ", and check that the day exists" : ", or give --utc if it is in UTC";
   throw new ValueError(`${shown(text)} is not an unambiguous time: ${ISO_ADVICE}${otherwise}`);
 }
 
@@ -58,6 +58,7 @@ function checkPlausible(number: string, { unit, isInferred }: TimeAnnotation, { 
 function likelierMeaning(number: string, own: TimeUnit): string | undefined {
   if (/^\d{5}(?:\.|$)/.test(number)) return "a spreadsheet's number for a day: give --time-unit days";
   if (COMPACT_DATE.test(number)) return `a date without separators: ${ISO_ADVICE}`;
+  if (/^(?:19|20)\d\d$/.test(number)) return `a year: ${ISO_ADVICE}`;
   const value = Number(number);
   const unit = TIME_UNITS.find((candidate) => {
     const seconds = (value * Number(NANOSECONDS_IN[candidate])) / 1e9;
@@ -84,5 +85,5 @@ const UNIT_NAMES = { s: "seconds", ms: "milliseconds", us: "microseconds", ns: "
 /** From 1979 to 2100. This excludes the usual values for "never", such as the year 9999 and 2^53 - 1, in every unit. */
 const USUAL_SECONDS = { min: 3e8, max: 4.11e9 };
 const DAY_OF_1970 = 25_569;
-const COMPACT_DATE = /^(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])(?:[0-2]\d[0-5]\d[0-5]\d)?$/;
+const COMPACT_DATE = /^(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])(?:[0-2]\d(?:[0-5]\d){1,2})?$/;
 const ISO_ADVICE = "write it with its offset, like 2026-01-31T09:30:00Z or 2026-01-31 10:30+01:00";

@@ -124,8 +124,9 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
   const lines = Array.from(texts, (text): AdminCommandLine => ({ name: `the ${noun} ${JSON.parse(text)}`, text }));
   // An ordered queue is cancelled from its end. Otherwise each next job would start, or be combined under a new id.
   if (type !== undefined && action === "cancel") lines.reverse();
+  const path = `api/${list}/${action}?`;
   try {
-    await orders.sendAll(`api/${list}/${action}?`, lines, output);
+    await (usesList ? sendUpToRefusal(orders, path, lines, output) : orders.sendAll(path, lines, output));
   } catch (error) {
     if (!(error instanceof RefusedLine)) throw error;
     output.printError(escaped(error.message));
@@ -142,6 +143,22 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
   const problem = `${countText(missed, noun)} not found, or in a state that --${action} does not apply to`;
   output.printError(`${problem}: hawser ${command} URL, without --${action}, shows the ${list} and their states`);
   return 1;
+}
+
+/** A refusal undoes its whole batch. Without the lines before it, a retry of more jobs than fit would never retry any. */
+async function sendUpToRefusal(
+  commands: AdminCommands,
+  path: string,
+  lines: readonly AdminCommandLine[],
+  output: CommandOutput,
+): Promise<void> {
+  try {
+    await commands.sendAll(path, lines, output);
+  } catch (error) {
+    if (!(error instanceof RefusedLine) || error.line === undefined) throw error;
+    await commands.sendAll(path, lines.slice(commands.doneCount, lines.indexOf(error.line)), output);
+    throw new RefusedLine(`${error.message}. Then repeat this command for the rest`, undefined);
+  }
 }
 
 async function changePause(

@@ -47,6 +47,7 @@ Options:
   --skip-column NAME  leaves this column of a CSV file out. Give it once for each
   --raw               CSV for programs: no byte order mark, no "$version", no apostrophes against spreadsheets
   --dialect NAME      who wrote the file: spreadsheet, raw, or postgres-text for the default format of COPY
+  --null TEXT         reads raw CSV in which TEXT stands for no value, such as '\\N' or NULL
   --escape-text       prints CSV with escapes for the texts that a spreadsheet would still change, such as a CRLF
 ${stateUsage}
 
@@ -121,7 +122,7 @@ function csvOptionsOf(values: Values, isCsv: boolean): CsvOptions | undefined {
     return void refuseOptions(
       "rows",
       values,
-      ["raw", "delimiter", "decimal", "skip-column", "dialect", "escape-text"],
+      ["raw", "delimiter", "decimal", "skip-column", "dialect", "null", "escape-text"],
       "without --csv",
     );
   const { decimal, raw } = values;
@@ -131,12 +132,14 @@ function csvOptionsOf(values: Values, isCsv: boolean): CsvOptions | undefined {
   if (decimal !== undefined && decimal !== "." && decimal !== ",")
     throw usageError("rows", "--decimal must be a point or a comma");
   const dialect = choiceOf("dialect", values.dialect, DIALECTS);
+  if (dialect !== undefined && dialect !== "raw") refuseOptions("rows", values, ["null"], `with --dialect ${dialect}`);
   if (raw) refuseOptions("rows", values, ["escape-text"], "with --raw");
   if (dialect === "spreadsheet") refuseOptions("rows", values, ["raw"], "with --dialect spreadsheet");
   return {
     delimiter,
     decimal,
-    isRaw: raw,
+    isRaw: raw || values.null !== undefined,
+    nullText: values.null,
     dialect,
     skipped: values["skip-column"],
     escapesText: values["escape-text"],
@@ -210,6 +213,7 @@ const IMPORT_OPTIONS = [
   "utc",
   "truncate-times",
   "dialect",
+  "null",
 ];
 const CSV_OPTIONS = ["csv", "raw", "delimiter", "decimal"];
 
@@ -234,6 +238,7 @@ const OPTIONS = {
   utc: { type: "boolean" },
   "truncate-times": { type: "boolean" },
   dialect: { type: "string" },
+  null: { type: "string" },
   delete: { type: "boolean" },
   csv: { type: "boolean" },
   raw: { type: "boolean" },

@@ -53,7 +53,14 @@ export function settingNear(variable: string): SettingName | undefined {
   const isMistyped = ([own, name]: [string, SettingName]) =>
     own.length >= MISTYPED_LENGTH_MIN &&
     (isOneSlipApart(stem, own) || isOneSlipApart(variable, settingOf(name).variable));
-  return STEMS.get(stem) ?? [...STEMS].find(isMistyped)?.[1];
+  return STEMS.get(stem) ?? [...STEMS].find(isMistyped)?.[1] ?? RESTRICTIONS.find((name) => hasWordsOf(name, variable));
+}
+
+/** Whether a variable begins like a setting and has all its words, in any order and perhaps among others. */
+function hasWordsOf(name: SettingName, variable: string): boolean {
+  const given = variable.toUpperCase().split("_");
+  const words = settingOf(name).variable.split("_");
+  return words.includes(given[0] ?? "") && words.every((word) => given.includes(word));
 }
 
 /** A name without its case and separators, and without the words that people add or leave out. */
@@ -91,6 +98,8 @@ const STEMS: ReadonlyMap<string, SettingName> = new Map<string, SettingName>([
   ["HTTPPORT", "httpPort"],
   ["IDEMPOTENCYTTL", "idempotencyKeptMs"],
 ]);
+/** A server that misses one of these settings admits more callers. */
+const RESTRICTIONS: readonly SettingName[] = ["adminLocalOnly", "httpJwtRequire", "httpJwtProviders"];
 /** These belong to an etcd on the same machine, and to Kubernetes if it has a service with the name hawser. */
 const OF_OTHERS = /^(ETCD_(NAME|ID|DIR|PATH)|HAWSER_PORT)$/;
 /** Shorter names are one typo away from other words: DATA from DATE. */

@@ -64,7 +64,9 @@ export class ServiceInspection implements Inspection {
   }
 
   jobTypes(): readonly string[] {
-    return this.#database.definition.flows.filter(({ kind }) => kind === "work").map(({ ask }) => ask);
+    // A definition that was read from a store has a catalog, but no flows.
+    const layouts = this.#database.definition.catalog?.layouts ?? [];
+    return [...new Set(layouts.filter(({ kind }) => kind === "work").map(({ name }) => name))].sort();
   }
 
   jobs({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<JobSummary> {

@@ -123,7 +123,7 @@ function jobLoss(loss: Loss, rollback: Rollback, family: JobFamily, isReported: 
   const advice = isReported
     ? "repair the migration so that it can end"
     : family === "work"
-      ? `wait ${UNTIL_ENDED}, or cancel them ${isUndo ? "with hawser jobs" : "in versionChanged"}`
+      ? `wait ${UNTIL_ENDED}, or cancel them ${isUndo ? "" : "in versionChanged or "}with hawser jobs`
       : "the job has run, and cancelling it discards its result, so fix its handler done and retry it";
   return mayAccept
     ? `would lose a value in version ${version} of the schema: ${advice}; ${ACCEPT_LOSS}`
@@ -149,7 +149,7 @@ function timerProblem(
   const isNewType = (timer.since ?? 1) > version;
   if (!isNewType && sinceOfKey(timer, name) <= version) return undefined;
   const what = isNewType ? "is of a type" : "has a value in its key";
-  return `${what} that version ${version} of the schema lacks: cancel such timers ${isUndo ? "with hawser timers" : "in versionChanged"}`;
+  return `${what} that version ${version} of the schema lacks: cancel such timers ${isUndo ? "" : "in versionChanged or "}with hawser timers`;
 }
 
 function keyProblems(

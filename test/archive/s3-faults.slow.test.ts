@@ -7,10 +7,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import * as sdk from "@aws-sdk/client-s3";
-import { limits } from "hawser/server";
+import { limits, startServer } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { cleanup } from "../support/admin-stage.ts";
+import { Notebook } from "../support/notebook.ts";
 import { order } from "../support/operator-stage.ts";
 import { describeWithS3, type S3Server, s3Server } from "../support/s3-server.ts";
 import { until } from "../support/until.ts";
@@ -238,6 +240,16 @@ describeWithS3("behind a faulty proxy", (kind) => {
     await archive.write("chain/part", { type: "BackupPart", bytes: bytes.subarray(0, 1_000) });
     fault = slowly;
     expect((await archive.read("chain/part", "BackupPart")).bytes).toHaveLength(1_000);
+  });
+
+  test("a missing bucket is a problem before the first command, until it exists", async () => {
+    const continuousBackup = { to: `s3://later/shop?endpoint=http://127.0.0.1:${s3.port}` };
+    const place = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine() };
+    await using server = await startServer({ ...place, stateMachine: new Notebook(), continuousBackup });
+    await expect.poll(() => server.status().continuousBackup?.problem).toContain("NoSuchBucket");
+    expect(server.status().appliedIndex).toBe(0);
+    await admin.send(new sdk.CreateBucketCommand({ Bucket: "later" }));
+    await expect.poll(() => server.status().continuousBackup).toBeUndefined();
   });
 
   test("a key that may not read is no failure of the backup, but a warning", async () => {

@@ -80,7 +80,7 @@ describe("a pause", () => {
       const office = await startPostOffice(withJobs(), { directory });
       const hawserJobs = await operatorOf(office);
       expect((await hawserJobs("--pause --type Mail")).stdout).toBe("Mail was already paused\n");
-      await expect(office.server.upgrade({ logFormat: 3 })).rejects.toThrow("--resume --type Mail first");
+      await expect(office.server.upgrade({ logFormat: 3 })).rejects.toThrow("paused (Mail)");
       await hawserJobs("--resume --type Mail");
       await office.server.upgrade({ logFormat: 3 });
       const refusal = { exitCode: 1, stderr: expect.stringContaining("--log-format 4") };
@@ -100,6 +100,33 @@ test("jobs are listed and cancelled by type, also in an ordered queue that combi
   expect(JSON.parse((await hawserJobs("--type Sms")).stdout)).toMatchObject({ workId: 601, state: "queued" });
   expect(await hawserJobs("--cancel --type Mail")).toMatchObject({ exitCode: 0, stdout: "601 jobs cancelled\n" });
   expect(office.jobs()).toEqual(["601 waiting"]);
+  await office.stop();
+  expect(JSON.parse((await runHawser(["jobs", office.directory, "--type", "Sms"])).stdout).workId).toBe(601);
+});
+
+test("a retry of more failed jobs than fit retries those that do", async () => {
+  const office = await startPostOffice(withJobs(), { limits: { workPendingMax: 2 } });
+  const hawserJobs = await operatorOf(office);
+  const worker = await workerKinds.native(office);
+  for (const workId of [1, 2, 3]) {
+    await office.run(adding(1, mail("a")));
+    (await worker.next()).fail("down");
+    await expect.poll(office.jobs).toContain(`${workId} failed`);
+  }
+  expect(await hawserJobs("--retry --failed --type Mail")).toMatchObject({
+    exitCode: 1,
+    stdout: "2 jobs retried\n",
+    stderr: expect.stringContaining("repeat this command"),
+  });
+});
+
+test("tables that an ordered queue has filled name its jobs", async () => {
+  const { run, server } = await startPostOffice(withJobs(), { limits: { tablesBytesMax: 1_000 } });
+  const fill = async () => {
+    for (;;) await run(({ work }) => work.inOrder("x", mail("a")));
+  };
+  await expect(fill()).rejects.toThrow("jobs in ordered queues count as rows");
+  expect(problemsOf(server.problemFacts())[0]?.text).toContain("jobs in ordered queues count as rows");
 });
 
 test("a mistaken command about a type changes nothing", async () => {
@@ -107,8 +134,8 @@ test("a mistaken command about a type changes nothing", async () => {
   const hawserJobs = await operatorOf(office);
   await office.run(({ work }) => work.add(mail("later"), { delayMs: 600_000 }));
   for (const [line, problem] of Object.entries({
-    "--pause --type mail": "It has Sms, Mail",
-    "--cancel --type mail": "It has Sms, Mail",
+    "--pause --type mail": "It has Mail, Sms",
+    "--cancel --type mail": "It has Mail, Sms",
     "--cancel --type=": 'no job type ""',
     "--pause Mail": "write --pause --type TYPE",
     "--cancel --type Sms --type Mail": "takes one job type",

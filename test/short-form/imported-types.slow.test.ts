@@ -154,6 +154,7 @@ test("a release changes neither what a blank cell means, nor which files can be 
   expect(await put('{"id":1,"at":0,"name":"a","prio":null}')).toMatchObject(refused("prio: is null"));
   expect(await put("id,other", "--csv")).toMatchObject(refused("which are at, id, name, prio."));
   expect(await stored()).toEqual([{ id: 1, at: MS, name: "a", prio: 9 }]);
+  expect((await put(`{"id":1,"at":${MS},"name":"a"}`)).stderr).toContain("a row without prio gets its fallback");
 });
 
 test.skipIf(findPostgres() === undefined && process.env["CI"] === undefined)(
@@ -170,10 +171,11 @@ test.skipIf(findPostgres() === undefined && process.env["CI"] === undefined)(
       for (const [sql, option] of [
         ["copy things to stdout (header)", "--dialect postgres-text"],
         ["copy things to stdout (format csv, header)", "--raw"],
+        ["copy things to stdout (format csv, header, null '\\N')", "--null \\N"],
         ["select row_to_json(things) from things", undefined],
       ] as const) {
         const { put, stored } = await start(form);
-        if (option) expect(await put(psql(sql), "--csv")).toMatchObject(refused(option));
+        if (option) expect(await put(psql(sql), "--csv")).toMatchObject(refused(option.replace("\\N", "'\\N'")));
         expect(await put(psql(sql), ...(option ? ["--csv", ...option.split(" ")] : []))).toMatchObject(DONE);
         expect(await stored()).toEqual([fullRow, { id: 2 }]);
       }

@@ -49,6 +49,8 @@ test.each<[unknown, TimeOptions, number | string]>([
   [46023, {}, "--time-unit days"],
   [46053.3958333333, { unit: "days" }, MS],
   [20260131, {}, "a date without separators"],
+  [202601310930, {}, "a date without separators"],
+  [2026, {}, "a year"],
   [MS / 1000, {}, "--time-unit s"],
   [MS * 1000, {}, "--time-unit us"],
   [MS / 1000 + 0.25, { unit: "s" }, MS + 250],

@@ -90,6 +90,8 @@ describe("a near miss", () => {
     ["HTTP_JWT_PROVIDER", "providers.json", "auth0"],
     ["HTTP_JWT_PROVIDERS_FILE", import.meta.filename, "https://example.com/keys.json"],
     ["ADMIN_LOCALONLY", "1", "0"],
+    ["ADMIN_ONLY_LOCAL", "1", "0"],
+    ["HTTP_JWT_REQUIRE_CLAIMS", "!act", "true"],
     ["ADMIN_LOCAL", "true", "de"],
   ])("%s is refused if its value would restrict access", (name, restricting, harmless) => {
     expect(() => read({ [name]: restricting })).toThrow(`${name} is not a setting`);

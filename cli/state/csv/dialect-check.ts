@@ -3,6 +3,7 @@ import { LineError } from "../text-lines.ts";
 import { shown } from "../value-error.ts";
 import type { Column } from "./columns.ts";
 import type { Layout } from "./dialect.ts";
+import { NULL_OPTION } from "./dialect.ts";
 import type { Place } from "./header.ts";
 import { hasOnlyCopyEscapes } from "./postgres.ts";
 import type { CsvRecord } from "./records.ts";
@@ -36,8 +37,11 @@ export class DialectCheck {
     const cell = cells[at] ?? "";
     const isQuoted = quoted.has(at);
     const doubt = (problem: string) => new LineError(line, problem, `${at + 1} (${column.name})`);
-    if (cell === "\\N" && !isQuoted && (this.#isTabSeparated || dialect !== "raw"))
-      throw doubt(`\\N is NULL ${this.#copyTextAdvice()}`);
+    if (cell === "\\N" && !isQuoted) {
+      if (this.#isTabSeparated) throw doubt(`\\N is NULL ${this.#copyTextAdvice()}`);
+      if (dialect !== "raw")
+        throw doubt(`\\N may stand for NULL: give ${NULL_OPTION} if it does. If it is a text, ${RAW_ADVICE}`);
+    }
     const hasBackslash = cell.includes("\\");
     const isText = column.kind === "text";
     if (hasBackslash && !hasOnlyCopyEscapes(cell)) this.#canBeCopyText = false;

@@ -47,7 +47,7 @@ interface Split {
 
 /** The library's line count is not used, because it counts a CRLF within a cell as two lines. */
 function splitCsv(text: string, line: number, layout: Layout, isLast: boolean): Split {
-  const { delimiter, isPadded, dialect } = layout;
+  const { delimiter, isPadded, dialect, nullText = "" } = layout;
   const split: Split = { records: [], length: 0, nextLine: line };
   const bytes = Buffer.from(text);
   let start = 0;
@@ -63,8 +63,9 @@ function splitCsv(text: string, line: number, layout: Layout, isLast: boolean): 
         const source = bytes.toString("utf8", start, end);
         const quoted = source.includes('"') ? quotedCells(source, given, layout, split.nextLine) : NONE;
         const isRaw = dialect === "raw";
-        const cells = given.map((cell, at) => (cell !== "" || (isRaw && quoted.has(at)) ? cell : undefined));
-        if (cells.some((cell) => (isRaw ? cell !== undefined : cell?.trim())))
+        const cells = given.map((cell, at) => (cell !== nullText || (isRaw && quoted.has(at)) ? cell : undefined));
+        const isBlankLine = /^[\r\n]*$/.test(source);
+        if (!isBlankLine && cells.some((cell) => (isRaw ? cell !== undefined : cell?.trim())))
           split.records.push({ line: split.nextLine, cells, quoted });
         split.nextLine += quoted.size === 0 ? 1 : (source.match(/\r\n?|\n/g)?.length ?? 0);
         split.length += source.length;

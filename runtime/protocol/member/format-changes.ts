@@ -70,8 +70,9 @@ export function rollbackRefusal(member: MemberContext, format: LogFormat, notes:
 
 function pauseProblem({ replicated }: MemberContext, format: LogFormat): string | undefined {
   if (format > 3 || replicated.service.format <= 3) return undefined;
-  const [paused] = replicated.work.paused;
-  return paused && `the job type ${paused} is paused: run hawser jobs URL --resume --type ${paused} first`;
+  const paused = [...replicated.work.paused].join(", ");
+  if (paused === "") return undefined;
+  return `job types are paused (${paused}): run hawser jobs URL --resume --type TYPE while the service runs without LOG_FORMAT_MAX`;
 }
 
 function rollbackProblem(

@@ -63,6 +63,13 @@ export const limits: ReplicatedLimits = new ReplicatedLimits();
 /** The advice to an operator when the heap is full. */
 export const RAISE_HEAP = "give the server a larger heap with node --max-old-space-size=MIB";
 
+/** An addition to the advice for full tables, because an operator does not find these rows in any table. */
+export function queuedJobsAdvice(count = 0): string {
+  return count === 0
+    ? ""
+    : `. ${count} jobs in ordered queues count as rows: let them run, or cancel them with hawser jobs`;
+}
+
 /** Says why a snapshot is refused. */
 export function tooLargeFor(heapBytes: number): string {
   return `the stored state does not fit into Node's heap of ${Math.round(heapBytes / MiB)} MiB: ${RAISE_HEAP}`;

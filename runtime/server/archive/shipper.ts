@@ -8,6 +8,7 @@ import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { limits } from "../limits.ts";
 import type { Archive } from "./archive.ts";
+import { ArchiveProbe } from "./archive-probe.ts";
 import { ArchiveKeeper, type KeepingMember } from "./keeper.ts";
 import { type Chain, chainOf, logPath, type Point, partPath, partPathsOf, snapshotPath } from "./names.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
@@ -43,6 +44,8 @@ export class Shipper {
   /** Set while the member leads. */
   #writer: string | undefined;
   #keeper: ArchiveKeeper | undefined;
+  /** Set while the member leads an empty store. */
+  #probe: ArchiveProbe | undefined;
   /** The time of the store's first entry, if this process has seen it being made, and has stored no chain since. */
   #newStoreUnixMs: number | undefined;
   /** The writer whose store is known to continue the archive. */
@@ -58,6 +61,7 @@ export class Shipper {
   }
 
   get status(): ContinuousBackupStatus | undefined {
+    if (this.#probe?.problem !== undefined) return { ageMs: 0, problem: this.#probe.problem };
     const [status, warnings = []] = [this.#core.status(performance.now()), this.#keeper?.warnings];
     return status && { ...status, ...(warnings.length > 0 && { warnings }) };
   }
@@ -92,6 +96,11 @@ export class Shipper {
   setLeading(leads: boolean): void {
     const { appliedIndex, service } = this.#member.replicated;
     const isLeading = leads && appliedIndex > 0;
+    if (leads && !isLeading) this.#probe ??= new ArchiveProbe(this.#archive);
+    else {
+      this.#probe?.end();
+      this.#probe = undefined;
+    }
     if (isLeading && service.isRetired) {
       this.#step({ type: "stop" });
       return;

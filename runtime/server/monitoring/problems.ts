@@ -2,7 +2,7 @@
  * The one list of a member's problems. `hawser status`, `/readyz`, the admin page and the metric `status.problems` all show
  * it. To add a problem, add a rule here and a row to docs/operating/problems.md.
  */
-import { RAISE_HEAP } from "../../protocol/replicated/limits.ts";
+import { queuedJobsAdvice, RAISE_HEAP } from "../../protocol/replicated/limits.ts";
 import { roughDuration } from "../../protocol/shared/rough-duration.ts";
 import { STORAGE_FULL } from "../../protocol/shared/storage-full.ts";
 import type { BackupWarning } from "../archive/warnings.ts";
@@ -26,6 +26,7 @@ export interface ProblemFacts extends ServerStatus {
   readonly reachedLimits?: readonly ReachedLimit[];
   readonly strandedJobs?: readonly StrandedJobs[];
   readonly pausedJobTypes?: readonly string[];
+  readonly queuedJobs?: number | undefined;
   readonly failedJobs?: number | undefined;
   readonly failedTimers?: number | undefined;
   readonly hasSnapshotFailed?: boolean;
@@ -168,10 +169,11 @@ function clockProblem({ timeAheadMs }: ServerStatus): string | undefined {
 }
 
 function full(part: ReachedLimit["part"], text: string): Rule["find"] {
-  return ({ reachedLimits = [] }) =>
+  return ({ reachedLimits = [], queuedJobs }) =>
     reachedLimits
       .filter((reached) => reached.part === part)
-      .map(({ limit, isHeap }) => `${text}, or ${isHeap ? RAISE_HEAP : `raise limits.${limit}`}`);
+      .map(({ limit, isHeap }) => `${text}, or ${isHeap ? RAISE_HEAP : `raise limits.${limit}`}`)
+      .map((advice) => (part === "tables" ? advice + queuedJobsAdvice(queuedJobs) : advice));
 }
 
 function storageProblem({ storage }: ProblemFacts): string | undefined {
