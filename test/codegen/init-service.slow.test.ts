@@ -108,7 +108,7 @@ test("its copy of hawser begins a protocol alone, which passes its tests in each
   expect(begun).toMatchObject({ status: 0, stderr: "" });
   expect(begun.stdout).toContain("npm install && npm test\n  npm run test:python\n  npm run test:go\n");
   expect(readdirSync(protocol).sort().join(" ")).toBe(
-    ".gitignore README.md go package.json python schema.yaml src tsconfig.json vendor",
+    ".gitignore README.md go package.json pnpm-workspace.yaml python schema.yaml src tsconfig.json vendor",
   );
   install(protocol);
   mkdirSync(join(protocol, "dist"));

@@ -123,7 +123,7 @@ const notInKsy: readonly { readonly subjects: RegExp; readonly ids: RegExp }[] =
   { subjects: /^words_/, ids: /\.(?:text|end)\/length|\.numbers\/count/ },
   { subjects: /^(?:zraft_v1_server|shop_v1|signed_v1)/, ids: /\.(?:leaderId|note|name)\/utf8/ },
   {
-    subjects: /^zraft_v[2-4]_server/,
+    subjects: /^zraft_v[2-9]_server/,
     ids: /(?:serverTime|firstIndex|(?<!WatchAnswer\.|WatchesCurrent\.|WorkRequest\.)logIndex)\/safe/,
   },
   {
@@ -131,7 +131,7 @@ const notInKsy: readonly { readonly subjects: RegExp; readonly ids: RegExp }[] =
     ids: /\.(?:lowestPendingRequestId|owedGap|restoreIndex|firstIndex|until|failedCount|uncertainUpTo)\/safe/,
   },
   {
-    subjects: /^hawserlog_v[23]_(?:log|store)/,
+    subjects: /^hawserlog_v[2-9]_(?:log|store)/,
     ids: /LogEntry\.epoch\/(?:range|safe)|\.(?:divergedIndex|refusedIndex|concurrency)\/safe/,
   },
   { subjects: /^signed_/, ids: /^one\.Flags\.number\/(?:range|not|safe)/ },

@@ -79,14 +79,14 @@ export const clusterMutations: readonly Mutation[] = [
     ...query,
     name: "retired-follower-answers",
     doc: "a follower answers from a store that the service has left",
-    original: "service.isRetired || ",
+    original: "!service.isRetired && ",
     mutated: "",
   },
   {
     ...query,
     name: "unable-follower-answers",
     doc: "a follower answers with code that lacks the active version",
-    original: " || changes.lacksVersion",
+    original: " && !changes.lacksVersion",
     mutated: "",
   },
 ];

@@ -376,9 +376,7 @@ static bool wire_same_float(double one, double other) {
 }
 
 /** NaN and the infinities have all bits of the exponent set. */
-static inline bool wire_is_finite(double value) {
-  return (wire_bits64(value) >> 52 & 0x7ff) != 0x7ff;
-}
+static inline bool wire_is_finite(double value) { return (wire_bits64(value) >> 52 & 0x7ff) != 0x7ff; }
 
 /** Counts the code points of a text in UTF-8. */
 static inline uint64_t wire_characters(const void *data, size_t size) {
