@@ -144,10 +144,11 @@ describe("a member that loads its state", () => {
     };
     let application: Application | undefined;
     let isBehind = false;
+    const missed: Parameters<Application["onEntry"]>[0][] = [];
     const begin = following.start.bind(following);
     following.start = (given) => {
       application = given;
-      return begin({ ...given, onEntry: (entry) => (isBehind ? undefined : given.onEntry(entry)) });
+      return begin({ ...given, onEntry: (entry) => (isBehind ? void missed.push(entry) : given.onEntry(entry)) });
     };
     const stateMachine = members();
     const leader = await start(guarded, { engine: leading, stateMachine: members() });
@@ -179,6 +180,9 @@ describe("a member that loads its state", () => {
     const meanwhile = await follower.call("ann.clerk", "queries/Who");
     rest.resolve();
     await loaded;
+    // As a real engine would. A member that stays behind cannot confirm a refusal, and answers 503.
+    isBehind = false;
+    for (const entry of missed) if (entry.index > saved.index) application?.onEntry(entry);
     expect(later(meanwhile)).toEqual([503, true]);
     expect(await max.next()).toMatchObject({ status: 403 });
     await leader.order(note("a", "", "new"));
