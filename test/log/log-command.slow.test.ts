@@ -34,6 +34,7 @@ import { runCommand } from "../../cli/command.ts";
 import { logCommand } from "../../cli/store/log.ts";
 import { plain } from "../../codegen/paint.ts";
 import { encodeCommandMessage, encodeSnapshotMessage } from "../../examples/counter/generated/codec.ts";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { administer, base64, describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
@@ -76,7 +77,7 @@ describe("of a data directory", () => {
         expect.stringMatching(
           new RegExp(` Limits values={(\\w+: \\d+(, )?)+} storeId="${server.status().identity?.storeId}"$`),
         ),
-        expect.stringMatching(/ Format format=3$/),
+        expect.stringMatching(new RegExp(` Format format=${newestLogFormat}$`)),
         expect.stringMatching(/ BeginAttempts .* room=1 workIds=\[\] offers=\["job"\]$/),
         expect.stringMatching(/ ExtendWork .* workId=1 attempt=1 timeoutMs=9000$/),
         expect.stringMatching(/ FinishWork .* workId=1 attempt=1 outcome="Done" text="paid"$/),

@@ -43,7 +43,7 @@ function bundle(entry: string, last = ""): Promise<unknown> {
     format: "esm",
     platform: "node",
     conditions: ["hawser-source"],
-    external: ["ws"],
+    external: ["ws", "yaml"],
     logLevel: "error",
   });
 }

@@ -14,9 +14,12 @@ const sourcemap = process.sourceMapsEnabled && "inline";
 
 // Before Node 24 the hook runs in a thread of its own, which loads this file a second time. Each import then waits for
 // that thread, and a program takes twice as long to start.
-const isSynchronous = Number.parseInt(process.versions.node, 10) >= 24;
+const isInThread = import.meta.url.endsWith("?hook");
+// The processes of `hawser dev` have hooks of their own, which a synchronous one would overrule.
+const hasOwnHooks = /cli.dev.\w+-process/.test(process.argv[1] ?? "");
+const isSynchronous = Number.parseInt(process.versions.node, 10) >= 24 && !isInThread && !hasOwnHooks;
 if (isSynchronous) Module.registerHooks({ load });
-else if (!import.meta.url.endsWith("?hook")) Module.register(`${import.meta.url}?hook`);
+else if (!isInThread) Module.register(`${import.meta.url}?hook`);
 
 export function load(url, context, next) {
   // Vitest adds a query to the addresses of some files.
