@@ -41,6 +41,7 @@ const EDITS = tries(15);
 
 const schemas = [
   ...ownSchemas,
+  "test/codegen/value-limits.yaml",
   "examples/counter/counter.yaml",
   "examples/tickets/tickets.yaml",
   "bench/codec/schemas/batch.yaml",

@@ -11,6 +11,7 @@ import { ChildServer, freePort } from "../support/child-server.ts";
 import { readJournal } from "../support/journal.ts";
 import { runInPage } from "../support/page.ts";
 import { useRegistry } from "../support/registry.ts";
+import { fieldSteps } from "../transcript/field-steps.ts";
 import type { Story } from "./program.ts";
 
 /**
@@ -43,9 +44,25 @@ function bundle(entry: string, last = ""): Promise<unknown> {
     format: "esm",
     platform: "node",
     conditions: ["hawser-source"],
-    external: ["ws", "yaml"],
+    external: ["ws"],
     logLevel: "error",
   });
+}
+
+/** The replay of transcripts, with the types of fields as data, because a page cannot load a schema. */
+async function portableReplay(): Promise<string> {
+  const steps = JSON.stringify([...fieldSteps], ["kind", "value", "form"]);
+  const contents = `export const fieldSteps = new Map(${steps});`;
+  const outfile = join(directory, "replay.js");
+  await build({
+    entryPoints: [join(import.meta.dirname, "../transcript/client-replay.ts")],
+    outfile,
+    bundle: true,
+    format: "esm",
+    conditions: ["hawser-source"],
+    plugins: [{ name: "steps", setup: ({ onLoad }) => onLoad({ filter: /field-steps\.ts$/ }, () => ({ contents })) }],
+  });
+  return outfile;
 }
 
 async function inProcess<Result>(args: readonly string[], ...given: readonly string[]): Promise<Result> {
@@ -63,7 +80,7 @@ describeWithBrowser("in every runtime", () => {
   test("the client's conversations go as they are written", async () => {
     const folder = join(import.meta.dirname, "../transcript/client");
     const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));
-    const entry = join(folder, "../client-replay.ts");
+    const entry = await portableReplay();
     const replay = `replay(${JSON.stringify(texts)})`;
     await bundle(entry, `process.stdout.write(JSON.stringify(${replay}));`);
     for (const [name, args] of Object.entries(runtimes)) expect(await inProcess(args), name).toEqual(texts);

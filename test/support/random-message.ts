@@ -3,6 +3,7 @@ import { chosenBy, deciding, isAnnounced, type Known, knownAs, outerEntries } fr
 import { Nesting } from "../../codegen/interpret/nesting.ts";
 import { familyOf } from "../../codegen/interpret/read-frame.ts";
 import type { Value } from "../../codegen/interpret/value.ts";
+import { hasCharacters } from "../../codegen/model/characters.ts";
 import type { Values } from "../../codegen/model/conditions.ts";
 import { decodeText, encodeText, isUtf16 } from "../../codegen/model/encodings.ts";
 import {
@@ -261,11 +262,16 @@ export class RandomMessages {
     if (form === "ipv4") return this.bytes(4).join(".");
     if (form === "ipv6") return `2001:db8::${this.integer(1, 0xffff).toString(16)}`;
     const isFilled = fill !== undefined && extent.kind === "fixed";
-    const size = isFilled ? this.integer(0, extent.count) : this.#size(extent, checks, this.#usualMax.bytes, context);
+    // A text in ASCII has as many bytes as characters.
+    const lengths = [...checks, ...checks.map(({ characters }) => ({ length: characters }))];
+    const size = isFilled ? this.integer(0, extent.count) : this.#size(extent, lengths, this.#usualMax.bytes, context);
     for (;;) {
       const value = form === "bytes" ? this.bytes(size) : this.#text(size, encoding);
       const bytes = Buffer.from(typeof value === "string" ? (encodeText(value, encoding) ?? []) : value);
-      const isRefused = checks.some(({ not = [] }) => not.some((refused) => refused === value));
+      const isRefused = checks.some(
+        ({ not = [], characters }) =>
+          not.some((refused) => refused === value) || (characters && !hasCharacters(String(value), characters)),
+      );
       const isWide = isUtf16(encoding);
       const terminator = extent.kind === "stop" ? extent.byte : endsAtZero(step) ? 0 : undefined;
       const endsEarly =

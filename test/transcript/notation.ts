@@ -5,13 +5,7 @@
  * through the codec, so fields that the version lacks are missing. A result that is a frame of `work-extension.yaml` is
  * written like `Extend(workId=1,attempt=1,timeout=9000)`.
  */
-import { readFileSync } from "node:fs";
 import { parse as parseYaml } from "yaml";
-import { lowerSchema } from "../../codegen/model/lower.ts";
-import { baseOf, sequencesOf } from "../../codegen/model/measure.ts";
-import type { Step } from "../../codegen/model/model.ts";
-import { choiceOf } from "../../codegen/plan/frame-parts.ts";
-import { loadSchema } from "../../codegen/schema/load.ts";
 import {
   decodeClientMessage,
   decodeServerMessage,
@@ -22,6 +16,7 @@ import {
 import type { ClientMessage, History, Member, Position, ServerMessage } from "../../generated/protocol/messages.ts";
 import { decodeExtensionMessage, encodeExtensionMessage } from "../../generated/work-extension/codec.ts";
 import type { ExtensionMessage } from "../../generated/work-extension/messages.ts";
+import { fieldSteps } from "./field-steps.ts";
 
 /** Parses `CreateSession capabilities=resize:2 nonce=7` as the server receives it. */
 export function parseClientMessage(line: string, version: ProtocolVersion): ClientMessage {
@@ -175,19 +170,6 @@ function parseCase(text: string): unknown {
       return { type, leaderId: carried };
     default:
       return { type };
-  }
-}
-
-/** The type of each field, as `Message.field`, so that a new field needs no entry here. Lists and structs are written in YAML. */
-const fieldSteps = new Map(["messages", "work-extension"].flatMap((schema) => [...fieldStepsOf(schema)]));
-
-function* fieldStepsOf(schema: string): Generator<readonly [string, Step]> {
-  const loaded = loadSchema(readFileSync(new URL(`../../schema/${schema}.yaml`, import.meta.url), "utf8"), schema);
-  if (!loaded.ok) throw new Error(`schema/${schema}.yaml has errors`);
-  const { all } = lowerSchema(loaded.document);
-  for (const message of all.families.flatMap(({ frame }) => sequencesOf(choiceOf(frame)!))) {
-    for (const { name, step } of message.parts)
-      yield [`${message.type?.name}.${name}`, baseOf(step.kind === "optional" ? step.step : step, all)];
   }
 }
 
