@@ -15,6 +15,7 @@ import type { Family } from "../../codegen/model/model.ts";
 import { containsMessages } from "../../codegen/model/step-search.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { newestVersion } from "../../generated/protocol/versions.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
@@ -250,9 +251,10 @@ test("what is not in every version is said to be so", () => {
     documentOf(readFileSync(join(root, "schema/messages.yaml"), "utf8"), "messages.yaml"),
   );
   const rows = markdown.flatMap(({ rows }) => rows);
-  expect(rows).toContainEqual(["commitIndex", "–", "yes", "yes", "yes", "read as 0, and left out when writing"]);
-  expect(rows).toContainEqual(["retryAfter", "–", "yes", "yes", "yes", "absent, and left out when writing"]);
-  expect(rows).toContainEqual(["UnsupportedVersion", "–", "yes", "yes", "yes", ""]);
+  const sinceVersion2 = ["–", ...Array(newestVersion - 1).fill("yes")];
+  expect(rows).toContainEqual(["commitIndex", ...sinceVersion2, "read as 0, and left out when writing"]);
+  expect(rows).toContainEqual(["retryAfter", ...sinceVersion2, "absent, and left out when writing"]);
+  expect(rows).toContainEqual(["UnsupportedVersion", ...sinceVersion2, ""]);
   expect(rows).toContainEqual(["17 to 255 (0x11 to 0xff)", "free", "", ""]);
   expect(rows).toContainEqual([
     "Version 2",
@@ -312,6 +314,7 @@ test("the manual reads the file of the output model, and nothing else of the sch
     );
   });
   const allowed = [
+    "model/characters.ts",
     "model/checksums.ts",
     "model/conditions.ts",
     "model/encodings.ts",
@@ -358,7 +361,7 @@ test("flows name who sends what, in text and in pictures", () => {
     "  |<-----------------------|  correlationId",
     "  | or                     |",
     "  |             QueryError |",
-    "  |<-----------------------|  correlationId, in versions 2 to 4",
+    `  |<-----------------------|  correlationId, in versions 2 to ${newestVersion}`,
   ]);
   const drawings = [...elementsOf(html)].filter(({ tag }) => tag === "svg");
   expect(drawings.map(({ attributes }) => attributes["aria-label"])).toContain(

@@ -3,6 +3,7 @@ import type { ConsensusEngine, ServerOptions } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { expect } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { startEtcd } from "../support/real-etcd.ts";
 import { type Answer, as, post, type Stage, startBank, user } from "./stage.ts";
 
@@ -33,7 +34,9 @@ export async function startBanks(
   await expect.poll(() => a.server.leadership.role).toBe("leader");
   const [b, c] = [await start("b"), await start("c")];
   await a.server.upgrade();
-  await expect.poll(() => [a, b, c].map(({ server }) => server.status().logFormat)).toEqual([3, 3, 3]);
+  await expect
+    .poll(() => [a, b, c].map(({ server }) => server.status().logFormat))
+    .toEqual(Array(3).fill(newestLogFormat));
   return { a, b, c };
 }
 
