@@ -76,7 +76,8 @@ describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored Na
     const catalog = read("generated/catalog.ts");
     await hawser(project, "check", "--released");
     expect(await listToday(project)).toBe("5,NaN");
-    expect(read("generated/catalog.ts")).toBe(catalog);
+    // The shapes now also name the row type of each table, for imports.
+    expect(read("generated/catalog.ts").replace(/,\\"tableRows\\":\{.*?\}/, "")).toBe(catalog);
     const renamed = read("schema.yaml").replace("rank: int", "place: { type: int, was: rank }");
     writeFileSync(join(project, "schema.yaml"), renamed.replace("byRank: rank", "byRank: place"));
     await hawser(project, "release", "--yes");
