@@ -8,10 +8,10 @@ import { webSocket } from "hawser/transport/websocket";
 import { afterAll, expect, test } from "vitest";
 import { describeWithBrowser } from "../support/browser.ts";
 import { ChildServer, freePort } from "../support/child-server.ts";
+import { fieldSteps } from "../support/field-steps.ts";
 import { readJournal } from "../support/journal.ts";
 import { runInPage } from "../support/page.ts";
 import { useRegistry } from "../support/registry.ts";
-import { fieldSteps } from "../transcript/field-steps.ts";
 import type { Story } from "./program.ts";
 
 /**

@@ -16,7 +16,7 @@ import {
 import type { ClientMessage, History, Member, Position, ServerMessage } from "../../generated/protocol/messages.ts";
 import { decodeExtensionMessage, encodeExtensionMessage } from "../../generated/work-extension/codec.ts";
 import type { ExtensionMessage } from "../../generated/work-extension/messages.ts";
-import { fieldSteps } from "./field-steps.ts";
+import { fieldSteps } from "../support/field-steps.ts";
 
 /** Parses `CreateSession capabilities=resize:2 nonce=7` as the server receives it. */
 export function parseClientMessage(line: string, version: ProtocolVersion): ClientMessage {
