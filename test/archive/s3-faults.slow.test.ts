@@ -192,6 +192,17 @@ describeWithS3("behind a faulty proxy", (kind) => {
     }
   });
 
+  test("a listing that is labelled as HTML is read, also if its declaration arrives alone", async () => {
+    const { to } = await bucket();
+    fault = async (_, response) => {
+      response.writeHead(200, { "content-type": "text/html" }).write('<?xml version="1.0"?>\n');
+      // The pause is the fault: it separates the pieces.
+      await delay(100);
+      response.end("<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>");
+    };
+    expect(await archiveAt(to).chains()).toEqual([]);
+  });
+
   test("a restore outlasts error pages, cut answers and answers that stand still", async () => {
     const { to } = await bucket();
     await (await run(to, "a")).stop();

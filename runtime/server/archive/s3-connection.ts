@@ -182,7 +182,8 @@ function isWebPage({ method }: Message, { headers, statusCode }: Message, start:
   // The writer has its own check, which also finds a wrong answer of another type.
   if (method === "PUT" && statusCode === 200) return false;
   if (start === undefined) return method === "GET";
-  return !/^\s*(<\?xml[^>]*>\s*)?<(Error|ListBucketResult)\b/.test(start.toString("latin1", 0, 200));
+  // The declaration of XML may arrive in a piece of its own.
+  return !/^\s*(<\?xml[^>]*>\s*)?(<(Error|ListBucketResult)\b|$)/.test(start.toString("latin1", 0, 200));
 }
 
 async function* rejoined(first: Uint8Array, rest: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
