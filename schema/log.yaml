@@ -593,6 +593,15 @@ messages:
         service: { type: "list<u16, ServiceRecord>?", since: 2, doc: "Applied before the records." }
         epoch: { type: Epoch?, since: 2, doc: "If absent, the entry belongs to the epoch of the one before it." }
         decisions: { type: JobDecisions?, since: 3, doc: "They have no effect while the rules of format 2 hold." }
+        seed:
+          type: bytes<u8>?
+          since: 4
+          length: 16..16
+          example: 0123456789abcdef
+          doc: >-
+            The leader's secret for `context.random`, while a strict version of a service is active. A call's random bytes
+            are the key stream of AES-128 in counter mode with this key. The first counter block is the call's id as eight
+            big-endian bytes, and eight zeros. An entry with a seed has this format also in a log of an earlier one.
 
   snapshot:
     SnapshotChunk:

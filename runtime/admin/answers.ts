@@ -61,7 +61,9 @@ export interface ServiceAnswer {
   /** @internal Only a state machine that `service()` has made has this. */
   readonly tableSizes?: readonly { readonly name: string; readonly rows: number; readonly bytes: number }[] | undefined;
   /** @internal */
-  readonly handlers?: readonly HandlerRow[] | undefined;
+  readonly handlers?: readonly (HandlerRow & { readonly message: string })[] | undefined;
+  /** @internal */
+  readonly otherHandlers?: readonly HandlerRow[] | undefined;
   /** @internal */
   readonly systemTables?:
     | Readonly<Record<"failedTimers" | "failedJobs" | "lines" | "queuedJobs" | "repeatingTimers", number>>
@@ -70,9 +72,11 @@ export interface ServiceAnswer {
   readonly isMigrationStalled?: boolean | undefined;
 }
 
-/** The calls of one command or query. */
+/** The calls of one handler. */
 export interface HandlerRow {
-  readonly message: string;
+  readonly handler: string;
+  readonly rowsRead: number;
+  readonly rowsReadMax: number;
   readonly answered: number;
   readonly refused: number;
   readonly threw: number;

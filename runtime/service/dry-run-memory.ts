@@ -34,8 +34,8 @@ export class DryRunMemory {
   }
 
   /** The budget is meant for a handler that reads rows and writes copies of them, so reading alone counts half. */
-  checkRange(limits: ReplicatedLimits, texts: readonly RowText[]): void {
-    this.check(limits, texts.reduce((sum, text) => sum + weightOf(text), 0) / 2);
+  checkRange(limits: ReplicatedLimits, weight: number): void {
+    this.check(limits, weight / 2);
   }
 
   /**

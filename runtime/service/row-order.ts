@@ -59,14 +59,32 @@ export class RowOrder {
     this.#lastKey = undefined;
   }
 
-  /** Returns the rows of a range, and records the scanned keys as dependencies of a query. */
-  scan(range: Range<unknown[]>, query: RuleReader | undefined): RowText[] {
-    const limit = limitOf(range);
-    const rows: RowText[] = [];
+  /** The rows of a range that has a small limit. */
+  texts(range: Range<unknown[]>): RowText[] {
+    const texts: RowText[] = [];
+    this.scan(range, undefined, (text) => texts.push(text));
+    return texts;
+  }
+
+  /** Visits the rows of a range, and records the scanned keys as dependencies of a query. */
+  scan(range: Range<unknown[]>, query: RuleReader | undefined, each: (text: RowText) => void): void {
+    let left = limitOf(range);
+    const visit = (_: TreeKey, text: RowText) => {
+      each(text);
+      left -= 1;
+      return left > 0;
+    };
     // Wrong bounds are refused even if no row is wanted. Rows beyond the limit cannot change the answer.
-    if (limit === 0) this.#bounds(range);
-    else this.visit(range, UNBOUNDED, query, (_, text) => rows.push(text) < limit);
-    return rows;
+    if (left === 0) this.#bounds(range);
+    else this.visit(range, UNBOUNDED, query, visit);
+  }
+
+  /** Like `walk`, for a handler. A query depends on the whole range, because it may drop the iterator without a sign. */
+  iterate(range: Range<unknown[]>, query: RuleReader | undefined): Iterable<RowText> {
+    const limit = limitOf(range);
+    const { low, high } = this.#bounds(range);
+    this.#depend(query, low, high);
+    return firstRows(this.walk(range), limit);
   }
 
   /**
@@ -178,6 +196,15 @@ function limitOf(range: Range<unknown[]>): number {
 function* rowsWhile(pairs: Iterable<[TreeKey, RowText]>, holds: (key: TreeKey) => boolean): Generator<RowText> {
   for (const [key, row] of pairs) {
     if (!holds(key)) return;
+    yield row;
+  }
+}
+
+function* firstRows(rows: Iterable<RowText>, count: number): Generator<RowText> {
+  let left = count;
+  for (const row of rows) {
+    if (left === 0) return;
+    left -= 1;
     yield row;
   }
 }

@@ -3,6 +3,7 @@ import type { WorkId, WorkOptions } from "../protocol/replicated/state-machine.t
 import { type SystemCalls, systemCallsOf } from "../protocol/replicated/system-calls.ts";
 import { ownError } from "../protocol/shared/own-errors.ts";
 import { checkKeys, flag } from "../shell/check-options.ts";
+import { type Random, randomOf } from "./calls/random.ts";
 import { existsIn, type Message, type TimerDefinition } from "./definition.ts";
 import { JOB_STATE, JOB_STATES, type JobState } from "./job-state.ts";
 import type { Context } from "./service-code.ts";
@@ -14,11 +15,12 @@ import type { Transactor } from "./transactor.ts";
 
 type Actions = Pick<Context, "timers" | "work" | "send">;
 
-/** The timers, jobs and server requests of handlers. One object serves all calls, so a call creates no functions. */
+/** The timers, jobs, server requests and randomness of handlers. One object serves all calls, so a call creates no functions. */
 export class ServiceActions implements Actions {
   readonly timers: Actions["timers"];
   readonly work: Actions["work"];
   readonly send: Actions["send"];
+  readonly random: Random;
   readonly #calls: Transactor;
   readonly #rules: SystemRules | undefined;
 
@@ -26,6 +28,7 @@ export class ServiceActions implements Actions {
     const { definition, messages } = calls.code;
     this.#calls = calls;
     this.#rules = rules;
+    this.random = randomOf(() => calls.context, definition.strictSince);
     this.timers = Object.fromEntries(definition.timers.map((timer) => [timer.name, this.#timer(timer)]));
     const work: Actions["work"] = {
       add: (job: Message, options?: WorkOptions & JobKeyOption) => this.#addWork(job, options),

@@ -1,4 +1,5 @@
 import type { WorkOptions } from "../protocol/replicated/state-machine.ts";
+import type { HandlerTable } from "./calls/handler-table.ts";
 import type { ServiceDefinition, ServiceTypes } from "./definition.ts";
 import type {
   ChangeHandlers,
@@ -36,7 +37,9 @@ export interface ServiceCode {
   /** The newest version of the service. */
   readonly version: number;
   readonly messages: ServiceMessages;
+  /** The handlers as they were given. Read their options here, and call them through `functions`. */
   readonly handlers: AnyHandlers;
+  readonly functions: HandlerTable;
   /** `undefined` unless the schema has `caller`. */
   readonly guard: ServiceGuard | undefined;
   /** The options that are given beside the handlers of each job type. */

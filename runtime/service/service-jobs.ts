@@ -40,15 +40,16 @@ export class ServiceJobs implements JobPort {
   }
 
   schedulingOf(capability: string): JobScheduling {
-    const { handlers, messages } = this.#current.calls.code;
+    const { handlers, functions, messages } = this.#current.calls.code;
     const handler = Object.hasOwn(handlers.work ?? {}, capability) ? handlers.work?.[capability] : undefined;
     const priority = ownOption(handler, "priority");
+    const priorityOf = (payload: Uint8Array) => {
+      // Decoders return views, and the function must not change the stored job.
+      const job = messages.codec("work").decode(payload.slice()).message;
+      return this.#current.calls.runner.call(functions.priority.get(capability), undefined, [job]) as number;
+    };
     return {
-      priority:
-        typeof priority === "function"
-          ? // Decoders return views, and the function must not change the stored job.
-            (payload) => priority.call(handler, messages.codec("work").decode(payload.slice()).message)
-          : priority,
+      priority: typeof priority === "function" ? priorityOf : priority,
       concurrency: ownOption(handler, "concurrency"),
       attemptsPerSecond: ownOption(handler, "attemptsPerSecond"),
     };

@@ -1,5 +1,5 @@
+import type { CallWatcher } from "../protocol/replicated/call-watcher.ts";
 import type {
-  CallWatcher,
   DryRunInput,
   FirstCommand,
   Migrator,
@@ -17,7 +17,7 @@ import { Findings } from "./findings.ts";
 import { RowDryRun } from "./row-dry-run.ts";
 import { rowName, visitRows } from "./row-fit.ts";
 import { bytesOf, textOf } from "./row-text.ts";
-import type { Context, ServiceCode } from "./service-code.ts";
+import type { ServiceCode } from "./service-code.ts";
 import { ServiceInspection } from "./service-inspection.ts";
 import type { ServiceMessages } from "./service-messages.ts";
 import { withSortedMaps } from "./sorted-maps.ts";
@@ -34,7 +34,6 @@ import { Transactions } from "./transactions.ts";
 /** The state of a service. A snapshot replaces it. */
 export interface CurrentState {
   calls: Transactions;
-  watcher?: CallWatcher;
 }
 
 /**
@@ -43,6 +42,7 @@ export interface CurrentState {
 export class ServiceMigrator implements Migrator {
   readonly system: SystemPort | undefined;
   readonly guard: Migrator["guard"];
+  readonly strictSince: number | undefined;
   readonly callVersions: Migrator["callVersions"];
   readonly #code: ServiceCode;
   readonly #messages: ServiceMessages;
@@ -52,6 +52,7 @@ export class ServiceMigrator implements Migrator {
     const { code, system } = present.calls;
     this.#code = code;
     this.guard = code.guard;
+    this.strictSince = code.definition.strictSince;
     this.callVersions = new ServiceCallVersions(code);
     this.#messages = code.messages;
     this.#current = present;
@@ -67,8 +68,12 @@ export class ServiceMigrator implements Migrator {
   }
 
   watchCalls(watcher: CallWatcher): ReturnType<Migrator["watchCalls"]> {
-    this.#current.watcher = watcher;
-    return this.#code.definition.flows;
+    this.#code.functions.watchers.push(watcher);
+    return this.#code.functions.all;
+  }
+
+  handlersIn(index: number): readonly string[] {
+    return this.#code.functions.recent.pathsIn(index);
   }
 
   unreadable(kept: StoredMessages): readonly string[] {
@@ -180,7 +185,7 @@ export class ServiceMigrator implements Migrator {
 
   #tryHandler(from: number, context: ApplyContext, copy: Database, tables: Database["tables"]): Transactions {
     const calls = new Transactions(this.#code, copy);
-    calls.run(context, (own) => this.#code.handlers.versionChanged?.(from, { ...own, tables } as Context));
+    calls.run(context, (own) => calls.call(this.#code.functions.versionChanged, from, { ...own, tables }));
     copy.dryRunMemory?.rethrow();
     return calls;
   }

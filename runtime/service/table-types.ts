@@ -1,3 +1,4 @@
+import type { IfStrict } from "./calls/strict-types.ts";
 import type { ServiceTypes, TableTypes } from "./definition.ts";
 import type { WithSystemTables } from "./system-types.ts";
 
@@ -5,14 +6,16 @@ export type Tables<Types extends ServiceTypes> = {
   readonly [Name in keyof Types["tables"]]: Table<Types["tables"][Name]["row"], Types["tables"][Name]["key"]> &
     Indexes<Types["tables"][Name]> &
     UniqueIndexes<Types["tables"][Name]> &
-    WithSystemTables<Types, Counters<Types["tables"][Name]>>;
+    WithSystemTables<Types, Counters<Types["tables"][Name]>> &
+    IfStrict<Types, RowIterators<Types["tables"][Name]>>;
 };
 
 export type ReadTables<Types extends ServiceTypes> = {
   readonly [Name in keyof Types["tables"]]: ReadTable<Types["tables"][Name]["row"], Types["tables"][Name]["key"]> &
     Indexes<Types["tables"][Name]> &
     UniqueIndexes<Types["tables"][Name]> &
-    WithSystemTables<Types, Counters<Types["tables"][Name]>>;
+    WithSystemTables<Types, Counters<Types["tables"][Name]>> &
+    IfStrict<Types, RowIterators<Types["tables"][Name]>>;
 };
 
 export type Indexes<Types extends TableTypes> = {
@@ -84,6 +87,18 @@ export interface Counter<Key extends readonly unknown[]> {
 
 export type Counters<Types extends TableTypes> = Counter<Types["key"]> & {
   readonly [Name in keyof Types["indexes"]]: Counter<Types["indexes"][Name]>;
+};
+
+export interface RowIterator<Row, Key extends readonly unknown[]> {
+  /**
+   * The rows that `range` would return now, one by one, even if the loop changes the table. Only the rows that are taken
+   * count against the budget. A watch depends on the whole range.
+   */
+  iterate(range?: Range<Key>): IterableIterator<Row>;
+}
+
+export type RowIterators<Types extends TableTypes> = RowIterator<Types["row"], Types["key"]> & {
+  readonly [Name in keyof Types["indexes"]]: RowIterator<Types["row"], Types["indexes"][Name]>;
 };
 
 /** The condition chooses a key, for the same reason as in `WithSystemTables`. */

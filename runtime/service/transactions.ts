@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { refusePromise } from "../protocol/replicated/application-bytes.ts";
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
 import { ownError } from "../protocol/shared/own-errors.ts";
+import { HandlerRunner } from "./calls/handler-runner.ts";
+import type { Handler } from "./calls/handler-table.ts";
 import type { Database } from "./database.ts";
 import type { RowChange } from "./handlers.ts";
 import { ServiceActions } from "./service-actions.ts";
@@ -17,6 +18,7 @@ import type { Transactor } from "./transactor.ts";
 export class Transactions implements Transactor {
   readonly code: ServiceCode;
   readonly database: Database;
+  readonly runner: HandlerRunner;
   readonly actions: ServiceActions;
   /** `undefined` unless the schema has `systemTables`. */
   readonly system: SystemRules | undefined;
@@ -26,6 +28,7 @@ export class Transactions implements Transactor {
   constructor(code: ServiceCode, database: Database) {
     this.code = code;
     this.database = database;
+    this.runner = new HandlerRunner(code.functions, database, code.version);
     this.system = database.system && new SystemRules(this, database.system);
     this.actions = new ServiceActions(this, this.system);
     for (const table of database.stored)
@@ -39,15 +42,19 @@ export class Transactions implements Transactor {
     );
   }
 
-  run(context: ApplyContext, handler: (own: Context) => unknown): void {
+  call(handler: Handler | undefined, ...args: readonly unknown[]): unknown {
+    return this.runner.call(handler, this.context, args);
+  }
+
+  run(context: ApplyContext, body: (own: Context) => unknown): void {
     const { id, index, version, atUnixMs } = context;
-    const { timers, work, send } = this.actions;
+    const { timers, work, send, random } = this.actions;
     const tables = this.database.tables as Context["tables"];
     let isKept = false;
     this.begin(context, this.code.schemaVersionOf(version));
     try {
-      const own = { id, index, version, atUnixMs, tables, timers, work, jobs: work, send };
-      refusePromise(handler(own), "a handler");
+      const own = { id, index, version, atUnixMs, tables, timers, work, jobs: work, send, random };
+      body(own);
       if (this.database.opensAll && this.system) this.system.migrations.endTransaction(() => this.followChanges(own));
       else this.followChanges(own);
       this.database.rethrowClosed();
@@ -63,6 +70,8 @@ export class Transactions implements Transactor {
   begin(context: ApplyContext, schemaVersion: number): void {
     this.#context = context;
     this.schemaVersion = schemaVersion;
+    this.runner.version = context.version;
+    this.runner.causing = undefined;
     this.database.begin(context, schemaVersion);
   }
 
@@ -79,7 +88,7 @@ export class Transactions implements Transactor {
             new RangeError(`changed.${table} is called again and again, because handlers of changes change its rows`),
           );
         const change = { before, after, row: after ?? before } as RowChange<Row>;
-        refusePromise(this.code.handlers.changed?.[table]?.(change, own), "a handler");
+        this.call(this.code.functions.changed.get(table), change, own);
       }
     }
   }

@@ -1,4 +1,5 @@
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
+import type { Handler } from "./calls/handler-table.ts";
 import type { Database } from "./database.ts";
 import type { Context, ServiceCode } from "./service-code.ts";
 
@@ -10,8 +11,10 @@ export interface Transactor {
   readonly context: ApplyContext;
   /** The version of the schema in which the running transaction writes. */
   schemaVersion: number;
-  /** Runs a handler that has no result, and undoes its changes if it throws. */
-  run(context: ApplyContext, handler: (own: Context) => unknown): void;
+  /** Calls a handler in the running transaction. */
+  call(handler: Handler | undefined, ...args: readonly unknown[]): unknown;
+  /** Runs a transaction, and undoes its changes if `body` throws. */
+  run(context: ApplyContext, body: (own: Context) => unknown): void;
   /** Calls the handlers `changed` for the rows that the transaction has changed so far, and for those that they change. */
   followChanges(own: Context): void;
 }

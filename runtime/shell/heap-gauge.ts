@@ -1,4 +1,5 @@
-import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { resourceLimits } from "node:worker_threads";
 
 /** The result of a full garbage collection. Each collection creates a new object. */
@@ -29,6 +30,24 @@ export function promotedBytesMax(): number {
 /** The size of live objects plus garbage. */
 export function heapUsedBytes(): number {
   return getHeapStatistics().used_heap_size;
+}
+
+/** Collects the garbage of the young generation, or all of it. The second blocks for about a second for each GiB. */
+export function collectGarbage(type: "minor" | "major"): void {
+  collect ??= (globalThis.gc as Collect | undefined) ?? exposedCollector();
+  // The V8 of Node 20 takes any argument as a request for a minor collection.
+  if (type === "minor") collect({ type });
+  else collect();
+}
+
+type Collect = (options?: { readonly type: "minor" }) => void;
+
+/** V8 gives the function only to contexts that are created while the flag is set. */
+function exposedCollector(): Collect {
+  setFlagsFromString("--expose-gc");
+  const exposed: Collect = runInNewContext("gc");
+  setFlagsFromString("--no-expose-gc");
+  return exposed;
 }
 
 /** Whether the heap is so full that it is worth freeing the `spareBytes` that the caller could free. */
@@ -62,6 +81,7 @@ function flagValue(name: string): number | undefined {
 }
 
 let registry: FinalizationRegistry<void> | undefined;
+let collect: Collect | undefined;
 let limitBytes: number | undefined;
 let last: Collection | undefined;
 

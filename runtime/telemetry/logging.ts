@@ -296,7 +296,7 @@ const serverLines: Lines<ServerReport> = {
   diverged: {
     level: "error",
     message: "this member has diverged: its outcome of an entry differs from the one that clients got",
-    fields: ({ index }) => ({ index }),
+    fields: ({ index, handlers }) => ({ index, ...(handlers && { handlers }) }),
   },
   memberDiverged: {
     level: "error",
@@ -356,6 +356,18 @@ const serverLines: Lines<ServerReport> = {
       error: { ...classOf(error), ...placeOf(error) },
     }),
     isFrequent: true,
+  },
+  handlerSlow: {
+    level: "warn",
+    message: "a handler is slow, and all other calls wait for it",
+    fields: ({ handler, index, tookMs, rowsRead, rowsWritten }) => ({ handler, index, tookMs, rowsRead, rowsWritten }),
+    isFrequent: true,
+    source: ({ handler }) => handler,
+  },
+  handlerWarning: {
+    level: "warn",
+    message: ({ problem }) => problem,
+    fields: ({ handler, topic, at }) => ({ handler, topic, at }),
   },
   logFormatChanged: {
     level: "info",

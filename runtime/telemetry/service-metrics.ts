@@ -21,6 +21,31 @@ export const serviceMetrics = {
       "The time that those calls took, without any waiting. Its rate is the fraction of the server's thread that they use; divided by the rate of handlers.calls it is the mean time of a call.",
     attributes: { kind: ["command", "query"], message: [] as readonly string[] },
   },
+  "hawser.server.other_handlers.calls": {
+    kind: "counter",
+    unit: "{call}",
+    description:
+      "Calls of each other handler, by its path, such as allow.Pay or timers.expire. A handler appears at its first call.",
+    attributes: { handler: [] as readonly string[], outcome: ["returned", "threw"] },
+  },
+  "hawser.server.other_handlers.time": {
+    kind: "counter",
+    unit: "s",
+    description: "The time that those calls took. The time of a handler changed is also part of its command's.",
+    attributes: { handler: [] as readonly string[] },
+  },
+  "hawser.server.handlers.slow_calls": {
+    kind: "counter",
+    unit: "{call}",
+    description: "Calls that took longer than limits.handlerSlowMs, for handlers of all kinds.",
+    attributes: { handler: [] as readonly string[] },
+  },
+  "hawser.server.handlers.rows": {
+    kind: "counter",
+    unit: "{row}",
+    description: "Rows that handlers of all kinds have read and written, as a call's budget counts them.",
+    attributes: { handler: [] as readonly string[], access: ["read", "written"] },
+  },
   "hawser.server.rules.refusals": {
     kind: "counter",
     unit: "{refusal}",

@@ -1,3 +1,5 @@
+import { isCalledByLibrary, observePlatform, type Wrapper } from "../service/calls/platform.ts";
+import { QUERY_CLOCK_PROBLEM } from "../service/calls/running-call.ts";
 import { StateMachineFault } from "./fault.ts";
 
 /**
@@ -6,71 +8,40 @@ import { StateMachineFault } from "./fault.ts";
  * refusal to the state machine.
  *
  * Libraries may use them, because loggers and the test runner's `console` do. If such a value reaches the state, the twin
- * reveals that, since the twin's clock is ahead by `skewMs`.
+ * reveals that, since the twin's clock is ahead by `skewMs`. The uses that `strict` settles never get here.
  */
-export function withoutRandomness<Result>(run: () => Result, skewMs: number): Result {
+export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQuery = false): Result {
   let fault: StateMachineFault | undefined;
-  const note = (what: string, advice: string, trap: (...parts: never[]) => unknown) => {
-    const found = new StateMachineFault(`the state machine calls ${what}, which differs between members: ${advice}`);
-    Error.captureStackTrace(found, trap);
-    const caller = found.stack?.split("\n").find((line) => /^\s+at /.test(line)) ?? "";
-    if (!/[\\/]node_modules[\\/]|[( ]node:/.test(caller)) fault ??= found;
+  const note = (what: string, problem: string, wrapper: Wrapper) => {
+    const found = new StateMachineFault(`the state machine calls ${what}, ${problem}`);
+    Error.captureStackTrace(found, wrapper);
+    if (!isCalledByLibrary(found)) fault ??= found;
   };
-  const { Date: RealDate, performance } = globalThis;
-  const [realRandom, realNow, realMonotonic] = [Math.random, RealDate.now, performance.now];
-  function random(): number {
-    note("Math.random()", "take context.id, or let the client put a random value into the command", random);
-    return realRandom();
-  }
-  function now(): number {
-    note("Date.now()", CLOCK_ADVICE, now);
-    return realNow.call(RealDate) + skewMs;
-  }
+  const clockProblem = isQuery ? QUERY_CLOCK_PROBLEM : CLOCK_PROBLEM;
+  const realMonotonic = performance.now;
   function monotonic(): number {
-    note("performance.now()", CLOCK_ADVICE, monotonic);
+    note("performance.now()", clockProblem, monotonic);
     return realMonotonic.call(performance);
   }
-  function construct(target: DateConstructor, parts: unknown[], derived: unknown): object {
-    if (parts.length === 0) note("new Date()", CLOCK_ADVICE, construct);
-    return Reflect.construct(
-      target,
-      parts.length > 0 ? parts : [realNow.call(RealDate) + skewMs],
-      derived as DateConstructor,
-    );
-  }
-  function apply(): string {
-    note("Date()", CLOCK_ADVICE, apply);
-    return new RealDate(realNow.call(RealDate) + skewMs).toString();
-  }
-  const formats = Intl.DateTimeFormat.prototype;
-  const realParts = formats.formatToParts;
-  const realFormat = Reflect.getOwnPropertyDescriptor(formats, "format")?.get as () => typeof formats.format;
-  const timeOf = (date: Date | number | undefined, trap: (date: never) => unknown) => {
-    if (date === undefined) note("Intl.DateTimeFormat without a date", CLOCK_ADVICE, trap);
-    return date ?? realNow.call(RealDate) + skewMs;
-  };
-  function formatToParts(this: Intl.DateTimeFormat, date?: Date | number): Intl.DateTimeFormatPart[] {
-    return realParts.call(this, timeOf(date, formatToParts));
-  }
-  function formatOf(this: Intl.DateTimeFormat): typeof formats.format {
-    const format = (date?: Date | number): string => realFormat.call(this)(timeOf(date, format));
-    return format;
-  }
-  const undo = [
-    replace(Math, "random", random),
-    replace(RealDate, "now", now),
-    replace(performance, "now", monotonic),
-    replace(globalThis, "Date", new Proxy(RealDate, { construct, apply })),
-    replace(formats, "formatToParts", formatToParts),
-    redefine(formats, "format", { get: formatOf }),
-  ];
+  const restoreMonotonic = replace(performance, "now", monotonic);
+  const outer = observePlatform({
+    readsClock(what, realUnixMs, wrapper) {
+      note(what, clockProblem, wrapper);
+      return realUnixMs + skewMs;
+    },
+    usesRandomness(what, wrapper) {
+      // A released test may use `crypto` for the id of a log line.
+      if (what === "Math.random()") note(what, RANDOM_PROBLEM, wrapper);
+    },
+  });
   let result: Result;
   try {
     result = run();
   } catch (error) {
     throw fault ?? error;
   } finally {
-    for (const restore of undo) restore();
+    observePlatform(outer);
+    restoreMonotonic();
   }
   if (fault !== undefined) throw fault;
   return result;
@@ -78,14 +49,12 @@ export function withoutRandomness<Result>(run: () => Result, skewMs: number): Re
 
 /** Returns a function that puts the property back. */
 export function replace(owner: object, name: string, value: unknown): () => void {
-  return redefine(owner, name, { value, writable: true });
-}
-
-function redefine(owner: object, name: string, descriptor: PropertyDescriptor): () => void {
   const before = Reflect.getOwnPropertyDescriptor(owner, name);
-  Reflect.defineProperty(owner, name, { ...descriptor, configurable: true });
+  Reflect.defineProperty(owner, name, { value, writable: true, configurable: true });
   return () =>
     before === undefined ? Reflect.deleteProperty(owner, name) : Reflect.defineProperty(owner, name, before);
 }
 
-const CLOCK_ADVICE = "take context.atUnixMs, or set a timer";
+const CLOCK_PROBLEM = "which differs between members: take context.atUnixMs, or set a timer";
+const RANDOM_PROBLEM =
+  "which differs between members: take context.id, or let the client put a random value into the command";

@@ -21,6 +21,7 @@ import { StateMachineFault } from "./fault.ts";
 import { withoutRandomness } from "./randomness-traps.ts";
 import { TestJobs } from "./test-jobs.ts";
 import { type QueryRun, snapshotOf, type TestMember, textOf } from "./test-member.ts";
+import { testSeed } from "./test-seed.ts";
 import type { Twin } from "./twin.ts";
 
 /** What a session of the test needs to hear of. */
@@ -69,6 +70,7 @@ export class TestLog {
       clocks: () => [this.nowUnixMs, this.nowUnixMs],
       zones: ownZones,
       newEpoch: () => 1,
+      newSeed: () => testSeed(member.replicated.appliedIndex),
       // A test expects all records of a step in one entry.
       limits: { ...limits, batchBytesMax: NEVER, batchRecordsMax: NEVER, proposalQueueBytesMax: NEVER },
       logFormatMax: newestLogFormat,

@@ -58,7 +58,7 @@ export class TestMember implements MemberState {
       } catch (error) {
         return { error, dependencies };
       }
-    });
+    }, true);
   }
 
   async restore({ index, chunks }: TestSnapshot): Promise<void> {
@@ -72,8 +72,8 @@ export class TestMember implements MemberState {
     }
   }
 
-  #run<Result>(run: () => Result): Result {
-    const watched = () => withoutRandomness(run, this.#skewMs);
+  #run<Result>(run: () => Result, isQuery = false): Result {
+    const watched = () => withoutRandomness(run, this.#skewMs, isQuery);
     return this.#usesOtherLocale ? inOtherLocale(watched) : watched();
   }
 }

@@ -21,6 +21,7 @@ import type { StateMachine } from "../../runtime/protocol/replicated/state-machi
 import type { AuthorizationRequest, Decision } from "../../runtime/protocol/server/authorization.ts";
 import type { ClientIdentity, DerivedIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import type { Role, ServerEffect, ServerReport } from "../../runtime/protocol/server/server-events.ts";
+import { testSeed } from "../../runtime/testing/test-seed.ts";
 import { DeployedServerManner } from "../../test/support/deployed-server.ts";
 import { RateWatch } from "./access.ts";
 import type { SkewedClock } from "./clock.ts";
@@ -249,6 +250,7 @@ export class MemberProcess extends SimulatedProcess {
       },
       clocks: () => [this.wallClock.unixMs, this.nowMs],
       newEpoch: () => this.world.newId(),
+      newSeed: () => testSeed(this.world.newId()),
       limits,
       endpoint: {
         memberId: this.memberId,

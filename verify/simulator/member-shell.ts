@@ -10,6 +10,7 @@ import type {
 } from "../../runtime/protocol/member/member-events.ts";
 import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
 import type { AppliedEntry } from "../../runtime/protocol/replicated/replicated-state.ts";
+import { testSeed } from "../../runtime/testing/test-seed.ts";
 
 export type Settle = (outcome: Outcome) => void;
 
@@ -40,6 +41,7 @@ export class MemberShell {
       engine: {},
       clocks: () => [host.now(), host.now()],
       newEpoch: () => 1,
+      newSeed: () => testSeed(1),
       limits,
       snapshotEntries: Number.POSITIVE_INFINITY,
       snapshotBytes: limits.snapshotBytes,

@@ -91,14 +91,20 @@ function tableList({ tableSizes = [], systemTables: system }: ServiceAnswer): re
   return [...table, element("p", { class: "hint" }, texts.join(" · "))];
 }
 
-function handlerTable({ handlers = [] }: ServiceAnswer): readonly HTMLElement[] {
-  const rows = handlers.map(({ message, answered, refused, threw, totalMs, longestMs }) => {
+function handlerTable({ handlers = [], otherHandlers = [] }: ServiceAnswer): readonly HTMLElement[] {
+  const named = [...handlers.map((request) => ({ ...request, handler: request.message })), ...otherHandlers];
+  const rows = named.map(({ handler, answered, refused, threw, totalMs, longestMs, rowsRead, rowsReadMax }) => {
     const calls = answered + refused + threw;
     const times = [totalMs / calls, longestMs].map((ms) => formatValue(calls === 0 ? null : ms / 1e3, "seconds"));
-    return [message, ...[calls, refused, threw].map(formatNumber), ...times];
+    return [
+      handler,
+      ...[calls, refused, threw].map(formatNumber),
+      ...times,
+      ...[rowsRead, rowsReadMax].map(formatNumber),
+    ];
   });
-  const heads = ["Name", "Calls", "Refused", "Threw", "Mean", "Longest"];
-  return figureTable("handlers", "Commands and queries since this member's start", heads, rows);
+  const heads = ["Name", "Calls", "Refused", "Threw", "Mean", "Longest", "Rows read", "Most in a call"];
+  return figureTable("handlers", "Handlers since this member's start", heads, rows);
 }
 
 function workTable(work: readonly WorkRow[], kinds: number): readonly HTMLElement[] {

@@ -73,18 +73,19 @@ export class EntryGuard {
       this.hasAccepted = true;
       return undefined;
     }
+    const handlers = migratorOf(member.options.stateMachine)?.handlersIn(index) ?? [];
     const isFirst = this.divergedIndex === undefined;
     this.divergedIndex ??= index;
     if (isFirst && this.#notes.isCluster && member.memberIds.length !== 1) {
-      this.quarantineError = divergedError(index);
+      this.quarantineError = divergedError(index, handlers);
       this.#snapshotsDeleted = member.ask({ type: "quarantine", index: index - member.indexBase });
     }
     // Limits the rate of reports, because a state machine that is not deterministic diverges in every entry.
     if (member.now >= this.#reportDueAt) {
       this.#reportDueAt = member.now + REPORT_EVERY_MS;
-      member.report({ type: "diverged", index });
+      member.report({ type: "diverged", index, ...(handlers.length > 0 && { handlers }) });
     }
-    if (versions.isDeclared) return divergedError(index);
+    if (versions.isDeclared) return divergedError(index, handlers);
     if (isFirst) {
       this.#notes.noteProblem(entry.index - member.indexBase, index);
       this.#notes.post();
@@ -138,12 +139,15 @@ export class EntryGuard {
   }
 }
 
-function divergedError(index: number): EngineError {
+function divergedError(index: number, handlers: readonly string[]): EngineError {
+  const called = handlers.length === 0 ? "" : ` The entry calls ${handlers.join(", ")}.`;
   return new EngineError(
     "ERR_DIVERGED",
-    `the state machine diverges at entry ${index}: clients got other outcomes. In a cluster with a leader, start ` +
-      "this member again, and it gets the leader's state. Otherwise start the code that answered, and stop it " +
-      `cleanly. To continue with this code's decisions and end all sessions, set ACCEPT_DIVERGENCE=${index}, or the option acceptDivergence: ${index}`,
+    `the state machine diverges at entry ${index}: clients got other outcomes.${called} Likely causes: the code has changed ` +
+      "without a new version, or it uses a clock, randomness, a variable of a module, or the machine's settings or time " +
+      "zone. In a cluster with a leader, start this member again, and it gets the leader's state. Otherwise, if the code " +
+      "has changed, start the code that answered, and stop it cleanly. To continue with this code's decisions and end all " +
+      `sessions, set ACCEPT_DIVERGENCE=${index}, or the option acceptDivergence: ${index}`,
   );
 }
 

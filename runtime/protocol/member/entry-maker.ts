@@ -12,7 +12,7 @@ import { entryHead } from "./release-rules.ts";
 import { isCommands, ReportReserve, reportsApart } from "./report-reserve.ts";
 import { limitsForMigration } from "./version-dry-run.ts";
 
-/** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits, epoch and decisions about jobs. */
+/** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits, epoch, seed and decisions about jobs. */
 export class EntryMaker {
   readonly limits: LeaderLimits;
   /** The newest format that the known members of a new cluster support. */
@@ -21,6 +21,7 @@ export class EntryMaker {
   readonly #clock: EntryClock;
   readonly #endpoint: ServerEndpoint | undefined;
   readonly #reportReserve: ReportReserve;
+  readonly #strictSince: number | undefined;
   /** Marks the entries of the present leadership, so that clients can tell them from those of a restored store. */
   #epoch: number;
   /** The inputs of the limit rules at the last entry, if it had only commands and needed no `Limits` record. */
@@ -33,6 +34,7 @@ export class EntryMaker {
     this.#clock = clock;
     this.#endpoint = endpoint;
     this.#reportReserve = new ReportReserve(replicated, migrator);
+    this.#strictSince = migrator?.strictSince;
     this.#epoch = newEpoch();
     const grace: LimitRule = (own, { records }) =>
       this.holdsDeadlines(records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
@@ -98,8 +100,16 @@ export class EntryMaker {
     const limitsOf = () => this.#nextLimits(records, own);
     const { format, check, service } = entryHead(replicated, versions, firstFormat, own, limitsOf);
     const epoch = format === 1 ? undefined : this.#epoch;
-    const entry = { type: "LogEntry", proposedAt, records, check, service, epoch, decisions } as const;
+    const seed = format > 1 && this.#isStrict(service) ? this.#member.options.newSeed() : undefined;
+    const entry = { type: "LogEntry", proposedAt, records, check, service, epoch, decisions, seed } as const;
     return { type: "append", entry, format };
+  }
+
+  /** Whether the calls of an entry with these records belong to a strict version of a service. */
+  #isStrict(service: readonly ServiceRecord[] | undefined): boolean {
+    if (this.#strictSince === undefined) return false;
+    const change = service?.findLast((record) => record.type === "Version");
+    return (change ?? this.#member.replicated.service).version >= this.#strictSince;
   }
 
   /**

@@ -44,6 +44,8 @@ export interface MemberOptions extends MemberState {
   readonly clocks: () => [wallUnixMs: number, now: number];
   /** Creates a random number from 1 to 2 ** 48. */
   readonly newEpoch: () => number;
+  /** Returns `SEED_BYTES` secret bytes for an entry. */
+  readonly newSeed: () => Uint8Array;
   /** Lowers the limits to the size of the heap. `changed` is called after each change of the state. */
   readonly heap?: { readonly budget: HeapBudget; changed(): void };
   /** The time zone database. Without it, the member knows no time zone. */

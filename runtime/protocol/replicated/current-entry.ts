@@ -4,5 +4,9 @@ import type { StateEffect } from "./state-effect.ts";
 export class CurrentEntry {
   index = 0;
   atUnixMs = 0;
+  /** The leader's secret for `context.random`. */
+  seed: Uint8Array | undefined;
   effects: StateEffect[] = [];
 }
+
+export const SEED_BYTES = 16;

@@ -10,7 +10,8 @@ import { type LogFormat, laterFormat } from "./log-formats.ts";
 export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
   const needsFormat3 =
     format < 3 && (entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3));
-  const frameVersion = needsFormat3 ? 3 : format;
+  // Only a strict version has seeds, and every member that can run one reads format 4.
+  const frameVersion = laterFormat(needsFormat3 ? 3 : format, entry.seed === undefined ? 1 : 4);
   // An earlier format cannot name the format that an upgrade switches to.
   const change = entry.service?.findLast((record) => record.type === "Format");
   return encodeLogMessage(entry, change ? laterFormat(frameVersion, change.format as LogFormat) : frameVersion);

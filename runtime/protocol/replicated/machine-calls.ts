@@ -55,6 +55,7 @@ export class MachineCalls {
       hasFormat4: () => parts.service.format > 3,
       job: (workId) => staged.job(workId),
       mayHaveRun: (workId) => parts.work.mayHaveRun(workId),
+      seed: () => parts.entry.seed,
       nextId: () => parts.service.nextId(),
       commitChanges: () => staged.commit(),
       report: (where, error) => {

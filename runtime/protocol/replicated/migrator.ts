@@ -1,5 +1,6 @@
 import type { MigrationMode } from "../../../generated/log/messages.ts";
 import type { ServiceSchema } from "../../../generated/protocol/messages.ts";
+import type { CallWatcher, HandlerName } from "./call-watcher.ts";
 import type { KeyRecord } from "./keys/key-records.ts";
 import type { ApplyContext, Guard, StateMachine, WorkId } from "./state-machine.ts";
 import type { Inspection, MigrationStep, ScheduledState, SystemPort } from "./system-port.ts";
@@ -15,10 +16,14 @@ export interface Migrator {
   readonly system?: SystemPort | undefined;
   /** `undefined` unless the schema has `caller`. */
   readonly guard?: Guard | undefined;
+  /** The first version of the service with `strict`. */
+  readonly strictSince?: number | undefined;
   readonly callVersions: CallVersions;
   inspect(scheduled: ScheduledState): Inspection;
-  /** Makes the service report each later command and query to the watcher. Returns the flows of the schema. */
-  watchCalls(watcher: CallWatcher): readonly { readonly kind: "command" | "query" | "work"; readonly ask: string }[];
+  /** Makes the service report each later call of a handler to the watcher. Returns all handlers that it can have. */
+  watchCalls(watcher: CallWatcher): readonly HandlerName[];
+  /** The paths of the handlers that one of the latest entries has called. */
+  handlersIn(index: number): readonly string[];
   /** Lists the data that this code cannot read and would therefore lose. */
   unreadable(kept: StoredMessages): readonly string[];
   /** Says which rows are not in this version, although no rewriting is in progress. */
@@ -54,15 +59,6 @@ export interface CallVersions {
    */
   saysAnswerTooNew(detail: string): boolean;
 }
-
-/** Observes the calls of a service's handlers. Calls never overlap, and the watcher cannot affect them. */
-export interface CallWatcher {
-  began(): void;
-  /** `message`: the name of the command or query. */
-  ended(message: string, outcome: CallOutcome): void;
-}
-
-export type CallOutcome = "answered" | "refused" | "threw";
 
 export interface VersionChange {
   readonly to: number;

@@ -11,7 +11,7 @@ import { copyIn } from "../shared/own-bytes.ts";
 import { readableError } from "../shared/refusal.ts";
 import { unhandled } from "../shared/unhandled.ts";
 import { checkedResult } from "./application-bytes.ts";
-import { CurrentEntry } from "./current-entry.ts";
+import { CurrentEntry, SEED_BYTES } from "./current-entry.ts";
 import { EndedSessions } from "./ended-sessions.ts";
 import { ChangeCollector, type EntryChanges } from "./entry-changes.ts";
 import { JobAttempts } from "./jobs/job-attempts.ts";
@@ -267,7 +267,7 @@ export class ReplicatedState {
       machine: this.#stateMachine,
       sessions: this.#sessions,
       service: this.service.forDryRun(version),
-      entry: { index: this.#entry.index + 1, atUnixMs, effects: [] },
+      entry: { index: this.#entry.index + 1, atUnixMs, seed: new Uint8Array(SEED_BYTES), effects: [] },
       limits: Object.create(this.#limits, Object.getOwnPropertyDescriptors(limits)),
       digest: new OutcomeDigest(),
       changes: new ChangeCollector(),
@@ -441,11 +441,12 @@ export class ReplicatedState {
     return { add, end: work.end };
   }
 
-  #begin({ index, proposedAt, format = 1, epoch, check, decisions }: AppliedEntry): void {
+  #begin({ index, proposedAt, format = 1, epoch, check, decisions, seed }: AppliedEntry): void {
     const { service } = this;
     const formatBefore = service.format;
     this.#entry.index = index;
     this.#entry.atUnixMs = proposedAt;
+    this.#entry.seed = seed;
     this.#entry.effects = [];
     this.#changes.begin();
     this.#work.entryBegan();
@@ -684,4 +685,6 @@ export interface AppliedEntry {
   /** The random number of the leadership that proposed the entry. */
   readonly epoch?: number | undefined;
   readonly decisions?: JobDecisions | undefined;
+  /** The secret from which `context.random` is derived. */
+  readonly seed?: Uint8Array | undefined;
 }

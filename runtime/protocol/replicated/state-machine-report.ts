@@ -1,6 +1,7 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { bugDetail } from "../shared/bug-detail.ts";
 import { refusalOf } from "../shared/refusal.ts";
+import { HandlerFault } from "./handler-fault.ts";
 import { limitReachedBy } from "./limits.ts";
 
 /** Reports an error that a state machine has thrown. */
@@ -79,7 +80,8 @@ export function reportOfThrown(
  */
 export function detailOfThrown(error: unknown, hasRules: boolean): string {
   if (!isBug(error)) return refusalOf(error);
-  return hasRules ? bugDetail : refusalOf(`${bugDetail}: ${refusalOf(error)}`);
+  const isHidden = hasRules && !(error instanceof HandlerFault);
+  return isHidden ? bugDetail : refusalOf(`${bugDetail}: ${refusalOf(error)}`);
 }
 
 /**
@@ -96,6 +98,7 @@ export function isBug(error: unknown): boolean {
  */
 export function isProgrammingError(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
+  if (error instanceof HandlerFault) return true;
   const thrown: unknown = Reflect.get(error, "constructor");
   return typeof thrown === "function" && PROGRAMMING_ERRORS.has(thrown.name);
 }

@@ -27,6 +27,8 @@ export interface SystemCalls {
   job(workId: WorkId): Pick<Job, "stage" | "begun"> | undefined;
   /** Whether a worker may have begun a job although no attempt was counted. The job may also be a row of a system table. */
   mayHaveRun(workId: WorkId): boolean;
+  /** The entry's secret for `context.random`. */
+  seed(): Uint8Array | undefined;
   /** Another id like `context.id`. */
   nextId(): number;
   /** Lets the changes so far take effect, so that `discard` no longer drops them. */

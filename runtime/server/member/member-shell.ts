@@ -55,6 +55,7 @@ import { WorkerMonitor } from "../monitoring/worker-monitor.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import { restoreSnapshot } from "../snapshots/snapshot.ts";
 import { SnapshotReader, type Store } from "../snapshots/snapshot-reader.ts";
+import { newSeed } from "./entry-seeds.ts";
 import { FrameEncoder } from "./frame-encoder.ts";
 import { GatewayAccess } from "./gateway-listener.ts";
 import { HeapMonitor } from "./heap-monitor.ts";
@@ -145,7 +146,7 @@ export class MemberShell {
     });
     this.#sendBacklogs = new SendBacklogs((connectionId) => this.listener?.queueOf?.(connectionId), options.onReport);
     this.#heap = new HeapMonitor(replicated, stateMachine, options.limits.endpoint, options.onReport);
-    this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, telemetry !== undefined);
+    this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, options.onReport);
     const service = migratorOf(stateMachine);
     this.capacity = new CapacityMonitor(replicated, service, this.#heap.budget);
     this.workers = new WorkerMonitor(replicated, service && jobTypes(stateMachine));
@@ -184,6 +185,7 @@ export class MemberShell {
       clocks: new MachineClocks().read,
       zones: ownZones,
       newEpoch,
+      newSeed,
       engine: {
         hasNotes: engine.notes !== undefined,
         isSingleMember: engine.isSingleMember === true,

@@ -30,7 +30,8 @@ export function deliverReports(
     takers.push((report) => {
       const problem = problemOf(report);
       if (problem === undefined) return;
-      const kind = report.type === "engineProblem" ? problem.replaceAll(/\d+/g, "") : report.type;
+      const hasKinds = report.type === "engineProblem" || report.type === "handlerWarning";
+      const kind = hasKinds ? problem.replaceAll(/\d+/g, "") : report.type;
       warnOnce(kind, `${problem}; this is reported once, the options onReport and logger report every case`);
     });
   }
@@ -77,6 +78,8 @@ function problemOf(report: ServerReport): string | undefined {
       return `${report.step} reads ${report.rowsRead} rows and changes none: it must call put, because its return value is ignored`;
     case "jobPriorityFailed":
       return `work.${report.capability}.priority has failed, so job ${report.workId} has the priority 0: ${loggedText(textOfThrown(report.error))}`;
+    case "handlerWarning":
+      return report.at === undefined ? report.problem : `${report.problem} (at ${report.at})`;
     case "logUnchecked":
       return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
     case "jsonVersionGuessed":

@@ -1,46 +1,128 @@
-import type { CallOutcome, CallWatcher, Migrator } from "../../protocol/replicated/migrator.ts";
+import type {
+  CallOutcome,
+  CallWatcher,
+  HandlerName,
+  HandlerWarning,
+  TableUse,
+} from "../../protocol/replicated/call-watcher.ts";
+import type { Migrator } from "../../protocol/replicated/migrator.ts";
+import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import type { ServerReport } from "../../protocol/server/server-events.ts";
+import { placeOf } from "../../telemetry/error-location.ts";
+import { limits } from "../limits.ts";
 
-/** The calls of one command or query in this process, including those that it has applied as a follower or at its start. */
-export interface HandlerMeasurements {
-  readonly kind: "command" | "query";
-  /** The name of the message in the schema. */
-  readonly message: string;
+/** The calls of one handler in this process, including those that it has applied as a follower or at its start. */
+export interface CallMeasurements {
+  /** The handler's path, such as `commands.Pay`. */
+  readonly handler: string;
   readonly answered: number;
   readonly refused: number;
   readonly threw: number;
-  /** The time of all calls. It includes the encoding of the answers, and no waiting. */
+  /** The calls that took longer than `limits.handlerSlowMs`. */
+  readonly slow: number;
+  /** The time of all calls. For a command or query it includes the handlers `changed`, and the encoding of the answer. */
   readonly totalMs: number;
   readonly longestMs: number;
+  readonly rowsRead: number;
+  readonly rowsWritten: number;
+  /** The most rows that one call has read. */
+  readonly rowsReadMax: number;
 }
 
-/** Counts and times the commands and queries of a service. The clock is read here, so that the service needs no clock. */
+/** The calls of one command or query. */
+export interface HandlerMeasurements extends CallMeasurements {
+  readonly kind: "command" | "query";
+  /** The name of the message in the schema. */
+  readonly message: string;
+}
+
+/** Counts and times the calls of a service's handlers. The clock is read here, so that the service needs no clock. */
 export class CallMeter implements CallWatcher {
-  readonly #tallies = new Map<string, Tally>();
-  #beganAt = 0;
+  /** By the handlers' numbers. */
+  readonly #meters: readonly Meter[];
+  readonly #report: (report: ServerReport) => void;
+  /** The handlers, topics and lines that were warned of. */
+  readonly #warned = new Set<string>();
 
-  constructor(service: Migrator) {
-    for (const { kind, ask } of service.watchCalls(this)) {
-      if (kind === "work") continue;
-      this.#tallies.set(ask, { kind, message: ask, answered: 0, refused: 0, threw: 0, totalMs: 0, longestMs: 0 });
-    }
+  constructor(service: Migrator, report: (report: ServerReport) => void) {
+    this.#report = report;
+    this.#meters = service.watchCalls(this).map(newMeter);
   }
 
-  get figures(): readonly HandlerMeasurements[] {
-    return Array.from(this.#tallies.values(), (tally) => ({ ...tally }));
+  get ofRequests(): readonly HandlerMeasurements[] {
+    return this.#meters.flatMap(({ handler: { kind, name }, tally }) =>
+      kind === "command" || kind === "query" ? { kind, message: name, ...tally } : [],
+    );
   }
 
-  began(): void {
-    this.#beganAt = performance.now();
+  /** Most of the other handlers are optional, so only those that were called are listed. */
+  get ofOthers(): readonly CallMeasurements[] {
+    const called = this.#meters.filter(({ handler, tally }) => !isRequest(handler) && tally.answered + tally.threw > 0);
+    return called.map(({ tally }) => ({ ...tally }));
   }
 
-  ended(message: string, outcome: CallOutcome): void {
-    const tookMs = performance.now() - this.#beganAt;
-    const tally = this.#tallies.get(message);
-    if (tally === undefined) return;
+  began({ number }: HandlerName, context: ApplyContext | undefined): void {
+    const meter = this.#meters[number] as Meter;
+    meter.index = context?.index;
+    meter.beganAt = performance.now();
+  }
+
+  ended(handler: HandlerName, { rowsRead, rowsWritten }: TableUse, hasThrown: boolean): void {
+    const meter = this.#meters[handler.number] as Meter;
+    meter.rowsRead = rowsRead;
+    meter.rowsWritten = rowsWritten;
+    if (!isRequest(handler)) this.settled(handler, hasThrown ? "threw" : "answered");
+  }
+
+  settled({ number, path }: HandlerName, outcome: CallOutcome): void {
+    const { tally, beganAt, index, rowsRead, rowsWritten } = this.#meters[number] as Meter;
+    const tookMs = performance.now() - beganAt;
     tally[outcome] += 1;
     tally.totalMs += tookMs;
+    tally.rowsRead += rowsRead;
+    tally.rowsWritten += rowsWritten;
     if (tookMs > tally.longestMs) tally.longestMs = tookMs;
+    if (rowsRead > tally.rowsReadMax) tally.rowsReadMax = rowsRead;
+    if (tookMs <= limits.handlerSlowMs) return;
+    tally.slow += 1;
+    this.#report({ type: "handlerSlow", handler: path, index, tookMs: Math.round(tookMs), rowsRead, rowsWritten });
+  }
+
+  warned({ path }: HandlerName, { topic, error }: HandlerWarning): void {
+    const { at } = placeOf(error);
+    const key = `${path} ${topic} ${at}`;
+    if (this.#warned.has(key)) return;
+    this.#warned.add(key);
+    this.#report({ type: "handlerWarning", handler: path, topic, problem: error.message, at });
   }
 }
 
-type Tally = { -readonly [Name in keyof HandlerMeasurements]: HandlerMeasurements[Name] };
+/** The sums of a handler, and its latest call. */
+interface Meter {
+  readonly handler: HandlerName;
+  readonly tally: { -readonly [Name in keyof CallMeasurements]: CallMeasurements[Name] };
+  beganAt: number;
+  index: number | undefined;
+  rowsRead: number;
+  rowsWritten: number;
+}
+
+function newMeter(handler: HandlerName): Meter {
+  const tally = {
+    handler: handler.path,
+    answered: 0,
+    refused: 0,
+    threw: 0,
+    slow: 0,
+    totalMs: 0,
+    longestMs: 0,
+    rowsRead: 0,
+    rowsWritten: 0,
+    rowsReadMax: 0,
+  };
+  return { handler, tally, beganAt: 0, index: undefined, rowsRead: 0, rowsWritten: 0 };
+}
+
+function isRequest({ kind }: HandlerName): boolean {
+  return kind === "command" || kind === "query";
+}

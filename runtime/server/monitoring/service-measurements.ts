@@ -66,12 +66,23 @@ function collectTables(observe: Observe, { tableSizes = [], systemTables: system
   }
 }
 
-function collectHandlers(observe: Observe, { handlers = [], refusalsByRule = {} }: ServiceStatus): void {
+function collectHandlers(observe: Observe, status: ServiceStatus): void {
+  const { handlers = [], otherHandlers = [], refusalsByRule = {} } = status;
   for (const [rule, count] of Object.entries(refusalsByRule)) observe("hawser.server.rules.refusals", count, { rule });
   for (const { kind, message, totalMs, ...counts } of handlers) {
     for (const outcome of ["answered", "refused", "threw"] as const) {
       observe("hawser.server.handlers.calls", counts[outcome], { kind, message, outcome });
     }
     observe("hawser.server.handlers.time", totalMs / 1e3, { kind, message });
+  }
+  for (const { handler, answered, threw, totalMs } of otherHandlers) {
+    observe("hawser.server.other_handlers.calls", answered, { handler, outcome: "returned" });
+    observe("hawser.server.other_handlers.calls", threw, { handler, outcome: "threw" });
+    observe("hawser.server.other_handlers.time", totalMs / 1e3, { handler });
+  }
+  for (const { handler, slow, rowsRead, rowsWritten } of [...handlers, ...otherHandlers]) {
+    observe("hawser.server.handlers.slow_calls", slow, { handler });
+    observe("hawser.server.handlers.rows", rowsRead, { handler, access: "read" });
+    observe("hawser.server.handlers.rows", rowsWritten, { handler, access: "written" });
   }
 }

@@ -7,7 +7,7 @@ import type { HeapBudget } from "../../protocol/server/heap-budget.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import type { WatchLoad } from "../../protocol/server/server-load.ts";
 import { limits } from "../limits.ts";
-import { CallMeter, type HandlerMeasurements } from "./call-meter.ts";
+import { type CallMeasurements, CallMeter, type HandlerMeasurements } from "./call-meter.ts";
 
 /** The timers, jobs, idempotency keys and watches of a service, as one member sees them now. */
 export interface ServiceStatus extends WatchLoad {
@@ -28,8 +28,10 @@ export interface ServiceStatus extends WatchLoad {
   readonly isMigrationStalled?: boolean | undefined;
   /** @internal Each table of a service. `bytes` counts as `limits.tablesBytesMax` does. */
   readonly tableSizes?: readonly { readonly name: string; readonly rows: number; readonly bytes: number }[] | undefined;
-  /** @internal Each command and query of a service, if the server has telemetry. */
+  /** @internal Each command and query of a service. */
   readonly handlers?: readonly HandlerMeasurements[] | undefined;
+  /** @internal Its rules, timers and other handlers that were called. */
+  readonly otherHandlers?: readonly CallMeasurements[] | undefined;
   /** @internal How often each rule has refused a caller in this process. Only a service whose schema has `caller` has rules. */
   readonly refusalsByRule?: Readonly<Record<string, number>> | undefined;
   /**
@@ -69,9 +71,14 @@ export class ServiceMonitor {
   readonly #calls: CallMeter | undefined;
   #failures: readonly FailedAttempt[] = [];
 
-  constructor(replicated: ReplicatedState, machine: StateMachine, heap: HeapBudget, timesCalls: boolean) {
+  constructor(
+    replicated: ReplicatedState,
+    machine: StateMachine,
+    heap: HeapBudget,
+    report: (report: ServerReport) => void,
+  ) {
     const service = migratorOf(machine);
-    this.#calls = service && timesCalls ? new CallMeter(service) : undefined;
+    this.#calls = service && new CallMeter(service, report);
     this.#heap = heap;
     this.#replicated = replicated;
     this.#machine = machine;
@@ -103,7 +110,7 @@ export class ServiceMonitor {
 
   #ofService(): Pick<
     ServiceStatus,
-    "tableSizes" | "handlers" | "refusalsByRule" | "systemTables" | "isMigrationStalled"
+    "tableSizes" | "handlers" | "otherHandlers" | "refusalsByRule" | "systemTables" | "isMigrationStalled"
   > {
     const service = migratorOf(this.#machine);
     if (service === undefined) return {};
@@ -111,7 +118,7 @@ export class ServiceMonitor {
     const tables = service.inspect(this.#replicated.scheduled).tables();
     return {
       tableSizes: tables.map(({ name, rows, bytes }) => ({ name, rows, bytes })),
-      ...(this.#calls && { handlers: this.#calls.figures }),
+      ...(this.#calls && { handlers: this.#calls.ofRequests, otherHandlers: this.#calls.ofOthers }),
       ...(guard?.refusals && { refusalsByRule: Object.fromEntries(guard.refusals) }),
       ...(system && { systemTables: system.figures, isMigrationStalled: system.stall !== undefined }),
     };

@@ -2,10 +2,10 @@ import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import { withoutRemoved, withRemovedFields } from "../../wire/json/converted-values.ts";
+import { namedStep } from "../calls/handler-table.ts";
 import { existsIn, type FamilyCodec, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import type { Context } from "../service-code.ts";
 import { keyPartsOf, type Row, rowIn } from "../stored-table.ts";
-import { namedStep } from "../system/migration-steps.ts";
 import type { ShortForm } from "./short-handlers.ts";
 
 type Step = (row: Row, context: Context) => unknown;

@@ -1,5 +1,7 @@
 /** The types of a service in the short form. Its generated `server.ts` uses them. */
+
 import type { Removals } from "../../wire/json/converted-values.ts";
+import type { IfStrict, WithBudgets } from "../calls/strict-types.ts";
 import type { FlowTypes, ServiceTypes, TableTypes } from "../definition.ts";
 import type {
   AccessHandlers,
@@ -89,6 +91,7 @@ export type ShortHandlers<Types extends ShortTypes> = Group<
   > &
   Group<"migrations", { readonly [Name in keyof Types["migrations"]]: Migration<Types, Types["migrations"][Name]> }> &
   TimerSection<Types, WriteExtras<Types>> &
+  IfStrict<Types, WithBudgets<Types>> &
   EventHandlers<Types, WriteExtras<Types>> & {
     readonly changed?: ChangeHandlers<Types, WriteExtras<Types>>;
   } & IfCaller<

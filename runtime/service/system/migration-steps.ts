@@ -1,6 +1,6 @@
+import type { Handler } from "../calls/handler-table.ts";
 import type { TableDefinition } from "../definition.ts";
-import type { Context, ServiceCode } from "../service-code.ts";
-import type { Row } from "../stored-table.ts";
+import type { ServiceCode } from "../service-code.ts";
 
 /** A migration step ("pass"): a function of `migrations` with its table. */
 export interface StepDefinition {
@@ -16,25 +16,24 @@ export interface StepDefinition {
   readonly target: number;
   /** The steps of the change that follow this one. */
   readonly later: readonly StepDefinition[];
-  run(row: Row, context: Context): unknown;
+  readonly handler: Handler;
 }
 
 /** The migration steps of a change between two versions of the service, in their order. */
 export function migrationStepsOf(
-  { handlers, definition, schemaVersionOf }: ServiceCode,
+  { handlers, functions, definition, schemaVersionOf }: ServiceCode,
   from: number,
   to: number,
 ): readonly StepDefinition[] {
   const way = from < to ? "up" : "down";
   const versions = versionsBetween(handlers.migrations, from, to);
   const migrationSteps = (way === "up" ? versions : versions.toReversed()).flatMap((version) =>
-    Object.entries(handlers.migrations?.[version]?.[way] ?? {}).flatMap(([name, run]) => {
+    Object.keys(handlers.migrations?.[version]?.[way] ?? {}).flatMap((name) => {
+      const handler = functions.step(version, way, name);
       const table = definition.tables.find((one) => one.name === name);
       const [before, active] = way === "up" ? [version - 1, version] : [version, version - 1];
       const versions = { version, active, from: schemaVersionOf(before), to: schemaVersionOf(active) };
-      return table && run
-        ? [{ name: stepNames.get(run) ?? `migrations.${version}.${way}.${name}`, table, run, ...versions }]
-        : [];
+      return table && handler ? [{ name: handler.path, table, handler, ...versions }] : [];
     }),
   );
   const target = schemaVersionOf(to);
@@ -50,11 +49,3 @@ export function versionsBetween(migrations: object | undefined, from: number, to
     .map(Number)
     .filter((version) => Math.min(from, to) < version && version <= Math.max(from, to));
 }
-
-/** Gives a step the name under which its author knows it, if that is not its place in `migrations`. */
-export function namedStep<Step extends object>(name: string, step: Step): Step {
-  stepNames.set(step, name);
-  return step;
-}
-
-const stepNames = new WeakMap<object, string>();

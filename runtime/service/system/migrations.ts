@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Step } from "../../../generated/tables/messages.ts";
-import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
@@ -208,8 +207,7 @@ export class Migrations {
     let count = limitsOf(context).rowsRewrittenPerEntryMax;
     database.opensAll = true;
     database.rowVersions = this.rowVersions(migration);
-    if (migration.step.type === "Begin")
-      refusePromise(code.handlers.versionChanged?.(migration.from, own), "a handler");
+    if (migration.step.type === "Begin") this.#calls.call(code.functions.versionChanged, migration.from, own);
     if (migration.step.type === "Undo" && this.undoLog.undoBatch()) {
       this.#followAndClose(own, close);
       return { ...migration, closed: [...closed] };

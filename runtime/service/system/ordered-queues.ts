@@ -1,4 +1,4 @@
-import { copyOfPayload, refusePromise } from "../../protocol/replicated/application-bytes.ts";
+import { copyOfPayload } from "../../protocol/replicated/application-bytes.ts";
 import { planOf } from "../../protocol/replicated/jobs/job.ts";
 import type { WorkId } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
@@ -147,8 +147,7 @@ export class OrderedQueues {
     }
     if (pieces.length === 1) return alone;
     try {
-      const combined: Message = handler.combine(pieces);
-      refusePromise(combined, "a handler");
+      const combined = this.#calls.call(code.functions.combine.get(piece.type), pieces) as Message;
       const bytes = copyOfPayload(codec.encode(combined, schemaVersion), "the combined job");
       return { capability: combined.type, payload: bytes, parts };
     } catch (cause) {

@@ -124,7 +124,7 @@ export class RowImport {
 /** Returns another stored row that has the same values as this row in a unique index. */
 export function holderOf(table: StoredTable, unique: UniqueIndex, row: Row): Row | undefined {
   const prefix = valuesIn(unique, row);
-  const texts = prefix && table.indexes.get(unique.name)?.scan({ prefix, limit: 2 }, undefined);
+  const texts = prefix && table.indexes.get(unique.name)?.texts({ prefix, limit: 2 });
   return texts?.map((text) => table.decode(text)).find((other) => table.keyOf(other) !== table.keyOf(row));
 }
 

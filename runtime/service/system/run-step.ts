@@ -1,4 +1,3 @@
-import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { RowGuard } from "../database.ts";
@@ -36,7 +35,7 @@ export function runStep(
     calls.schemaVersion = migrationStep.to;
   try {
     const id = systemCallsOf(context).nextId();
-    refusePromise(migrationStep.run(table.decode(text), { ...own, id, version: migrationStep.active }), "a migration");
+    calls.call(migrationStep.handler, table.decode(text), { ...own, id, version: migrationStep.active });
     const isLastChance =
       !existsIn(schemaVersion, migrationStep.table) && laterStep(migrationStep, migrationStep.table) === undefined;
     if (!guard.hasPut && isLastChance && table.rows.get(key) !== undefined)

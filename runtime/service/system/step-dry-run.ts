@@ -146,13 +146,14 @@ export class StepDryRun {
   }
 
   #callVersionChanged(): void {
-    const { handlers, definition } = this.#code;
+    const { functions, definition } = this.#code;
     const { database } = this.#tried;
     const place = { migrationStep: this.#steps[0] as StepDefinition, after: undefined, isWriter: false };
     try {
       this.#tried.run(this.#change.context, (own) => {
         database.rowVersions = rowVersionsAt(definition, place);
-        return handlers.versionChanged?.(
+        this.#tried.call(
+          functions.versionChanged,
           this.#change.from,
           watched(own, (name) => this.#usedByHandler.add(name)),
         );

@@ -1,5 +1,5 @@
 import type { Action, Event, JobEnd, Policy } from "../../../generated/tables/messages.ts";
-import { copyOfPayload, refusePromise } from "../../protocol/replicated/application-bytes.ts";
+import { copyOfPayload } from "../../protocol/replicated/application-bytes.ts";
 import { pauseAfter, planOf } from "../../protocol/replicated/jobs/job.ts";
 import type { JobKeys } from "../../protocol/replicated/jobs/job-port.ts";
 import { howToRaise, limitError } from "../../protocol/replicated/limits.ts";
@@ -220,7 +220,7 @@ export class SystemJobs {
   }
 
   #done(job: EndedJob, { result, worker, claims }: JobEnd & { readonly type: "Done" }, own: Context): void {
-    const { messages, handlers } = this.#calls.code;
+    const { messages, functions } = this.#calls.code;
     const { workId, attempts: attempt } = job;
     // Decoders return views, which a handler may change before it throws.
     const piece = messages.codec("work").decode(job.piece.slice()).message;
@@ -229,7 +229,7 @@ export class SystemJobs {
     const caller = this.#callerOf(piece, claims === undefined ? session : { ...session, claims: textOfClaims(claims) });
     const context = Object.assign(own, { workId, attempt, session, reject, caller, callVersion });
     this.#forget(workId);
-    refusePromise(handlers.work?.[piece.type]?.done?.(piece, answer, context), "a handler");
+    this.#calls.call(functions.done.get(piece.type), piece, answer, context);
     this.#queues.release(workId, this.#isLeaving(job));
   }
 
@@ -238,9 +238,9 @@ export class SystemJobs {
    * access.
    */
   #callerOf(piece: Message, worker: Asking): unknown {
-    const { code, schemaVersion } = this.#calls;
+    const { code, schemaVersion, context } = this.#calls;
     try {
-      return code.guard?.check(piece, worker, { schemaVersion });
+      return code.guard?.check(piece, worker, { schemaVersion, context });
     } catch (error) {
       throw error instanceof Forbidden ? new Rejection(error.reason) : error;
     }
@@ -260,7 +260,8 @@ export class SystemJobs {
     this.#tables.problems.delete(jobTimer(workId));
     this.#tables.failedJobs.put(kept);
     if (handler?.failed === undefined) return;
-    refusePromise(handler.failed(piece, problem, Object.assign(own, { workId, attempt: attempts })), "a handler");
+    const context = Object.assign(own, { workId, attempt: attempts });
+    this.#calls.call(code.functions.failed.get(piece.type), piece, problem, context);
     if (!this.#forget(workId)) return;
     this.#queues.release(workId, this.#isLeaving(job));
     if (own.version < (code.definition.systemTablesSince ?? 0)) return;

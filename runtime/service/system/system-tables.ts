@@ -147,7 +147,7 @@ export class SystemTable<Type extends SystemMessage["type"]> {
   }
 
   #first(order: RowOrder, range: Range<unknown[]>): SystemRow<Type> | undefined {
-    return this.#decoded(this.size === 0 ? undefined : order.scan({ ...range, limit: 1 }, undefined)[0]);
+    return this.#decoded(this.size === 0 ? undefined : order.texts({ ...range, limit: 1 })[0]);
   }
 
   #decoded(row: string | undefined): SystemRow<Type> | undefined {

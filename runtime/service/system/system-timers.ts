@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Action, SessionEvents, ZoneRules } from "../../../generated/tables/messages.ts";
-import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext, SessionEndReason, SessionInfo } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
@@ -77,7 +76,7 @@ export class SystemTimers {
   }
 
   fired(name: string, context: ApplyContext & Partial<WithSystemCalls>): void {
-    const { definition, handlers } = this.#calls.code;
+    const { definition, functions } = this.#calls.code;
     const failed = this.#tables.failedTimers.get(name);
     let schedule = this.#tables.schedules.get(name);
     let dueAtUnixMs = failed?.dueAt ?? context.dueAtUnixMs ?? context.atUnixMs;
@@ -100,7 +99,7 @@ export class SystemTimers {
         this.#plan(name, this.#after(schedule, own.atUnixMs));
       }
       const { kind, key } = timerNamed(name, definition.timers);
-      return handlers.timers?.[kind]?.(key, Object.assign(own, { dueAtUnixMs }));
+      return this.#calls.call(functions.timers.get(kind), key, Object.assign(own, { dueAtUnixMs }));
     };
     const keep = (error: unknown) => {
       if (schedule?.awaitsZone) this.#rulesOf(schedule);
@@ -159,10 +158,10 @@ export class SystemTimers {
   }
 
   #tell({ session, isNew, endReason }: SessionEvents, own: Context): unknown {
-    const { handlers } = this.#calls.code;
+    const { functions } = this.#calls.code;
     const info = sessionInfoOf(session);
-    if (isNew) refusePromise(handlers.sessionCreated?.(info, own), "a handler");
-    return endReason && handlers.sessionEnded?.(info, endReason as SessionEndReason, own);
+    if (isNew) this.#calls.call(functions.sessionCreated, info, own);
+    return endReason && this.#calls.call(functions.sessionEnded, info, endReason, own);
   }
 
   /** The schedule at its first time after `unixMs`; `undefined` if it has no more. */

@@ -1,0 +1,50 @@
+import type { ApplyContext } from "./state-machine.ts";
+
+/** One function of a service's own code. */
+export interface HandlerName {
+  /** Its position in the list that `watchCalls` returns. Other code may number its handlers differently. */
+  readonly number: number;
+  readonly kind: HandlerKind;
+  /** Its place among the handlers, such as `commands.Pay` or `jobs.Mail.done`. */
+  readonly path: string;
+  /** The name of its property. For a command or query, that is the name of the message. */
+  readonly name: string;
+}
+
+export type HandlerKind =
+  | "command"
+  | "query"
+  | "rule"
+  | "timer"
+  | "jobResult"
+  | "jobOption"
+  | "changed"
+  | "session"
+  | "migration";
+
+/** What a call has read and written in the service's own tables. */
+export interface TableUse {
+  readonly rowsRead: number;
+  readonly bytesRead: number;
+  readonly rowsWritten: number;
+  readonly bytesWritten: number;
+}
+
+export type CallOutcome = "answered" | "refused" | "threw";
+
+/** A mistake that does not fail the call. */
+export interface HandlerWarning {
+  readonly topic: "budget" | "clock" | "randomness";
+  /** The message says what to do, and the stack has the handler's line. */
+  readonly error: Error;
+}
+
+/** Observes the calls of a service's handlers. Calls can nest, because a handler that cancels a job may cause `combine`. */
+export interface CallWatcher {
+  /** `context` is `undefined` outside of the log: for queries, the leader's own checks, and dry runs. */
+  began(handler: HandlerName, context: ApplyContext | undefined): void;
+  ended(handler: HandlerName, use: TableUse, hasThrown: boolean): void;
+  /** A command or query is over: its answer is encoded, and the handlers `changed` have run. */
+  settled?(handler: HandlerName, outcome: CallOutcome): void;
+  warned?(handler: HandlerName, warning: HandlerWarning): void;
+}

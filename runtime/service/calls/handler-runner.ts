@@ -1,0 +1,83 @@
+import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
+import type { CallOutcome, HandlerKind } from "../../protocol/replicated/call-watcher.ts";
+import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import type { Database } from "../database.ts";
+import { Allowance } from "./budget.ts";
+import type { Handler, HandlerTable } from "./handler-table.ts";
+import { observePlatform } from "./platform.ts";
+import { RunningCall } from "./running-call.ts";
+
+/** Calls a service's own code on one database. Nothing else does, so a rule that is added here holds for every handler. */
+export class HandlerRunner {
+  /** The active version of the service, for the calls that have no entry. */
+  version: number;
+  /** The budget that the handlers `changed` of the running transaction count against. Without one, each has its own. */
+  causing: Allowance | undefined;
+  readonly #table: HandlerTable;
+  readonly #database: Database;
+  readonly #strictSince: number;
+
+  constructor(table: HandlerTable, database: Database, version: number) {
+    this.version = version;
+    this.#table = table;
+    this.#database = database;
+    this.#strictSince = database.definition.strictSince ?? Number.POSITIVE_INFINITY;
+  }
+
+  /**
+   * Returns the handler's result, or `undefined` if the service has no such handler. `context` is `undefined` unless the call
+   * belongs to an entry of the log, or to the dry run of one.
+   */
+  call(handler: Handler | undefined, context: ApplyContext | undefined, args: readonly unknown[]): unknown {
+    if (handler === undefined) return undefined;
+    const holder = handler.holder();
+    const run: unknown = holder?.[handler.name];
+    if (typeof run !== "function") return undefined;
+
+    const database = this.#database;
+    const { watchers, warnings, recent } = this.#table;
+    const isStrict = (context?.version ?? this.version) >= this.#strictSince;
+    const call = new RunningCall(handler, context, isStrict, this.#allowanceOf(handler), warnings);
+    const logged = database.dryRunMemory === undefined ? context : undefined;
+    if (logged !== undefined) recent.add(handler, logged.index);
+    for (const watcher of watchers) watcher.began(handler, logged);
+
+    const outerMeter = database.meter;
+    let hasThrown = true;
+    database.meter = call;
+    call.outer = observePlatform(call);
+    try {
+      const result: unknown = Reflect.apply(run, holder, args);
+      refusePromise(result, NOUNS[handler.kind] ?? "a handler");
+      if (call.fault !== undefined) throw call.fault;
+      hasThrown = false;
+      return result;
+    } catch (error) {
+      if (call.fault === undefined) throw error;
+      // After a random value, members take different paths through the handler. So nothing that it has done since may
+      // decide the outcome: neither its own error, nor a locked table that it has met.
+      database.forgetClosed();
+      throw call.fault;
+    } finally {
+      observePlatform(call.outer);
+      database.meter = outerMeter;
+      for (const watcher of watchers) watcher.ended(handler, call, hasThrown);
+    }
+  }
+
+  /** Tells the watchers how a command or query has ended. */
+  settled(handler: Handler | undefined, outcome: CallOutcome): void {
+    if (handler === undefined) return;
+    for (const watcher of this.#table.watchers) watcher.settled?.(handler, outcome);
+  }
+
+  #allowanceOf({ kind, path, budget }: Handler): Allowance {
+    if (kind === "changed" && this.causing !== undefined) return this.causing;
+    const allowance = new Allowance(path, budget);
+    // The changes of a migration are followed for a whole batch, whose size its author does not choose.
+    if (kind === "command" || kind === "timer" || kind === "jobResult" || kind === "session") this.causing = allowance;
+    return allowance;
+  }
+}
+
+const NOUNS: Readonly<Partial<Record<HandlerKind, string>>> = { rule: "a rule", migration: "a migration" };

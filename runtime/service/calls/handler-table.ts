@@ -1,0 +1,119 @@
+import type { CallWatcher, HandlerKind, HandlerName, TableUse } from "../../protocol/replicated/call-watcher.ts";
+import { checkKeys } from "../../shell/check-options.ts";
+import type { ServiceDefinition } from "../definition.ts";
+import { type Budget, completeBudget, DEFAULT_BUDGET } from "./budget.ts";
+import { HandlerWarnings } from "./handler-warnings.ts";
+import { RecentCalls } from "./recent-calls.ts";
+
+/** A place among a service's handlers. Only `HandlerRunner` calls the function that is there. */
+export interface Handler extends HandlerName {
+  readonly budget: TableUse;
+  /** The object with the function. It is looked up for each call, because a test may replace handlers later. */
+  holder(): Section | undefined;
+}
+
+/** The handlers as a program has given them, or a part of them. */
+export interface Section {
+  readonly [name: string]: Section | undefined;
+}
+
+type ByName = ReadonlyMap<string, Handler>;
+
+/** Names every function that a service's own code can have, and gives each its budget. */
+export class HandlerTable {
+  readonly all: Handler[] = [];
+  readonly watchers: CallWatcher[] = [];
+  readonly warnings: HandlerWarnings = new HandlerWarnings(this.watchers);
+  readonly recent: RecentCalls = new RecentCalls();
+  readonly commands: ByName;
+  readonly queries: ByName;
+  readonly allow: ByName;
+  readonly timers: ByName;
+  readonly changed: ByName;
+  /** These four are by job type. */
+  readonly done: ByName;
+  readonly failed: ByName;
+  readonly combine: ByName;
+  readonly priority: ByName;
+  readonly caller: Handler;
+  readonly tenantOf: Handler;
+  readonly shareOf: Handler;
+  readonly sessionCreated: Handler;
+  readonly sessionEnded: Handler;
+  readonly versionChanged: Handler;
+  readonly #steps = new Map<string, Handler>();
+  readonly #given: Section;
+  readonly #budgets: Readonly<Record<string, Budget | undefined>>;
+
+  /** Throws `InvalidArgumentError` for a wrong budget. */
+  constructor({ flows, timers, tables }: ServiceDefinition, handlers: object) {
+    const given = handlers as Section;
+    const asks = (kind: string) => flows.filter((flow) => flow.kind === kind).map(({ ask }) => ask);
+    const nameOf = ({ name }: { readonly name: string }) => name;
+    const single = (kind: HandlerKind, name: string) => this.#add(kind, name, name, () => given);
+    this.#given = given;
+    // The class of a released service may have a method with this name.
+    this.#budgets = (Object.hasOwn(handlers, "budgets") ? Reflect.get(handlers, "budgets") : undefined) ?? {};
+    this.commands = this.#addSection("command", "commands", asks("command"));
+    this.queries = this.#addSection("query", "queries", asks("query"));
+    this.allow = this.#addSection("rule", "allow", [...asks("command"), ...asks("query"), ...asks("work")]);
+    this.timers = this.#addSection("timer", "timers", timers.map(nameOf));
+    this.changed = this.#addSection("changed", "changed", tables.map(nameOf));
+    this.done = this.#addForJobs("jobResult", "done", asks("work"));
+    this.failed = this.#addForJobs("jobResult", "failed", asks("work"));
+    this.combine = this.#addForJobs("jobOption", "combine", asks("work"));
+    this.priority = this.#addForJobs("jobOption", "priority", asks("work"));
+    this.caller = single("rule", "caller");
+    this.tenantOf = single("rule", "tenantOf");
+    this.shareOf = single("rule", "shareOf");
+    this.sessionCreated = single("session", "sessionCreated");
+    this.sessionEnded = single("session", "sessionEnded");
+    this.versionChanged = single("migration", "versionChanged");
+    this.#addSteps();
+    const paths = this.all.map(({ path }) => path);
+    checkKeys(this.#budgets, paths, "budgets");
+  }
+
+  step(version: number, way: "up" | "down", table: string): Handler | undefined {
+    return this.#steps.get(`migrations.${version}.${way}.${table}`);
+  }
+
+  #addSection(kind: HandlerKind, section: string, names: readonly string[]): ByName {
+    const holder = () => this.#given[section];
+    return new Map(names.map((name) => [name, this.#add(kind, `${section}.${name}`, name, holder)]));
+  }
+
+  #addForJobs(kind: HandlerKind, name: string, jobTypes: readonly string[]): ByName {
+    const handlerOf = (type: string) =>
+      this.#add(kind, `jobs.${type}.${name}`, name, () => this.#given["work"]?.[type]);
+    return new Map(jobTypes.map((type) => [type, handlerOf(type)]));
+  }
+
+  #addSteps(): void {
+    for (const [version, migration] of Object.entries(this.#given["migrations"] ?? {})) {
+      for (const way of ["up", "down"]) {
+        const holder = () => migration?.[way];
+        for (const [table, step] of Object.entries(holder() ?? {})) {
+          const place = `migrations.${version}.${way}.${table}`;
+          this.#steps.set(place, this.#add("migration", stepNames.get(Object(step)) ?? place, table, holder));
+        }
+      }
+    }
+  }
+
+  #add(kind: HandlerKind, path: string, name: string, holder: Handler["holder"]): Handler {
+    const given = this.#budgets[path];
+    const budget = given === undefined ? DEFAULT_BUDGET : completeBudget(path, given);
+    const handler = { number: this.all.length, kind, path, name, budget, holder };
+    this.all.push(handler);
+    return handler;
+  }
+}
+
+/** Gives a migration step the name under which its author knows it, if that is not its place in `migrations`. */
+export function namedStep<Step extends object>(name: string, step: Step): Step {
+  stepNames.set(step, name);
+  return step;
+}
+
+const stepNames = new WeakMap<object, string>();
