@@ -32,7 +32,8 @@ export type EvolutionRuleId =
   | "C074"
   | "C075"
   | "C076"
-  | "C077";
+  | "C077"
+  | "C078";
 
 export interface EvolutionRule {
   /** The subject of the rule in one or two words. Every diagnostic shows it. */
@@ -193,6 +194,12 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
     topic: "substitute",
     summary: "A value of a frozen version keeps its `olderAs`, if the results of commands can have it.",
     verdict: "warns",
+    allowedBy: "--allow",
+  },
+  C078: {
+    topic: "strict",
+    summary: "`strict` is added in a version that is not frozen yet, and is never moved or removed.",
+    verdict: "refuses, unless allowed",
     allowedBy: "--allow",
   },
 };

@@ -73,6 +73,7 @@ export const lockShape: object = {
         ),
         timers: mapOf({ type: "string" }),
         systemTablesSince: { type: "integer", minimum: 1 },
+        strictSince: { type: "integer", minimum: 1 },
         hasCaller: { const: true },
         statuses: mapOf({ type: "integer" }),
       },

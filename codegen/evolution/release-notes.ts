@@ -240,6 +240,14 @@ class Notes {
           `A store or backup from before release ${since} needs the code of that release first.`,
         );
     }
+    if (after.strict !== undefined && before.strict === undefined)
+      this.#add(
+        "+ strict",
+        "Once this release is active, calls FAIL if they read or write more than their budget.",
+        "Handlers that change state get the time of their log entry from Date, and FAIL if they use Math.random or the randomness of crypto. Use context.random.",
+        "New fields of the type number refuse NaN and infinities. Released fields stay as they are.",
+        "Later releases cannot turn strict off.",
+      );
     if (after.caller !== undefined && before.caller === undefined)
       this.#add(
         "+ caller",

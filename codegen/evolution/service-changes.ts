@@ -5,7 +5,7 @@ import type { VersionProjection } from "./projection.ts";
 import { sorted, type TableProjection } from "./service-projection.ts";
 
 /**
- * C070 to C074. The rules for messages report tables that are added or removed, or that get another name, tag or row.
+ * C070 to C074, and C078. The rules for messages report tables that are added or removed, or that get another name, tag or row.
  */
 export function compareServices(comparison: Comparison): void {
   const { before, after } = comparison;
@@ -20,7 +20,8 @@ export function compareServices(comparison: Comparison): void {
     const [from, to] = [timersBefore?.get(name), timersAfter?.get(name)];
     if (from !== to) reportTimer(comparison, name, from, to);
   }
-  compareSystemTables(comparison);
+  compareSwitch(comparison, "systemTables");
+  compareSwitch(comparison, "strict");
 }
 
 /** C077. Cluster members with different `olderAs` would give an old client's command different outcomes. */
@@ -48,13 +49,14 @@ function namesIn(part: object | undefined): readonly string[] {
   return types.join().match(/\b[A-Z]\w*/g) ?? [];
 }
 
-function compareSystemTables(comparison: Comparison): void {
-  const [was, is] = [comparison.before, comparison.after].map(({ projection }) => projection.systemTablesSince);
+function compareSwitch(comparison: Comparison, key: keyof typeof SWITCHES): void {
+  const { rule, ifAdded, ifRemoved } = SWITCHES[key];
+  const [was, is] = [comparison.before, comparison.after].map(({ projection }) => projection[`${key}Since`]);
   if (was === is) return;
-  const place = { label: "systemTables", pointer: "/systemTables" };
+  const place = { label: key, pointer: `/${key}` };
   if (was === undefined) {
-    const hint = `stores have run this version without them; ${inNewVersion(comparison, "since")}`;
-    comparison.findings.report("C074", "refused", place, `is new, with since: ${is}`, hint);
+    const hint = `${ifAdded}; ${inNewVersion(comparison, "since")}`;
+    comparison.findings.report(rule, "refused", place, `is new, with since: ${is}`, hint);
   } else {
     const now =
       is !== undefined
@@ -62,8 +64,8 @@ function compareSystemTables(comparison: Comparison): void {
         : comparison.isDeclared(place.pointer)
           ? "now starts in a later version"
           : "is deleted";
-    const hint = `stores have kept system tables from that version on; write systemTables: { since: ${was} }`;
-    comparison.findings.report("C074", "refused", place, `had since: ${was} and ${now}`, hint);
+    const hint = `${ifRemoved}; write ${key}: { since: ${was} }`;
+    comparison.findings.report(rule, "refused", place, `had since: ${was} and ${now}`, hint);
   }
 }
 
@@ -170,3 +172,17 @@ function positions({ types }: VersionProjection, row: string, fields: readonly s
 function listText(names: readonly string[]): string {
   return `[${names.join(", ")}]`;
 }
+
+/** The keys that change the outcomes of a service from one of its versions on. */
+const SWITCHES = {
+  systemTables: {
+    rule: "C074",
+    ifAdded: "stores have run this version without them",
+    ifRemoved: "stores have kept system tables from that version on",
+  },
+  strict: {
+    rule: "C078",
+    ifAdded: "a replay would fail calls that succeeded",
+    ifRemoved: "a replay would give calls other outcomes",
+  },
+} as const;

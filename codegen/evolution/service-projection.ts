@@ -15,6 +15,8 @@ export interface ServiceProjection {
   readonly timers?: Readonly<Record<string, string>>;
   /** Present only in that version and later ones, so that a new version can introduce system tables. */
   readonly systemTablesSince?: number;
+  /** Present only in that version and later ones. */
+  readonly strictSince?: number;
   /** Only a marker, because the layout of the claims is among the messages. */
   readonly hasCaller?: true;
   /** The refusals of this version that do not have the usual status. */
@@ -38,7 +40,7 @@ interface VersionParts {
 
 /** `all` has the types of all versions. `messages` and `flows` are those of the projected version. */
 export function projectService(
-  { tables, timers, systemTables, caller, statuses }: SchemaDocument,
+  { tables, timers, systemTables, strict, caller, statuses }: SchemaDocument,
   number: number,
   { messages, flows }: VersionParts,
   all: () => VersionModel,
@@ -65,6 +67,7 @@ export function projectService(
     ...(projected.length === 0 ? {} : { tables: Object.fromEntries(projected) }),
     ...(keys.length === 0 ? {} : { timers: Object.fromEntries(keys) }),
     ...(systemTables === undefined || systemTables.since > number ? {} : { systemTablesSince: systemTables.since }),
+    ...(strict === undefined || strict.since > number ? {} : { strictSince: strict.since }),
     ...(caller !== undefined && Object.hasOwn(messages, claimsFamily) ? { hasCaller: true } : {}),
     ...(unusual.length === 0 ? {} : { statuses: Object.fromEntries(unusual) }),
   };

@@ -164,6 +164,7 @@ function sourceView(from: ProjectedVersion): JsonValue {
     }),
     ...(projection.timers && { timers: projection.timers }),
     ...(projection.systemTablesSince && { systemTablesSince: projection.systemTablesSince }),
+    ...(projection.strictSince && { strictSince: projection.strictSince }),
     ...(projection.hasCaller && { hasCaller: true }),
     ...(projection.statuses && { statuses: projection.statuses }),
   };

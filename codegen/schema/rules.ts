@@ -90,6 +90,7 @@ export type RuleId =
   | "D010"
   | "D011"
   | "D012"
+  | "D013"
   | "H001"
   | "H002"
   | "H003"
@@ -360,6 +361,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     topic: "old clients",
     summary: "Each frozen version can represent the answers that are built from stored rows. Otherwise `check` warns.",
   },
+  D013: { topic: "strict", summary: "`strict` needs `systemTables`, and does not start before them." },
 
   H001: {
     topic: "short form",

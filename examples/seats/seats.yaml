@@ -1,4 +1,5 @@
 service: seats
+strict: true
 tables:
   holds: { fields: { seat: string, user: string }, key: seat }
 timers: { holdEnds: string }

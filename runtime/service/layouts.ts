@@ -19,11 +19,6 @@ export function isShortForm(schema: string): boolean {
   return schema.includes(',"shortForm":{"format":');
 }
 
-/** Whether the `schema` of a catalog has the constraint `finite`. No schema of hawser 0.3.0 has it. */
-export function hasFiniteNumbers(schema: string): boolean {
-  return schema.includes('"finite":true');
-}
-
 /** How a row, a job, a job's result or the key of a timer is stored. */
 export interface Layout {
   readonly kind: "row" | "work" | "workResult" | "timer";

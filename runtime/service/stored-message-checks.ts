@@ -106,8 +106,6 @@ function unreadableJob(
     if (type !== (capability ?? type)) return `is called ${type} in this code: keep the old name ${UNTIL_ENDED}`;
     return family === "callerClaims" ? undefined : misread(catalog?.problemOf(family, type, version));
   } catch (error) {
-    const advice = catalog?.finiteAdvice(error);
-    if (advice !== undefined) return `cannot be read (${textOfThrown(error)}). ${advice}`;
     return `cannot be read (${textOfThrown(error)}): keep its message and its version in the schema ${UNTIL_ENDED}`;
   }
 }

@@ -165,7 +165,7 @@ class ChunkReader {
   }
 
   #ownRow(bytes: Uint8Array): [StoredTable, Row] {
-    const { message, version } = decodedRow(this.#database.definition, bytes, this.#database.storedCatalog);
+    const { message, version } = decodedRow(this.#database.definition, bytes);
     const table = this.#tables.get(message.type);
     if (table === undefined) throw new Error(`the definition has no table for the row ${message.type}`);
     if (this.#checked?.table !== table || this.#checked.version !== version) {
@@ -228,7 +228,6 @@ function decodedChunk(chunk: Uint8Array): TablesMessage {
 function decodedRow(
   { name, codecs, shortForm }: ServiceDefinition,
   bytes: Uint8Array,
-  stored: StoredCatalog | undefined,
 ): ReturnType<FamilyCodec["decode"]> {
   try {
     if (codecs.row === undefined) throw new Error("the schema has no tables");
@@ -236,10 +235,10 @@ function decodedRow(
   } catch (cause) {
     const problem = cause instanceof Error ? cause.message : String(cause);
     const advice = shortForm
-      ? "If the store is older than oldest, deploy that release first. If it has run another branch, use hawser recover"
+      ? "If the store is older than oldest, deploy that release first. If it has run another branch or an unreleased schema, use hawser recover"
       : "Keep each table and each version in the schema for as long as rows have it, and change a row only in a new version, with since";
     throw new UnreadableTablesError(
-      `the schema ${name} cannot read a stored row (${problem}). ${stored?.finiteAdvice(cause) ?? advice}. If the rows were rewritten after this ` +
+      `the schema ${name} cannot read a stored row (${problem}). ${advice}. If the rows were rewritten after this ` +
         `snapshot, start the former code once and stop it cleanly. ${STOP_NEEDS_SNAPSHOT}`,
       { cause },
     );

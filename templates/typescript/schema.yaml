@@ -6,6 +6,9 @@
 ## A small warehouse.
 service: stock
 
+# A handler that reads too much, or uses randomness that a replay cannot repeat, fails only its own call.
+strict: true
+
 # Each caller has these claims, and src/warehouse.ts has a rule for each call.
 caller: { role: Role }
 

@@ -287,7 +287,7 @@ describe("hawser check", () => {
     [["shop.yaml", "--allow", "C002"], "--allow needs --because TEXT: the lock must contain the reason"],
     [
       ["shop.yaml", "--allow", "C001", "--because", "x"],
-      '--allow takes one of C002, C003, C013, C043, C045, C052, C060, C072, C073, C074, C075, C076, C077, not "C001"',
+      '--allow takes one of C002, C003, C013, C043, C045, C052, C060, C072, C073, C074, C075, C076, C077, C078, not "C001"',
     ],
     [
       ["shop.yaml", "--because", "x"],

@@ -1,6 +1,6 @@
 /** In 0.3.0 a `number` of the short form took NaN, and cursors depended on the names of fields. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
@@ -17,14 +17,14 @@ queries:
 `;
 
 /** Runs `calls` on a server. With `isKilled` the commands are only in the log, and in no snapshot. */
-function program(calls: string, isKilled = false): string {
+function program(calls: string, isKilled = false, options: object = {}): string {
   return `import { startServer } from "hawser/server";
     import { lmdbEngine } from "hawser/server/lmdb";
     import { connect } from "./generated/client.ts";
     import { service } from "./generated/server.ts";
     const Put = ({ id, price }, { tables }) => void tables.items.put({ id, rank: id, price });
     const List = (request, { tables }) => tables.items.byRank.page(request, { map: ({ price }) => price });
-    const stateMachine = service({ commands: { Put }, queries: { List } });
+    const stateMachine = service({ commands: { Put }, queries: { List } }, ${JSON.stringify(options)});
     const engine = lmdbEngine({ directory: "data" });
     const server = await startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine });
     const client = await connect(server.address);
@@ -54,7 +54,7 @@ async function listToday(project: string, request: object = {}): Promise<string>
 
 describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored NaN", (sources) => {
   /** Runs `main` with 0.3.0, and copies the project to where it finds today's hawser. */
-  function oldProject(main: string, isReleased: boolean): { project: string; printed: string } {
+  function oldProject(main: string, isReleased: boolean): { project: string; folder: string; printed: string } {
     const folder = mkdtempSync(join(sources(), "shop-"));
     writeFileSync(join(folder, "schema.yaml"), schema);
     const oldHawser = (command: string, ...args: string[]) =>
@@ -65,7 +65,7 @@ describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored Na
     const project = mkdtempSync(join(import.meta.dirname, "../tmp-"));
     onTestFinished(() => rmSync(project, { recursive: true }));
     cpSync(folder, project, { recursive: true, filter: (path) => !path.endsWith(".sock") });
-    return { project, printed };
+    return { project, folder, printed };
   }
 
   test("keeps its release, its catalog and its rows, and its cursors after a rename", async () => {
@@ -89,8 +89,26 @@ describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored Na
     ["the last command of its log", true],
   ])("without a release, loses no NaN in %s", async (_, isKilled) => {
     const { project } = oldProject(program("await client.put({ id: 1, price: NaN })", isKilled), false);
-    expect(await listToday(project)).toMatch(/price is NaN.*To keep that, run hawser recover/);
-    await hawser(project, "recover", join(project, "data"));
     expect(await listToday(project)).toMatch(/^NaN$/m);
+  });
+
+  test("keeps the NaN under strict, and opens in 0.3.0 after a rollback", async () => {
+    const { project, folder } = oldProject(program("await client.put({ id: 1, price: NaN })"), true);
+    appendFileSync(join(project, "schema.yaml"), "strict: true\n");
+    await hawser(project, "release", "--yes");
+    expect(await listToday(project)).toBe("NaN");
+    expect(runIn(project, program("console.log(server.status().version)"))).toBe("2");
+    const rollback = "await server.upgrade({ version: 1, logFormat: 3 })";
+    expect(
+      runIn(
+        project,
+        program(`await client.put({ id: 2, price: Infinity }); ${rollback}`, false, { upgrade: "manual" }),
+      ),
+    ).toBe("");
+    const data = join(folder, "data");
+    rmSync(data, { recursive: true });
+    cpSync(join(project, "data"), data, { recursive: true });
+    expect(runIn(folder, program("console.log(String((await client.list({})).rows))"))).toBe("NaN,Infinity");
+    expect(runReleased(sources(), commit04a4acd8.command, "state", data, "items")).toContain("Infinity");
   });
 });

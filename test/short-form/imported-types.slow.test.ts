@@ -98,6 +98,7 @@ test("an export of the short form keeps its look, and imports even with times in
 
 test("the admin page gets the times of a job as times, and an import keeps to finite and characters", async () => {
   const { definition, clientCodec } = await buildService<Untyped>(`service: things
+strict: true
 tables:
   things: { fields: { id: id, price: number, name: { type: string, characters: ..2 } } }
 commands:

@@ -43,7 +43,7 @@ export interface Declared extends Renamed {
 /** A field, or an alias. The type in `form` is already in the long form. */
 export interface Field extends Declared {
   readonly form: Form;
-  /** The file does not say `finite`, and `form` has it only because the type is `number`. */
+  /** The file does not say `finite`, and `form` has it only because it is a `number` of a strict service. */
   readonly isFiniteByDefault?: boolean;
   /** Whether the type is `time`, or a list or map of it. */
   readonly hasTimes: boolean;
@@ -196,9 +196,8 @@ export class Declarations {
     const hasFloats = holdsFloats(parseFieldType(form.type).type);
     if (finite === false && !hasFloats)
       this.#report(`${at}/finite`, `finite: false has no effect on ${written.type}`, "write it beside the type number");
-    // A file without calls has no history, so a default could change the frozen versions of a long file that imports it.
-    const isService = callKinds.some((kind) => this.#file.document[sectionOf[kind]] !== undefined);
-    const isFiniteByDefault = isService && finite === undefined && hasFloats && /\bnumber\b/.test(written.type);
+    const { strict = false } = this.#file.document;
+    const isFiniteByDefault = strict && finite === undefined && hasFloats && /\bnumber\b/.test(written.type);
     return { form: finite || isFiniteByDefault ? { ...form, finite: true } : form, isFiniteByDefault };
   }
 

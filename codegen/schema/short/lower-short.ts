@@ -50,8 +50,11 @@ function merged(history: SchemaDocument, today: Declarations, next: NextRelease,
   const merger = new TypeMerger(history, today, next, oldest);
   const doc = docs.get("/service") ?? noDoc;
   next.origins.set("", "/service").set("/versions", "/oldest").set("/statuses", "/statuses").set("/caller", "/caller");
-  if (next.number === 1 && today.calls.length + today.tables.length + today.timers.length === 0)
+  if (next.number === 1 && today.calls.length + today.tables.length + today.timers.length === 0) {
+    if (document.strict)
+      next.refuse("/strict", "strict has no effect in a file without calls", "write it in the service's file", "H001");
     return { doc, types: merger.types() } as SchemaDocument;
+  }
   if (today.calls.length === 0) next.refuse("/service", "the service has no calls", "add commands or queries", "H001");
   const service = new ServiceMerger(history, today, next, merger);
   const [tables, timers, messages, flows] = [service.tables(), service.timers(), service.messages(), service.flows()];
@@ -65,15 +68,30 @@ function merged(history: SchemaDocument, today: Declarations, next: NextRelease,
     ...record,
     presentation: declaredPresentation(today),
   };
+  const strict = strictOf(history, next);
   const long = {
     protocol: document.service,
     doc,
     versions: versionsOf(history, next, oldest),
     ...picked(history, "frame", "systemTables", "reserved"),
+    strict,
     ...picked(today, "caller"),
     ...{ types, tables, timers, messages, flows, statuses: statusesOf(history, next, flows, today), shortForm },
   };
   return withoutRetired(long as SchemaDocument, oldest, imported);
+}
+
+/** Strict handlers have other outcomes, so they start with a new release, and old logs replay as they did. */
+function strictOf({ strict }: SchemaDocument, next: NextRelease): SchemaDocument["strict"] {
+  const isWanted = next.file.document.strict;
+  const pointer = isWanted === undefined ? "/service" : "/strict";
+  next.origins.set("/strict", pointer);
+  if (strict === undefined) return isWanted ? { since: next.since().since ?? 1 } : undefined;
+  if (!isWanted) {
+    const hint = "write strict: true. A handler that needs more rows can be given a larger budget";
+    next.refuse(pointer, `the service has been strict since release ${strict.since}, and must stay so`, hint);
+  }
+  return strict;
 }
 
 function withCaller(

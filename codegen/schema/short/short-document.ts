@@ -7,6 +7,8 @@ export interface ShortDocument {
   readonly release?: number;
   /** The oldest release that is still served. */
   readonly oldest?: number;
+  /** The history records the first release that has it. */
+  readonly strict?: boolean;
   readonly imports?: Readonly<Record<string, readonly string[]>>;
   readonly caller?: string | ShortFields;
   readonly types?: Readonly<Record<string, string | ShortType>>;
@@ -45,7 +47,7 @@ export const formKeys = [
 export type Form = Pick<FieldDefinition, "type" | (typeof formKeys)[number]>;
 
 export interface ShortField extends Omit<Form, "finite">, Renamed {
-  /** Whether NaN and infinities are refused. By default a `number` refuses them, unless it was released with them. */
+  /** Whether NaN and infinities are refused. Under `strict` a `number` refuses them, unless it was released with them. */
   readonly finite?: boolean;
   /** The value of a new field in old rows and calls. */
   readonly fallback?: SchemaValue;

@@ -17,7 +17,7 @@ import { usesIn } from "./uses.ts";
 
 /** Lists the features of a schema that the short form cannot express. `document` must be the result of `asWritten`. */
 export function obstaclesIn(document: SchemaDocument): readonly string[] {
-  const { messages, types, frame, systemTables, functions } = document;
+  const { messages, types, frame, systemTables, strict, versions, functions } = document;
   const families = [...callKinds, ...Object.values(answeringFamilies)] as readonly string[];
   const records = [
     ...Object.entries(types).flatMap(([name, type]) => {
@@ -47,6 +47,9 @@ export function obstaclesIn(document: SchemaDocument): readonly string[] {
       (name) => `the claim ${name} has a default: remove it and its since once all tokens have the claim`,
     ),
     ...(systemTables === undefined ? ["it has no systemTables: add them in a new version first"] : []),
+    ...(strict !== undefined && strict.since > Object.keys(versions).length
+      ? [`strict starts in version ${strict.since}, which the schema lacks: add that version first`]
+      : []),
     ...(frame.version === undefined || !/^[ui]/.test(frame.tag ?? "")
       ? ["its frame lacks a version or a numeric tag"]
       : []),
@@ -78,13 +81,14 @@ class Shortening {
   }
 
   text(): string {
-    const { protocol, doc, versions, caller, statuses, timers = {} } = this.#long;
+    const { protocol, doc, versions, strict, caller, statuses, timers = {} } = this.#long;
     const oldest = oldestServed(this.#long);
     this.#describe("service", doc);
     const sections = {
       service: protocol,
       release: Object.keys(versions).length,
       oldest: oldest > 1 ? oldest : undefined,
+      strict: strict && true,
       caller,
       types: this.#types(),
       tables: this.#tables(),

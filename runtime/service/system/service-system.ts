@@ -10,8 +10,6 @@ import type {
   SystemMeasurements,
   SystemPort,
 } from "../../protocol/replicated/system-port.ts";
-import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import type { FamilyCodec } from "../definition.ts";
 import type { Transactions } from "../transactions.ts";
 import { applyAdminCommand, checkRows, encodeAdminCommand } from "./admin-commands.ts";
 import { migrationStepsOf } from "./migration-steps.ts";
@@ -59,15 +57,8 @@ export class ServiceSystem implements SystemPort {
   misreading(command: Uint8Array, version: number): string | undefined {
     const { code, database } = this.#calls();
     const { storedCatalog, commandLayouts } = database;
-    if (storedCatalog === undefined) return undefined;
-    let decoded: ReturnType<FamilyCodec["decode"]> | undefined;
-    try {
-      decoded = code.messages.codec("command").decode(command);
-    } catch (error) {
-      const advice = storedCatalog.finiteAdvice(error);
-      if (advice !== undefined) return `${textOfThrown(error)}. ${advice}`;
-    }
-    if (commandLayouts === "stored") return undefined;
+    if (storedCatalog === undefined || commandLayouts === "stored") return undefined;
+    const decoded = code.messages.tryDecode("command", command);
     // All code refuses a command that is newer than the active version. A rollback can leave such commands in the log.
     const versionMax = code.schemaVersionOf(version);
     // A frame that cannot be read does not say which command it is.

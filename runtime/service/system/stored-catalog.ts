@@ -2,14 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { encodeTablesMessage } from "../../../generated/tables/codec.ts";
 import type { TablesMessage } from "../../../generated/tables/messages.ts";
 import type { CommandLayouts } from "../../protocol/replicated/system-port.ts";
-import {
-  hasFiniteNumbers,
-  isShortForm,
-  type Layout,
-  misreading,
-  type Renames,
-  type ServiceCatalog,
-} from "../layouts.ts";
+import { isShortForm, type Layout, misreading, type Renames, type ServiceCatalog } from "../layouts.ts";
 
 type AnyLayout = Omit<Layout, "kind"> & { readonly kind: Layout["kind"] | "command" };
 
@@ -33,7 +26,6 @@ export class StoredCatalog {
   readonly #stored: readonly AnyLayout[];
   readonly #own: readonly AnyLayout[];
   readonly #renames: Renames | undefined;
-  readonly #hasNewFiniteNumbers: boolean;
   readonly #problems = new Map<string, string | undefined>();
 
   constructor({ layouts, schema }: TablesMessage & { readonly type: "Catalog" }, own: ServiceCatalog) {
@@ -48,16 +40,6 @@ export class StoredCatalog {
     // This code cannot know the renames of a later release, or those that the long form has made before `hawser adopt`.
     const isKnown = newestIn(this.#stored) <= newestIn(this.#own) && isShortForm(schema);
     this.#renames = isKnown ? own.renames : undefined;
-    this.#hasNewFiniteNumbers = isShortForm(schema) && !hasFiniteNumbers(schema) && hasFiniteNumbers(own.schema);
-  }
-
-  /**
-   * The remedy for a decoder's error, if the stored value may be a NaN or an infinity that only this code refuses. A
-   * `number` that was never released becomes finite when its code is generated again.
-   */
-  finiteAdvice(error: unknown): string | undefined {
-    if (!this.#hasNewFiniteNumbers || Object(error).code !== "ERR_WIRE_INVALID_VALUE") return undefined;
-    return "The store was written while numbers could be NaN or infinite. To keep that, run hawser recover with the schema and this store, and generate the code again";
   }
 
   /** How the stored layouts of commands relate to those of this code. */
