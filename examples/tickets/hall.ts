@@ -2,6 +2,7 @@
 
 export const ROWS: readonly string[] = [..."ABCDEFGH"];
 export const SEATS_PER_ROW = 16;
+export const SEAT_COUNT: number = ROWS.length * SEATS_PER_ROW;
 
 /** The most seats that one customer may hold at a time. */
 export const HELD_MAX = 4;

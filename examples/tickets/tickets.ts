@@ -1,7 +1,7 @@
 /** The ticket shop: who may do what, and one handler for each command, timer, job and query of tickets.yaml. */
 import { type Service, service } from "./generated/server.ts";
 import type { Caller } from "./generated/types.ts";
-import { HELD_MAX, HOLD_MS, priceOf } from "./hall.ts";
+import { HELD_MAX, HOLD_MS, priceOf, SEAT_COUNT } from "./hall.ts";
 
 export function tickets(): Service {
   return service({
@@ -66,9 +66,9 @@ export function tickets(): Service {
 
     queries: {
       // This handler does not read the caller, so the server computes one answer for all watchers.
-      GetSeats: (_, { tables }) => ({ taken: tables.claims.range() }),
+      GetSeats: (_, { tables }) => ({ taken: tables.claims.range({ limit: SEAT_COUNT }) }),
       GetAccount: (_, { tables, caller }) => ({
-        claims: tables.claims.byUser.range({ prefix: [caller.name] }),
+        claims: tables.claims.byUser.range({ prefix: [caller.name], limit: SEAT_COUNT }),
         orders: tables.orders.byUser.range({ prefix: [caller.name], reverse: true, limit: 20 }),
       }),
     },

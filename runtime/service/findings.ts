@@ -1,5 +1,7 @@
 import { inspect } from "node:util";
+import { HandlerFault } from "../protocol/replicated/handler-fault.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { placeOf } from "../telemetry/error-location.ts";
 import type { ServiceDefinition, TableDefinition } from "./definition.ts";
 
 /**
@@ -23,6 +25,15 @@ export class Findings {
   get texts(): readonly string[] {
     return [...this.#kinds.values()].map(({ text, others }) => (others > 0 ? `${text} (and ${others} more)` : text));
   }
+}
+
+/**
+ * The end of a dry run's finding, if a handler has broken a rule: its line. No log shows that line, and hawser's message does
+ * not lead to it as a handler's own does.
+ */
+export function lineOfFault(error: unknown): string {
+  const { at } = error instanceof HandlerFault ? placeOf(error) : {};
+  return at === undefined ? "" : ` (at ${at})`;
 }
 
 /** Formats a user's value on one line, with its control characters escaped. */

@@ -2,7 +2,7 @@ import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { CarriedRows, type SchemaChange } from "./carried-rows.ts";
 import type { Database } from "./database.ts";
 import { existsIn } from "./definition.ts";
-import { Findings } from "./findings.ts";
+import { Findings, lineOfFault } from "./findings.ts";
 import type { TreeKey } from "./keys.ts";
 import { fitOf, misfitOf, type RowTarget, rowName, visitRows } from "./row-fit.ts";
 import type { StoredTable } from "./stored-table.ts";
@@ -62,7 +62,9 @@ export class RowDryRun {
     try {
       run(copy, carried.tables);
     } catch (error) {
-      throw new Error(`versionChanged throws${carried.place}: ${textOfThrown(error)}`, { cause: error });
+      throw new Error(`versionChanged throws${carried.place}: ${textOfThrown(error)}${lineOfFault(error)}`, {
+        cause: error,
+      });
     }
     carried.check();
     for (const [position, table] of copy.stored.entries()) {

@@ -17,11 +17,13 @@ function testTable({ name, indexes, unique = {} }: TableDefinition, inspect: () 
     ]);
   const orders = Object.keys(indexes).map((index) => [
     index,
-    Object.fromEntries(forwarded(["range", "count", "page", ...(Object.hasOwn(unique, index) ? ["get"] : [])], index)),
+    Object.fromEntries(
+      forwarded(["range", "iterate", "count", "page", ...(Object.hasOwn(unique, index) ? ["get"] : [])], index),
+    ),
   ]);
   return {
     // An index may have the name `count`.
-    ...Object.fromEntries([...forwarded(["range", "count", "page", "get", "has"]), ...orders]),
+    ...Object.fromEntries([...forwarded(["range", "iterate", "count", "page", "get", "has"]), ...orders]),
     get size() {
       return inspect().read((tables) => at(tables, "size"));
     },

@@ -133,7 +133,9 @@ function actual(read: Read, tables: ReadTables<Types>): unknown {
   if (how === "get") return [table.get(...partsOf(row, keys[read.table]))].filter((one) => one !== undefined);
   const bounds = boundsOf(read).map(({ name, row, fields }) => [name, partsOf(row, fields)]);
   const range: Range<unknown[]> = { ...Object.fromEntries(bounds), limit, reverse };
-  return (how === "rows" ? table : table[how]).range(range);
+  const order = how === "rows" ? table : table[how];
+  // Both ways of reading must agree with the model. Only a strict schema has the type of the second.
+  return limit === undefined && reverse ? [...Reflect.get(order, "iterate")(range)] : order.range(range);
 }
 
 function expected(read: Read, rows: readonly Row[]): unknown {

@@ -81,6 +81,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/examples": [...http, "examples"],
   "test/export-example": [...http, "examples/export"],
   "test/go-client": [...http, "examples/go-client", "examples/key-value"],
+  "test/handlers/": servers,
   "test/http/": [...http, ...etcd, "runtime/admin"],
   "test/jobs/": http,
   "test/key-value-command-line": [...http, "examples/key-value"],

@@ -1,10 +1,11 @@
+import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
 import type { DryRunInput } from "../../protocol/replicated/migrator.ts";
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import type { Database } from "../database.ts";
 import { existsIn } from "../definition.ts";
-import { Findings } from "../findings.ts";
+import { Findings, lineOfFault } from "../findings.ts";
 import type { TreeKey } from "../keys.ts";
 import { findStranded } from "../row-dry-run.ts";
 import { ACCEPT_LOSS, fitOf, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
@@ -239,6 +240,8 @@ export class StepDryRun {
         this.#usedByHandler.size === 0 ? own : watched(own, (name) => this.#checkOrder(migrationStep, name));
       runStep(this.#tried, migrationStep, key, context, check);
     } catch (error) {
+      // Each further row would probably use up its budget too, which can take hours.
+      if ((error as Error).cause instanceof HandlerFault) throw error;
       this.#findings.add(migrationStep.name, () => (error as Error).message);
     }
   }
@@ -269,7 +272,8 @@ export class StepDryRun {
     try {
       yield* work;
     } catch (error) {
-      this.#findings.add("thrown", () => (error instanceof Error ? error.message : textOfThrown(error)));
+      const text = error instanceof Error ? error.message + lineOfFault(error.cause ?? error) : textOfThrown(error);
+      this.#findings.add("thrown", () => text);
     }
   }
 }

@@ -125,7 +125,7 @@ class ShortService {
   }
 
   #typesText(): string {
-    const { tables = {}, timers = {}, caller } = this.#model;
+    const { tables = {}, timers = {}, caller, strictSince } = this.#model;
     const isPartial = (call: Call) =>
       call.kind === "command" && this.#fieldsOf(call).some(({ shape }) => shape.kind === "option");
     const mark = (call: Call) => (isPartial(call) ? " & hawser.PartialRow" : "");
@@ -152,6 +152,7 @@ class ShortService {
       `migrations: ${typeBlock(migrations.map((one) => `${one.name}: ${this.#migrationType(one.table, one.since)};`))};`,
       "serverRequest: never;",
       "systemTables: true;",
+      ...(strictSince === undefined ? [] : ["strict: true;"]),
       ...(caller ? [`caller: types.${caller.type};`] : []),
       "codec: Codec;",
     ]);

@@ -1,0 +1,29 @@
+import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, onTestFinished, test } from "vitest";
+import { sourceFlags } from "../support/node-flags.ts";
+
+test.each([128, 256])(
+  "in a heap of %i MiB, a query fails alone if it holds too many rows",
+  async (heapMiB) => {
+    const directory = mkdtempSync(join(tmpdir(), "hawser-handlers-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const flags = [...sourceFlags, `--max-old-space-size=${heapMiB}`, "--max-semi-space-size=16"];
+    const program = join(import.meta.dirname, "full-heap.child.ts");
+    const { stdout } = await promisify(execFile)(process.execPath, [...flags, program, directory], {
+      timeout: 170_000,
+    });
+    const refusal = expect.stringContaining("queries.Ask reads more rows than the heap can hold");
+    expect(JSON.parse(stdout)).toEqual({
+      range: refusal,
+      get: refusal,
+      spread: refusal,
+      iterate: "true",
+      small: "5000",
+    });
+  },
+  180_000,
+);
