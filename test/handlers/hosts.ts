@@ -44,7 +44,12 @@ export const kinds: readonly Kind[] = [
   { path: "jobs.Task.done", ...writer, cause: jobs(false, 1) },
   { path: "jobs.Task.failed", ...writer, cause: jobs(true, 1) },
   { path: "jobs.Task.combine", access: "none", isLogged: true, cause: jobs(false, 3) },
-  { path: "jobs.Task.priority", access: "none", isLogged: false, cause: jobs(false, 1) },
+  {
+    path: "jobs.Task.priority",
+    access: "none",
+    isLogged: false,
+    cause: (host) => host.submit({ type: "AddRivalJobs" }),
+  },
   { path: "changed.marks", ...writer, payer: "commands.Mark", cause: (host) => host.submit({ type: "Mark" }) },
   { path: "sessionCreated", ...writer, cause: (host) => host.openAndCloseSession() },
   { path: "sessionEnded", ...writer, cause: (host) => host.openAndCloseSession() },

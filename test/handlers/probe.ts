@@ -15,6 +15,7 @@ commands:
   Run: { returns: { text: string } }
   Mark: {}
   SetTimer: {}
+  AddRivalJobs: {}
   AddJobs: { args: { fails: boolean, count: int } }
 queries:
   Ask: { returns: { text: string } }
@@ -71,6 +72,7 @@ export class Probe {
       jobs: {
         Task: {
           attemptsMax: 1,
+          concurrency: 1,
           done: at("jobs.Task.done"),
           failed: at("jobs.Task.failed"),
           combine: at("jobs.Task.combine", (_, jobs) => jobs[0]),
@@ -101,6 +103,11 @@ const commands = {
   SetTimer(_: unknown, { timers, atUnixMs }: Untyped) {
     timers.ring.set("only", atUnixMs);
     return { type: "SetTimerResult" };
+  },
+  /** Only a job that must wait needs a priority. */
+  AddRivalJobs(_: unknown, { jobs }: Untyped) {
+    for (let added = 0; added < 2; added++) jobs.add({ type: "Task", fails: false });
+    return { type: "AddRivalJobsResult" };
   },
   AddJobs({ fails, count }: Untyped, { jobs }: Untyped) {
     for (let added = 0; added < count; added++) jobs.inOrder("only", { type: "Task", fails });

@@ -35,7 +35,10 @@ async function attempt(probe: Probe, host: Host, kind: Kind, action: Probe["acti
     return results.at(-1);
   };
   await kind.cause(host).catch((error) => errors.push(error));
-  await until(() => hasRun);
+  // The rule of a job type runs before the worker gets the job, and again in the entry of its result.
+  const hasFailed = () => host.reports.some((report) => "error" in report);
+  const awaitsResult = () => kind.path === "allow.Task" && !hasFailed() && host.server?.serviceStatus().work[0];
+  await until(() => hasRun && !awaitsResult());
   probe.path = "";
   for (const report of host.reports) if ("error" in report) errors.push(report.error);
   for (const error of errors) if (error instanceof Error && error.cause instanceof Error) errors.push(error.cause);
