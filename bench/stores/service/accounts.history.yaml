@@ -4,8 +4,10 @@ doc: "The accounts of several tenants: the main workload of the benchmark `store
 versions:
   1: { status: frozen, packing: byte, doc: "-" }
   2: { status: frozen, packing: byte, doc: "-" }
+  3: { status: frozen, packing: byte, doc: "-" }
 frame: { version: u16, tag: u16 }
 systemTables: { since: 1 }
+strict: { since: 3 }
 caller: Claims
 types:
   Account:

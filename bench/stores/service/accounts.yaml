@@ -2,7 +2,8 @@
 
 ## The accounts of several tenants: the main workload of the benchmark `stores`.
 service: accounts
-release: 2
+release: 3
+strict: true
 caller: { role: Role, tenant: Tenant }
 
 types:
