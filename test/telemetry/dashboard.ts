@@ -36,7 +36,7 @@ export function dashboard(): Readonly<Record<string, unknown>> & { readonly pane
 
 /** Lists every metric once. */
 const groups: readonly { readonly title: string; readonly names: () => readonly MetricName[] }[] = [
-  { title: "Service", names: () => ofServer(/^(handlers|tables|system_tables)/) },
+  { title: "Service", names: () => ofServer(/^(handlers|other_handlers|tables|system_tables)/) },
   { title: "Log and leadership", names: () => ofServer(/^(leader|log|proposal|commit|apply|read_barrier|snapshot)/) },
   { title: "Storage and problems", names: () => ofServer(/^(storage|backup|problems|status|engine|loading)/) },
   { title: "Releases", names: () => ofServer(/^(state_machine|divergence)/) },

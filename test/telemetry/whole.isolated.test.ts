@@ -497,7 +497,10 @@ test("the tables, failures and handlers of a service", async () => {
   const tick = () => {
     throw new Error("not yet");
   };
-  const server = await watch.serve({ stateMachine: clubOf(built, { timers: { tick } }), onReport() {} });
+  const server = await watch.serve({
+    stateMachine: clubOf(built, { timers: { tick }, sessionCreated() {} }),
+    onReport() {},
+  });
   const client = await connect({ members: { a: server.address }, codec });
   cleanups.push(() => client.close());
   const run = runner((command) => client.submit(command));
@@ -507,10 +510,10 @@ test("the tables, failures and handlers of a service", async () => {
     for (const to of ["a", "b", "c"]) work.inOrder("line", mail(to));
   });
   await run(() => REFUSE);
-  await run(() => REFUSE);
+  await run(({ tables }) => tables.counts.range() && REFUSE);
   await expect(run(tick)).rejects.toThrow("not yet");
   await run(() => {
-    for (const end = performance.now() + 20; performance.now() < end; );
+    for (const end = performance.now() + limits.handlerSlowMs; performance.now() < end; );
   });
   await client.query({ type: "Read", table: "counts" });
   await expect(client.query({ type: "Read", table: "of a user" })).rejects.toMatchObject({
@@ -533,6 +536,13 @@ test("the tables, failures and handlers of a service", async () => {
   expect(watch.of("hawser.server.memory.limit", { part: "failed_jobs" })).toBe(limits.workPendingBytesMax);
   const kept = ["failed_timers", "failed_jobs", "lines", "queued_jobs", "handled_jobs", "errors"];
   expect(kept.map((table) => watch.of("hawser.server.system_tables.rows", { table }))).toEqual([3, 1, 1, 2, 0, 3]);
+  const handler = "timers.tick";
+  expect(watch.of("hawser.server.other_handlers.calls", { handler, outcome: "threw" })).toBeGreaterThanOrEqual(3);
+  expect(watch.of("hawser.server.other_handlers.time", { handler })).toBeGreaterThan(0);
+  await watch.see("hawser.server.other_handlers.calls", { handler: "sessionCreated", outcome: "returned" });
+  expect(watch.of("hawser.server.handlers.rows", { handler: "commands.Run", access: "written" })).toBe(2);
+  expect(watch.of("hawser.server.handlers.rows", { handler: "commands.Run", access: "read" })).toBe(2);
+  expect(watch.of("hawser.server.handlers.slow_calls", { handler: "commands.Run" })).toBeGreaterThan(0);
   expect(watch.telemetry.text()).not.toContain("of a user");
 });
 

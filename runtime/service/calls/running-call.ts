@@ -14,6 +14,7 @@ export class RunningCall implements TableUse, PlatformObserver {
   bytesRead = 0;
   rowsWritten = 0;
   bytesWritten = 0;
+  changeCount = 0;
   /** The first rule that the handler has broken. The call fails with it, even if the handler catches it. */
   fault: HandlerFault | undefined;
   /** The observer around this call. That of the test kit fails a test where a server only warns. */
