@@ -109,6 +109,6 @@ describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored Na
     rmSync(data, { recursive: true });
     cpSync(join(project, "data"), data, { recursive: true });
     expect(runIn(folder, program("console.log(String((await client.list({})).rows))"))).toBe("NaN,Infinity");
-    expect(runReleased(sources(), commit04a4acd8.command, "state", data, "items")).toContain("Infinity");
+    expect(runReleased(sources(), commit04a4acd8.command, "rows", data, "items")).toContain("Infinity");
   });
 });
