@@ -10,7 +10,7 @@ import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { PART_KEYS_WARNING, sizeOf, timeOf } from "../describe.ts";
 import { withProgress } from "../progress.ts";
 import { secretOfServer } from "../store/store-options.ts";
-import { verifyArchive } from "./verify-archive.ts";
+import { ONLY_FILES_CHECKED, verifyArchive } from "./verify-archive.ts";
 
 interface Choices {
   readonly at?: string | undefined;
@@ -53,7 +53,9 @@ export async function restoreArchive(
       return 1;
     }
     if (target === undefined)
-      output.print(`The archive has ${state}, and its files are intact. --verify reads those of all other states too.`);
+      output.print(
+        `The archive has ${state}, and its files are intact. --verify reads those of all other states too.\n${ONLY_FILES_CHECKED}`,
+      );
     else
       output.print(`The store has ${state}. Start the servers now, with the code of that time; all sessions then end.`);
     return 0;

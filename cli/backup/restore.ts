@@ -34,7 +34,8 @@ Options:
   --accept-end            a time after the end of the archive gives its last state, as is right for an idle service
   --chain NAME            choose a history, if several servers have written to the archive
   --list                  show the chains of the archive, with the entries and times that each has
-  --verify                read all files of the archive, and show the times that can be restored
+  --verify                read all files of the archive, and show the times whose files are complete. It does not run
+                          your code: the flag --replay-archive of your server does
   --if-empty              succeed and change nothing if the store has data, for use in start scripts
   --if-archived           succeed and change nothing if the archive has no state yet, as at a first deployment
 ${storeUsage}

@@ -10,7 +10,7 @@ import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { sizeOf, timeOf } from "../describe.ts";
 import { withProgress } from "../progress.ts";
 
-/** Reads every file, and prints the times that can be restored. */
+/** Reads every file, and prints the times whose files are complete. */
 export async function verifyArchive(archive: Archive, output: CommandOutput): Promise<ExitCode> {
   const { all, damages, unread, fileCount } = await readAll(archive, output);
   const unusable = new Set([...damages.map(({ path }) => path), ...unread.flatMap(pathsOf)]);
@@ -34,6 +34,7 @@ export async function verifyArchive(archive: Archive, output: CommandOutput): Pr
     ({ refusal }) => refusal && "code" in refusal && refusal.code === "ERR_BACKUP_DAMAGED",
   );
   const isComplete = damages.length === 0 && !lacksEntries && !(newest instanceof Error);
+  output.print(ONLY_FILES_CHECKED);
   output.print(isComplete ? "The archive is intact." : "The archive is damaged or incomplete.");
   return isComplete ? 0 : 1;
 }
@@ -94,8 +95,13 @@ function pathsOf({ snapshot, logs }: ChainFiles): readonly string[] {
 
 function describeSpan({ fromUnixMs, toUnixMs, refusal }: Span): string {
   const times = `${timeOf(fromUnixMs)} to ${timeOf(toUnixMs)}`;
-  return refusal === undefined ? `${times} can be restored` : `${times} cannot be restored: ${refusal.message}`;
+  return refusal === undefined
+    ? `${times} can be restored, as far as its files show`
+    : `${times} cannot be restored: ${refusal.message}`;
 }
+
+export const ONLY_FILES_CHECKED =
+  "Only the files were checked, and not whether your code can start from them. To test that, run your server with --replay-archive.";
 
 const LISTINGS_AHEAD = 8;
 const FILES_AHEAD = 16;

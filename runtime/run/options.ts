@@ -83,6 +83,13 @@ export function checkOptions(options: ProgramOptions, caller: string, cure: stri
   }
 }
 
+/** The options of a program that `createServer` takes. */
+export function serverOptionsIn(options: ProgramOptions): Omit<ServerOptions, OptionsFromSettings> {
+  const { api, basePath, requestsPerSecond, jsonVersion, webSocket, user, devUser, devClaims, onRequest, ...own } =
+    options;
+  return own;
+}
+
 export function servesHttp({ api, webSocket, onRequest }: RunOptions): boolean {
   return api !== undefined || webSocket === true || onRequest !== undefined;
 }

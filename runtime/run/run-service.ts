@@ -12,7 +12,7 @@ import { prepareService, type RunningService } from "./start-service.ts";
 /**
  * Runs one server, and takes over the process for it. The server reads its settings from flags and environment
  * variables, which `--help` lists; logs JSON; serves probes, metrics, backups and the admin page; and handles signals
- * and systemd.
+ * and systemd. With `--replay-archive` it only tests a restore of the continuous backup, and exits.
  *
  * Resolves when the server serves, and never rejects. The process exits when the server stops: with code 0 after a
  * stop, with 1 after a failure, and with 2 if the server did not start. The reason is the last line on standard error.
@@ -31,6 +31,7 @@ export async function runService(options: RunOptions): Promise<RunningService> {
     const settings = new Settings(args ?? process.argv.slice(2), process.env, defaults);
     if (settings.asksForHelp) return await exit(0, process.stdout, helpText(settingsFor(options), defaults));
     checkNearMisses(settings, program);
+    if (settings.asksForReplay) return await replay(program, settings);
     const { current } = development;
     const running = await run(current === undefined ? program : await current.prepare(program, settings), settings);
     current?.serves(running);
@@ -58,6 +59,16 @@ async function run(options: ProgramOptions, settings: Settings): Promise<Running
   settings.naming(() => server.stopped).then(() => exit(0, process.stdout), failed);
   tellReady(safeLogger(logger));
   return { server, logger, httpAddress, adminAddress };
+}
+
+async function replay(options: ProgramOptions, settings: Settings): Promise<never> {
+  // An exit removes the temporary copy, which the default action of a signal would leave behind.
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(130));
+  const { replayArchive } = await import("./replay-archive.ts");
+  const print = (line: string) => process.stdout.write(`${line}\n`);
+  const problem = await settings.naming(() => replayArchive(options, settings, print));
+  if (problem === undefined) return exit(0, process.stdout);
+  return exit(1, process.stderr, `A restore with this code fails: ${problem}`);
 }
 
 /** Exits the process after its output is flushed, which can take a moment for a pipe. */

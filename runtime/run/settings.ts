@@ -27,6 +27,8 @@ interface Given {
  */
 export class Settings {
   readonly asksForHelp: boolean;
+  /** `--replay-archive` has no variable, because a server that inherited it would never serve. */
+  readonly asksForReplay: boolean;
   /** All variables, including those that are not settings. */
   readonly variables: ReadonlyMap<string, string>;
   /** Warnings about flags and variables that have no effect. They are logged at startup. */
@@ -39,6 +41,7 @@ export class Settings {
   constructor(args: readonly string[], environment: NodeJS.ProcessEnv, defaults: SettingDefaults) {
     const flags = parseFlags(args);
     this.asksForHelp = "help" in flags;
+    this.asksForReplay = "replay-archive" in flags;
     this.variables = variablesOf(environment);
     this.#defaults = defaults;
     for (const name of settingNames) {
@@ -193,7 +196,11 @@ function parseFlags(args: readonly string[]): Readonly<Record<string, readonly u
       : [[flag, { type: value === undefined ? "boolean" : "string", multiple: true }] as const];
   });
   try {
-    const options = { ...Object.fromEntries(flags), help: { type: "boolean", short: "h", multiple: true } } as const;
+    const options = {
+      ...Object.fromEntries(flags),
+      help: { type: "boolean", short: "h", multiple: true },
+      "replay-archive": { type: "boolean", multiple: true },
+    } as const;
     return parseArgs({ args: [...args], options }).values;
   } catch (cause) {
     const [problem] = (cause as Error).message.split(/\.\s/);

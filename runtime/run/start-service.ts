@@ -19,7 +19,7 @@ import { withDevClaims } from "./dev-claims.ts";
 import { lineLogger } from "./line-logger.ts";
 import { type Membership, membershipOf } from "./membership.ts";
 import { logEndpoints } from "./open-listeners.ts";
-import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions } from "./options.ts";
+import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions, serverOptionsIn } from "./options.ts";
 import { membershipOn } from "./own-engine.ts";
 import type { SettingName } from "./setting-table.ts";
 import { Settings } from "./settings.ts";
@@ -84,8 +84,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     const delayMs = shutdownDelayOf(settings);
     const membership = await chooseMembership(options, settings, credentials);
     const web = await WebFront.listen(isDev ? options : { ...options, devUser: undefined }, settings, credentials, log);
-    const { api, basePath, requestsPerSecond, jsonVersion, webSocket, user, devUser, devClaims, onRequest, ...own } =
-      options;
+    const own = serverOptionsIn(options);
     if (!isDev && Reflect.get(options.stateMachine, "definition")?.shortForm?.isReleased === false)
       log.warn({}, UNRELEASED);
     if (isDev) migratorOf(options.stateMachine)?.callVersions.announceLayouts();
@@ -98,7 +97,11 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
         ...membership,
         alsoAt: [...(own.alsoAt ?? []), ...(web?.places ?? [])],
         workers: own.workers ?? web?.workers,
-        claims: withDevClaims(credentials.claims(options), isDev ? devClaims : undefined, credentials.claimsType),
+        claims: withDevClaims(
+          credentials.claims(options),
+          isDev ? options.devClaims : undefined,
+          credentials.claimsType,
+        ),
         curve: credentials.curve(own.authorize !== undefined),
         ...optionsFrom(settings, options),
         telemetry: telemetries,
@@ -197,7 +200,7 @@ function requestLoggerOf(settings: Settings, { logger }: ProgramOptions): Logger
  * The operator knows the rate and the memory of this deployment, so the settings for idempotency keys and limits override the
  * program's options.
  */
-function optionsFrom(settings: Settings, program: ProgramOptions): Partial<ServerOptions> {
+export function optionsFrom(settings: Settings, program: ProgramOptions): Partial<ServerOptions> {
   const positive = (name: SettingName) => {
     if (settings.number(name) === 0) throw settings.wrong(name, "it must be at least 1");
     return settings.number(name);

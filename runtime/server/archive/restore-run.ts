@@ -10,6 +10,12 @@ import { type Reached, restorePlan, verifyPlan } from "./restore-archive.ts";
 import { planRestore, type RestorePlan, type Wanted } from "./restore-plan.ts";
 import { DamagedFileError, isForeign } from "./sealing.ts";
 
+export interface RestoredState extends Reached {
+  /** The last entry in the snapshot. A server replays the later ones. */
+  readonly snapshotIndex: number;
+  readonly damagedCount: number;
+}
+
 /**
  * Fills a store, or without one only reads the files of the state. Resolves with `undefined` if the archive has no
  * state. Rejects with `ERR_BACKUP_DAMAGED` if no intact files lead to the state.
@@ -19,14 +25,14 @@ export async function restoreState(
   wanted: Wanted,
   target: RestoreTarget | undefined,
   say: (line: string) => void,
-): Promise<(Reached & { readonly damagedCount: number }) | undefined> {
+): Promise<RestoredState | undefined> {
   const damaged = new Set<string>();
   let plan = await planRestore(archive, wanted);
   for (let lostClaimCount = 0; plan !== undefined; ) {
     await announce(archive, plan, say);
     try {
       const reached = await (target ? restorePlan(target, archive, plan, say) : verifyPlan(archive, plan, say));
-      return { ...reached, damagedCount: damaged.size };
+      return { ...reached, snapshotIndex: plan.snapshot.index, damagedCount: damaged.size };
     } catch (error) {
       if (error instanceof NotLeaderError && ++lostClaimCount < CLAIMS_MAX) {
         say("The restore has lost its claim on the store, and starts over.");
