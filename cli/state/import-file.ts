@@ -6,7 +6,7 @@ import type { InputFile } from "../input-file.ts";
 import { BATCH_LINES } from "./admin-commands.ts";
 import type { CsvOptions } from "./csv/dialect.ts";
 import { importedRow } from "./import-json.ts";
-import type { TimeOptions } from "./import-times.ts";
+import type { TimeOptions, TimeRules } from "./import-times.ts";
 import { Spool } from "./spool.ts";
 import type { TableShape } from "./table-shape.ts";
 import { decoded, inUtf8, LineError, LineSplitter, type TextLine } from "./text-lines.ts";
@@ -91,7 +91,7 @@ async function* jsonBatches(
   const isPipe = fileSizeOf(path) === undefined;
   const splitter = new LineSplitter(limits.adminOrderBytesMax);
   // An export of JSON lines tells its user to import it with --rows-version.
-  const rules = { ...times, isExport: options.version !== undefined, warn };
+  const rules: TimeRules = { ...times, isExport: options.version !== undefined, warn, fieldsWithSeconds: new Set() };
   const rowOf = ({ number, text }: TextLine): TextLine => {
     if (!text.startsWith("{") || text === "{") {
       const cure = /^[[{]/.test(text) ? "jq -c writes such lines" : "for CSV, give --csv";

@@ -4,6 +4,7 @@ import { type AnnotatedShape, type JsonRewrite, jsonText, rewritten } from "../.
 import { parseJson, RoundedNumber } from "../../runtime/wire/json/parse-json.ts";
 import type { JsonShape } from "../../runtime/wire/json/shapes.ts";
 import { WireError } from "../../runtime/wire/wire-error.ts";
+import { isExportedLine } from "./export-form.ts";
 import { type TimeRules, timeOfNumber, timeOfText } from "./import-times.ts";
 import type { TableShape } from "./table-shape.ts";
 import { ValueError } from "./value-error.ts";
@@ -12,7 +13,8 @@ import { ValueError } from "./value-error.ts";
 export function importedRow(text: string, table: TableShape, rules: TimeRules): string {
   try {
     const json = parseJson(text);
-    const isExport = Object.hasOwn(Object(json), VERSION_PROPERTY);
+    const isExport =
+      Object.hasOwn(Object(json), VERSION_PROPERTY) || (!table.isStrict && isExportedLine(text, Object(json), table));
     return importedJson(json, table.row, table, isExport ? { ...rules, isExport } : rules) ?? text;
   } catch (error) {
     if (error instanceof WireError) return text;

@@ -15,6 +15,8 @@ export interface TimeOptions {
 export interface TimeRules extends TimeOptions {
   /** Whether the file looks like hawser's own export, which must import whatever times it has. */
   readonly isExport: boolean;
+  /** The fields for which the file has had a number of seconds that cannot be a date. */
+  readonly fieldsWithSeconds?: Set<TimeAnnotation>;
   readonly warn: (text: string) => void;
 }
 
@@ -30,6 +32,7 @@ export function timeOfText(text: string, { unit }: TimeAnnotation, options: Time
 export function timeOfNumber(number: string, time: TimeAnnotation, rules: TimeRules): bigint {
   const { unit = time.unit } = rules;
   if (rules.unit === undefined) checkPlausible(number, time, rules);
+  else if (unit === "s" && time.unit !== "s") checkSeconds(number, time, rules);
   const [, whole, fraction = ""] = /^(-?\d{1,30})(?:\.(\d{1,30}))?$/.exec(number) ?? [];
   if (whole === undefined) throw new ValueError(`${shown(number)} is not a time: ${ISO_ADVICE}`);
   // Spreadsheets disagree about the days before March 1900.
@@ -52,6 +55,20 @@ function checkPlausible(number: string, { unit, isInferred }: TimeAnnotation, { 
   const problem = `is probably ${other}, or give --time-unit ${unit} if it really counts ${UNIT_NAMES[unit]} since 1970`;
   if (!isExport && !isInferred) throw new ValueError(`${shown(number)} ${problem}`);
   warn(`a time is imported as it is, but ${problem}`);
+}
+
+/**
+ * As seconds, a date such as 20260131 is in August 1970, and never on a whole hour. A long list of real times may still have
+ * such a number, so it is refused only until the field has had other seconds.
+ */
+function checkSeconds(number: string, time: TimeAnnotation, { fieldsWithSeconds, warn }: TimeRules): void {
+  if (!COMPACT_DATE.test(number)) {
+    if (Number(number) !== 0) fieldsWithSeconds?.add(time);
+    return;
+  }
+  const problem = `looks like a date without separators: ${ISO_ADVICE}`;
+  if (!fieldsWithSeconds?.has(time)) throw new ValueError(`${shown(number)} ${problem}`);
+  warn(`a time is imported as seconds, but ${problem}`);
 }
 
 /** What else a number may be, with the remedy. */

@@ -10,6 +10,7 @@ export interface ReportedSchema {
   readonly schema: string;
   /** A server that runs hawser 0.3.0 does not report them. */
   readonly shapes?: JsonShapes;
+  readonly isStrict?: boolean | undefined;
 }
 
 /** The JSON of a table's rows. */
@@ -17,6 +18,8 @@ export interface TableShape {
   readonly row: AnnotatedShape & JsonRecordShape;
   readonly shapes: JsonShapes;
   readonly isShortForm: boolean;
+  /** Whether the schema has `strict`, so that a file does not count as an export by its form alone. */
+  readonly isStrict?: boolean | undefined;
 }
 
 /** Throws a CommandError. */
@@ -27,7 +30,7 @@ export async function tableShapeOf(reported: ReportedSchema | undefined, table: 
     );
   const shapes = reported.shapes && tableRowsOf(reported.shapes) ? reported.shapes : await storedShapes(reported);
   const row = rowShapeOf(shapes, table);
-  if (row !== undefined) return { row, shapes, isShortForm: isShortForm(reported.schema) };
+  if (row !== undefined) return { row, shapes, isShortForm: isShortForm(reported.schema), isStrict: reported.isStrict };
   const names = Object.keys(tableRowsOf(shapes) ?? {});
   throw new CommandError(`the service has no table '${table}', only ${names.join(", ")}`);
 }

@@ -33,6 +33,7 @@ export function stateJsonOf(definition: ServiceDefinition): StateJson {
 class CatalogJson implements StateJson {
   readonly schema: string;
   readonly shapes: JsonShapes;
+  readonly isStrict: boolean;
   readonly #definition: ServiceDefinition;
   readonly #rows: JsonCodec<Message>;
   readonly #pieces: JsonCodec<Message>;
@@ -50,6 +51,7 @@ class CatalogJson implements StateJson {
       return jsonCodec<Message>(shapes, typeName, () => checks);
     };
     this.schema = catalog.schema;
+    this.isStrict = definition.strictSince !== undefined;
     this.shapes = shapes;
     this.#definition = definition;
     this.#rows = codecOf("row", "RowMessage");

@@ -109,6 +109,7 @@ const fieldsIn = (form: "short" | "long") =>
 
 export const schemas: Readonly<Record<"short" | "long", string>> = {
   short: `service: things
+strict: true
 types:
   At: time
   Wait: { type: int, unit: ms }
@@ -125,6 +126,7 @@ doc: A.
 versions: { 1: { status: draft, packing: byte, doc: A. } }
 frame: { version: u8, tag: u8 }
 systemTables: { since: 1 }
+strict: { since: 1 }
 types:
   Text: { type: string<u8>, example: a, doc: A. }
   Whole: { type: i53, example: 1, doc: A. }

@@ -129,6 +129,15 @@ describe("an export", () => {
     return `${writer.header}\n${writer.rows(lines)}\n`;
   };
 
+  test("in the raw form is recognized, whatever its values", () => {
+    const property = fc.property(row, options, (value, form) => {
+      const lines = [json.rowText("users", { ...value, text: "\\N" })];
+      const file = written(columns, { ...form, delimiter: "\t", isRaw: true, escapesText: false }, lines);
+      expect(rowsIn(file, columns, { isRaw: true }).map(({ text }) => JSON.parse(text).text)).toEqual(["\\N"]);
+    });
+    fc.assert(property);
+  });
+
   test("is read back as the same rows, without being told its delimiter or decimal mark", () => {
     const property = fc.property(
       fc.array(row, { minLength: 1, maxLength: 3 }),

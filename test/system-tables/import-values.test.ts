@@ -21,7 +21,11 @@ function reported(text: string) {
   const loaded = loadSchema(text, "schema.yaml");
   if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
   const { document } = loaded;
-  return { schema: storedSchemaText(document), shapes: annotatedShapes(lowerSchema(document), document) };
+  return {
+    schema: storedSchemaText(document),
+    shapes: annotatedShapes(lowerSchema(document), document),
+    isStrict: document.strict !== undefined,
+  };
 }
 
 const short = reported(schemas.short);

@@ -23,6 +23,8 @@ export class DialectCheck {
   /** The first cell that differs in PostgreSQL's text format, and the first that differs in its CSV. */
   #inCopyText: LineError | undefined;
   #inRaw: LineError | undefined;
+  /** The first cell that may stand for NULL. */
+  #asNull: LineError | undefined;
   #canBeCopyText = true;
   #hasEmptyText = false;
 
@@ -31,16 +33,17 @@ export class DialectCheck {
     this.#isTabSeparated = layout.delimiter === "\t" || columnCount === 1;
   }
 
-  /** Throws `LineError`. */
   add({ line, cells, quoted }: CsvRecord, at: number, column: Column): void {
     const { dialect } = this.#layout;
     const cell = cells[at] ?? "";
     const isQuoted = quoted.has(at);
     const doubt = (problem: string) => new LineError(line, problem, `${at + 1} (${column.name})`);
     if (cell === "\\N" && !isQuoted) {
-      if (this.#isTabSeparated) throw doubt(`\\N is NULL ${this.#copyTextAdvice()}`);
-      if (dialect !== "raw")
-        throw doubt(`\\N may stand for NULL: give ${NULL_OPTION} if it does. If it is a text, ${RAW_ADVICE}`);
+      if (this.#isTabSeparated) this.#asNull ??= doubt(`\\N is NULL ${this.#copyTextAdvice()}`);
+      else if (dialect !== "raw")
+        this.#asNull ??= doubt(
+          `\\N may stand for NULL: give ${NULL_OPTION} if it does. If it is a text, ${RAW_ADVICE}`,
+        );
     }
     const hasBackslash = cell.includes("\\");
     const isText = column.kind === "text";
@@ -60,15 +63,24 @@ export class DialectCheck {
     if (unprotect(cell) !== cell) this.#inRaw ??= doubt(`the apostrophe of ${shown(cell)} can be data: ${RAW_ADVICE}`);
   }
 
-  /** A file that looks as `COPY` writes it by default is refused with a `LineError`. Any other gets a warning. */
-  finish(warn: (text: string) => void): void {
+  /** Throws `LineError` if a cell so far may stand for NULL. */
+  refuseNull(): void {
+    if (this.#asNull !== undefined) throw this.#asNull;
+  }
+
+  /**
+   * A file that looks as `COPY` writes it by default is refused with a `LineError`. Any other gets a warning. A raw export is
+   * refused only where it would lose an apostrophe or an empty text without `--raw`.
+   */
+  finish(warn: (text: string) => void, isRawExport: boolean): void {
     const { delimiter, hasCarriageReturns } = this.#layout;
     const report = (doubt: LineError | undefined, isDefault: boolean) => {
       if (doubt !== undefined && isDefault) throw doubt;
       if (doubt !== undefined) warn(`line ${doubt.number}, column ${doubt.column}: ${doubt.message}`);
     };
+    report(this.#asNull, !isRawExport);
     if (this.#canBeCopyText && (this.#isTabSeparated || delimiter === "|"))
-      report(this.#inCopyText, this.#isTabSeparated);
+      report(this.#inCopyText, this.#isTabSeparated && !isRawExport);
     report(this.#inRaw, !hasCarriageReturns && (this.#isTabSeparated || delimiter === ","));
     // Every spreadsheet's file has such cells, so they cannot be refused.
     if (this.#canBeCopyText && this.#isTabSeparated && this.#hasEmptyText)

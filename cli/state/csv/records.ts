@@ -10,6 +10,8 @@ export interface CsvRecord {
   readonly cells: readonly (string | undefined)[];
   /** The positions of the cells that are in quotes. */
   readonly quoted: ReadonlySet<number>;
+  /** Whether a record of CSV ends with a line feed alone. */
+  readonly hasUnixEnd?: boolean;
 }
 
 /** Splits a text that comes in pieces, and leaves out the rows without a value. Throws `LineError`. */
@@ -66,7 +68,12 @@ function splitCsv(text: string, line: number, layout: Layout, isLast: boolean): 
         const cells = given.map((cell, at) => (cell !== nullText || (isRaw && quoted.has(at)) ? cell : undefined));
         const isBlankLine = /^[\r\n]*$/.test(source);
         if (!isBlankLine && cells.some((cell) => (isRaw ? cell !== undefined : cell?.trim())))
-          split.records.push({ line: split.nextLine, cells, quoted });
+          split.records.push({
+            line: split.nextLine,
+            cells,
+            quoted,
+            hasUnixEnd: source.endsWith("\n") && !source.endsWith("\r\n"),
+          });
         split.nextLine += quoted.size === 0 ? 1 : (source.match(/\r\n?|\n/g)?.length ?? 0);
         split.length += source.length;
         start = end;

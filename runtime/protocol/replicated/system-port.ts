@@ -197,6 +197,8 @@ export interface StateJson {
   /** The schema, as a store keeps it. */
   readonly schema: string;
   readonly shapes: JsonShapes;
+  /** Whether the schema has `strict`. */
+  readonly isStrict?: boolean;
   rowText(table: string, row: object, options?: { readonly hasIsoTimes: boolean }): string;
   /** `version` is the value of `VERSION_PROPERTY`, if the text has it. */
   readRow(table: string, text: string): { readonly row: object; readonly version: RowPut["version"] };

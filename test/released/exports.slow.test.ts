@@ -1,0 +1,105 @@
+/** What a release has exported from its own store imports today without further options, although its values look foreign. */
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { service } from "hawser/service";
+import { expect, test } from "vitest";
+import { buildService } from "../support/build-service.ts";
+import { serveThings } from "../support/served-things.ts";
+import { commit4cc4c648, commit04a4acd8, describeWithReleasedSources, runReleased } from "./released-code.ts";
+
+const long = `protocol: things
+doc: A.
+versions: { 1: { status: draft, packing: byte, doc: A. } }
+frame: { version: u8, tag: u8 }
+systemTables: { since: 1 }
+types:
+  Text: { type: string<u8>, example: a, doc: A. }
+  At: { type: i53, as: instant, unit: ms, example: 1, doc: A. }
+  Times: { type: "list<u8, At>", example: [1], doc: A. }
+  Thing: { doc: A., struct: { name: Text, at: At, times: Times } }
+tables:
+  things: { tag: 1, row: Thing, key: [name] }
+messages:
+  command: { Run: { tag: 1, doc: A. } }
+  result: { RunResult: { tag: 1, doc: A. } }
+flows:
+  run: { ask: Run, answer: [RunResult] }
+`;
+const short = (fields: string) =>
+  `service: things\ntables:\n  things: { fields: { ${fields} }, key: name }\ncommands:\n  Run: {}\n`;
+const things = [
+  { name: "C:\\new", at: 46023, times: [1769851800, 0] },
+  { name: "\\N", at: 1769851800, times: [] },
+  { name: 'a "b", c\u2028', at: 20260131, times: [2026] },
+];
+const RAW = ["--csv --raw", "--csv --raw --delimiter tab"];
+
+/** A program for the release that stores these rows. */
+function program(rows: readonly object[], directory: string): string {
+  return `import { connect } from "hawser/client";
+    import { startServer } from "hawser/server";
+    import { lmdbEngine } from "hawser/server/lmdb";
+    import { service } from "hawser/service";
+    import { clientCodec } from "./generated/codec.ts";
+    import { definition } from "./generated/service.ts";
+    function Run(_, { tables }) {
+      for (const row of ${JSON.stringify(rows)}) tables.things.put(row);
+      return { type: "RunResult" };
+    }
+    const stateMachine = service(definition, { commands: { Run } });
+    const engine = lmdbEngine({ directory: ${JSON.stringify(directory)} });
+    const server = await startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine });
+    const client = await connect({ members: { a: server.address }, codec: clientCodec(1) });
+    await client.submit({ type: "Run" });
+    await client.close();
+    await server.stop();`;
+}
+
+async function serveToday(schema: string) {
+  const { definition } = await buildService(schema);
+  return serveThings(service(definition, { commands: { Run: () => ({ type: "RunResult" }) } } as never));
+}
+
+const longCase = { name: "the long form", schema: long, strict: "strict: { since: 1 }", rows: things };
+const shortCase = {
+  name: "the short form",
+  schema: short("name: string, at: time, times: list<time>"),
+  strict: "strict: true",
+  rows: things,
+  exports: ["", ...RAW, "--csv --raw --with-version", "--csv"],
+};
+const oneColumn = { name: "one column", schema: short("name: string"), rows: things.map(({ name }) => ({ name })) };
+const releases = [
+  { release: commit4cc4c648, cases: [{ ...longCase, exports: [""] }] },
+  {
+    release: commit04a4acd8,
+    cases: [{ ...longCase, exports: ["", ...RAW, "--csv"] }, shortCase, { ...shortCase, ...oneColumn, exports: RAW }],
+  },
+];
+
+for (const { release, cases } of releases)
+  describeWithReleasedSources(release, `the exports of ${release.fixtures}`, (sources) => {
+    test.each(cases)("of $name import as they are", async ({ schema, strict, rows, exports }) => {
+      const folder = mkdtempSync(join(sources(), "things-"));
+      const at = (name: string) => join(folder, name);
+      const oldHawser = (...args: string[]) => runReleased(sources(), release.command, ...args);
+      writeFileSync(at("schema.yaml"), schema);
+      writeFileSync(at("main.ts"), program(rows, at("data")));
+      oldHawser("generate", at("schema.yaml"), "--out", at("generated"), "--import-extension", ".ts");
+      runReleased(sources(), at("main.ts"));
+      for (const options of exports) {
+        const args = options.split(" ").filter(Boolean);
+        const file = oldHawser("rows", at("data"), "things", ...args);
+        const format = args.slice(0, 1);
+        for (const given of args.includes("--raw") ? [format, [...format, "--raw"]] : [format]) {
+          const { put, stored } = await serveToday(schema);
+          const warned = { exitCode: 0, stderr: expect.stringMatching(/warning: .*--(time-unit|dialect)/) };
+          expect(await put(file, ...given), `${options}\n${file}`).toMatchObject(warned);
+          expect(await stored()).toEqual(rows);
+        }
+        // Only the CSV for spreadsheets is marked as an export.
+        const { exitCode } = await (await serveToday(schema + strict)).put(file, ...format);
+        expect(exitCode, options).toBe(options === "--csv" ? 0 : 1);
+      }
+    });
+  });
