@@ -245,6 +245,7 @@ class Notes {
         "+ strict",
         "Once this release is active, calls FAIL if they read or write more than their budget.",
         "Handlers that change state get the time of their log entry from Date, and FAIL if they use Math.random or the randomness of crypto. Use context.random.",
+        "Calls FAIL if they add a job whose type has taken most of the free memory with queued or failed jobs.",
         "New fields of the type number refuse NaN and infinities. Released fields stay as they are.",
         "Later releases cannot turn strict off.",
       );

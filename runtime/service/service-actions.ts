@@ -164,7 +164,7 @@ export class ServiceActions implements Actions {
     const { context, code, schemaVersion } = this.#calls;
     const payload = code.messages.codec("work").encode(job, schemaVersion);
     const usual = code.workOptions.get(job.type) ?? {};
-    this.#rules?.jobs.checkFailures();
+    this.#rules?.jobs.checkFailures(job.type, payload.length);
     let limit: "workPendingMax" | "workPendingBytesMax" = "workPendingMax";
     // The queue asks for the payload only if it has capacity for one more job.
     const payloadOf = () => {

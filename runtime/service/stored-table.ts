@@ -1,4 +1,5 @@
 import type { FamilyCodec, KeyField, TableDefinition } from "./definition.ts";
+import type { GroupSizes } from "./group-sizes.ts";
 import { IndexLoader } from "./index-loader.ts";
 import { keyText, type TreeKey } from "./keys.ts";
 import { heapRatio, placeBytes, rowBytes } from "./row-heap.ts";
@@ -30,6 +31,8 @@ export class StoredTable {
   readonly isSystem: boolean;
   /** This table's part of `sums.bytes`. */
   bytes = 0;
+  /** Divides `bytes` among groups of rows. It must be set while the table is empty. */
+  groups: GroupSizes | undefined;
   /** Whether the table is locked, so that only a migration may use it. */
   isClosed = false;
   /** Whether the table has a handler `changed`. */
@@ -59,6 +62,7 @@ export class StoredTable {
   /** Takes the rows and indexes of another table with the same definition. */
   copyFrom(other: StoredTable): void {
     this.bytes = other.bytes;
+    if (other.groups !== undefined) this.groups?.copyFrom(other.groups);
     this.rows.copyFrom(other.rows);
     for (const [name, index] of this.indexes) index.copyFrom(other.indexes.get(name) as RowOrder);
   }
@@ -86,6 +90,7 @@ export class StoredTable {
   load(row: Row, text: RowText): void {
     this.#loader ??= new IndexLoader([this.rows, ...this.indexes.values()]);
     this.bytes += weightOf(text);
+    this.groups?.count(row, text, 1);
     this.sums.count(text, 1);
     this.sums.heapBytes += rowBytes(text) + this.#loader.add(row, text);
   }
@@ -121,9 +126,11 @@ export class StoredTable {
     this.rows.set(key, text);
     listener?.changed(this.rows.name, keyText(key));
     if (old === undefined || text === undefined) listener?.changed(this.sizeTopic);
-    if (this.indexes.size === 0) return;
+    if (this.indexes.size === 0 && this.groups === undefined) return;
     const before = old === undefined ? undefined : this.decode(old);
     const after = text === undefined ? undefined : (row ?? this.decode(text));
+    if (old !== undefined) this.groups?.count(before as Row, old, -1);
+    if (text !== undefined) this.groups?.count(after as Row, text, 1);
     for (const index of this.indexes.values()) {
       const { keys, name } = index;
       const from = before && keys.ofRow(before);

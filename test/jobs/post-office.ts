@@ -11,11 +11,13 @@ import type { AnyMessage, BuiltService } from "../support/build-service.ts";
 import { build, type Club, clubOf, type Own, runner, schemaOf, type Types } from "../support/club.ts";
 
 /** The club, with a second job type. */
-export const built: BuiltService<Types> = await build(
-  schemaOf(1)
+export const built: BuiltService<Types> = await build(withSms(schemaOf(1)));
+
+export function withSms(schema: string): string {
+  return schema
     .replace("work: { Mail:", "work: { Sms: { tag: 2, doc: A text., fields: { to: Text } }, Mail:")
-    .replace("flows:\n", "flows:\n  sms: { ask: Sms, answer: [Sent] }\n"),
-);
+    .replace("flows:\n", "flows:\n  sms: { ask: Sms, answer: [Sent] }\n");
+}
 
 export type Options = JobHandler<Types, Types["work"][string]>;
 

@@ -48,6 +48,7 @@ export class MachineCalls {
       timerAt: (name) => staged.timerAt(name),
       keepTimer: (name, atUnixMs) => staged.keepTimer(name, atUnixMs),
       hasCapacityForJob: (byteLength, capability) => staged.hasCapacityForJob(byteLength, capability),
+      jobBytesOf: (capability) => staged.jobBytesOf(capability),
       reserveWorkId: () => staged.reserveWorkId(),
       resume: (job) => staged.resume(job),
       reschedule: (workId, delayMs) => staged.reschedule(workId, delayMs),

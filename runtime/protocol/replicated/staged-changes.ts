@@ -94,6 +94,10 @@ export class StagedChanges {
     return workId;
   }
 
+  jobBytesOf(capability: string): number {
+    return this.#usageOf(capability).bytes;
+  }
+
   hasCapacityForJob(byteLength: number, capability: string): boolean {
     return this.#fitsCount(capability) && this.#fitsBytes(capability, byteLength);
   }

@@ -14,6 +14,8 @@ export interface SystemCalls {
   keepTimer(name: string, atUnixMs: number): void;
   /** Whether `Work.add` would take a payload of this length and job type. */
   hasCapacityForJob(byteLength: number, capability: string): boolean;
+  /** The bytes of the payloads of a type's unfinished jobs. */
+  jobBytesOf(capability: string): number;
   /** An id for a job that `resume` begins later. */
   reserveWorkId(): WorkId;
   /** Queues a job that already has an id. */

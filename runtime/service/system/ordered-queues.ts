@@ -32,14 +32,16 @@ export class OrderedQueues {
     this.#checkCapacity = checkRoom;
   }
 
-  add(line: string, capability: string, payload: Uint8Array): WorkId {
+  /** `checkQuota` is called if the job must wait behind another, and refuses it by throwing. */
+  add(line: string, capability: string, payload: Uint8Array, checkQuota: () => void): WorkId {
     if (typeof line !== "string" || line.length > LINE_LENGTH_MAX || !line.isWellFormed())
       throw ownError(
         new TypeError(`the name of a line must be a text of at most ${LINE_LENGTH_MAX} characters`),
         `the ordering key of a job must be a string of at most ${LINE_LENGTH_MAX} characters`,
       );
     const isBusy = this.#tables.heads.get(line) !== undefined;
-    if (!isBusy) this.#checkCapacity(payload.length, capability);
+    if (isBusy) checkQuota();
+    else this.#checkCapacity(payload.length, capability);
     const workId = systemCallsOf(this.#calls.context).reserveWorkId();
     if (isBusy) this.#tables.queued.put({ line, workId, piece: payload });
     else this.#begin(line, workId, capability, payload);

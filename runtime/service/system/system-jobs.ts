@@ -14,6 +14,7 @@ import { type Context, ownOption } from "../service-code.ts";
 import { Forbidden, textOfClaims } from "../service-guard.ts";
 import type { Transactor } from "../transactor.ts";
 import { type Failures, Rejection, sessionInfoOf } from "./failures.ts";
+import { checkFailures, checkQueued } from "./job-quotas.ts";
 import { OrderedQueues } from "./ordered-queues.ts";
 import type { SystemRow, SystemTables } from "./system-tables.ts";
 
@@ -25,6 +26,8 @@ export class SystemJobs {
   readonly #tables: SystemTables;
   readonly #failures: Failures;
   readonly #queues: OrderedQueues;
+  /** The type of the job whose handler `done` or `failed` is running. */
+  #endingType: string | undefined;
 
   constructor(calls: Transactor, tables: SystemTables, failures: Failures) {
     this.#calls = calls;
@@ -35,28 +38,18 @@ export class SystemJobs {
     );
   }
 
-  /**
-   * Refuses new jobs while failed and waiting ones take too much memory, because a failure itself can never be refused.
-   */
-  checkFailures(): void {
-    const bytes = this.#tables.failedJobs.stored.bytes + this.#tables.waiting.stored.bytes;
-    if (bytes === 0) return;
-    const limits = limitsOf(this.#calls.context);
-    if (bytes <= limits.workPendingBytesMax) return;
-    const advice = howToRaise(limits, "workPendingBytesMax");
-    throw limitError(
-      "workPendingBytesMax",
-      this.#tables.waiting.size > 0
-        ? `too many events wait for the migration: let it end or call it off, or ${advice}`
-        : `too many jobs have failed: retry or drop them with hawser work, or ${advice}`,
-    );
+  checkFailures(jobType: string, byteLength: number): void {
+    checkFailures(this.#calls, this.#tables, jobType, byteLength);
   }
 
   inOrder(line: string, piece: Message): WorkId {
     const { code, schemaVersion } = this.#calls;
     const payload = copyOfPayload(code.messages.codec("work").encode(piece, schemaVersion), "the payload of the work");
-    this.checkFailures();
-    return this.#queues.add(line, piece.type, payload);
+    this.checkFailures(piece.type, payload.length);
+    return this.#queues.add(line, piece.type, payload, () => {
+      // A queue whose jobs add their own successors could never drain at its quota.
+      if (piece.type !== this.#endingType) checkQueued(this.#calls, this.#tables, piece.type, payload.length);
+    });
   }
 
   setKey(workId: WorkId, key: string): void {
@@ -197,8 +190,15 @@ export class SystemJobs {
 
   #tell(job: EndedJob, capability: string, context: ApplyContext, instead?: () => void): void {
     const { workId, end } = job;
-    const handle = (own: Context) =>
-      end.type === "Done" ? this.#done(job, end, own) : this.#failed(job, end.problem, own);
+    const handle = (own: Context) => {
+      this.#endingType = capability;
+      try {
+        if (end.type === "Done") this.#done(job, end, own);
+        else this.#failed(job, end.problem, own);
+      } finally {
+        this.#endingType = undefined;
+      }
+    };
     const where = { event: end.type === "Done" ? "workDone" : "workFailed", workId, capability } as const;
     const keep = (error: unknown) => {
       this.#tables.failedJobs.put(this.reword({ ...job, throws: job.throws + 1 }));

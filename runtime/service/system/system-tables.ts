@@ -1,7 +1,8 @@
 import { decodeSystemMessage, encodeSystemMessage } from "../../../generated/tables/codec.ts";
 import type { SystemMessage } from "../../../generated/tables/messages.ts";
 import type { SystemMeasurements } from "../../protocol/replicated/system-port.ts";
-import type { FamilyCodec, KeyField } from "../definition.ts";
+import type { FamilyCodec, KeyField, ServiceDefinition } from "../definition.ts";
+import { GroupSizes } from "../group-sizes.ts";
 import type { RowOrder } from "../row-order.ts";
 import { RowSums } from "../row-sums.ts";
 import { rowIn, StoredTable } from "../stored-table.ts";
@@ -14,6 +15,7 @@ export type SystemRow<Type extends SystemMessage["type"]> = Omit<
 
 /** What the system tables need of their `Database`. */
 interface RowWriter {
+  readonly definition: ServiceDefinition;
   readonly sums: RowSums;
   put(table: StoredTable, row: unknown): void;
   delete(table: StoredTable, key: readonly unknown[]): boolean;
@@ -74,6 +76,10 @@ export class SystemTables {
     this.undoTimers = table("UndoTimer", 13, unlimited, [text("name")]);
     this.jobDetails = table("JobDetail", 14, limited, [number("workId")]);
     this.jobParts = table("JobPart", 15, unlimited, [text("line"), number("workId")], number("workId"));
+    const { codecs, strictSince } = database.definition;
+    const byJobType = () => new GroupSizes((row) => jobTypeOf(row as SystemRow<"Queued" | "FailedJob">, codecs.work));
+    this.failedJobs.stored.groups = byJobType();
+    if (strictSince !== undefined) this.queued.stored.groups = byJobType();
   }
 
   /** The version of `schema/tables.yaml` that holds all rows. */
@@ -117,6 +123,11 @@ export class SystemTable<Type extends SystemMessage["type"]> {
 
   get size(): number {
     return this.stored.rows.tree.size;
+  }
+
+  /** The size of a job type's rows. It is counted for failed jobs, and for queued ones if the schema has `strict`. */
+  bytesOfJobType(jobType: string): number {
+    return this.stored.groups?.bytesOf(jobType) ?? 0;
   }
 
   get(...key: readonly unknown[]): SystemRow<Type> | undefined {
@@ -168,6 +179,15 @@ export const systemCodec: FamilyCodec = {
     return { version, message };
   },
 };
+
+/** A job that this code cannot read has no type. The checks of a start report it after the snapshot is loaded. */
+function jobTypeOf({ piece }: { readonly piece: Uint8Array }, codec: FamilyCodec | undefined): string {
+  try {
+    return codec?.decode(piece).message.type ?? "";
+  } catch {
+    return "";
+  }
+}
 
 function text(name: string): KeyField {
   return { name, kind: "string" };

@@ -14,7 +14,11 @@ export const WITH_RESERVES = 2;
 
 /** Whether the reserve of a job type covers its jobs. `all` and `ofType` include the new job. */
 export function fitsReserve(all: number, ofType: number, limit: number): boolean {
-  return ofType <= limit / RESERVES_PER_LIMIT && all <= WITH_RESERVES * limit;
+  return ofType <= reserveOf(limit) && all <= WITH_RESERVES * limit;
+}
+
+export function reserveOf(limit: number): number {
+  return limit / RESERVES_PER_LIMIT;
 }
 
 const RESERVES_PER_LIMIT = 10;

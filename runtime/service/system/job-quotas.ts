@@ -1,0 +1,62 @@
+/**
+ * Failed jobs and the jobs in ordered queues are rows. From format 4 of the log on, these rules keep the rows of one job type
+ * from stopping the rest of the service. They depend only on the state and the logged limits, so all members decide alike.
+ */
+import { reserveOf } from "../../protocol/replicated/jobs/job-reserve.ts";
+import { howToRaise, limitError } from "../../protocol/replicated/limits.ts";
+import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
+import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import type { Transactor } from "../transactor.ts";
+import type { SystemTables } from "./system-tables.ts";
+
+/** Refuses a new job while failed and waiting ones take too much memory, because a failure itself can never be refused. */
+export function checkFailures(calls: Transactor, tables: SystemTables, jobType: string, byteLength: number): void {
+  const waitingBytes = tables.waiting.stored.bytes;
+  const bytes = tables.failedJobs.stored.bytes + waitingBytes;
+  if (bytes === 0) return;
+  const limits = limitsOf(calls.context);
+  const bytesMax = limits.workPendingBytesMax;
+  const failedBytes = tables.failedJobs.bytesOfJobType(jobType);
+  if (bytes <= bytesMax) {
+    // A small heap is full long before that limit. The leader lowers the limit of the tables as the heap fills up.
+    if (failedBytes > reserveOf(bytesMax) && exceedsQuota(calls, failedBytes))
+      throw quotaError(calls, `too many jobs of the type ${jobType} have failed: retry or drop them with hawser jobs`);
+    return;
+  }
+  const system = systemCallsOf(calls.context);
+  const hasReserves = system.hasFormat4() && waitingBytes <= bytesMax;
+  // Unfinished jobs count too, because all of them may fail and move into the heap.
+  if (hasReserves && failedBytes + system.jobBytesOf(jobType) + byteLength <= reserveOf(bytesMax)) return;
+  const problem =
+    tables.waiting.size > 0
+      ? "too many events wait for the migration: let it end or call it off"
+      : "too many jobs have failed: retry or drop them with hawser work";
+  // A handler may have stored the released wording, which older logs must give again.
+  const ofType = hasReserves ? `. The job type ${jobType} has no reserve left` : "";
+  throw limitError("workPendingBytesMax", `${problem}, or ${howToRaise(limits, "workPendingBytesMax")}${ofType}`);
+}
+
+/** Refuses a job that would wait in an ordered queue, if its type would leave too little of the tables to others. */
+export function checkQueued(calls: Transactor, tables: SystemTables, jobType: string, byteLength: number): void {
+  if (!exceedsQuota(calls, tables.queued.bytesOfJobType(jobType), byteLength)) return;
+  const problem = `too many jobs of the type ${jobType} wait in ordered queues`;
+  throw quotaError(calls, `${problem}: start workers, cancel the jobs with hawser jobs`);
+}
+
+/**
+ * Only a strict service has quotas, because others have always been able to fill their tables with one job type. A migration
+ * has none: it would stall with its tables locked, although its dry run has shown that the jobs fit.
+ */
+function exceedsQuota({ code, context, database }: Transactor, usedBytes: number, addedBytes = 0): boolean {
+  const { strictSince = Number.POSITIVE_INFINITY } = code.definition;
+  if (context.version < strictSince || database.opensAll || !systemCallsOf(context).hasFormat4()) return false;
+  const freeBytes = limitsOf(context).tablesBytesMax - database.sums.bytes - addedBytes;
+  return usedBytes + addedBytes > QUOTA_PER_FREE_BYTE * freeBytes;
+}
+
+function quotaError({ context }: Transactor, text: string): RangeError {
+  return limitError("tablesBytesMax", `${text}, or ${howToRaise(limitsOf(context), "tablesBytesMax")}`);
+}
+
+/** A job type gets four fifths of what the others leave free. Outcomes in logs depend on this number. */
+const QUOTA_PER_FREE_BYTE = 4;
