@@ -17,8 +17,8 @@ export function helpText(names: readonly SettingName[], defaults: SettingDefault
 const OPENING = `Runs one server of this service. Each setting is a flag or an environment variable, and the flag wins.
 Lists have commas between their items.
 
-With --replay-archive it serves nothing. It restores BACKUP_TO into a temporary directory, starts this code on that copy,
-and exits: with 0 if a restore starts, 1 if it fails, and 2 if the test could not run.`;
+With --replay-archive it serves nothing. It restores BACKUP_TO into a temporary directory, starts this code on that
+copy, and exits: with 0 if a restore starts, 1 if it fails, and 2 if the test could not run.`;
 
 const CLOSING = `SIGTERM and Ctrl+C shut the server down cleanly. SIGHUP reads the clients' keys, the users, the claims, the keys for
 JWTs and the certificate for HTTP again.
