@@ -218,7 +218,9 @@ types:
     example: { timersBytesMax: 1073741824 }
     doc: >-
       Limits on the size of the state, by their names. A limit that is absent has the value with which format 2 begins.
-      Format 4 adds `jobsWithReservesMax`, which is present only while the leader's heap cannot hold all reserves.
+      Format 4 adds `jobsWithReservesMax`, which is present only while the leader's heap cannot hold all reserves. It
+      also adds `tablesCapacityBytes`, the size that a strict service's tables can reach over many entries, if that is
+      above `tablesBytesMax`. The quotas of job types follow from it.
 
   MigrationMode:
     since: 3

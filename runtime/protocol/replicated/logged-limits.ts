@@ -8,6 +8,11 @@ type Name = Exclude<keyof ReplicatedLimits, "cachedResponseBytesMax" | "serverRe
 export type LoggedValues = Readonly<Record<Name, number>> & {
   /** The most jobs with the reserves of all job types. It is absent unless the leader's heap lowers it. */
   readonly jobsWithReservesMax?: number;
+  /**
+   * The size that the tables can reach over many entries, from which the quotas of job types follow. It is absent unless the
+   * service has such quotas, and the heap lowers `tablesBytesMax` further for a single entry.
+   */
+  readonly tablesCapacityBytes?: number;
 };
 
 /**
@@ -83,6 +88,7 @@ export function areSame(one: LoggedValues, other: LoggedValues): boolean {
     one.workPendingMax === other.workPendingMax &&
     one.workPendingBytesMax === other.workPendingBytesMax &&
     one.jobsWithReservesMax === other.jobsWithReservesMax &&
+    one.tablesCapacityBytes === other.tablesCapacityBytes &&
     one.timerNameBytesMax === other.timerNameBytesMax &&
     one.timersBytesMax === other.timersBytesMax &&
     one.deadlinesPerEntryMax === other.deadlinesPerEntryMax &&
@@ -107,6 +113,7 @@ function valuesOf(
     tablesBytesMax: convert(over.tablesBytesMax ?? base.tablesBytesMax),
     rowsRewrittenPerEntryMax: convert(over.rowsRewrittenPerEntryMax ?? base.rowsRewrittenPerEntryMax),
     ...(over.jobsWithReservesMax !== undefined && { jobsWithReservesMax: convert(over.jobsWithReservesMax) }),
+    ...(over.tablesCapacityBytes !== undefined && { tablesCapacityBytes: convert(over.tablesCapacityBytes) }),
   };
 }
 

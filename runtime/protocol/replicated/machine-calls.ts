@@ -49,6 +49,7 @@ export class MachineCalls {
       keepTimer: (name, atUnixMs) => staged.keepTimer(name, atUnixMs),
       hasCapacityForJob: (byteLength, capability) => staged.hasCapacityForJob(byteLength, capability),
       jobBytesOf: (capability) => staged.jobBytesOf(capability),
+      tablesCapacityBytes: () => parts.service.limits?.["tablesCapacityBytes"],
       reserveWorkId: () => staged.reserveWorkId(),
       resume: (job) => staged.resume(job),
       reschedule: (workId, delayMs) => staged.reschedule(workId, delayMs),

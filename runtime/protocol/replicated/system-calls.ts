@@ -16,6 +16,8 @@ export interface SystemCalls {
   hasCapacityForJob(byteLength: number, capability: string): boolean;
   /** The bytes of the payloads of a type's unfinished jobs. */
   jobBytesOf(capability: string): number;
+  /** The logged limit of this name. */
+  tablesCapacityBytes(): number | undefined;
   /** An id for a job that `resume` begins later. */
   reserveWorkId(): WorkId;
   /** Queues a job that already has an id. */

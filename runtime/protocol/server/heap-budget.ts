@@ -19,6 +19,8 @@ export interface TableSizes {
   readonly heapBytes: number;
   /** The heap of the failures that a service retains, to which no limit applies; `undefined` if it retains none. */
   readonly failureHeapBytes?: number | undefined;
+  /** Whether job types have quotas of the tables. */
+  readonly hasJobQuotas?: boolean;
   /** The worst-case heap that new rows take for each byte that they count against the limit. */
   readonly worstRatio: number;
   /** The same for rows whose keys have no zeros and only characters of Latin-1. */
@@ -51,6 +53,7 @@ export class HeapBudget {
   readonly #heapBytes: number;
   readonly #shares = windowsOf({ least: 0.5, usual: 1, most: 1.25 });
   readonly #caps = windowsOf({ least: 0.5, usual: 0.75, most: 1 });
+  readonly #tablesCapacity = new Window({ least: 0.75, usual: 0.9, most: 1 });
   #parts: readonly Part[] = [];
   #stateBytes = 0;
   /**
@@ -139,7 +142,7 @@ export class HeapBudget {
     const limits = { ...given, idempotencyKeysBytesMax: Math.min(given.idempotencyKeysBytesMax, this.#heapBytes) };
     for (const part of this.#parts) {
       const room = (PART_FACTOR * free - part.heapBytes) / (PART_FACTOR + 1);
-      const ratio = part.size > 0 ? part.heapBytes / part.size : part.firstRatio;
+      const ratio = ratioOf(part);
       const limit = this.#shares[part.limit].limit(part.size, room / ratio, this.#slack() / ratio);
       limits[part.limit] = Math.min(given[part.limit], limit);
     }
@@ -161,10 +164,20 @@ export class HeapBudget {
         if (limit < WITH_RESERVES * granted) limits.jobsWithReservesMax = limit;
         granted = Math.min(limit, WITH_RESERVES * granted);
       }
+      if (part.hasJobQuotas && entry.hasJobReserves) {
+        const capacity = Math.min(given[name], this.#capacityOf(part));
+        if (capacity > granted) limits.tablesCapacityBytes = capacity;
+      }
       free -= Math.min(free, Math.max(0, granted - size) * worstRatio);
     }
     return limits;
   };
+
+  /** The size at which either rule stops the tables, if new rows are like the present ones. */
+  #capacityOf(part: Part): number {
+    const free = Math.min(this.#sharedCapacity(), this.#freeBytesBelow(ENTRY_FRACTION));
+    return this.#tablesCapacity.limit(part.size, free / ratioOf(part), this.#slack() / ratioOf(part));
+  }
 
   /**
    * Extra heap for an entry of job reports. A queue must be able to drain when the heap is full, and a job's handler
@@ -212,6 +225,11 @@ interface Part {
   /** The worst case for any item, including what its entry holds while it is applied. */
   readonly worstRatio: number;
   readonly usualRatio?: number;
+  readonly hasJobQuotas?: boolean | undefined;
+}
+
+function ratioOf({ size, heapBytes, firstRatio }: Part): number {
+  return size > 0 ? heapBytes / size : firstRatio;
 }
 
 /**
@@ -238,8 +256,8 @@ function partsOf(sizes: StateSizes): readonly Part[] {
     },
   ];
   if (tables === undefined) return parts;
-  const { bytes: size, heapBytes, worstRatio, usualRatio } = tables;
-  return [...parts, { limit: "tablesBytesMax", size, heapBytes, firstRatio: 1, worstRatio, usualRatio }];
+  const { bytes: size, heapBytes, worstRatio, usualRatio, hasJobQuotas } = tables;
+  return [...parts, { limit: "tablesBytesMax", size, heapBytes, firstRatio: 1, worstRatio, usualRatio, hasJobQuotas }];
 }
 
 /**

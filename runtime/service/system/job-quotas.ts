@@ -18,7 +18,7 @@ export function checkFailures(calls: Transactor, tables: SystemTables, jobType: 
   const bytesMax = limits.workPendingBytesMax;
   const failedBytes = tables.failedJobs.bytesOfJobType(jobType);
   if (bytes <= bytesMax) {
-    // A small heap is full long before that limit. The leader lowers the limit of the tables as the heap fills up.
+    // A small heap is full long before that limit. The leader lowers the capacity of the tables as the heap fills up.
     if (failedBytes > reserveOf(bytesMax) && exceedsQuota(calls, failedBytes))
       throw quotaError(calls, `too many jobs of the type ${jobType} have failed: retry or drop them with hawser jobs`);
     return;
@@ -50,7 +50,8 @@ export function checkQueued(calls: Transactor, tables: SystemTables, jobType: st
 function exceedsQuota({ code, context, database }: Transactor, usedBytes: number, addedBytes = 0): boolean {
   const { strictSince = Number.POSITIVE_INFINITY } = code.definition;
   if (context.version < strictSince || database.opensAll || !systemCallsOf(context).hasFormat4()) return false;
-  const freeBytes = limitsOf(context).tablesBytesMax - database.sums.bytes - addedBytes;
+  const capacityBytes = systemCallsOf(context).tablesCapacityBytes() ?? limitsOf(context).tablesBytesMax;
+  const freeBytes = capacityBytes - database.sums.bytes - addedBytes;
   return usedBytes + addedBytes > QUOTA_PER_FREE_BYTE * freeBytes;
 }
 
