@@ -601,9 +601,10 @@ messages:
           length: 16..16
           example: 0123456789abcdef
           doc: >-
-            The leader's secret for `context.random`, while a strict version of a service is active. A call's random bytes
-            are the key stream of AES-128 in counter mode with this key. The first counter block is the call's id as eight
-            big-endian bytes, and eight zeros. An entry with a seed has this format also in a log of an earlier one.
+            The leader's secret for `context.random`, while a strict version of a service is active. A call's random
+            bytes are the key stream of AES-128 in counter mode with this key. The first counter block is the call's id
+            as eight big-endian bytes, and eight zeros. An entry with a seed has this format also in a log of an earlier
+            one.
 
   snapshot:
     SnapshotChunk:
