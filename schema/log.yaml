@@ -26,7 +26,7 @@ versions:
     packing: byte
     doc: >-
       An operator can pause a job type, and each job type has a reserve beyond the limits of all jobs. A stored refusal
-      names the limit that has caused it.
+      is a value with named fields.
 
 frame:
   version: u8
@@ -147,6 +147,32 @@ types:
           command without a tenant finds the keys of all the owner's tenants.
 
   Duration: { type: u53, since: 2, as: duration, unit: ms, example: 86400000, doc: "A long time, in milliseconds." }
+
+  RefusalKind:
+    since: 4
+    doc: Why a call was refused. A reader treats a kind that it does not know like Declined.
+    enum: u8
+    unknown: keep
+    values:
+      Declined: { tag: 1, doc: "The handler has thrown an error of its own, or the call is not valid." }
+      Forbidden: { tag: 2, doc: "An access rule denies the call." }
+      Overloaded: { tag: 3, doc: "A rate or a quota is used up; see limit and retryAfter." }
+      Full: { tag: 4, doc: "The service has reached a limit of its tables, timers or jobs; see limit." }
+      Migrating: { tag: 5, doc: "A migration has locked a table that the call uses." }
+      Bug: { tag: 6, doc: "The handler has a bug. The detail may contain data, and is empty if the service hides it." }
+      HandlerFault: { tag: 7, doc: "The handler has broken a rule of the server. Every caller may see the detail." }
+      AnswerTooNew: { tag: 8, doc: "The call's version of the schema cannot hold the answer, or the call is removed." }
+      NotInActiveVersion: { tag: 9, doc: "No version of the schema up to activeVersion can read the call." }
+
+  Refusal:
+    since: 4
+    doc: Why a call has changed nothing. Programs decide by the fields, and never by the words of the detail.
+    struct:
+      kind: RefusalKind
+      detail: { type: string<u16>, length: ..1024, example: "there is no key of that name", doc: "For people." }
+      limit: { type: string<u8>?, example: tablesBytesMax, doc: "The name of the limit that was reached." }
+      retryAfter: { type: u53?, example: 500, doc: "How many milliseconds to wait before another attempt." }
+      activeVersion: { type: u32?, example: 2, doc: "The active version of the service's schema." }
 
   Failure:
     since: 2
@@ -483,12 +509,7 @@ types:
             type: LogIndex?
             since: 2
             doc: Present if the result was kept under a key. This entry applied the key's first command.
-          limit:
-            type: string<u8>?
-            since: 4
-            ignorable: true
-            example: tablesBytesMax
-            doc: The limit that has caused the refusal, if the service was full.
+          reason: { type: Refusal?, since: 4, ignorable: true, doc: "If absent, a refusal has the kind Declined." }
       ServerRequest:
         tag: 4
         doc: A server request of the session before it that is not acknowledged.

@@ -44,7 +44,7 @@ versions:
     status: frozen
     packing: byte
     doc: Adds the identity of a session, the own keys and the parts of jobs, and watches that change together.
-  5: { status: draft, packing: byte, doc: "A full service names its limit in a refusal." }
+  5: { status: draft, packing: byte, doc: "A refusal is a value with named fields." }
 
 frame:
   magic: zraft # 7a 72 61 66 74
@@ -247,6 +247,32 @@ types:
     values:
       AnswerTooNew: { tag: 1, doc: "The call's version of the service's schema has no place for the answer." }
 
+  RefusalKind:
+    since: 5
+    doc: Why a call was refused. A reader treats a kind that it does not know like Declined.
+    enum: u8
+    unknown: keep
+    values:
+      Declined: { tag: 1, doc: "The handler has thrown an error of its own, or the call is not valid." }
+      Forbidden: { tag: 2, doc: "An access rule denies the call." }
+      Overloaded: { tag: 3, doc: "A rate or a quota is used up; see limit and retryAfter." }
+      Full: { tag: 4, doc: "The service has reached a limit of its tables, timers or jobs; see limit." }
+      Migrating: { tag: 5, doc: "A migration has locked a table that the call uses." }
+      Bug: { tag: 6, doc: "The handler has a bug. The detail may contain data, and is empty if the service hides it." }
+      HandlerFault: { tag: 7, doc: "The handler has broken a rule of the server. Every caller may see the detail." }
+      AnswerTooNew: { tag: 8, doc: "The call's version of the schema cannot hold the answer, or the call is removed." }
+      NotInActiveVersion: { tag: 9, doc: "No version of the schema up to activeVersion can read the call." }
+
+  Refusal:
+    since: 5
+    doc: Why a call has changed nothing. Programs decide by the fields, and never by the words of the detail.
+    struct:
+      kind: RefusalKind
+      detail: Detail
+      limit: { type: string<u8>?, example: tablesBytesMax, doc: "The name of the limit that was reached." }
+      retryAfter: { type: u53?, example: 500, doc: "How many milliseconds to wait before another attempt." }
+      activeVersion: { type: u32?, example: 2, doc: "The active version of the service's schema." }
+
   JobKey:
     type: string<u8>
     since: 4
@@ -314,12 +340,7 @@ types:
         fields:
           detail: Detail
           cause: { type: RefusalCause?, since: 4, ignorable: true }
-          limit:
-            type: string<u8>?
-            since: 5
-            ignorable: true
-            example: tablesBytesMax
-            doc: The limit that a full service has reached. A new request with the same command may succeed later.
+          refusal: { type: Refusal?, since: 5, ignorable: true, doc: "If present, it replaces the other fields." }
       Overloaded:
         tag: 4
         since: 2
@@ -338,7 +359,9 @@ types:
         tag: 8
         since: 3
         doc: The store cannot record this request until it is upgraded. The request changed nothing.
-        fields: { detail: Detail }
+        fields:
+          detail: Detail
+          refusal: { type: Refusal?, since: 5, ignorable: true, doc: "If present, it replaces the other fields." }
       AttemptOver:
         tag: 9
         since: 3
@@ -360,6 +383,7 @@ types:
         fields:
           detail: Detail
           cause: { type: RefusalCause?, since: 4, ignorable: true }
+          refusal: { type: Refusal?, since: 5, ignorable: true, doc: "If present, it replaces the other fields." }
       Overloaded:
         tag: 4
         doc: >

@@ -36,7 +36,9 @@ import type {
   QueryFailureNotLeader,
   QueryFailureOverloaded,
   QueryResponse,
+  Refusal,
   RefusalCause,
+  RefusalKind,
   RejectionReason,
   RequestError,
   RequestFailure,
@@ -3544,7 +3546,7 @@ function sizeMaxServerMessageV5(message: ServerMessage): number {
     case "QueryResponse":
       return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV4(message.reason);
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV5(message.reason);
     case "ClusterChanged":
       return (
         5 +
@@ -3559,7 +3561,7 @@ function sizeMaxServerMessageV5(message: ServerMessage): number {
     case "WatchAnswer":
       return 17 + wire.bytesSize(message.result);
     case "WatchError":
-      return 5 + sizeMaxQueryFailureV4(message.reason);
+      return 5 + sizeMaxQueryFailureV5(message.reason);
     case "WorkRequest":
       return (
         35 +
@@ -3571,7 +3573,7 @@ function sizeMaxServerMessageV5(message: ServerMessage): number {
     case "WatchesCurrent":
       return 9;
     case "WatchRefused":
-      return 5 + sizeMaxQueryFailureV4(message.reason);
+      return 5 + sizeMaxQueryFailureV5(message.reason);
     default:
       return 0;
   }
@@ -3585,7 +3587,7 @@ function sizeMaxRequestFailureV5(value: RequestFailure): number {
     case "NotLeader":
       return 4 + (value.leaderId === undefined ? 0 : wire.stringSizeMax(value.leaderId));
     case "InvalidRequest":
-      return 7 + wire.stringSizeMax(value.detail) + (value.limit === undefined ? 0 : wire.stringSizeMax(value.limit));
+      return 6 + wire.stringSizeMax(value.detail) + (value.refusal === undefined ? 0 : sizeMaxRefusal(value.refusal));
     case "Overloaded":
       return 5;
     case "SessionExpired":
@@ -3595,8 +3597,29 @@ function sizeMaxRequestFailureV5(value: RequestFailure): number {
     case "KeysFull":
       return 1;
     case "Unsupported":
-      return 3 + wire.stringSizeMax(value.detail);
+      return 4 + wire.stringSizeMax(value.detail) + (value.refusal === undefined ? 0 : sizeMaxRefusal(value.refusal));
     case "AttemptOver":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxRefusal(value: Refusal): number {
+  if (!wire.isObject(value)) return 0;
+  return 19 + wire.stringSizeMax(value.detail) + (value.limit === undefined ? 0 : wire.stringSizeMax(value.limit));
+}
+
+function sizeMaxQueryFailureV5(value: QueryFailure): number {
+  if (!wire.isObject(value)) return 0;
+  switch (value.type) {
+    case "NotLeader":
+      return 4 + (value.leaderId === undefined ? 0 : wire.stringSizeMax(value.leaderId));
+    case "InvalidRequest":
+      return 6 + wire.stringSizeMax(value.detail) + (value.refusal === undefined ? 0 : sizeMaxRefusal(value.refusal));
+    case "Overloaded":
+      return 5;
+    case "SessionExpired":
       return 1;
     default:
       return 0;
@@ -3654,7 +3677,7 @@ function sizeMaxInnerServerMessageV5(message: ServerMessage): number {
     case "QueryResponse":
       return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV4(message.reason);
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV5(message.reason);
     case "ClusterChanged":
       return (
         5 +
@@ -3667,7 +3690,7 @@ function sizeMaxInnerServerMessageV5(message: ServerMessage): number {
     case "WatchAnswer":
       return 17 + wire.bytesSize(message.result);
     case "WatchError":
-      return 5 + sizeMaxQueryFailureV4(message.reason);
+      return 5 + sizeMaxQueryFailureV5(message.reason);
     case "WorkRequest":
       return (
         35 +
@@ -3679,7 +3702,7 @@ function sizeMaxInnerServerMessageV5(message: ServerMessage): number {
     case "WatchesCurrent":
       return 9;
     case "WatchRefused":
-      return 5 + sizeMaxQueryFailureV4(message.reason);
+      return 5 + sizeMaxQueryFailureV5(message.reason);
     default:
       return 0;
   }
@@ -5133,7 +5156,7 @@ function writeServerMessageV4(target: wire.Target, start: number, message: Serve
       return writeWatchesCurrent(target, start + 1, message);
     case "WatchRefused":
       wire.setU8(target, start, 18);
-      return writeWatchRefused(target, start + 1, message);
+      return writeWatchRefusedV4(target, start + 1, message);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
@@ -5630,7 +5653,7 @@ function writeInnerServerMessageV4(target: wire.Target, start: number, message: 
         return writeWatchesCurrent(target, start + 1, message);
       case "WatchRefused":
         wire.setU8(target, start, 18);
-        return writeWatchRefused(target, start + 1, message);
+        return writeWatchRefusedV4(target, start + 1, message);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
     }
@@ -5749,7 +5772,7 @@ function writeWatchesCurrent(target: wire.Target, start: number, message: Watche
   return start + 8;
 }
 
-function writeWatchRefused(target: wire.Target, start: number, message: WatchRefused): number {
+function writeWatchRefusedV4(target: wire.Target, start: number, message: WatchRefused): number {
   const watchId = message.watchId;
   wire.writeU32(target, start, watchId, "WatchRefused.watchId");
   const reason = message.reason;
@@ -5790,7 +5813,7 @@ function writeServerMessageV5(target: wire.Target, start: number, message: Serve
       return writeQueryResponseV3(target, start + 1, message);
     case "QueryError":
       wire.setU8(target, start, 10);
-      return writeQueryErrorV4(target, start + 1, message);
+      return writeQueryErrorV5(target, start + 1, message);
     case "ClusterChanged":
       wire.setU8(target, start, 11);
       return writeClusterChangedV4(target, start + 1, message);
@@ -5805,7 +5828,7 @@ function writeServerMessageV5(target: wire.Target, start: number, message: Serve
       return writeWatchAnswer(target, start + 1, message);
     case "WatchError":
       wire.setU8(target, start, 15);
-      return writeWatchErrorV4(target, start + 1, message);
+      return writeWatchErrorV5(target, start + 1, message);
     case "WorkRequest":
       wire.setU8(target, start, 16);
       return writeWorkRequestV4(target, start + 1, message);
@@ -5814,7 +5837,7 @@ function writeServerMessageV5(target: wire.Target, start: number, message: Serve
       return writeWatchesCurrent(target, start + 1, message);
     case "WatchRefused":
       wire.setU8(target, start, 18);
-      return writeWatchRefused(target, start + 1, message);
+      return writeWatchRefusedV5(target, start + 1, message);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
@@ -5900,17 +5923,86 @@ function writeRequestFailureV5InvalidRequest(
     wire.setU8(target, detailEnd + 1, tagOfRefusalCause(cause, ".cause", detailEnd + 1));
     causeEnd = detailEnd + 2;
   }
-  const limit = value.limit;
-  wire.setU8(target, causeEnd, limit === undefined ? 0 : 1);
-  let limitEnd = causeEnd + 1;
-  if (limit !== undefined) {
-    const limitEndField = wire.writeString(target, causeEnd + 2, limit, ".limit", causeEnd + 1);
-    const limitLength = limitEndField - (causeEnd + 2);
-    if (limitLength > 255) throw wire.tooLarge(".limit", causeEnd + 1, limitLength, "bytes", 255);
-    wire.setU8(target, causeEnd + 1, limitLength);
-    limitEnd = limitEndField;
+  const refusal = value.refusal;
+  wire.setU8(target, causeEnd, refusal === undefined ? 0 : 1);
+  let refusalEnd = causeEnd + 1;
+  if (refusal !== undefined) {
+    const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
+    refusalEnd = refusalEndField;
   }
-  return limitEnd;
+  return refusalEnd;
+}
+
+function writeRefusal(target: wire.Target, start: number, value: Refusal, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Refusal");
+  try {
+    const kind = value.kind;
+    wire.setU8(target, start, tagOfRefusalKind(kind, ".kind", start));
+    const detail = value.detail;
+    const detailEnd = wire.writeString(target, start + 3, detail, ".detail", start + 1);
+    const detailLength = detailEnd - (start + 3);
+    if (detailLength > 65535) throw wire.tooLarge(".detail", start + 1, detailLength, "bytes", 65535);
+    if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start + 1, detailLength, "the largest is 1024");
+    wire.setU16(target, start + 1, detailLength);
+    const limit = value.limit;
+    wire.setU8(target, detailEnd, limit === undefined ? 0 : 1);
+    let limitEnd = detailEnd + 1;
+    if (limit !== undefined) {
+      const limitEndField = wire.writeString(target, detailEnd + 2, limit, ".limit", detailEnd + 1);
+      const limitLength = limitEndField - (detailEnd + 2);
+      if (limitLength > 255) throw wire.tooLarge(".limit", detailEnd + 1, limitLength, "bytes", 255);
+      wire.setU8(target, detailEnd + 1, limitLength);
+      limitEnd = limitEndField;
+    }
+    const retryAfter = value.retryAfter;
+    wire.setU8(target, limitEnd, retryAfter === undefined ? 0 : 1);
+    let retryAfterEnd = limitEnd + 1;
+    if (retryAfter !== undefined) {
+      wire.writeU53(target, limitEnd + 1, retryAfter, ".retryAfter");
+      retryAfterEnd = limitEnd + 9;
+    }
+    const activeVersion = value.activeVersion;
+    wire.setU8(target, retryAfterEnd, activeVersion === undefined ? 0 : 1);
+    let activeVersionEnd = retryAfterEnd + 1;
+    if (activeVersion !== undefined) {
+      wire.writeU32(target, retryAfterEnd + 1, activeVersion, ".activeVersion");
+      activeVersionEnd = retryAfterEnd + 5;
+    }
+    return activeVersionEnd;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function tagOfRefusalKind(value: RefusalKind, path: string, offset: number): number {
+  if (wire.isUnknownTag(value)) {
+    if (!Number.isInteger(value.unknown) || value.unknown < 0 || value.unknown > 255) {
+      throw wire.invalidValue(`${path}.unknown`, offset, value.unknown, "an integer from 0 to 255");
+    }
+    return value.unknown;
+  }
+  switch (value) {
+    case "Declined":
+      return 1;
+    case "Forbidden":
+      return 2;
+    case "Overloaded":
+      return 3;
+    case "Full":
+      return 4;
+    case "Migrating":
+      return 5;
+    case "Bug":
+      return 6;
+    case "HandlerFault":
+      return 7;
+    case "AnswerTooNew":
+      return 8;
+    case "NotInActiveVersion":
+      return 9;
+    default:
+      throw wire.invalidValue(path, offset, value, "a value of RefusalKind");
+  }
 }
 
 function writeRequestFailureV5Overloaded(
@@ -5934,7 +6026,102 @@ function writeRequestFailureV5Unsupported(
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   wire.setU16(target, start, detailLength);
-  return detailEnd;
+  const refusal = value.refusal;
+  wire.setU8(target, detailEnd, refusal === undefined ? 0 : 1);
+  let refusalEnd = detailEnd + 1;
+  if (refusal !== undefined) {
+    const refusalEndField = writeRefusal(target, detailEnd + 1, refusal, ".refusal");
+    refusalEnd = refusalEndField;
+  }
+  return refusalEnd;
+}
+
+function writeQueryErrorV5(target: wire.Target, start: number, message: QueryError): number {
+  const correlationId = message.correlationId;
+  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryError.correlationId", start);
+  const correlationIdLength = correlationIdEnd - (start + 2);
+  if (correlationIdLength > 65535) {
+    throw wire.tooLarge("QueryError.correlationId", start, correlationIdLength, "bytes", 65535);
+  }
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  wire.setU16(target, start, correlationIdLength);
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV5(target, correlationIdEnd, reason, "QueryError.reason");
+  return reasonEnd;
+}
+
+function writeQueryFailureV5(target: wire.Target, start: number, value: QueryFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a QueryFailure");
+  try {
+    switch (value.type) {
+      case "NotLeader":
+        wire.setU8(target, start, 2);
+        return writeQueryFailureV5NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        wire.setU8(target, start, 3);
+        return writeQueryFailureV5InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        wire.setU8(target, start, 4);
+        return writeQueryFailureV5Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        wire.setU8(target, start, 5);
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeQueryFailureV5NotLeader(target: wire.Target, start: number, value: QueryFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    wire.setU16(target, start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeQueryFailureV5InvalidRequest(
+  target: wire.Target,
+  start: number,
+  value: QueryFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  wire.setU16(target, start, detailLength);
+  const cause = value.cause;
+  wire.setU8(target, detailEnd, cause === undefined ? 0 : 1);
+  let causeEnd = detailEnd + 1;
+  if (cause !== undefined) {
+    wire.setU8(target, detailEnd + 1, tagOfRefusalCause(cause, ".cause", detailEnd + 1));
+    causeEnd = detailEnd + 2;
+  }
+  const refusal = value.refusal;
+  wire.setU8(target, causeEnd, refusal === undefined ? 0 : 1);
+  let refusalEnd = causeEnd + 1;
+  if (refusal !== undefined) {
+    const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
+    refusalEnd = refusalEndField;
+  }
+  return refusalEnd;
+}
+
+function writeQueryFailureV5Overloaded(target: wire.Target, start: number, value: QueryFailureOverloaded): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
 }
 
 function writeServerBatchV5(target: wire.Target, start: number, message: ServerBatch): number {
@@ -6005,7 +6192,7 @@ function writeInnerServerMessageV5(target: wire.Target, start: number, message: 
         return writeQueryResponseV3(target, start + 1, message);
       case "QueryError":
         wire.setU8(target, start, 10);
-        return writeQueryErrorV4(target, start + 1, message);
+        return writeQueryErrorV5(target, start + 1, message);
       case "ClusterChanged":
         wire.setU8(target, start, 11);
         return writeClusterChangedV4(target, start + 1, message);
@@ -6017,7 +6204,7 @@ function writeInnerServerMessageV5(target: wire.Target, start: number, message: 
         return writeWatchAnswer(target, start + 1, message);
       case "WatchError":
         wire.setU8(target, start, 15);
-        return writeWatchErrorV4(target, start + 1, message);
+        return writeWatchErrorV5(target, start + 1, message);
       case "WorkRequest":
         wire.setU8(target, start, 16);
         return writeWorkRequestV4(target, start + 1, message);
@@ -6026,13 +6213,29 @@ function writeInnerServerMessageV5(target: wire.Target, start: number, message: 
         return writeWatchesCurrent(target, start + 1, message);
       case "WatchRefused":
         wire.setU8(target, start, 18);
-        return writeWatchRefused(target, start + 1, message);
+        return writeWatchRefusedV5(target, start + 1, message);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
     }
   } catch (error) {
     throw wire.within(error, path);
   }
+}
+
+function writeWatchErrorV5(target: wire.Target, start: number, message: WatchError): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchError.watchId");
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV5(target, start + 4, reason, "WatchError.reason");
+  return reasonEnd;
+}
+
+function writeWatchRefusedV5(target: wire.Target, start: number, message: WatchRefused): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchRefused.watchId");
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV5(target, start + 4, reason, "WatchRefused.reason");
+  return reasonEnd;
 }
 
 /**
@@ -6617,7 +6820,7 @@ function readRequestFailureV2InvalidRequest(
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
-  return { type: "InvalidRequest", detail, cause: undefined, limit: undefined };
+  return { type: "InvalidRequest", detail, cause: undefined, refusal: undefined };
 }
 
 function readRequestFailureV2Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
@@ -6710,7 +6913,7 @@ function readQueryFailureV2InvalidRequest(bytes: Uint8Array, start: number, end:
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
-  return { type: "InvalidRequest", detail, cause: undefined };
+  return { type: "InvalidRequest", detail, cause: undefined, refusal: undefined };
 }
 
 function readQueryFailureV2Overloaded(bytes: Uint8Array, start: number, end: number): QueryFailureOverloaded {
@@ -7176,7 +7379,7 @@ function readRequestFailureV3InvalidRequest(
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
-  return { type: "InvalidRequest", detail, cause: undefined, limit: undefined };
+  return { type: "InvalidRequest", detail, cause: undefined, refusal: undefined };
 }
 
 function readRequestFailureV3Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
@@ -7194,7 +7397,7 @@ function readRequestFailureV3Unsupported(bytes: Uint8Array, start: number, end: 
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
-  return { type: "Unsupported", detail };
+  return { type: "Unsupported", detail, refusal: undefined };
 }
 
 function readQueryResponseV3(bytes: Uint8Array, start: number, end: number): QueryResponse {
@@ -7404,7 +7607,7 @@ function readServerMessageV4(bytes: Uint8Array, start: number, end: number): Ser
     case 17:
       return readWatchesCurrent(bytes, start + 1, end);
     case 18:
-      return readWatchRefused(bytes, start + 1, end);
+      return readWatchRefusedV4(bytes, start + 1, end);
     default:
       throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
   }
@@ -7718,7 +7921,7 @@ function readRequestFailureV4InvalidRequest(
     causeEnd = detailEnd + 2;
   }
   readEnd = causeEnd;
-  return { type: "InvalidRequest", detail, cause, limit: undefined };
+  return { type: "InvalidRequest", detail, cause, refusal: undefined };
 }
 
 function readRefusalCause(tag: number, path: string, offset: number): RefusalCause {
@@ -7745,7 +7948,7 @@ function readRequestFailureV4Unsupported(bytes: Uint8Array, start: number, end: 
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
-  return { type: "Unsupported", detail };
+  return { type: "Unsupported", detail, refusal: undefined };
 }
 
 function readQueryErrorV4(bytes: Uint8Array, start: number, end: number): QueryError {
@@ -7840,7 +8043,7 @@ function readQueryFailureV4InvalidRequest(bytes: Uint8Array, start: number, end:
     causeEnd = detailEnd + 2;
   }
   readEnd = causeEnd;
-  return { type: "InvalidRequest", detail, cause };
+  return { type: "InvalidRequest", detail, cause, refusal: undefined };
 }
 
 function readQueryFailureV4Overloaded(bytes: Uint8Array, start: number, end: number): QueryFailureOverloaded {
@@ -7949,7 +8152,7 @@ function readInnerServerMessageV4(bytes: Uint8Array, start: number, end: number,
       case 17:
         return readWatchesCurrent(bytes, start + 1, end);
       case 18:
-        return readWatchRefused(bytes, start + 1, end);
+        return readWatchRefusedV4(bytes, start + 1, end);
       default:
         throw wire.unknownDiscriminator(".tag", start, tag, "ServerMessage that another can hold");
     }
@@ -8070,7 +8273,7 @@ function readWatchesCurrent(bytes: Uint8Array, start: number, end: number): Watc
   return { type: "WatchesCurrent", logIndex };
 }
 
-function readWatchRefused(bytes: Uint8Array, start: number, end: number): WatchRefused {
+function readWatchRefusedV4(bytes: Uint8Array, start: number, end: number): WatchRefused {
   if (end - start < 4) throw wire.truncatedValue("WatchRefused.watchId", start, end, 4);
   const watchId = wire.readU32(bytes, start);
   const reason = readQueryFailureV4(bytes, start + 4, end, "WatchRefused.reason");
@@ -8100,7 +8303,7 @@ function readServerMessageV5(bytes: Uint8Array, start: number, end: number): Ser
     case 9:
       return readQueryResponseV3(bytes, start + 1, end);
     case 10:
-      return readQueryErrorV4(bytes, start + 1, end);
+      return readQueryErrorV5(bytes, start + 1, end);
     case 11:
       return readClusterChangedV4(bytes, start + 1, end);
     case 12:
@@ -8110,13 +8313,13 @@ function readServerMessageV5(bytes: Uint8Array, start: number, end: number): Ser
     case 14:
       return readWatchAnswer(bytes, start + 1, end);
     case 15:
-      return readWatchErrorV4(bytes, start + 1, end);
+      return readWatchErrorV5(bytes, start + 1, end);
     case 16:
       return readWorkRequestV4(bytes, start + 1, end);
     case 17:
       return readWatchesCurrent(bytes, start + 1, end);
     case 18:
-      return readWatchRefused(bytes, start + 1, end);
+      return readWatchRefusedV5(bytes, start + 1, end);
     default:
       throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
   }
@@ -8236,20 +8439,90 @@ function readRequestFailureV5InvalidRequest(
     cause = readRefusalCause(causeValueNumber, ".cause", detailEnd + 1);
     causeEnd = detailEnd + 2;
   }
-  if (end - causeEnd < 1) throw wire.truncatedValue(".limit", causeEnd, end, 1);
-  const limitFlag = wire.readBool(bytes, causeEnd, ".limit");
-  let limit: string | undefined;
-  let limitEnd = causeEnd + 1;
-  if (limitFlag) {
-    if (end - causeEnd - 1 < 1) throw wire.truncatedValue(".limit", causeEnd + 1, end, 1);
-    const limitValueLength = wire.readU8(bytes, causeEnd + 1);
-    const limitValueEnd = causeEnd + 2 + limitValueLength;
-    if (limitValueEnd > end) throw wire.truncatedValue(".limit", causeEnd + 1, end, limitValueEnd - causeEnd - 1);
-    limit = wire.readString(bytes, causeEnd + 2, limitValueEnd, ".limit", causeEnd + 1);
-    limitEnd = limitValueEnd;
+  if (end - causeEnd < 1) throw wire.truncatedValue(".refusal", causeEnd, end, 1);
+  const refusalFlag = wire.readBool(bytes, causeEnd, ".refusal");
+  let refusal: Refusal | undefined;
+  let refusalEnd = causeEnd + 1;
+  if (refusalFlag) {
+    refusal = readRefusal(bytes, causeEnd + 1, end, ".refusal");
+    const refusalValueEnd = readEnd;
+    refusalEnd = refusalValueEnd;
   }
-  readEnd = limitEnd;
-  return { type: "InvalidRequest", detail, cause, limit };
+  readEnd = refusalEnd;
+  return { type: "InvalidRequest", detail, cause, refusal };
+}
+
+function readRefusal(bytes: Uint8Array, start: number, end: number, path: string): Refusal {
+  try {
+    if (end - start < 3) throw wire.truncated("", start, end, { kind: 1, detail: 2 });
+    const kindNumber = wire.readU8(bytes, start);
+    const kind = readRefusalKind(kindNumber, ".kind", start);
+    const detailLength = wire.readU16(bytes, start + 1);
+    const detailEnd = start + 3 + detailLength;
+    if (end - detailEnd < 1) throw wire.truncated("", start + 1, end, { detail: detailEnd - start - 1, limit: 1 });
+    const detail = wire.readString(bytes, start + 3, detailEnd, ".detail", start + 1);
+    if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start + 1, detailLength, "the largest is 1024");
+    const limitFlag = wire.readBool(bytes, detailEnd, ".limit");
+    let limit: string | undefined;
+    let limitEnd = detailEnd + 1;
+    if (limitFlag) {
+      if (end - detailEnd - 1 < 1) throw wire.truncatedValue(".limit", detailEnd + 1, end, 1);
+      const limitValueLength = wire.readU8(bytes, detailEnd + 1);
+      const limitValueEnd = detailEnd + 2 + limitValueLength;
+      if (limitValueEnd > end) throw wire.truncatedValue(".limit", detailEnd + 1, end, limitValueEnd - detailEnd - 1);
+      limit = wire.readString(bytes, detailEnd + 2, limitValueEnd, ".limit", detailEnd + 1);
+      limitEnd = limitValueEnd;
+    }
+    if (end - limitEnd < 1) throw wire.truncatedValue(".retryAfter", limitEnd, end, 1);
+    const retryAfterFlag = wire.readBool(bytes, limitEnd, ".retryAfter");
+    let retryAfter: number | undefined;
+    let retryAfterEnd = limitEnd + 1;
+    if (retryAfterFlag) {
+      if (end - limitEnd - 1 < 8) throw wire.truncatedValue(".retryAfter", limitEnd + 1, end, 8);
+      retryAfter = wire.readU53(bytes, limitEnd + 1, ".retryAfter");
+      retryAfterEnd = limitEnd + 9;
+    }
+    if (end - retryAfterEnd < 1) throw wire.truncatedValue(".activeVersion", retryAfterEnd, end, 1);
+    const activeVersionFlag = wire.readBool(bytes, retryAfterEnd, ".activeVersion");
+    let activeVersion: number | undefined;
+    let activeVersionEnd = retryAfterEnd + 1;
+    if (activeVersionFlag) {
+      if (end - retryAfterEnd - 1 < 4) throw wire.truncatedValue(".activeVersion", retryAfterEnd + 1, end, 4);
+      activeVersion = wire.readU32(bytes, retryAfterEnd + 1);
+      activeVersionEnd = retryAfterEnd + 5;
+    }
+    readEnd = activeVersionEnd;
+    return { kind, detail, limit, retryAfter, activeVersion };
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readRefusalKind(tag: number, path: string, offset: number): RefusalKind {
+  void path;
+  void offset;
+  switch (tag) {
+    case 1:
+      return "Declined";
+    case 2:
+      return "Forbidden";
+    case 3:
+      return "Overloaded";
+    case 4:
+      return "Full";
+    case 5:
+      return "Migrating";
+    case 6:
+      return "Bug";
+    case 7:
+      return "HandlerFault";
+    case 8:
+      return "AnswerTooNew";
+    case 9:
+      return "NotInActiveVersion";
+    default:
+      return { unknown: tag };
+  }
 }
 
 function readRequestFailureV5Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
@@ -8263,11 +8536,130 @@ function readRequestFailureV5Unsupported(bytes: Uint8Array, start: number, end: 
   if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
   const detailLength = wire.readU16(bytes, start);
   const detailEnd = start + 2 + detailLength;
-  if (detailEnd > end) throw wire.truncatedValue(".detail", start, end, detailEnd - start);
+  if (end - detailEnd < 1) throw wire.truncated("", start, end, { detail: detailEnd - start, refusal: 1 });
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  readEnd = detailEnd;
-  return { type: "Unsupported", detail };
+  const refusalFlag = wire.readBool(bytes, detailEnd, ".refusal");
+  let refusal: Refusal | undefined;
+  let refusalEnd = detailEnd + 1;
+  if (refusalFlag) {
+    refusal = readRefusal(bytes, detailEnd + 1, end, ".refusal");
+    const refusalValueEnd = readEnd;
+    refusalEnd = refusalValueEnd;
+  }
+  readEnd = refusalEnd;
+  return { type: "Unsupported", detail, refusal };
+}
+
+function readQueryErrorV5(bytes: Uint8Array, start: number, end: number): QueryError {
+  if (end - start < 2) throw wire.truncatedValue("QueryError.correlationId", start, end, 2);
+  const correlationIdLength = wire.readU16(bytes, start);
+  const correlationIdEnd = start + 2 + correlationIdLength;
+  if (correlationIdEnd > end) {
+    throw wire.truncatedValue("QueryError.correlationId", start, end, correlationIdEnd - start);
+  }
+  const correlationId = wire.readString(bytes, start + 2, correlationIdEnd, "QueryError.correlationId", start);
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  const reason = readQueryFailureV5(bytes, correlationIdEnd, end, "QueryError.reason");
+  return { type: "QueryError", correlationId, reason };
+}
+
+function readQueryFailureV5(bytes: Uint8Array, start: number, end: number, path: string): QueryFailure {
+  try {
+    if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    let value: QueryFailure;
+    let valueEnd: number;
+    switch (tag) {
+      case 2: {
+        const found = readQueryFailureV5NotLeader(bytes, start + 1, end);
+        const foundEnd = readEnd;
+        value = found;
+        valueEnd = foundEnd;
+        break;
+      }
+      case 3: {
+        const foundField = readQueryFailureV5InvalidRequest(bytes, start + 1, end);
+        const foundEndField = readEnd;
+        value = foundField;
+        valueEnd = foundEndField;
+        break;
+      }
+      case 4: {
+        const foundField3 = readQueryFailureV5Overloaded(bytes, start + 1, end);
+        const foundEndField3 = readEnd;
+        value = foundField3;
+        valueEnd = foundEndField3;
+        break;
+      }
+      case 5: {
+        value = { type: "SessionExpired" };
+        valueEnd = start + 1;
+        break;
+      }
+      default:
+        throw wire.unknownDiscriminator("", start, tag, "QueryFailure");
+    }
+    readEnd = valueEnd;
+    return value;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readQueryFailureV5NotLeader(bytes: Uint8Array, start: number, end: number): QueryFailureNotLeader {
+  if (end - start < 1) throw wire.truncatedValue(".leaderId", start, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, start, ".leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = start + 1;
+  if (leaderIdFlag) {
+    if (end - start - 1 < 2) throw wire.truncatedValue(".leaderId", start + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, start + 1);
+    const leaderIdValueEnd = start + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) throw wire.truncatedValue(".leaderId", start + 1, end, leaderIdValueEnd - start - 1);
+    leaderId = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  readEnd = leaderIdEnd;
+  return { type: "NotLeader", leaderId };
+}
+
+function readQueryFailureV5InvalidRequest(bytes: Uint8Array, start: number, end: number): QueryFailureInvalidRequest {
+  if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
+  const detailLength = wire.readU16(bytes, start);
+  const detailEnd = start + 2 + detailLength;
+  if (end - detailEnd < 1) throw wire.truncated("", start, end, { detail: detailEnd - start, cause: 1 });
+  const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  const causeFlag = wire.readBool(bytes, detailEnd, ".cause");
+  let cause: RefusalCause | undefined;
+  let causeEnd = detailEnd + 1;
+  if (causeFlag) {
+    if (end - detailEnd - 1 < 1) throw wire.truncatedValue(".cause", detailEnd + 1, end, 1);
+    const causeValueNumber = wire.readU8(bytes, detailEnd + 1);
+    cause = readRefusalCause(causeValueNumber, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  if (end - causeEnd < 1) throw wire.truncatedValue(".refusal", causeEnd, end, 1);
+  const refusalFlag = wire.readBool(bytes, causeEnd, ".refusal");
+  let refusal: Refusal | undefined;
+  let refusalEnd = causeEnd + 1;
+  if (refusalFlag) {
+    refusal = readRefusal(bytes, causeEnd + 1, end, ".refusal");
+    const refusalValueEnd = readEnd;
+    refusalEnd = refusalValueEnd;
+  }
+  readEnd = refusalEnd;
+  return { type: "InvalidRequest", detail, cause, refusal };
+}
+
+function readQueryFailureV5Overloaded(bytes: Uint8Array, start: number, end: number): QueryFailureOverloaded {
+  if (end - start < 4) throw wire.truncatedValue(".retryAfter", start, end, 4);
+  const retryAfter = wire.readU32(bytes, start);
+  readEnd = start + 4;
+  return { type: "Overloaded", retryAfter };
 }
 
 function readServerBatchV5(bytes: Uint8Array, start: number, end: number): ServerBatch {
@@ -8329,7 +8721,7 @@ function readInnerServerMessageV5(bytes: Uint8Array, start: number, end: number,
       case 9:
         return readQueryResponseV3(bytes, start + 1, end);
       case 10:
-        return readQueryErrorV4(bytes, start + 1, end);
+        return readQueryErrorV5(bytes, start + 1, end);
       case 11:
         return readClusterChangedV4(bytes, start + 1, end);
       case 13:
@@ -8337,17 +8729,31 @@ function readInnerServerMessageV5(bytes: Uint8Array, start: number, end: number,
       case 14:
         return readWatchAnswer(bytes, start + 1, end);
       case 15:
-        return readWatchErrorV4(bytes, start + 1, end);
+        return readWatchErrorV5(bytes, start + 1, end);
       case 16:
         return readWorkRequestV4(bytes, start + 1, end);
       case 17:
         return readWatchesCurrent(bytes, start + 1, end);
       case 18:
-        return readWatchRefused(bytes, start + 1, end);
+        return readWatchRefusedV5(bytes, start + 1, end);
       default:
         throw wire.unknownDiscriminator(".tag", start, tag, "ServerMessage that another can hold");
     }
   } catch (error) {
     throw wire.within(error, path);
   }
+}
+
+function readWatchErrorV5(bytes: Uint8Array, start: number, end: number): WatchError {
+  if (end - start < 4) throw wire.truncatedValue("WatchError.watchId", start, end, 4);
+  const watchId = wire.readU32(bytes, start);
+  const reason = readQueryFailureV5(bytes, start + 4, end, "WatchError.reason");
+  return { type: "WatchError", watchId, reason };
+}
+
+function readWatchRefusedV5(bytes: Uint8Array, start: number, end: number): WatchRefused {
+  if (end - start < 4) throw wire.truncatedValue("WatchRefused.watchId", start, end, 4);
+  const watchId = wire.readU32(bytes, start);
+  const reason = readQueryFailureV5(bytes, start + 4, end, "WatchRefused.reason");
+  return { type: "WatchRefused", watchId, reason };
 }

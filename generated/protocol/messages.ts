@@ -262,6 +262,73 @@ export const refusalCauseTags: Readonly<Record<RefusalCause, number>> = {
 };
 
 /**
+ * Why a call was refused. A reader treats a kind that it does not know like Declined.
+ *
+ * - `Declined`: The handler has thrown an error of its own, or the call is not valid. Wire: tag 1, since version
+ * 5.
+ * - `Forbidden`: An access rule denies the call. Wire: tag 2, since version 5.
+ * - `Overloaded`: A rate or a quota is used up; see limit and retryAfter. Wire: tag 3, since version 5.
+ * - `Full`: The service has reached a limit of its tables, timers or jobs; see limit. Wire: tag 4, since version
+ * 5.
+ * - `Migrating`: A migration has locked a table that the call uses. Wire: tag 5, since version 5.
+ * - `Bug`: The handler has a bug. The detail may contain data, and is empty if the service hides it. Wire: tag
+ * 6, since version 5.
+ * - `HandlerFault`: The handler has broken a rule of the server. Every caller may see the detail. Wire: tag 7,
+ * since version 5.
+ * - `AnswerTooNew`: The call's version of the schema cannot hold the answer, or the call is removed. Wire: tag
+ * 8, since version 5.
+ * - `NotInActiveVersion`: No version of the schema up to activeVersion can read the call. Wire: tag 9, since
+ * version 5.
+ *
+ * Wire: u8.
+ */
+export type RefusalKind =
+  | "Declined"
+  | "Forbidden"
+  | "Overloaded"
+  | "Full"
+  | "Migrating"
+  | "Bug"
+  | "HandlerFault"
+  | "AnswerTooNew"
+  | "NotInActiveVersion"
+  | { readonly unknown: number };
+
+/** The number on the wire of each RefusalKind. */
+export const refusalKindTags: Readonly<Record<Extract<RefusalKind, string>, number>> = {
+  Declined: 1,
+  Forbidden: 2,
+  Overloaded: 3,
+  Full: 4,
+  Migrating: 5,
+  Bug: 6,
+  HandlerFault: 7,
+  AnswerTooNew: 8,
+  NotInActiveVersion: 9,
+};
+
+/** Why a call has changed nothing. Programs decide by the fields, and never by the words of the detail. */
+export interface Refusal {
+  readonly kind: RefusalKind;
+  readonly detail: Detail;
+  /**
+   * The name of the limit that was reached.
+   * Wire: string<u8>.
+   */
+  readonly limit?: string | undefined;
+  /**
+   * How many milliseconds to wait before another attempt.
+   * Wire: u53.
+   */
+  readonly retryAfter?: number | undefined;
+  /**
+   * The active version of the service's schema.
+   * Wire: u32.
+   */
+  readonly activeVersion?: number | undefined;
+}
+
+/**
  * The idempotency key that a service has given a job, in place of the one made from the store and the job's id.
  * Wire: string<u8>, length at least 1.
  */
@@ -398,10 +465,10 @@ export interface RequestFailureInvalidRequest {
   /** Wire: since version 4. */
   readonly cause?: RefusalCause | undefined;
   /**
-   * The limit that a full service has reached. A new request with the same command may succeed later.
-   * Wire: string<u8>, since version 5.
+   * If present, it replaces the other fields.
+   * Wire: since version 5.
    */
-  readonly limit?: string | undefined;
+  readonly refusal?: Refusal | undefined;
 }
 
 /**
@@ -446,6 +513,11 @@ export interface RequestFailureKeysFull {
 export interface RequestFailureUnsupported {
   readonly type: "Unsupported";
   readonly detail: Detail;
+  /**
+   * If present, it replaces the other fields.
+   * Wire: since version 5.
+   */
+  readonly refusal?: Refusal | undefined;
 }
 
 /**
@@ -485,6 +557,11 @@ export interface QueryFailureInvalidRequest {
   readonly detail: Detail;
   /** Wire: since version 4. */
   readonly cause?: RefusalCause | undefined;
+  /**
+   * If present, it replaces the other fields.
+   * Wire: since version 5.
+   */
+  readonly refusal?: Refusal | undefined;
 }
 
 /**

@@ -97,6 +97,8 @@ export class ActiveVersion {
 /** Whether the cluster has refused a request. The caller would not retry after such an error. */
 function isRefusal(error: unknown): boolean {
   if (!isRequestError(error) || error.outcome !== "not-applied" || error.cause === "Migrating") return false;
+  // A handler that has exceeded its budget, or did not end, must not run again.
+  if (error.refusal?.kind === "HandlerFault") return false;
   return error.code === "ERR_INVALID_REQUEST" || error.code === "ERR_FORBIDDEN";
 }
 

@@ -1,7 +1,6 @@
 import type { Gateway, Submitted } from "../client/gateway.ts";
 import { isRequestError } from "../protocol/shared/errors.ts";
 import type { FlowDefinition } from "../service/definition.ts";
-import { versionInRefusal } from "../service/service-messages.ts";
 import type { Allowances } from "./allowances.ts";
 import type { Caller } from "./callers.ts";
 import type { ClusterLink } from "./cluster-link.ts";
@@ -40,7 +39,8 @@ export class Commands {
       submitted = await this.#allowances.counted(sent.frame, caller, () => this.#submit(command, caller));
     } catch (error) {
       // The cluster knows better than this member which version is active.
-      const version = isRequestError(error) && sent.format === "json" ? versionInRefusal(error.message) : undefined;
+      const refusal = isRequestError(error) && sent.format === "json" ? error.refusal : undefined;
+      const version = refusal?.kind === "NotInActiveVersion" ? refusal.activeVersion : undefined;
       if (version === undefined) throw messages.explained(error, "command", sent.frame);
       const older = { ...sent, frame: messages.commandUpTo(sent.frame, version) };
       submitted = await this.#allowances.counted(older.frame, caller, () =>

@@ -10,7 +10,7 @@ import type {
   TableSummary,
   TimerSummary,
 } from "../protocol/replicated/system-port.ts";
-import { reportsLockedTable } from "../protocol/shared/locked-tables.ts";
+import { saysLockedTable } from "../protocol/shared/old-protocols/error-texts.ts";
 import type { Database } from "./database.ts";
 import { unknownName } from "./findings.ts";
 import { JOB_STATES } from "./job-state.ts";
@@ -178,7 +178,7 @@ export class ServiceInspection implements Inspection {
  */
 function isRetriedForMigration(tables: SystemTables | undefined, name: string): boolean {
   const migration = tables?.migration.first();
-  return migration !== undefined && !migration.isOrdered && reportsLockedTable(tables?.problems.get(name)?.text ?? "");
+  return migration !== undefined && !migration.isOrdered && saysLockedTable(tables?.problems.get(name)?.text ?? "");
 }
 
 function* decoded(table: StoredTable, texts: Iterable<RowText>): Generator<Row> {

@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { tooNewMessageIn } from "../protocol/shared/old-protocols/error-texts.ts";
 import { ownError } from "../protocol/shared/own-errors.ts";
+import { withRefusal } from "../protocol/shared/refusal.ts";
 import { converted } from "../wire/json/converted-values.ts";
 import { WireError } from "../wire/wire-error.ts";
 import type { FamilyCodec, FlowDefinition, Message, ServiceDefinition, ServiceFamily } from "./definition.ts";
@@ -34,9 +36,11 @@ export class ServiceMessages {
       cause = error;
     }
     const schema = `the schema ${this.#definition.name}`;
-    throw new Error(`the ${family} is not valid in ${schema} up to version ${versionInForce}, which is in force`, {
-      cause,
-    });
+    const message = `the ${family} is not valid in ${schema} up to version ${versionInForce}, which is in force`;
+    const error = new Error(message, { cause });
+    // Outside the log every version is allowed, so another version would not help.
+    if (!Number.isFinite(versionInForce)) throw error;
+    throw withRefusal(error, { kind: "NotInActiveVersion", activeVersion: versionInForce });
   }
 
   /**
@@ -47,7 +51,8 @@ export class ServiceMessages {
     try {
       return this.#encode(family, answer, version);
     } catch (cause) {
-      if (Reflect.get(Object(cause), "code") === "ERR_WIRE_NOT_IN_VERSION" || !(cause instanceof Error)) throw cause;
+      if (!(cause instanceof Error)) throw cause;
+      if (Reflect.get(cause, "code") === "ERR_WIRE_NOT_IN_VERSION") throw withRefusal(cause, { kind: "AnswerTooNew" });
       const fitsNewer = (other: number) => other > version && attempt(() => this.#encode(family, answer, other));
       // A limit may have grown since the caller's version.
       if (this.#definition.hasGrown && this.#definition.versions.some(fitsNewer))
@@ -64,7 +69,7 @@ export class ServiceMessages {
    * call is removed.
    */
   saysAnswerTooNew(text: string): boolean {
-    const [, type = ""] = /^(?:message\.type is ")?(\w+)\b.*, version \d+ has no place for it$/s.exec(text) ?? [];
+    const type = tooNewMessageIn(text) ?? "";
     return this.#definition.flows.some(
       ({ kind, ask }) => kind !== "work" && (ask === type || this.belongsTo({ type: ask }, type)),
     );
@@ -189,14 +194,13 @@ function withSubstitutes(
   });
 }
 
-function tooNew({ path, offset, problem }: WireError, version: number): WireError {
-  return new WireError("ERR_WIRE_NOT_IN_VERSION", path, offset, `${problem}, version ${version} has no place for it`);
-}
-
-/** The active version according to a refusal of `decodeLogged`; `undefined` for any other text. */
-export function versionInRefusal(text: string): number | undefined {
-  const [, version] = /is not valid in the schema \S+ up to version (\d+), which is in force/.exec(text) ?? [];
-  return version === undefined ? undefined : Number(version);
+/** The error for a call that needs a newer client. */
+export function tooNew(
+  { path, offset, problem }: Pick<WireError, "path" | "offset" | "problem">,
+  version: number,
+): WireError {
+  const text = `${problem}, version ${version} has no place for it`;
+  return withRefusal(new WireError("ERR_WIRE_NOT_IN_VERSION", path, offset, text), { kind: "AnswerTooNew" });
 }
 
 /**

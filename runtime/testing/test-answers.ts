@@ -1,8 +1,8 @@
 import { refusedError } from "../protocol/client/call-errors.ts";
-import { limitReachedBy } from "../protocol/replicated/limits.ts";
 import type { RunningAttempt, StateEffect } from "../protocol/replicated/state-effect.ts";
+import { refusalOfThrown } from "../protocol/replicated/state-machine-report.ts";
+import { invalidRequest } from "../protocol/server/invalid-request.ts";
 import { RequestError } from "../protocol/shared/errors.ts";
-import { refusalOf } from "../protocol/shared/refusal.ts";
 import { textOf } from "./test-member.ts";
 
 /** The result of a request, or the error that a client would get. */
@@ -34,6 +34,7 @@ export function answerTo(effects: readonly StateEffect[], sessionId: string, req
 }
 
 export function refusedBy(what: "command" | "query", cause: unknown): RequestError {
-  const reason = { type: "InvalidRequest", detail: refusalOf(cause), limit: limitReachedBy(cause) } as const;
+  // A test sees the message of a bug, even in a service with access rules.
+  const reason = invalidRequest(refusalOfThrown(cause, false));
   return Object.assign(refusedError(what, reason), { cause });
 }

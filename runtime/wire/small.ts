@@ -334,24 +334,27 @@ export function sized<Value>(size: Form<number>, form: Form<Value>): Form<Value>
   };
 }
 
-/** The values of an enum, each with its number. */
+/** The values of an enum, each with its number. With `keepsUnknown`, any other number is `{ unknown }`. */
 export function names<Name extends string>(
   tag: Form<number>,
   type: string,
   numbers: Readonly<Record<Name, number>>,
-): Form<Name> {
+  keepsUnknown = false,
+): Form<Name | { readonly unknown: number }> {
   const entries = Object.entries<number>(numbers) as [Name, number][];
   return {
     read(frame) {
       const { at } = frame;
       const number = tag.read(frame);
       const entry = entries.find((each) => each[1] === number);
-      if (entry === undefined) throw unknownDiscriminator("", at, number, type);
-      return entry[0];
+      if (entry !== undefined) return entry[0];
+      if (keepsUnknown) return { unknown: number };
+      throw unknownDiscriminator("", at, number, type);
     },
     write(frame, name) {
-      if (!Object.hasOwn(numbers, name)) throw invalidValue("", frame.at, name, `a value of ${type}`);
-      tag.write(frame, numbers[name]);
+      if (typeof name === "string" && Object.hasOwn(numbers, name)) tag.write(frame, numbers[name]);
+      else if (keepsUnknown && typeof name === "object") tag.write(frame, name?.unknown);
+      else throw invalidValue("", frame.at, name, `a value of ${type}`);
     },
   };
 }

@@ -163,7 +163,11 @@ class VersionForms {
       return this.#constant(constant, `wire.union("${name}", ${objectText(this.#cases(step))})`);
     if (step.kind !== "number" || step.names === undefined) return this.#constant(constant, this.#form(step));
     const numbers = step.names.map((each) => `${each.name}: ${each.number}`);
-    return this.#constant(constant, `wire.names(${numberForm(step)}, "${name}", { ${numbers.join(", ")} })`);
+    const keepsUnknown = step.keepsUnknown ? ", true" : "";
+    return this.#constant(
+      constant,
+      `wire.names(${numberForm(step)}, "${name}", { ${numbers.join(", ")} }${keepsUnknown})`,
+    );
   }
 
   /** The cases of a union. */
@@ -229,7 +233,6 @@ function requireExpressible(step: Step): void {
     "an encoding": step.kind === "bytes" && step.encoding !== undefined,
     "missing zeros": step.kind === "scope" && step.trimmed !== undefined,
     "a filled size": step.kind === "bytes" && step.fill !== undefined,
-    "an enum that keeps unknown values": number?.keepsUnknown === true,
   };
   const [found] = Object.entries(constructs).find(([, isUsed]) => isUsed) ?? [];
   if (found !== undefined) throw unsupportedFeature(`${found}: ${step.notation ?? step.kind}`);

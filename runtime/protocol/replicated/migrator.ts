@@ -54,8 +54,8 @@ export interface CallVersions {
   /** Transcodes each command to the active version, if that version can represent all of it. */
   commandsIn(version: number, commands: readonly Uint8Array[]): readonly Uint8Array[];
   /**
-   * Whether a refusal says that an answer cannot be represented in the caller's version. The log keeps only the text of
-   * a refusal.
+   * Whether a refusal says that an answer cannot be represented in the caller's version. Snapshots before format 4 keep
+   * only the text of a refusal.
    */
   saysAnswerTooNew(detail: string): boolean;
 }

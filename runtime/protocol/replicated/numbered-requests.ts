@@ -12,7 +12,7 @@ import type { JobQueue } from "./jobs/job-queue.ts";
 import type { IdempotencyKeys } from "./keys/idempotency-keys.ts";
 import type { KeyRecord } from "./keys/key-records.ts";
 import type { MachineCalls } from "./machine-calls.ts";
-import { guardOf, hasSystemTables, migratorOf } from "./migrator.ts";
+import { hasSystemTables, migratorOf } from "./migrator.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import { RunAnswers } from "./run-answers.ts";
 import type { ServiceState } from "./service-state.ts";
@@ -98,7 +98,7 @@ export class NumberedRequests {
         this.#calls.drop();
         this.#digest.refusal();
         if (answers.canPostpone && isLockedTable(error)) answers.postponed(requestId);
-        else answers.refused(requestId, error, guardOf(this.#parts.machine) !== undefined);
+        else answers.refused(requestId, error, this.#parts.machine);
       }
       return;
     }

@@ -7,6 +7,7 @@ import type {
   SnapshotRecord,
 } from "../../../generated/log/messages.ts";
 import type { History, SessionId } from "../../../generated/protocol/messages.ts";
+import { parseStoredRefusal } from "../shared/old-protocols/error-texts.ts";
 import { copyIn } from "../shared/own-bytes.ts";
 import { readableError } from "../shared/refusal.ts";
 import { unhandled } from "../shared/unhandled.ts";
@@ -34,6 +35,7 @@ import {
 } from "./migrator.ts";
 import { NumberedRequests } from "./numbered-requests.ts";
 import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
+import { type CachedResponse, reasonBeside } from "./response-cache.ts";
 import { ServiceState } from "./service-state.ts";
 import { Session } from "./session.ts";
 import type { RunningAttempt, StateEffect } from "./state-effect.ts";
@@ -422,9 +424,9 @@ export class ReplicatedState {
         session.lastServerRequestId = record.lastServerRequestId;
         this.#sessions.set(session.sessionId, session);
       } else if (record.type === "Response") {
-        const { requestId, index, refusal, failure, firstIndex, limit } = record;
+        const { requestId, index, refusal, failure, firstIndex } = record;
         const result = record.result && new Uint8Array(record.result);
-        session?.remember([{ requestId, index, result, refusal, failure, firstIndex, ...(limit && { limit }) }]);
+        session?.remember([{ requestId, index, result, refusal, failure, firstIndex, ...this.#reasonIn(record) }]);
       } else if (record.type === "ServerRequest") {
         const { requestId, payload, createdAt } = record;
         session?.restoreServerRequest({ requestId, payload: new Uint8Array(payload), createdAt });
@@ -439,6 +441,13 @@ export class ReplicatedState {
       }
     };
     return { add, end: work.end };
+  }
+
+  /** Snapshots before format 4 have only the text of a refusal. */
+  #reasonIn({ refusal, reason }: SnapshotRecord & { readonly type: "Response" }): Pick<CachedResponse, "reason"> {
+    if (reason !== undefined) return { reason };
+    if (refusal === undefined || this.service.format > 3) return {};
+    return reasonBeside(refusal, parseStoredRefusal(refusal, migratorOf(this.#stateMachine)?.callVersions));
   }
 
   #begin({ index, proposedAt, format = 1, epoch, check, decisions, seed }: AppliedEntry): void {

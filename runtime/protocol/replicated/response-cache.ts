@@ -1,5 +1,5 @@
 import type { Failure } from "../../../generated/log/messages.ts";
-import type { RequestId } from "../../../generated/protocol/messages.ts";
+import type { Refusal, RequestId } from "../../../generated/protocol/messages.ts";
 import type { ReplicatedLimits } from "./limits.ts";
 
 /** The stored answer to a command: its result, the mere fact that it was applied, or the reason for its refusal. */
@@ -13,10 +13,15 @@ export interface CachedResponse {
   readonly refusal: string | undefined;
   /** Set if the replicated state refused the request itself, rather than the state machine. `refusal` is empty then. */
   readonly failure?: Failure | undefined;
-  /** The limit that has caused the refusal, if the service was full. */
-  readonly limit?: string | undefined;
+  /** The state machine's refusal as a value. Absent for the kind `Declined`, if `refusal` is its detail. */
+  readonly reason?: Refusal | undefined;
   /** Set if the result was stored under an idempotency key: the entry that applied the key's first command. */
   readonly firstIndex?: number | undefined;
+}
+
+/** The field `reason` beside the stored text of a refusal. Most refusals need none, so their text is stored only once. */
+export function reasonBeside(text: string, reason: Refusal): Pick<CachedResponse, "reason"> {
+  return reason.kind === "Declined" && reason.detail === text ? {} : { reason };
 }
 
 /**
@@ -140,10 +145,13 @@ export class KeptResponses {
 
   #forgetNext(): void {
     const response = this.#at(this.#forgotten);
-    const { requestId, index, refusal } = response;
+    const { requestId, index, refusal, reason } = response;
     this.#bytes -= weight(response);
     const rest = refusal === undefined ? undefined : "";
-    if (weight(response) > 0) this.#set(this.#forgotten, { requestId, index, result: undefined, refusal: rest });
+    // The kind stays, because it decides the error of a retry.
+    const kept = reason && { reason: { ...reason, detail: "" } };
+    if (weight(response) > 0)
+      this.#set(this.#forgotten, { requestId, index, result: undefined, refusal: rest, ...kept });
     this.#forgotten += 1;
   }
 

@@ -1,11 +1,14 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { RequestId } from "../../../generated/protocol/messages.ts";
-import { limitReachedBy } from "./limits.ts";
+import { printStoredRefusal } from "../shared/old-protocols/error-texts.ts";
+import { guardOf, migratorOf } from "./migrator.ts";
 import type { CachedResponse } from "./response-cache.ts";
+import { reasonBeside } from "./response-cache.ts";
 import { ResultMemory } from "./result-memory.ts";
 import type { CommandState, Session } from "./session.ts";
 import type { StateEffect } from "./state-effect.ts";
-import { detailOfThrown, reportOfThrown } from "./state-machine-report.ts";
+import type { StateMachine } from "./state-machine.ts";
+import { refusalOfThrown, reportOfThrown } from "./state-machine-report.ts";
 
 /**
  * The answers to commands of one session that are applied together: the answers to store, and the effects that inform
@@ -46,13 +49,19 @@ export class RunAnswers {
   }
 
   /** Notes that the state machine refused a command. The command changed nothing and never will. */
-  refused(requestId: RequestId, error: unknown, hasRules: boolean): void {
+  refused(requestId: RequestId, error: unknown, machine: StateMachine): void {
     const { sessionId } = this.#session;
-    const detail = detailOfThrown(error, hasRules);
-    const limit = limitReachedBy(error);
-    this.kept.push({ requestId, index: this.#index, result: undefined, refusal: detail, ...(limit && { limit }) });
+    const reason = refusalOfThrown(error, guardOf(machine) !== undefined);
+    const detail = printStoredRefusal(reason, migratorOf(machine)?.callVersions);
+    this.kept.push({
+      requestId,
+      index: this.#index,
+      result: undefined,
+      refusal: detail,
+      ...reasonBeside(detail, reason),
+    });
     this.#effects.push(reportOfThrown("apply", sessionId, this.#index, error));
-    this.#effects.push({ type: "refused", sessionId, requestId, detail, ...(limit && { limit }) });
+    this.#effects.push({ type: "refused", sessionId, requestId, detail, ...reasonBeside(detail, reason) });
   }
 
   /**
@@ -108,14 +117,14 @@ export class RunAnswers {
       else
         effects.push({ type: "respond", sessionId, firstRequestId: requestId, results: [result], index, firstIndex });
     } else if (known.state === "refused") {
-      const { detail, failure, limit } = known;
+      const { detail, failure, reason } = known;
       effects.push({
         type: "refused",
         sessionId,
         requestId,
         detail,
         ...(failure && { failure }),
-        ...(limit && { limit }),
+        ...(reason && { reason }),
       });
     } else effects.push({ type: "evicted", sessionId, requestId });
   }

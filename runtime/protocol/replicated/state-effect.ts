@@ -1,5 +1,5 @@
 import type { EndReason, Failure } from "../../../generated/log/messages.ts";
-import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
+import type { Refusal, RequestId, SessionId } from "../../../generated/protocol/messages.ts";
 import type { WorkId } from "./state-machine.ts";
 import type { StateMachineReport } from "./state-machine-report.ts";
 
@@ -25,8 +25,8 @@ export type StateEffect =
       readonly detail: string;
       /** Set if the replicated state refused the request itself, rather than the state machine. `detail` is empty then. */
       readonly failure?: Failure | undefined;
-      /** The limit that has caused the refusal, if the service was full. */
-      readonly limit?: string | undefined;
+      /** The state machine's refusal as a value. Absent for the kind `Declined`, if `detail` is its detail. */
+      readonly reason?: Refusal | undefined;
       /** @internal Set if the refusal is not stored, because the command only waits for a migration and may come again. */
       readonly isPostponed?: true;
     }

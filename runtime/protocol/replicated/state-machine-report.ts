@@ -1,6 +1,6 @@
-import type { SessionId } from "../../../generated/protocol/messages.ts";
-import { bugDetail } from "../shared/bug-detail.ts";
-import { refusalOf } from "../shared/refusal.ts";
+import type { Refusal, SessionId } from "../../../generated/protocol/messages.ts";
+import { isLockedTable } from "../shared/locked-tables.ts";
+import { attachedRefusal, refusalOf } from "../shared/refusal.ts";
 import { HandlerFault } from "./handler-fault.ts";
 import { limitReachedBy } from "./limits.ts";
 
@@ -78,10 +78,13 @@ export function reportOfThrown(
  * data, so a service with access rules hides it. Other programs pass the message on to their clients, because such a program
  * may throw a `RangeError` on purpose to refuse a request.
  */
-export function detailOfThrown(error: unknown, hasRules: boolean): string {
-  if (!isBug(error)) return refusalOf(error);
-  const isHidden = hasRules && !(error instanceof HandlerFault);
-  return isHidden ? bugDetail : refusalOf(`${bugDetail}: ${refusalOf(error)}`);
+export function refusalOfThrown(error: unknown, hasRules: boolean): Refusal {
+  const detail = refusalOf(error);
+  if (error instanceof HandlerFault) return { kind: "HandlerFault", detail };
+  if (isBug(error)) return { kind: "Bug", detail: hasRules ? "" : detail };
+  const limit = limitReachedBy(error);
+  if (limit !== undefined) return { kind: "Full", detail, limit };
+  return attachedRefusal(error) ?? { kind: isLockedTable(error) ? "Migrating" : "Declined", detail };
 }
 
 /**

@@ -1,8 +1,8 @@
-import type { QueryFailure, RequestFailure } from "../../../generated/protocol/messages.ts";
-import type { ReplicatedState } from "../replicated/replicated-state.ts";
+import type { QueryFailureInvalidRequest, Refusal } from "../../../generated/protocol/messages.ts";
+import { printRefusal } from "../shared/old-protocols/error-texts.ts";
 
-/** The reason for a command or query that the state machine has refused by an error. */
-export function invalidRequest({ callVersions }: ReplicatedState, detail: string): RequestFailure & QueryFailure {
-  const reason = { type: "InvalidRequest", detail } as const;
-  return callVersions?.saysAnswerTooNew(detail) ? { ...reason, cause: "AnswerTooNew" } : reason;
+/** The reason for a refused call, for clients of every version. The codec leaves out the fields that a version lacks. */
+export function invalidRequest(refusal: Refusal): QueryFailureInvalidRequest {
+  const reason = { type: "InvalidRequest", detail: printRefusal(refusal), refusal } as const;
+  return refusal.kind === "AnswerTooNew" ? { ...reason, cause: "AnswerTooNew" } : reason;
 }

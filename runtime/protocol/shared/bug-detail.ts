@@ -1,5 +1,2 @@
-/**
- * The start of the detail when a request is refused because of a bug in a handler. A refusal is only a text on the
- * wire, so clients look for this prefix. A colon and the error's message may follow.
- */
+/** What a caller learns of a bug whose message is hidden. Released clients look for these words, so they never change. */
 export const bugDetail = "the service has a bug, which the server has reported";

@@ -15,12 +15,6 @@ export function callerParts(text: string): { readonly owner: string | undefined;
 /** The field is a `string<u8>`. */
 export const callerBytesMax = 255;
 
-/**
- * Prefixes for the detail of an `InvalidRequest`. A client that knows them maps each to an error code; an older one
- * shows the text.
- */
-export const marks = { forbidden: "[hawser:forbidden] ", share: "[hawser:share] " } as const;
-
 const WITH = "with ";
 
 /** The quota account of a tenant, or of a group that `shareOf` names. */

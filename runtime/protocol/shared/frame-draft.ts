@@ -1,4 +1,10 @@
-import type { ClientMessage, ServerMessage, WorkRequest } from "../../../generated/protocol/messages.ts";
+import type {
+  ClientMessage,
+  QueryFailure,
+  RequestFailure,
+  ServerMessage,
+  WorkRequest,
+} from "../../../generated/protocol/messages.ts";
 import { limits } from "./limits.ts";
 import { hasDetail } from "./refusal.ts";
 
@@ -74,17 +80,23 @@ export function serverBytesInBatch(message: ServerMessage): number | undefined {
     case "QueryResponse":
       return MESSAGE_BYTES + textBytes(message.correlationId) + message.result.length;
     case "QueryError":
-      return MESSAGE_BYTES + textBytes(message.correlationId) + limits.refusalBytesMax;
+      return MESSAGE_BYTES + textBytes(message.correlationId) + reasonBytes(message.reason);
     case "RequestError":
     case "WatchError":
     case "WatchRefused":
-      return MESSAGE_BYTES + (hasDetail(message.reason) ? textBytes(message.reason.detail) : 0);
+      return MESSAGE_BYTES + reasonBytes(message.reason);
     case "KeepAliveResponse":
     case "WatchesCurrent":
       return MESSAGE_BYTES;
     default:
       return undefined;
   }
+}
+
+function reasonBytes(reason: RequestFailure | QueryFailure): number {
+  if (!hasDetail(reason)) return reason.type === "NotLeader" ? textBytes(reason.leaderId) : 0;
+  const { detail, refusal } = reason;
+  return textBytes(detail) + (refusal ? MESSAGE_BYTES + textBytes(refusal.detail) + textBytes(refusal.limit) : 0);
 }
 
 /** An upper bound for the encoded bytes of a job's key and parts. */

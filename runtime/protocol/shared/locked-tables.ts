@@ -3,7 +3,7 @@
  * repeated.
  */
 export function lockedTableError(table: string): Error {
-  return Object.defineProperty(new Error(`the table ${table}${CLOSED}`), MARK, { value: true });
+  return Object.defineProperty(new Error(`the table ${table}${lockedTableEnding}`), MARK, { value: true });
 }
 
 /**
@@ -21,15 +21,12 @@ export function isLockedTable(error: unknown): boolean {
   return false;
 }
 
-/** Recognizes a locked table by the text of a refusal, which is all that a client gets. */
-export function reportsLockedTable(refusal: string): boolean {
-  return refusal.endsWith(CLOSED);
-}
+/** Handlers may have stored these words, and released clients look for them, so they never change. */
+export const lockedTableEnding = " is being migrated: try again later";
 
 /** How soon a client should ask again. */
 export const lockedRetryMs = 250;
 
-const CLOSED = " is being migrated: try again later";
 /** Errors are marked by a property name, because a service and its server may come from two copies of the package. */
 const MARK = "hawser.closedTable";
 const DEPTH_MAX = 8;

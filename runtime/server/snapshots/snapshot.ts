@@ -238,7 +238,12 @@ function weight(record: SnapshotRecord): number {
     case "Session":
       return RECORD_BYTES + capabilityBytes(record.capabilities) + 3 * (record.tenant?.length ?? 0);
     case "Response":
-      return RECORD_BYTES + (record.result?.length ?? 0) + (record.refusal?.length ?? 0);
+      return (
+        RECORD_BYTES +
+        (record.result?.length ?? 0) +
+        (record.refusal?.length ?? 0) +
+        (record.reason?.detail.length ?? 0)
+      );
     case "ServerRequest":
       return RECORD_BYTES + record.payload.length;
     case "Work":

@@ -1,13 +1,14 @@
 /** Completes the handlers of a short-form service with what its history needs, and makes an ordinary service of them. */
+
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { withSoleAnswer } from "../../protocol/shared/payload-codec.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import { withoutRemoved, withRemovedFields } from "../../wire/json/converted-values.ts";
-import { WireError } from "../../wire/wire-error.ts";
 import { plainHandlers } from "../check-service.ts";
 import type { FamilyCodec, ServiceDefinition } from "../definition.ts";
 import { service } from "../service.ts";
 import type { Context } from "../service-code.ts";
+import { tooNew } from "../service-messages.ts";
 import { migrationsOf } from "./migration-steps.ts";
 import { guardingMoves } from "./moved-tables.ts";
 import type { ShortForm, ShortHandlers, ShortService, ShortServiceOptions, ShortTypes } from "./short-handlers.ts";
@@ -96,7 +97,7 @@ function withRemoved(given: Sections, definition: ServiceDefinition, shortForm: 
     const removed = shortForm.removedCalls[ask] ?? Infinity;
     if (removed > oldest) continue;
     const refuse = () => {
-      throw new WireError("ERR_WIRE_NOT_IN_VERSION", ask, 0, `is removed, version ${removed} has no place for it`);
+      throw tooNew({ path: ask, offset: 0, problem: "is removed" }, removed);
     };
     // The result of a job that has waited since before the removal is stored with this error, where an operator sees
     // it.

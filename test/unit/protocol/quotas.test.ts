@@ -4,7 +4,8 @@ import { refusedError } from "../../../runtime/protocol/client/call-errors.ts";
 import { IdempotencyKeys } from "../../../runtime/protocol/replicated/keys/idempotency-keys.ts";
 import { limits } from "../../../runtime/protocol/replicated/limits.ts";
 import { SharedBucket } from "../../../runtime/protocol/server/quotas/shared-bucket.ts";
-import { overloadDetail } from "../../../runtime/protocol/shared/overload.ts";
+import { printRefusal } from "../../../runtime/protocol/shared/old-protocols/error-texts.ts";
+import { overloadRefusal } from "../../../runtime/protocol/shared/overload.ts";
 
 test.each([0, 1, 5])("%i greedy accounts leave a modest one its rate, and get the rest in equal parts", (count) => {
   const bucket = new SharedBucket({ perSecond: 100, burst: 100 }, 0);
@@ -63,7 +64,7 @@ test("an owner has room for a key exactly at the time that is forecast", () => {
 test("a client reads the time to wait from any shortage, and takes any other text after the mark for no wait", () => {
   fc.assert(
     fc.property(fc.string(), fc.boolean(), fc.maxSafeNat(), (limit, isQuota, retryAfterMs) => {
-      const detail = overloadDetail({ limit, isQuota, retryAfterMs });
+      const detail = printRefusal(overloadRefusal({ limit, isQuota, retryAfterMs }));
       expect(refusedError("query", { type: "InvalidRequest", detail })).toMatchObject({ retryAfterMs });
       const other = refusedError("command", { type: "Unsupported", detail: `${detail}${limit}.` });
       expect(other).toMatchObject({ code: "ERR_OVERLOADED", retryAfterMs: 0 });
