@@ -33,8 +33,8 @@ export async function claimDevFolder(): Promise<DirectoryLock> {
     throw new CommandError(`${ROOT} was not made by hawser dev, and stays as it is: move it away`);
   return lockDirectory(devFolder.root).catch((cause: unknown) => {
     if (!isInUse(cause)) throw cause;
-    const [holder] = /process \d+/.exec(cause.message) ?? [];
-    throw new CommandError(`another hawser dev is running in this folder${holder ? `, as ${holder}` : ""}`, { cause });
+    const holder = cause.holderPid === undefined ? "" : `, as process ${cause.holderPid}`;
+    throw new CommandError(`another hawser dev is running in this folder${holder}`, { cause });
   });
 }
 
@@ -51,7 +51,7 @@ export async function untilStoreIsFree(): Promise<void> {
   }
 }
 
-function isInUse(error: unknown): error is Error {
+function isInUse(error: unknown): error is Error & { readonly holderPid?: string } {
   return error instanceof Error && "code" in error && error.code === "ERR_DATA_DIRECTORY_IN_USE";
 }
 

@@ -20,11 +20,11 @@ export interface HandshakeProgress {
 }
 
 /** Explains why a handshake failed. `reason`: why the connection ended. */
-export function handshakeProblem(progress: HandshakeProgress, reason: string): Outcome<never> {
+export function handshakeProblem(progress: HandshakeProgress, reason: string, hasTimedOut = false): Outcome<never> {
   switch (progress.stage) {
     case "greeting":
       return progress.received.byteLength < greetingBytes || progress.received[0] !== zmtpByte
-        ? unknownPeerProblem(progress.received, reason)
+        ? unknownPeerProblem(progress.received, reason, hasTimedOut)
         : greetingProblem(progress, reason);
     case "begun":
       return progress.mechanism === "CURVE" ? serverKeyProblem(reason) : brokenProblem(reason);
@@ -36,9 +36,9 @@ export function handshakeProblem(progress: HandshakeProgress, reason: string): O
 }
 
 /** Explains a missing greeting: the other end does not speak ZMTP, has not answered yet, or speaks an old version. */
-function unknownPeerProblem(received: Buffer, reason: string): Outcome<never> {
+function unknownPeerProblem(received: Buffer, reason: string, hasTimedOut: boolean): Outcome<never> {
   if (received.byteLength === 0) {
-    return reason.startsWith("no handshake") ? silentProblem(reason) : closedProblem(reason);
+    return hasTimedOut ? silentProblem(reason) : closedProblem(reason);
   }
   if (received[0] === zmtpByte) {
     const revision = received[revisionAt] ?? currentRevision;

@@ -28,7 +28,7 @@ export async function shakeHands(
     };
   } catch (error) {
     link.destroy();
-    if (time.hasRunOut) return handshakeProblem(progress, `no handshake within ${time.limitMs} ms`);
+    if (time.hasRunOut) return handshakeProblem(progress, `no handshake within ${time.limitMs} ms`, true);
     throw error;
   }
 }

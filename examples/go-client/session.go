@@ -66,7 +66,8 @@ var ErrForbidden = errors.New("forbidden")
 // later.
 var ErrShare = errors.New("quota exceeded")
 
-// The detail of an InvalidRequest can begin with one of these.
+// In version 2 of the protocol, the kind of a refusal is a prefix of its detail. The server escapes a handler's text
+// that starts like one. From version 5 on, read the field refusal instead.
 var marks = map[string]error{"[hawser:forbidden] ": ErrForbidden, "[hawser:share] ": ErrShare}
 
 // ErrTimeout is the error of a call without an answer after CallTimeout. A command may have been applied or not.

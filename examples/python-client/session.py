@@ -30,7 +30,8 @@ class ShareError(SessionError):
     """The caller has used up its quota. The call was not applied, and may succeed later."""
 
 
-# The detail of an InvalidRequest can begin with one of these.
+# In version 2 of the protocol, the kind of a refusal is a prefix of its detail. The server escapes a handler's text
+# that starts like one. From version 5 on, read the field refusal instead.
 MARKS = {"[hawser:forbidden] ": ForbiddenError, "[hawser:share] ": ShareError}
 
 

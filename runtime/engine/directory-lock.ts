@@ -266,10 +266,8 @@ function unusable(directory: string, problem: string, cause: unknown): EngineErr
 
 function inUse(directory: string, { pid }: Holder): EngineError {
   const holder = pid === undefined ? "another process" : pid === `${process.pid}` ? "this process" : `process ${pid}`;
-  return new EngineError(
-    "ERR_DATA_DIRECTORY_IN_USE",
-    `data directory ${directory} is in use by ${holder}; stop it or give another directory`,
-  );
+  const message = `data directory ${directory} is in use by ${holder}; stop it or give another directory`;
+  return Object.defineProperty(new EngineError("ERR_DATA_DIRECTORY_IN_USE", message), "holderPid", { value: pid });
 }
 
 /** Answers every connection with one word and this process's id. The server does not keep the process alive. */

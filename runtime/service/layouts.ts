@@ -16,7 +16,7 @@ export type Renames = readonly (readonly [former: string, name: string])[];
 
 /** Whether the `schema` of a catalog comes from the short form. */
 export function isShortForm(schema: string): boolean {
-  return schema.includes(',"shortForm":{"format":');
+  return JSON.parse(schema).shortForm !== undefined;
 }
 
 /** How a row, a job, a job's result or the key of a timer is stored. */

@@ -339,6 +339,17 @@ export function names<Name extends string>(
   tag: Form<number>,
   type: string,
   numbers: Readonly<Record<Name, number>>,
+): Form<Name>;
+export function names<Name extends string>(
+  tag: Form<number>,
+  type: string,
+  numbers: Readonly<Record<Name, number>>,
+  keepsUnknown: true,
+): Form<Name | { readonly unknown: number }>;
+export function names<Name extends string>(
+  tag: Form<number>,
+  type: string,
+  numbers: Readonly<Record<Name, number>>,
   keepsUnknown = false,
 ): Form<Name | { readonly unknown: number }> {
   const entries = Object.entries<number>(numbers) as [Name, number][];

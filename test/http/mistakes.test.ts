@@ -1,5 +1,8 @@
+import fc from "fast-check";
 import { connect } from "hawser/client";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { HandlerFault } from "../../runtime/protocol/replicated/handler-fault.ts";
+import { misleadingTexts, thrownTexts } from "../support/thrown-texts.ts";
 import { inlineService } from "./inline-service.ts";
 import { post, startBank, watch } from "./stage.ts";
 
@@ -7,7 +10,7 @@ const SCHEMA = `protocol: faults
 doc: Its handlers throw what they are told to.
 frame: { tag: u8 }
 types:
-  Fault: { type: string<u8>, example: bug, doc: What the handler does. }
+  Fault: { type: string<u16>, example: bug, doc: What the handler does. }
   Size: { type: u8, example: 1, doc: Any number. }
 messages:
   command:
@@ -44,19 +47,19 @@ function sizeOr(fault: unknown): number {
   return fault === "misfit" ? 4711 : 1;
 }
 
-function start(service = plain) {
+function start(service = plain, handle = sizeOr) {
   const { api, stateMachine } = service;
   const all = () => true;
   const machine = stateMachine({
     ...(service === withRules && { caller: () => ({ size: 1 }), allow: { Do: all, Order: all, Ask: all, Job: all } }),
     commands: {
-      Do: ({ fault }) => ({ type: "Did", size: sizeOr(fault) }),
+      Do: ({ fault }) => ({ type: "Did", size: handle(fault) }),
       Order(_, { work }) {
         work.add({ type: "Job" });
         return { type: "Did", size: 1 };
       },
     },
-    queries: { Ask: ({ fault }) => ({ type: "Told", size: sizeOr(fault) }) },
+    queries: { Ask: ({ fault }) => ({ type: "Told", size: handle(fault) }) },
     work: { Job: { retryAfterMs: 1, done: (_, { fault }) => void sizeOr(fault), failed() {} } },
   });
   return startBank({ api }, { stateMachine: machine });
@@ -128,4 +131,47 @@ describe.each([
   test("counts if done throws on purpose", async () => {
     expect((await report("error")).status).toBe(204);
   });
+});
+
+test("any thrown text gives 409 and one run, and a plain error for clients of each version", async () => {
+  const handle = vi.fn((text: unknown) => {
+    throw new Error(String(text));
+  });
+  const { url, server } = await start(plain, handle);
+  const options = { members: { a: server.address }, codec: plain.clientCodec };
+  await using newest = await connect(options);
+  await using older = await connect({ ...options, protocolVersionMax: 4 });
+  const property = fc.asyncProperty(thrownTexts(), async (fault) => {
+    handle.mockClear();
+    const refused = { status: 409, body: { code: "ERR_INVALID_REQUEST" } };
+    expect(await post(`${url}/commands/Do`, { fault })).toMatchObject(refused);
+    expect(await post(`${url}/queries/Ask`, { fault })).toMatchObject(refused);
+    for (const client of [newest, older]) {
+      const error = await client.submit({ type: "Do", fault }).catch((thrown) => thrown);
+      expect([error.code, error.cause]).toEqual(["ERR_INVALID_REQUEST", undefined]);
+    }
+    expect(handle).toHaveBeenCalledTimes(4);
+  });
+  const texts = [...misleadingTexts, "Do is removed, version 1 has no place for it"];
+  await fc.assert(property, { numRuns: 20, examples: texts.map((text): [string] => [text]) });
+  await expect(newest.submit({ type: "Do", fault: "[hawser:share] x" })).rejects.toThrow("refused: [hawser:share] x");
+});
+
+test("every caller learns which rule of hawser a handler has broken, even in a service with access rules", async () => {
+  const handle = vi.fn(() => {
+    throw new HandlerFault("Do reads too much");
+  });
+  const { url, server } = await start(withRules, handle);
+  const message = "the command was refused: Do reads too much";
+  const body = { code: "ERR_INTERNAL", outcome: "not-applied", detail: message };
+  expect(await post(`${url}/commands/Do`, { fault: "" })).toMatchObject({ status: 500, body });
+  for (const protocolVersionMax of [4, 5] as const) {
+    await using client = await connect({
+      members: { a: server.address },
+      codec: withRules.clientCodec,
+      protocolVersionMax,
+    });
+    await expect(client.submit({ type: "Do", fault: "" })).rejects.toMatchObject({ cause: "Mistake", message });
+  }
+  expect(handle).toHaveBeenCalledTimes(3);
 });

@@ -355,9 +355,7 @@ export class ClientCalls {
   deadline(now: number): void {
     for (const call of this.#pending.takeDue(now)) {
       if (call.timeoutAt <= now) {
-        const waitedMs = Math.round(this.#unixMs(now) - call.createdAt);
-        const text = `the ${call.kind} had no answer within ${waitedMs} ms${this.#whyUnanswered(call)}`;
-        this.#fail(call, "ERR_TIMEOUT", text);
+        this.#timeOut(call, now);
       } else if (!this.#isConnected || (call.type === "submit" && call.requestId >= this.#order.next)) {
         this.#pending.wait(call); // The call is sent on the next connection, or after the refused command before it.
       } else if (this.#isInFlight(call, now)) {
@@ -377,16 +375,27 @@ export class ClientCalls {
     return sent > 0 && now < this.#progressedAt + resendAfterMs && this.#answeredUpTo < createdAt + resendAfterMs / 2;
   }
 
-  /** The known reason for a missing answer, worded as the end of a sentence. */
-  #whyUnanswered({ type, requestId, refusals }: Call): string {
+  #timeOut(call: Call, now: number): void {
+    const waitedMs = Math.round(this.#unixMs(now) - call.createdAt);
+    const { why, wasPostponed = false } = this.#whyUnanswered(call);
+    const text = `the ${call.kind} had no answer within ${waitedMs} ms${why ? `: ${why}` : ""}`;
+    this.#settle(call);
+    const error = new RequestError("ERR_TIMEOUT", outcomeOf(call), text);
+    this.#output.reject(call, Object.defineProperty(error, "wasPostponed", { value: wasPostponed }));
+  }
+
+  /** The reason for a missing answer, if it is known. */
+  #whyUnanswered({ type, requestId, refusals }: Call): { readonly why?: string; readonly wasPostponed?: boolean } {
     if (refusals > 0) {
       const times = refusals === 1 ? "once" : `${refusals} times`;
-      return `: the server answered ${times} that it is overloaded or migrating, and its log says why`;
+      const why = `the server answered ${times} that it is overloaded or migrating, and its log says why`;
+      return { why, wasPostponed: true };
     }
-    if (!this.#isConnected) return this.#problem === undefined ? "" : `: there is no connection, ${this.#problem}`;
-    if (type === "query" || requestId < this.#order.next) return "";
-    if (!this.#reserve.allows(requestId)) return ": saveSession has not stored the session yet";
-    return ": it waited behind a command for which the server is overloaded";
+    if (!this.#isConnected)
+      return this.#problem === undefined ? {} : { why: `there is no connection, ${this.#problem}` };
+    if (type === "query" || requestId < this.#order.next) return {};
+    if (!this.#reserve.allows(requestId)) return { why: "saveSession has not stored the session yet" };
+    return { why: "it waited behind a command for which the server is overloaded", wasPostponed: true };
   }
 
   /** The call that a message belongs to; `undefined` for a late or repeated one. */

@@ -6,6 +6,7 @@ import { type ErrorPlace, systemCallsOf } from "../../protocol/replicated/system
 import { backoffMs } from "../../protocol/shared/doubling.ts";
 import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import { isLockedTable } from "../../protocol/shared/locked-tables.ts";
+import { escapedEnding } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { Context } from "../service-code.ts";
 import type { Transactor } from "../transactor.ts";
@@ -66,7 +67,9 @@ export class Failures {
     // An operator refuses an entry because its handler crashes the process, which a retry would do too.
     systemCallsOf(context).keepTimer(name, this.#isRefused(context) ? NEVER : context.atUnixMs + pauseMs);
     problems.delete(name);
-    if (problems.stored.bytes < PROBLEM_BYTES_MAX) problems.put({ name, text: shortened(textOfThrown(error)) });
+    if (problems.stored.bytes >= PROBLEM_BYTES_MAX) return;
+    const text = shortened(textOfThrown(error));
+    problems.put({ name, text: isLockedTable(error) ? text : escapedEnding(text) });
   }
 
   /** Stores a timer as failed. If it has failed before, it keeps the time at which it was due. */

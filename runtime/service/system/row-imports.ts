@@ -3,6 +3,7 @@ import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import { MIXED_VERSION, type RowFacts, type RowPut, type StateJson } from "../../protocol/replicated/system-port.ts";
 import { IMPORTED_ID_MAX } from "../../protocol/shared/imported-ids.ts";
 import { lockedTableError } from "../../protocol/shared/locked-tables.ts";
+import { saysStepFailed } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { existsIn } from "../definition.ts";
 import { rowName } from "../row-fit.ts";
 import type { Row, StoredTable } from "../stored-table.ts";
@@ -60,7 +61,8 @@ export class RowImport {
     }
     // A removed table has rows of one version only, and the row at which the migration has stopped is known to be unconverted.
     if (steps.length === 0 || !existsIn(this.#calls.code.schemaVersionOf(this.#version), table.definition)) return;
-    if (needed !== this.#version && tables.problems.get(REWRITE_TIMER)?.text.includes(rowName(table, row))) return;
+    const failure = tables.problems.get(REWRITE_TIMER)?.text ?? "";
+    if (needed !== this.#version && steps.some((step) => saysStepFailed(failure, step, rowName(table, row)))) return;
     throw new Error(`the row does not say its version, and ${need}. ${cure}`);
   }
 

@@ -1,4 +1,5 @@
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import { stepFailureStart } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { RowGuard } from "../database.ts";
 import { existsIn } from "../definition.ts";
@@ -41,9 +42,8 @@ export function runStep(
     if (!guard.hasPut && isLastChance && table.rows.get(key) !== undefined)
       throw new Error("the row would be lost with its table: put a copy into another table, or delete it");
   } catch (cause) {
-    throw new Error(`${migrationStep.name} fails at ${rowName(table, table.decode(text))}: ${textOfThrown(cause)}`, {
-      cause,
-    });
+    const start = stepFailureStart(migrationStep.name, rowName(table, table.decode(text)));
+    throw new Error(start + textOfThrown(cause), { cause });
   } finally {
     database.guard = undefined;
     database.rowVersions = rowVersionsAt(definition, { migrationStep, after: key, isWriter: false });

@@ -4,7 +4,7 @@ import { Deadlines } from "../../collections/deadlines.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
 import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
 import { hasCustomKey } from "../../replicated/jobs/job-port.ts";
-import { recallNotice } from "../../shared/job-notices.ts";
+import { saysUnknownRecall } from "../../shared/old-protocols/error-texts.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
 import type { LiveSession } from "../live-session.ts";
 import type { JobParts } from "./job-leader.ts";
@@ -151,7 +151,7 @@ export class JobReaders implements Reading {
     const { problem, cause = isGateway || !hasJobKeys(connection?.version ?? 1) ? undefined : "Handler" } = failure;
     if (cause === "Handler") return false;
     // A worker of 0.1.0 does not know the notice, and fails for lack of a handler.
-    if (isRecalled && !isGateway && cause === undefined && problem.endsWith(recallNotice)) return true;
+    if (isRecalled && !isGateway && cause === undefined && saysUnknownRecall(problem)) return true;
     const { transcoded } = this;
     // An earlier leader has probably sent the job in the form that this leader would send.
     const isInherited =

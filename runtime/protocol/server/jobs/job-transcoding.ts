@@ -4,6 +4,7 @@ import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import type { StateMachine } from "../../replicated/state-machine.ts";
 import type { PollVersions } from "../../shared/job-notices.ts";
 import { askedWorkVersions } from "../../shared/negotiation.ts";
+import { unknownFieldIn, wrongVersionIn } from "../../shared/old-protocols/error-texts.ts";
 import { lacksFieldOf, type RemovedFields } from "../../shared/removed-fields.ts";
 import type { LiveSession } from "../live-session.ts";
 import { refusedJobsMin } from "./refused-jobs.ts";
@@ -136,13 +137,13 @@ export class JobTranscoder {
   ): readonly number[] | undefined {
     if (this.#schema === undefined || version === undefined) return undefined;
     const { versions } = this.#schema.definition;
-    const [, found, list = ""] = WRONG_VERSION.exec(problem) ?? [];
-    const expected = Number(found) === version ? list.split(", ").map(Number) : undefined;
+    const wrong = wrongVersionIn(problem);
+    if (wrong === undefined) return undefined;
+    const { found } = wrong;
+    const expected = found === version ? wrong.expected : undefined;
     // A schema may give a version another number on the wire. Otherwise the handler has failed to decode something else.
     const isAboutJob =
-      found === undefined
-        ? problem.includes("ERR_WIRE_UNSUPPORTED_VERSION")
-        : expected !== undefined || payload.subarray(0, FRAME_HEAD_BYTES).includes(Number(found) % 256);
+      found === undefined || expected !== undefined || payload.subarray(0, FRAME_HEAD_BYTES).includes(found % 256);
     const read = (before ?? versions).filter((other) => other !== version && (expected?.includes(other) ?? true));
     // Every worker reads some version. If it has refused all versions of this schema, it must have named another version.
     const isPossible = read.length > 0 || expected?.every((other) => !versions.includes(other)) === true;
@@ -151,8 +152,8 @@ export class JobTranscoder {
 
   /** Whether a worker over HTTP has refused a field of this job's JSON that the worker's release may lack. */
   refusesJson(problem: string, capability: string): boolean {
-    const [, type, field = ""] = UNKNOWN_FIELD.exec(problem) ?? [];
-    return type === capability && this.#schema?.isVersionedField(capability, field) === true;
+    const unknown = unknownFieldIn(problem);
+    return unknown?.type === capability && this.#schema?.isVersionedField(capability, unknown.field) === true;
   }
 
   /**
@@ -171,8 +172,10 @@ export class JobTranscoder {
       const removed = this.#service.definition.removedFields?.workResult?.[message.type];
       return lacksFieldOf(active, version, removed) ? undefined : codec.encode(message, active);
     } catch (error) {
-      const [, found, expected = ""] = WRONG_VERSION.exec(String(error)) ?? [];
-      const ahead = Number(found) - Math.max(...expected.split(", ").map(Number));
+      // The service's codec may come from an earlier release, whose error has the numbers only in its text.
+      const lacksVersion = Reflect.get(Object(error), "code") === "ERR_WIRE_UNSUPPORTED_VERSION";
+      const wrong = lacksVersion ? wrongVersionIn(String(error)) : undefined;
+      const ahead = wrong?.found === undefined ? 0 : wrong.found - Math.max(...wrong.expected);
       return isNewer || (ahead > 0 && ahead <= VERSIONS_AHEAD_MAX) ? undefined : bytes;
     }
   }
@@ -262,11 +265,6 @@ export class JobTranscoder {
   }
 }
 
-/** Matches `frame.version is 2, expected 1`, including the form in which Python's `repr` shows it. */
-const WRONG_VERSION = /frame\.version(?: |', \d+, ')is (\d+), expected (\d+(?:, \d+)*)/;
-/** What the generated readers of JSON say about a field of a later version. The path begins with the message's name. */
-const UNKNOWN_FIELD =
-  /(?<![\w.])(\w{1,256})\.(\w{1,256})(?:[.[][\w.[\]]{1,256})?(?: |', \d+, ')is no field, (?:expected|there are none)/;
 /** A greater number in the place of the version counts as invalid bytes, and not as a later release. */
 const VERSIONS_AHEAD_MAX = 8;
 /** The magic and the version of a frame are within these bytes. */

@@ -6,6 +6,7 @@ import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
 import type { RunningAttempt, StateEffect } from "../../replicated/state-effect.ts";
 import { cancelNotice, readsIn, recallNotice } from "../../shared/job-notices.ts";
 import { askedWorkVersions, leaderOwner, takesNotices } from "../../shared/negotiation.ts";
+import { saysUnknownRecall } from "../../shared/old-protocols/error-texts.ts";
 import { isDismissed, type JobContent, JobDelivery, overNotice } from "../jobs/job-delivery.ts";
 import type { JobLeader, JobParts } from "../jobs/job-leader.ts";
 import { JobTranscoder, type TranscodedJob } from "../jobs/job-transcoding.ts";
@@ -359,7 +360,7 @@ export class OldDispatcher implements JobLeader {
       // may come from a caller.
       const mayBeRecalled = followed.isRecalled === true || followed.state === "inherited";
       const knowsNotice = session.isGateway || this.#transcoder.hasNamed(session, attempt.capability);
-      const isRecall = mayBeRecalled && !knowsNotice && outcome.problem.endsWith(recallNotice);
+      const isRecall = mayBeRecalled && !knowsNotice && saysUnknownRecall(outcome.problem);
       if (!isRecall && !this.#couldNotDecode(session, followed, outcome.problem)) return report;
       followed.isRecalled = true;
     }

@@ -1,5 +1,6 @@
 /**
  * Up to version 4 of the protocol and format 3 of the log, a refusal is only a text, and its wording says what kind it is.
+ * The same holds for the failures that released workers report, and for those in the system tables.
  * This module prints and parses those texts. No other code may decide anything by the words of an error.
  *
  * An application's text that released code would take for one of hawser's is escaped: one word gets a capital letter. The
@@ -8,6 +9,7 @@
 
 import type { Refusal } from "../../../../generated/protocol/messages.ts";
 import { bugDetail } from "../bug-detail.ts";
+import { recallNotice } from "../job-notices.ts";
 import { limits } from "../limits.ts";
 import { lockedTableEnding } from "../locked-tables.ts";
 import { keysLimit } from "../overload.ts";
@@ -82,6 +84,36 @@ export function escapedEnding(text: string): string {
   return saysLockedTable(text) ? text.replace(/try again later$/, "Try again later") : text;
 }
 
+/** The start of the message of a failed migration step. What the step has thrown follows. */
+export function stepFailureStart(step: string, row: string): string {
+  return `${step} fails at ${row}: `;
+}
+
+/** Whether a stored failure says that this step has failed at this row. The step's own words are not read. */
+export function saysStepFailed(text: string, step: string, row: string): boolean {
+  return text.startsWith(`Error: ${stepFailureStart(step, row)}`);
+}
+
+/** What a generated decoder says about a version that it lacks. Some workers report only the code, without the numbers. */
+export function wrongVersionIn(
+  text: string,
+): { readonly found?: number; readonly expected: readonly number[] } | undefined {
+  const [, found, list] = WRONG_VERSION.exec(text) ?? [];
+  if (list !== undefined) return { found: Number(found), expected: list.split(", ").map(Number) };
+  return text.includes("ERR_WIRE_UNSUPPORTED_VERSION") ? { expected: [] } : undefined;
+}
+
+/** The field of a job that a generated reader of JSON does not know. */
+export function unknownFieldIn(text: string): { readonly type: string; readonly field: string } | undefined {
+  const [, type, field] = UNKNOWN_FIELD.exec(text) ?? [];
+  return type === undefined || field === undefined ? undefined : { type, field };
+}
+
+/** Whether a worker of 0.1.0 has failed because it took a recall for a job. */
+export function saysUnknownRecall(text: string): boolean {
+  return text.endsWith(recallNotice);
+}
+
 function escaped(text: string): string {
   return escapedEnding(escapedStart(text));
 }
@@ -98,3 +130,8 @@ function escapedStart(text: string): string {
 const FORBIDDEN = "[hawser:forbidden] ";
 const OVERLOADED = "[hawser:share] ";
 const NOT_IN_ACTIVE_VERSION = /^the \w+ is not valid in the schema \S+ up to version (\d{1,9}), which is in force$/;
+/** Matches `frame.version is 2, expected 1`, including the form in which Python's `repr` shows it. */
+const WRONG_VERSION = /frame\.version(?: |', \d+, ')is (\d+), expected (\d+(?:, \d+)*)/;
+/** What the generated readers of JSON say about a field of a later version. The path begins with the message's name. */
+const UNKNOWN_FIELD =
+  /(?<![\w.])(\w{1,256})\.(\w{1,256})(?:[.[][\w.[\]]{1,256})?(?: |', \d+, ')is no field, (?:expected|there are none)/;
