@@ -26,6 +26,8 @@ export class EntryMaker {
   #epoch: number;
   /** The inputs of the limit rules at the last entry, if it had only commands and needed no `Limits` record. */
   #steady: { readonly heapRevision: unknown; readonly logged: unknown; readonly own: LoggedValues } | undefined;
+  /** The records of the last entry for the reserve of a full store. */
+  #reserveRecords: readonly LogRecord[] | undefined;
 
   constructor(member: MemberContext, clock: EntryClock, endpoint: ServerEndpoint | undefined) {
     const { replicated, stateMachine, serviceNames, heap, newEpoch } = member.options;
@@ -37,7 +39,7 @@ export class EntryMaker {
     this.#strictSince = migrator?.strictSince;
     this.#epoch = newEpoch();
     const grace: LimitRule = (own, { records }) =>
-      this.holdsDeadlines(records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
+      records === this.#reserveRecords || this.holdsDeadlines(records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
     // Later rules override earlier ones.
     const rules = [
       grace,
@@ -91,6 +93,15 @@ export class EntryMaker {
   nextWithDecisions(records: readonly LogRecord[], own: readonly ServiceRecord[] | undefined): Append {
     const { now, options } = this.#member;
     return this.next(records, own, this.#endpoint ? this.#endpoint.decide(records, now) : options.decide?.(records));
+  }
+
+  /**
+   * Like `next`, for the reserve of a full store. The entry fires no deadlines and decides nothing about jobs, because no
+   * worker could store a result, and the jobs would use up their attempts.
+   */
+  nextFromReserve(records: readonly LogRecord[]): Append {
+    this.#reserveRecords = records;
+    return { ...this.next(records, undefined), usesReserve: true };
   }
 
   next(records: readonly LogRecord[], own: readonly ServiceRecord[] | undefined, decisions?: JobDecisions): Append {

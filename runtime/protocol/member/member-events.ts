@@ -34,6 +34,7 @@ export interface MemberOptions extends MemberState {
     readonly isSingleMember?: boolean;
     readonly savesOnEveryMember?: boolean;
     readonly hasFollowerBarrier?: boolean;
+    readonly hasReserve?: boolean;
     readonly handsOver?: boolean;
     readonly invites?: boolean;
     readonly expectsPauses?: boolean;
@@ -202,7 +203,7 @@ export type MemberEffect =
 
 /** Something that takes time. `ConsensusEngine` and `Migrator` explain most of these. Indexes are the engine's. */
 export type MemberRequest =
-  | { readonly type: "append"; readonly entry: LogEntry; readonly format: LogFormat }
+  | { readonly type: "append"; readonly entry: LogEntry; readonly format: LogFormat; readonly usesReserve?: true }
   | { readonly type: "readBarrier" }
   | { readonly type: "followerBarrier" }
   /** Store the state as it is now. `isLast`: whether the member stops. */
