@@ -46,6 +46,11 @@ export interface ConsensusEngine {
    */
   propose(payload: Uint8Array): Promise<LogPosition>;
   /**
+   * @internal Like `propose`, but the entry may use space that the store keeps in reserve. After a proposal has found the
+   * store full, the server uses this to begin and end sessions, so that new clients can still read.
+   */
+  proposeFromReserve?(payload: Uint8Array): Promise<LogPosition>;
+  /**
    * Resolves when this member has applied everything that was committed before the call. Reads are then linearizable.
    */
   readBarrier(): Promise<{ readonly index: number }>;

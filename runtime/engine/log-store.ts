@@ -11,6 +11,8 @@ import { errorCodeOf } from "./data-directory.ts";
  * Errors: `EngineError` if the store cannot be used or trusted, `StoreWriteError` for a failed write.
  */
 export interface LogStore {
+  /** Whether a full store still has space for entries with `usesReserve`. */
+  readonly hasReserve?: boolean;
   /**
    * Opens and checks the store. If this rejects, everything is released again. `isRestore`: a new store will be claimed with
    * a first entry, and until then it must refuse to be opened otherwise.
@@ -26,8 +28,11 @@ export interface LogStore {
   claim(term: number, first?: Entry): Promise<number>;
   /** Throws if the store holds a later claim than this process's own, or if its files were removed. Each query calls it. */
   confirmClaim(): void;
-  /** Makes an entry durable. If this rejects, either it was not written or the outcome is unknown, as the error says. */
-  append(entry: Entry): Promise<void>;
+  /**
+   * Makes an entry durable. If this rejects, either it was not written or the outcome is unknown, as the error says.
+   * `usesReserve`: whether the entry may take space that other entries must leave free.
+   */
+  append(entry: Entry, usesReserve?: boolean): Promise<void>;
   /** Replaces the stored snapshot by one of the state after entry `index`, and deletes the entries up to it. */
   saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** The current metrics. You may call it at any time. */

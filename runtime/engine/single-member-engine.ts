@@ -41,6 +41,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   readonly logId: string = randomUUID();
   readonly isSingleMember = true;
   readonly home: OwnHome | undefined;
+  readonly proposeFromReserve?: (payload: Uint8Array) => Promise<LogPosition>;
   readonly #store: LogStore;
   readonly #delivery: EntryDelivery = new EntryDelivery(
     (entry) => this.#apply(entry),
@@ -69,6 +70,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   constructor(store: LogStore, home?: OwnHome) {
     this.#store = store;
     this.home = home;
+    if (store.hasReserve) this.proposeFromReserve = (payload) => this.#propose(payload, true);
   }
 
   get leadership(): Leadership {
@@ -94,11 +96,15 @@ export class SingleMemberEngine implements ConsensusEngine {
   }
 
   propose(payload: Uint8Array): Promise<LogPosition> {
+    return this.#propose(payload, false);
+  }
+
+  #propose(payload: Uint8Array, usesReserve: boolean): Promise<LogPosition> {
     const refusal = this.#refusalOf(payload);
     if (refusal !== undefined) return Promise.reject(refusal);
     this.#heldBytes += heldBytesOf(payload);
     return new Promise((resolve, reject) => {
-      this.#appending = this.#appending.then(() => this.#append({ payload, resolve, reject }));
+      this.#appending = this.#appending.then(() => this.#append({ payload, usesReserve, resolve, reject }));
     });
   }
 
@@ -200,14 +206,14 @@ export class SingleMemberEngine implements ConsensusEngine {
     }
   }
 
-  async #append({ payload, resolve, reject }: Proposal): Promise<void> {
+  async #append({ payload, usesReserve, resolve, reject }: Proposal): Promise<void> {
     if (this.#snapshotReserve.freed !== undefined) await this.#snapshotReserve.freed;
     const position = { index: this.#lastIndex + 1, term: this.#term };
     // Spreading `position` would cost more than everything else here.
     const entry: Entry = { index: position.index, term: position.term, payload };
     try {
       if (this.#state === "failed") throw new StoreWriteError("not-written", true, HAS_FAILED);
-      await this.#store.append(entry);
+      await this.#store.append(entry, usesReserve);
     } catch (error) {
       const isAmbiguous = !(error instanceof StoreWriteError) || error.outcome === "unknown";
       this.#release(payload);
@@ -332,6 +338,7 @@ export class SingleMemberEngine implements ConsensusEngine {
 /** A payload that waits to be committed. */
 interface Proposal {
   readonly payload: Uint8Array;
+  readonly usesReserve: boolean;
   resolve(position: LogPosition): void;
   reject(error: Error): void;
 }

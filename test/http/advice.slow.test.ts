@@ -1,16 +1,18 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { connect } from "hawser/client";
+import { type Client, connect } from "hawser/client";
 import { type SettingValues, type StartServiceOptions, startService } from "hawser/run";
 import { UnavailableError } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
-import { expect, test, vi } from "vitest";
+import { webSocket } from "hawser/transport/websocket";
+import { expect, type TestContext, test, vi } from "vitest";
 import { cleanup } from "../support/admin-stage.ts";
 import { operator, operatorToken } from "../support/operator-stage.ts";
 import { bank } from "./bank.ts";
+import { clientCodec } from "./generated/codec.ts";
 import { api } from "./generated/http.ts";
-import { as, post, user, withLimits } from "./stage.ts";
+import { as, post, user, watch, withLimits } from "./stage.ts";
 
 async function start(options: StartServiceOptions, given: SettingValues) {
   const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} };
@@ -20,7 +22,8 @@ async function start(options: StartServiceOptions, given: SettingValues) {
   return { ...started, warnings: logger.warn.mock.calls };
 }
 
-test("after a restart on a full disk, queries are answered, and commands name the cause until space is freed", async (context) => {
+/** Runs the bank once, and then fills its disk. */
+async function bankOnFullDisk(context: TestContext, freeBytes: number, settings: SettingValues = {}) {
   const { at } = operator();
   mkdirSync(at("disk"));
   try {
@@ -30,14 +33,77 @@ test("after a restart on a full disk, queries are answered, and commands name th
   }
   cleanup(() => execFileSync("umount", ["--lazy", at("disk")]));
   const startBank = () =>
-    start({ stateMachine: bank(), api, user }, { data: at("disk/data"), httpAddress: "http://127.0.0.1:0" });
+    start(
+      { stateMachine: bank({ letterAttemptsMax: 1 }), api, user, webSocket: true },
+      { ...settings, data: at("disk/data"), httpAddress: "http://127.0.0.1:0" },
+    );
   const deposit = (url?: string) => post(`${url}/commands/Deposit`, { account: "ann", amount: 7 }, as("ann"));
   const first = await startBank();
   await deposit(first.httpAddress);
+  await post(`${first.httpAddress}/commands/Post`, { account: "ann" }, as("ann"));
   await first.stop();
   const { bavail, bsize } = statfsSync(at("disk"));
-  writeFileSync(at("disk/filler"), Buffer.alloc(bavail * bsize - 3 * 2 ** 20));
+  writeFileSync(at("disk/filler"), Buffer.alloc(bavail * bsize - freeBytes));
+  return { startBank, deposit, freeSpace: () => rmSync(at("disk/filler")) };
+}
 
+test.for([2, 3, undefined] as const)(
+  "after a restart on a full disk, new clients query and watch (format %s)",
+  async (logFormatMax, context) => {
+    const { startBank, deposit, freeSpace } = await bankOnFullDisk(context, 3 * 2 ** 20, { logFormatMax });
+    const { server, httpAddress } = await startBank();
+    const options = { members: { a: server.address }, codec: clientCodec(2) };
+    const query = { type: "GetBalance", account: "ann" } as const;
+    for (const protocolVersionMax of [1, 4, 5] as const) {
+      await using reader = await connect({ ...options, protocolVersionMax });
+      expect(await reader.query(query)).toMatchObject({ balance: 7 });
+    }
+    await expect.poll(() => server.sessionCount).toBe(0);
+    await using browser = await connect({
+      ...options,
+      members: { a: `${httpAddress?.replace("http", "ws")}/hawser` },
+      transport: webSocket({ token: "token-of-ann" }),
+    });
+    const answers = browser.watch(query)[Symbol.asyncIterator]();
+    expect((await answers.next()).value).toMatchObject({ balance: 7 });
+    const Letter = vi.fn(() => ({ type: "Sent", postage: 1 }) as const);
+    const worker = connect({ ...options, work: { Letter } });
+    cleanup(async () => (await worker).close());
+    const events = await watch(`${httpAddress}/watch/GetMine`, as("ann"));
+    expect(await events.next()).toMatchObject({ balance: 7 });
+    const refused = browser.submit({ type: "Deposit", account: "ann", amount: 1 }, { timeoutMs: 400 });
+    await expect(refused).rejects.toMatchObject({ code: "ERR_TIMEOUT" });
+    await (await connect(options)).close();
+    expect([server.status().commitProblem, Letter.mock.calls]).toEqual(["storageFull", []]);
+
+    freeSpace();
+    await expect.poll(() => deposit(httpAddress)).toMatchObject({ status: 200 });
+    expect([(await answers.next()).value, await events.next()]).toMatchObject([{ balance: 14 }, { balance: 14 }]);
+    await expect.poll(() => browser.query({ type: "GetBalance", account: "postage" })).toMatchObject({ balance: 1 });
+  },
+);
+
+test("sessions that use up the reserve leave enough space for a start", async (context) => {
+  const { startBank } = await bankOnFullDisk(context, 3 * 2 ** 20);
+  const first = await startBank();
+  const options = {
+    members: { a: first.server.address },
+    capabilities: { a: "x".repeat(3_000) },
+    connectTimeoutMs: 2_000,
+  };
+  const clients: Client[] = [];
+  cleanup(() => Promise.all(clients.map((client) => client.close())));
+  async function connectUntilRefused(): Promise<never> {
+    for (;;) clients.push(await connect(options));
+  }
+  await expect(connectUntilRefused()).rejects.toThrow("the disk is full");
+  await first.stop();
+  const { httpAddress } = await startBank();
+  expect(await post(`${httpAddress}/queries/GetMine`, {}, as("ann"))).toMatchObject({ body: { balance: 7 } });
+});
+
+test("without space for a session, HTTP queries are answered, and commands name the cause until space is freed", async (context) => {
+  const { startBank, deposit, freeSpace } = await bankOnFullDisk(context, 2.25 * 2 ** 20);
   const { httpAddress } = await startBank();
   expect(await post(`${httpAddress}/queries/GetMine`, {}, as("ann"))).toMatchObject({ body: { balance: 7 } });
   expect(await post(`${httpAddress}/queries/GetMine`, {}, as("bob"))).toMatchObject({ body: { balance: 0 } });
@@ -46,7 +112,7 @@ test("after a restart on a full disk, queries are answered, and commands name th
     status: 503,
     body: { code: "ERR_NO_LEADER", limit: "storage", detail: expect.stringContaining("the disk is full") },
   });
-  rmSync(at("disk/filler"));
+  freeSpace();
   await expect.poll(() => deposit(httpAddress)).toMatchObject({ status: 200 });
 });
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { connect } from "hawser/client";
 import { httpApi } from "hawser/http";
-import { type ServerOptions, UnavailableError } from "hawser/server";
+import { type ServerOptions, type StateMachine, UnavailableError } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test, vi } from "vitest";
 import { problemKinds } from "../../runtime/server/monitoring/problems.ts";
@@ -113,6 +113,32 @@ test("a query needs no session while the store takes no writes", async () => {
   expect(await post(`${url}/queries/GetBalance`, { account: "a" })).toMatchObject({ body: { balance: 7 } });
   await expectProblems("storage_full");
   propose.mockRestore();
+});
+
+test("a session from the reserve of a full store fires no timer, which fires once there is space", async () => {
+  const engine = memoryEngine();
+  engine.proposeFromReserve = engine.propose.bind(engine);
+  const propose = vi.spyOn(engine, "propose");
+  const timerFired = vi.fn();
+  const stateMachine: StateMachine = {
+    apply(command, { timers }) {
+      timers.set("due", 0);
+      propose.mockRejectedValue(new UnavailableError("full", { isStorageFull: true }));
+      return command;
+    },
+    query: (query) => query,
+    timerFired,
+    snapshot: () => [],
+    async restore() {},
+  };
+  const { server } = await serve({}, { stateMachine, engine, onReport() {} });
+  await using writer = await connect({ members: { a: server.address } });
+  await writer.submit(Uint8Array.of(1));
+  await using reader = await connect({ members: { a: server.address } });
+  expect([...(await reader.query(Uint8Array.of(2)))]).toEqual([2]);
+  expect(timerFired).not.toHaveBeenCalled();
+  propose.mockRestore();
+  await expect.poll(() => timerFired.mock.calls.length).toBe(1);
 });
 
 test("every problem has a row in the manual", () => {

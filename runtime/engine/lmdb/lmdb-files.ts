@@ -159,6 +159,7 @@ export class LmdbFiles {
    *
    * - entries at the whole reserve, because they only make the file longer;
    * - upkeep at three eighths, because it frees space inside the file, which never gets shorter;
+   * - sessions a little above an eighth, so that the server can still start and clean up;
    * - cleanup at an eighth, because it frees space at once, and nothing else could free any then;
    * - if the write is likely to use free pages of the file, entries at a quarter and upkeep at an eighth. Entries may use
    *   only half of the file, so that the other half is left for the snapshot that replaces them.
@@ -207,9 +208,9 @@ export class LmdbFiles {
 
 /**
  * `entries`: entries of the log. `upkeep`: snapshots and what they need. `cleanup`: deletions, and the transfers after which
- * the write-ahead files are removed.
+ * the write-ahead files are removed. `sessions`: entries that only begin and end sessions, while no other entries fit.
  */
-export type WritePurpose = "entries" | "upkeep" | "cleanup";
+export type WritePurpose = "entries" | "sessions" | "upkeep" | "cleanup";
 
 /** The bytes of a store. */
 export interface Space {
@@ -335,6 +336,7 @@ export function withSystemName(error: unknown): unknown {
 const partsKept: Readonly<Record<WritePurpose, Readonly<Record<"growing" | "inFreePages", number>>>> = {
   entries: { growing: 1, inFreePages: 1 / 4 },
   upkeep: { growing: 3 / 8, inFreePages: 1 / 8 },
+  sessions: { growing: 5 / 32, inFreePages: 5 / 32 },
   cleanup: { growing: 1 / 8, inFreePages: 1 / 8 },
 };
 /** File descriptors: three for the data file, one for the lock file, and one for the directory while it is flushed. */

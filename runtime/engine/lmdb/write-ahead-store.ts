@@ -41,6 +41,7 @@ import { WriteAheadContent } from "./write-ahead-content.ts";
  * successor.
  */
 export class WriteAheadStore implements LogStore {
+  readonly hasReserve = true;
   readonly #store: SettledStore;
   readonly #disk: WriteAheadDisk;
   readonly #directory: DirectoryWatch;
@@ -125,8 +126,8 @@ export class WriteAheadStore implements LogStore {
     this.#displacedFile();
   }
 
-  append(entry: Entry): Promise<void> {
-    this.#appended = this.#append(entry);
+  append(entry: Entry, usesReserve = false): Promise<void> {
+    this.#appended = this.#append(entry, usesReserve ? "sessions" : "entries");
     return this.#appended;
   }
 
@@ -222,7 +223,7 @@ export class WriteAheadStore implements LogStore {
 
   // ---------------------------------------------------------------- new entries
 
-  async #append(entry: Entry): Promise<void> {
+  async #append(entry: Entry, purpose: WritePurpose): Promise<void> {
     const since = performance.now();
     this.#writing = { since, isReported: false };
     try {
@@ -235,9 +236,11 @@ export class WriteAheadStore implements LogStore {
       if (current === undefined || current.used + entry.payload.length + envelopeBytesMax > current.image.length) {
         current = await this.#turnOver();
       }
-      const appending = current === undefined ? this.#appendToStore(entry) : this.#appendToFile(summed(entry), current);
+      const appending =
+        current === undefined ? this.#appendToStore(entry, purpose) : this.#appendToFile(summed(entry), current);
       if (appending !== undefined) await appending;
-      this.#isFull = false;
+      // A write into the reserve does not show that commands fit again.
+      if (purpose === "entries") this.#isFull = false;
     } catch (error) {
       this.#isFull = error instanceof StoreWriteError && error.lacksSpace;
       throw error;
@@ -289,9 +292,9 @@ export class WriteAheadStore implements LogStore {
     if (current.used > current.image.length / 4 && !this.#waitsToRetry()) void this.#prepareNext();
   }
 
-  async #appendToStore(entry: Entry): Promise<void> {
+  async #appendToStore(entry: Entry, purpose: WritePurpose): Promise<void> {
     await this.#giveUpFiles().catch(notWritten);
-    await this.#store.append([summed(entry)], "entries");
+    await this.#store.append([summed(entry)], purpose);
     this.#lastIndex = entry.index;
     this.#measure();
   }

@@ -11,6 +11,7 @@ import type { MemberContext } from "./member-context.ts";
 import { PostponedCommands } from "./postponed-commands.ts";
 import { type Procedure, until } from "./procedures.ts";
 import { ProposalQueue } from "./proposal-queue.ts";
+import { recordsForReserve } from "./session-reserve.ts";
 
 /**
  * Group commit: one batch is in flight at a time. Records that arrive meanwhile form the next batch, with all
@@ -268,13 +269,32 @@ export class GroupCommit {
         if (first !== undefined) member.emit({ type: "committed", waitedMs: member.now - since });
       } catch (error) {
         if (roles !== this.#roles) continue;
+        const failed = [...entry, ...this.#unsent.splice(0).flat()];
+        const reserved = this.#forReserve(failed, error);
+        const lost = failed.filter((record) => !reserved.has(record));
         // Even if the records were committed, no client was answered. Clients send the commands again, and the
         // replicated state applies each only once.
-        this.#fail([...entry, ...this.#unsent.splice(0).flat()], error);
+        this.#fail(lost, error);
         if (isWake || this.#entries.awaitsDecisions) member.tell({ type: "wakeFailed" });
+        if (reserved.size > 0) yield* this.#commitFromReserve([...reserved]);
       }
     }
     this.#inFlight = false;
+  }
+
+  #forReserve(failed: readonly LogRecord[], error: unknown): ReadonlySet<LogRecord> {
+    const { options, replicated } = this.#member;
+    const isFull = error instanceof UnavailableError && error.isStorageFull;
+    return isFull && options.engine.hasReserve ? recordsForReserve(failed, replicated) : new Set();
+  }
+
+  *#commitFromReserve(records: readonly LogRecord[]): Procedure {
+    const roles = this.#roles;
+    try {
+      yield* this.#member.ask(this.#entries.nextFromReserve(records));
+    } catch (error) {
+      if (roles === this.#roles) this.#fail(records, error);
+    }
   }
 
   /**

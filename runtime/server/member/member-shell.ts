@@ -189,6 +189,7 @@ export class MemberShell {
       engine: {
         hasNotes: engine.notes !== undefined,
         isSingleMember: engine.isSingleMember === true,
+        hasReserve: engine.proposeFromReserve !== undefined,
         hasFollowerBarrier: engine.followerBarrier !== undefined,
         handsOver: engine.handOver !== undefined,
         invites: engine.invite !== undefined,
@@ -596,7 +597,9 @@ export class MemberShell {
     const { engine, distrustsEmptyState = false } = this.#options;
     switch (request.type) {
       case "append":
-        return engine.propose(encodeEntry(request.entry, request.format));
+        return request.usesReserve && engine.proposeFromReserve
+          ? engine.proposeFromReserve(encodeEntry(request.entry, request.format))
+          : engine.propose(encodeEntry(request.entry, request.format));
       case "readBarrier":
         return engine.readBarrier();
       case "followerBarrier":

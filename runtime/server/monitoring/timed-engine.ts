@@ -38,6 +38,7 @@ export function engineTimes(recorder: Recorder): EngineTimes {
 export class TimedEngine implements ConsensusEngine {
   readonly invite?: NonNullable<ConsensusEngine["invite"]>;
   readonly followerBarrier?: NonNullable<ConsensusEngine["followerBarrier"]>;
+  readonly proposeFromReserve?: NonNullable<ConsensusEngine["proposeFromReserve"]>;
   readonly #engine: ConsensusEngine;
   readonly #times: () => EngineTimes;
   #snapshotBytes: number | undefined;
@@ -47,6 +48,7 @@ export class TimedEngine implements ConsensusEngine {
     this.#engine = engine;
     this.#times = times;
     if (engine.invite !== undefined) this.invite = engine.invite.bind(engine);
+    if (engine.proposeFromReserve !== undefined) this.proposeFromReserve = engine.proposeFromReserve.bind(engine);
     const barrier = engine.followerBarrier?.bind(engine);
     if (barrier !== undefined)
       this.followerBarrier = () => timed(barrier(), (seconds, isDone) => times().passedBarrier(seconds, isDone));

@@ -40,6 +40,17 @@ test("a batch that waits for earlier decisions writes no entry if the leadership
   expect(stage.entries).toEqual([]);
 });
 
+test("a full store gets a second entry with the records of sessions that neither work nor have commands", () => {
+  const stage = new Stage();
+  const reserved = [creation(1, { a: "1" }), end("s2")];
+  const others = [command(1), end("s1"), creation(2, { "zraft-work-max": "1" })];
+  for (const record of [...others, ...reserved]) stage.add(record);
+  stage.settle(new UnavailableError("full", { isStorageFull: true }));
+  expect(stage.entries.slice(1).map(({ records }) => records)).toEqual([reserved]);
+  // Here the reserve is used up too, so each record fails, and only once.
+  expect(stage.failed).toEqual([...others, ...reserved]);
+});
+
 test("a batch stays within its bound, and a record that is longer travels alone", () => {
   const stage = new Stage();
   // 700 KiB each: two exceed a batch, but all of them fit into an entry.
@@ -145,7 +156,7 @@ class Stage {
       stateMachine,
       versions: versionsOf({}),
       memberIds: () => [],
-      engine: {},
+      engine: { hasReserve: true },
       clocks: () => [0, 0],
       newEpoch: () => 1,
       newSeed: () => testSeed(1),
