@@ -1,7 +1,7 @@
 import { clientMetrics } from "./client-metrics.ts";
 import { httpMetrics, laterHttpMetrics } from "./http-metrics.ts";
 import { laterServerMetrics, processMetrics, serverMetrics } from "./server-metrics.ts";
-import { serviceMetrics } from "./service-metrics.ts";
+import { laterServiceMetrics, serviceMetrics } from "./service-metrics.ts";
 
 /**
  * The kind of a metric, in OpenTelemetry's terms. A `counter` only grows. An `updowncounter` goes up and down, and its
@@ -44,6 +44,7 @@ export const metrics: Readonly<Record<MetricName, Metric>> = {
   ...serverMetrics,
   ...laterServerMetrics,
   ...serviceMetrics,
+  ...laterServiceMetrics,
   ...httpMetrics,
   ...laterHttpMetrics,
   ...clientMetrics,
@@ -76,7 +77,7 @@ export interface Catalogue extends MetricTables {}
 type MetricTables = typeof serverMetrics &
   typeof serviceMetrics &
   typeof httpMetrics &
-  Partial<typeof laterServerMetrics & typeof laterHttpMetrics> &
+  Partial<typeof laterServerMetrics & typeof laterServiceMetrics & typeof laterHttpMetrics> &
   typeof clientMetrics &
   typeof processMetrics;
 

@@ -21,31 +21,6 @@ export const serviceMetrics = {
       "The time that those calls took, without any waiting. Its rate is the fraction of the server's thread that they use; divided by the rate of handlers.calls it is the mean time of a call.",
     attributes: { kind: ["command", "query"], message: [] as readonly string[] },
   },
-  "hawser.server.other_handlers.calls": {
-    kind: "counter",
-    unit: "{call}",
-    description:
-      "Calls of each other handler, by its path, such as allow.Pay or timers.expire. A handler appears at its first call.",
-    attributes: { handler: [] as readonly string[], outcome: ["returned", "threw"] },
-  },
-  "hawser.server.other_handlers.time": {
-    kind: "counter",
-    unit: "s",
-    description: "The time that those calls took. The time of a handler changed is also part of its command's.",
-    attributes: { handler: [] as readonly string[] },
-  },
-  "hawser.server.handlers.slow_calls": {
-    kind: "counter",
-    unit: "{call}",
-    description: "Calls that took longer than limits.handlerSlowMs, for handlers of all kinds.",
-    attributes: { handler: [] as readonly string[] },
-  },
-  "hawser.server.handlers.rows": {
-    kind: "counter",
-    unit: "{row}",
-    description: "Rows that handlers of all kinds have read and written, as a call's budget counts them.",
-    attributes: { handler: [] as readonly string[], access: ["read", "written"] },
-  },
   "hawser.server.rules.refusals": {
     kind: "counter",
     unit: "{refusal}",
@@ -159,5 +134,34 @@ export const serviceMetrics = {
     description:
       "The size at which new timers, idempotency keys, watches or rows are refused. failed_jobs: new jobs are refused. heap: 70 % of Node's heap; near it the leader lowers the other limits.",
     attributes: { part: ["timers", "idempotency_keys", "watches", "tables", "failed_jobs", "heap"] },
+  },
+} as const;
+
+/** These are optional in the types, because a released program may have a table with every metric of its release. */
+export const laterServiceMetrics = {
+  "hawser.server.other_handlers.calls": {
+    kind: "counter",
+    unit: "{call}",
+    description:
+      "Calls of each other handler, by its path, such as allow.Pay or timers.expire. A handler appears at its first call.",
+    attributes: { handler: [] as readonly string[], outcome: ["returned", "threw"] },
+  },
+  "hawser.server.other_handlers.time": {
+    kind: "counter",
+    unit: "s",
+    description: "The time that those calls took. The time of a handler changed is also part of its command's.",
+    attributes: { handler: [] as readonly string[] },
+  },
+  "hawser.server.handlers.slow_calls": {
+    kind: "counter",
+    unit: "{call}",
+    description: "Calls that took longer than 250 ms, for handlers of all kinds.",
+    attributes: { handler: [] as readonly string[] },
+  },
+  "hawser.server.handlers.rows": {
+    kind: "counter",
+    unit: "{row}",
+    description: "Rows that handlers of all kinds have read and written, as a call's budget counts them.",
+    attributes: { handler: [] as readonly string[], access: ["read", "written"] },
   },
 } as const;

@@ -173,7 +173,12 @@ export class Ledger implements StateMachine {
 /**
  * A migrator without rows. It makes the leader ask for dry runs, which the member answers from the flaws of its code.
  */
-const EMPTY_MIGRATOR: Partial<Migrator> = { rowBytes: 0, unreadable: () => [], transcoding: () => undefined };
+const EMPTY_MIGRATOR: Partial<Migrator> = {
+  handlersIn: () => [],
+  rowBytes: 0,
+  unreadable: () => [],
+  transcoding: () => undefined,
+};
 
 function works(context: ApplyContext): boolean {
   try {
