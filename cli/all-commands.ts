@@ -3,6 +3,7 @@ import { restoreCommand } from "./backup/restore.ts";
 import { clockCommand } from "./cluster/clock.ts";
 import { keygenCommand } from "./cluster/keygen.ts";
 import { leaderCommand } from "./cluster/leader.ts";
+import { skippedCommand } from "./cluster/skipped.ts";
 import { statusCommand } from "./cluster/status.ts";
 import { upgradeCommand } from "./cluster/upgrade.ts";
 import type { Command } from "./command.ts";
@@ -60,6 +61,7 @@ export const allCommands: readonly Command[] = [
   upgradeCommand,
   leaderCommand,
   clockCommand,
+  skippedCommand,
   backupCommand,
   restoreCommand,
   compactCommand,

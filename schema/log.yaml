@@ -309,6 +309,28 @@ types:
 
   JobTypes: { type: "list<u16, Capability>", since: 4, doc: "The names of some job types." }
 
+  CallPosition:
+    since: 4
+    doc: Names one call of a service's handler, alike on all members and in each replay.
+    struct:
+      handler: { type: string<u16>, example: commands.Pay, doc: "The handler's place in the service's code." }
+      index: LogIndex
+      id: { type: u53, example: 17, doc: "The id of the state machine's call." }
+      epoch: Epoch
+
+  SkippedInput:
+    since: 4
+    doc: What a skipped call was about. It has the fields that apply to its command or event.
+    struct:
+      command: Payload?
+      owner: Caller?
+      key: CommandKey?
+      timer: { type: string<u32>?, example: reminder, doc: "The name of the timer that has fired." }
+      workId: WorkId?
+      job: Payload?
+      result: { type: Payload?, doc: "The worker's result." }
+      sessionId: { type: SessionId?, doc: "The session that has begun or ended." }
+
   ServiceRecord:
     since: 2
     doc: One change to the replicated state that belongs to no session.
@@ -364,6 +386,11 @@ types:
         since: 4
         doc: Ends the pause of these job types.
         fields: { capabilities: JobTypes, operator: Caller }
+      ClearSkipped:
+        tag: 13
+        since: 4
+        doc: Forgets the skipped calls up to an entry. Its entry has this format also in a log of an earlier one.
+        fields: { upToIndex: LogIndex }
 
   EndReason:
     doc: Why a session ended.
@@ -571,6 +598,11 @@ types:
         since: 4
         doc: A job type that an operator has paused.
         fields: { capability: Capability }
+      SkippedCall:
+        tag: 17
+        since: 4
+        doc: A call that was skipped, and that no operator has cleared. Its chunk has this format in any log.
+        fields: { call: CallPosition, at: Timestamp, input: SkippedInput }
       Timer:
         tag: 12
         since: 2
@@ -626,6 +658,12 @@ messages:
             bytes are the key stream of AES-128 in counter mode with this key. The first counter block is the call's id
             as eight big-endian bytes, and eight zeros. An entry with a seed has this format also in a log of an earlier
             one.
+        skips:
+          type: "list<u16, CallPosition>?"
+          since: 4
+          doc: >-
+            These calls fail without running, because they did not end. No leader proposes this field: a member adds it
+            before it applies and archives the entry, which then has this format.
 
   snapshot:
     SnapshotChunk:
@@ -730,3 +768,7 @@ messages:
           type: LogFormat?
           since: 3
           doc: The oldest format on which the member's code starts, if it is above 2.
+        skips:
+          type: "list<u16, CallPosition>?"
+          since: 4
+          doc: The calls that this member has skipped. A member that starts skips them too.

@@ -9,6 +9,7 @@ import type { Server } from "../server/server.ts";
 import type { LeaderAnswer } from "./answers.ts";
 import { type Answer, HEADERS, json, messageOf, refusal } from "./http-answer.ts";
 import { limits } from "./limits.ts";
+import { skippedCallJson } from "./skipped-calls.ts";
 import { checkParameters } from "./state-lists.ts";
 
 /** A route that needs the operator's token. It returns nothing if it has written the response itself. */
@@ -50,6 +51,15 @@ export function operatorRoutes(server: Server): Readonly<Record<string, Operator
     "/api/set-time": route("POST", async (parameters) => {
       checkParameters(parameters, [], ["force"]);
       return json(200, await server.setTime({ force: parameters.has("force") }));
+    }),
+    "/api/skipped": route("GET", async () =>
+      json(200, { calls: server.skippedCalls().map((call) => skippedCallJson(call, server.inspect())) }),
+    ),
+    "/api/clear-skipped": route("POST", async (parameters) => {
+      checkParameters(parameters, ["up-to"], []);
+      const upTo = parameters.get("up-to") ?? "";
+      if (!/^\d{1,15}$/.test(upTo)) throw new InvalidArgumentError("up-to must be the index of a log entry");
+      return json(200, await server.clearSkipped(Number(upTo)));
     }),
     "/api/move-leader": route("POST", async (parameters) => {
       checkParameters(parameters, ["to"], []);

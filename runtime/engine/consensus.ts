@@ -108,6 +108,8 @@ export interface ConsensusEngine {
    * of a restored copy. `undefined` until it is known.
    */
   readonly logId?: string | undefined;
+  /** @internal For how long the members wait for a silent leader. */
+  readonly electionTimeoutMs?: number | undefined;
   /** @internal Whether no other member can share this log, even if the option `members` names other servers. */
   readonly isSingleMember?: boolean | undefined;
   /** @internal Distinguishes a copy of the store from the original. */

@@ -70,6 +70,8 @@ const LATER_SETTINGS: readonly SettingName[] = [
   "httpJwtRequire",
   "httpLegacy",
   "stopSnapshotTimeoutMs",
+  "handlerCpuMsMax",
+  "skipCalls",
 ];
 
 /** Settings with common names: many programs have `DATA_DIR`, `LOGLEVEL` or `JWT_SECRET`. */

@@ -52,7 +52,7 @@ async function run(options: ProgramOptions, settings: Settings): Promise<Running
     stop().catch(failed);
   };
   handleSignals(safeLogger(logger), stopAtSignal, reload);
-  const { server, httpAddress, adminAddress } = await start().catch((error: unknown) => {
+  const { server, httpAddress, adminAddress } = await start(true).catch((error: unknown) => {
     if (!isStopping) throw error;
     return exit(0, process.stdout);
   });

@@ -256,6 +256,7 @@ const OPTIONS: OptionNames = {
   logFormatMax: "logFormatMax",
   acceptDivergence: "acceptDivergence",
   refuseEntries: "refuseEntries",
+  skipCalls: "skipCalls",
   origins: "httpOrigins",
   legacy: "httpLegacy",
 };

@@ -70,7 +70,8 @@ export async function startService(options: StartServiceOptions): Promise<Starte
 
 /** A service that listens for HTTP and probes, and whose server has not begun to load. It can be stopped at any time. */
 export interface PreparedService extends Pick<StartedService, "logger" | "reload" | "stop"> {
-  start(): Promise<StartedService>;
+  /** `ownsProcess`: whether the server may kill the process if a handler does not end. */
+  start(ownsProcess?: boolean): Promise<StartedService>;
 }
 
 /** Does everything that comes before the server loads. Nothing is left running if it rejects. `isDev`: under `hawser dev`. */
@@ -130,7 +131,8 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
       void server.reviewCallers();
     };
     const controls = { logger, stop, reload };
-    const start = async (): Promise<StartedService> => {
+    const start = async (ownsProcess = false): Promise<StartedService> => {
+      server.setWatchdogHost({ ownsProcess, logsAtOnce: options.logger === undefined });
       const [member, adminAddress] = [membership.memberId, admin?.address];
       log.info({ member, event: "starting", adminAddress }, "the server starts");
       for (const problem of settings.warnings) log.warn({ member, event: "settingUnused" }, problem);
@@ -207,7 +209,7 @@ export function optionsFrom(settings: Settings, program: ProgramOptions): Partia
   };
   const keptMs = positive("idempotencyKeptMs");
   let { limits } = program;
-  for (const name of ["idempotencyKeysBytesMax", "stopSnapshotTimeoutMs"] as const) {
+  for (const name of ["idempotencyKeysBytesMax", "stopSnapshotTimeoutMs", "handlerCpuMsMax"] as const) {
     const value = positive(name);
     if (value !== undefined) limits = { ...limits, [name]: value };
   }
@@ -220,6 +222,7 @@ export function optionsFrom(settings: Settings, program: ProgramOptions): Partia
     logFormatMax: settings.number("logFormatMax") as OlderLogFormat | undefined,
     acceptDivergence: settings.number("acceptDivergence"),
     refuseEntries: settings.numbers("refuseEntries"),
+    skipCalls: settings.list("skipCalls") ?? program.skipCalls,
   };
 }
 

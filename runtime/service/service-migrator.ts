@@ -1,4 +1,4 @@
-import type { CallWatcher } from "../protocol/replicated/call-watcher.ts";
+import type { CallSupervisor, CallWatcher, Supervision } from "../protocol/replicated/call-watcher.ts";
 import type {
   DryRunInput,
   FirstCommand,
@@ -11,6 +11,7 @@ import type {
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "../protocol/replicated/system-port.ts";
 import { ServiceCallVersions } from "./call-versions.ts";
+import { observePlatform } from "./calls/platform.ts";
 import { Database } from "./database.ts";
 import { existsIn, type FamilyCodec } from "./definition.ts";
 import { Findings } from "./findings.ts";
@@ -70,6 +71,11 @@ export class ServiceMigrator implements Migrator {
   watchCalls(watcher: CallWatcher): ReturnType<Migrator["watchCalls"]> {
     this.#code.functions.watchers.push(watcher);
     return this.#code.functions.all;
+  }
+
+  supervise(supervisor: CallSupervisor): Supervision {
+    this.#code.functions.supervisor = supervisor;
+    return { handlers: this.#code.functions.all, outsideHandler };
   }
 
   handlersIn(index: number): readonly string[] {
@@ -209,5 +215,14 @@ export class ServiceMigrator implements Migrator {
   /** A schema without this family has no tables, so the codec is never used. */
   get #rowCodec(): FamilyCodec {
     return this.#code.definition.codecs.row as FamilyCodec;
+  }
+}
+
+function outsideHandler<Value>(run: () => Value): Value {
+  const observer = observePlatform(undefined);
+  try {
+    return run();
+  } finally {
+    observePlatform(observer);
   }
 }

@@ -110,6 +110,12 @@ class CatalogJson implements StateJson {
     return `${JSON.stringify(job).slice(0, -1)},"piece":${pieceText}${resultText}}`;
   }
 
+  frameText(family: ServiceFamily, frame: Uint8Array): string {
+    const codec = this.#definition.codecs[family];
+    if (codec === undefined) throw new InvalidArgumentError(`the schema has no messages of the family ${family}`);
+    return plainJson(codec.decode(frame).message);
+  }
+
   timerText(timer: TimerSummary): string {
     return plainJson(timer);
   }
@@ -181,13 +187,14 @@ function partOf(field: KeyField, json: unknown, owner: string): unknown {
 }
 
 /**
- * Returns the JSON of a value that has only the types of keys. `toJSON` of a Buffer runs before the replacer, so the
+ * Returns the JSON of a value without its schema. `toJSON` of a Buffer runs before the replacer, so the
  * replacer reads the original value from the holder object.
  */
 function plainJson(value: unknown): string {
   return JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, item: unknown) {
     const own = this[name];
-    return isBytes(own) ? hexText(own) : typeof item === "bigint" ? String(item) : item;
+    if (isBytes(own)) return hexText(own);
+    return typeof item === "bigint" || (typeof item === "number" && !Number.isFinite(item)) ? String(item) : item;
   });
 }
 

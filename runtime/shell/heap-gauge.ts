@@ -56,12 +56,17 @@ export function isHeapTight(spareBytes: number): boolean {
   return spareBytes > limitBytes / 32 && heapUsedBytes() > limitBytes * 0.7;
 }
 
+/** The size of what counts against `heapLimitBytes`, with its garbage. */
+export function oldGenerationBytes(): number {
+  const spaces = getHeapSpaceStatistics().filter(({ space_name }) => !space_name.startsWith("new_"));
+  return spaces.reduce((sum, space) => sum + space.space_used_size, 0);
+}
+
 /** The last full collection since the first call. Between collections, live objects cannot be told from garbage. */
 export function lastCollection(): Collection | undefined {
   registry ??= awaitCollection(
     new FinalizationRegistry(() => {
-      const spaces = getHeapSpaceStatistics().filter(({ space_name }) => !space_name.startsWith("new_"));
-      last = { liveBytes: spaces.reduce((sum, space) => sum + space.space_used_size, 0) };
+      last = { liveBytes: oldGenerationBytes() };
       if (registry !== undefined) awaitCollection(registry);
     }),
   );

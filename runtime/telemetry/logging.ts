@@ -364,6 +364,16 @@ const serverLines: Lines<ServerReport> = {
     isFrequent: true,
     source: ({ handler }) => handler,
   },
+  handlerStuck: {
+    level: "error",
+    message: ({ handler, advice }) => `${handler} does not end. ${advice}`,
+    fields: ({ handler, index, at, cpuMs, skipCalls }) => ({ handler, index, at, cpuMs, skipCalls }),
+  },
+  callSkipped: {
+    level: "warn",
+    message: "a call was skipped because its handler did not end: hawser skipped shows it",
+    fields: ({ handler, index }) => ({ handler, index }),
+  },
   handlerWarning: {
     level: "warn",
     message: ({ problem }) => problem,

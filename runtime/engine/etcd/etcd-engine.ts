@@ -248,6 +248,10 @@ export class EtcdEngine implements ConsensusEngine {
     });
   }
 
+  get electionTimeoutMs(): number {
+    return this.#options.electionTimeoutMs;
+  }
+
   expectPause(forMs: number): void {
     this.#step({ type: "pauseExpected", forMs });
   }

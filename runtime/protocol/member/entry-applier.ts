@@ -34,6 +34,8 @@ export class EntryApplier {
     }
     changes.applied(entry, effects, isPast);
     if (refuseEntries?.includes(entry.index)) this.#refused(entry.index, effects);
+    if (entry.skips !== undefined) this.#skipped(entry.index);
+    if (entry.service?.some(({ type }) => type === "ClearSkipped")) this.#cleared();
     // An entry that only fires deadlines leaves its outcome check to the next entry, so that a deadline costs one entry
     // and not two.
     if (!isWake(entry)) this.#leadership.applied();
@@ -66,8 +68,27 @@ export class EntryApplier {
   }
 
   #refused(index: number, effects: readonly StateEffect[]): void {
+    this.#parts.member.report(entryRefused(index, effects));
+    this.#replaceBySnapshot(index);
+  }
+
+  #skipped(index: number): void {
+    const { member } = this.#parts;
+    for (const { call } of member.replicated.skipped.stored) {
+      if (call.index === index) member.report({ type: "callSkipped", handler: call.handler, index });
+    }
+    this.#replaceBySnapshot(index);
+  }
+
+  /** Removes the skipped calls from this member's note and own snapshot, which an older hawser cannot read with them. */
+  #cleared(): void {
+    const { member, notes, snapshots } = this.#parts;
+    if (member.phase === "serving") notes.post();
+    if (member.options.engine.savesOnEveryMember === true) snapshots.request();
+  }
+
+  #replaceBySnapshot(index: number): void {
     const { member, snapshots } = this.#parts;
-    member.report(entryRefused(index, effects));
     this.#leadership.refusedIndex = index;
     if (member.phase !== "starting" || member.options.engine.savesOnEveryMember === true) snapshots.request();
   }

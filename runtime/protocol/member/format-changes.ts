@@ -62,10 +62,18 @@ export function formatUpgrade(
 /** Why the log cannot go back to this format; `undefined` if it can. */
 export function rollbackRefusal(member: MemberContext, format: LogFormat, notes: Notes): EngineError | undefined {
   const losesFormat3 = format < 3 && member.replicated.service.format >= 3;
-  const problem = pauseProblem(member, format) ?? (losesFormat3 ? rollbackProblem(member, notes) : undefined);
+  const problem =
+    skipProblem(member, format) ??
+    pauseProblem(member, format) ??
+    (losesFormat3 ? rollbackProblem(member, notes) : undefined);
   if (problem === undefined) return undefined;
   const text = `the log cannot go back to format ${format}, because ${problem}. Until then no member can lead with LOG_FORMAT_MAX=${format}`;
   return new EngineError("ERR_STATE_MACHINE_VERSION", text);
+}
+
+function skipProblem({ replicated }: MemberContext, format: LogFormat): string | undefined {
+  if (format > 3 || replicated.skipped.stored.length === 0) return undefined;
+  return "it has skipped calls: run hawser skipped URL --clear while the service runs without LOG_FORMAT_MAX";
 }
 
 function pauseProblem({ replicated }: MemberContext, format: LogFormat): string | undefined {

@@ -37,7 +37,7 @@ interface Term {
  * that repair diverged members, and upgrades the log format when all members support it.
  */
 export class Leadership {
-  /** The last entry that the option `refuseEntries` has hidden from the state machine, or 0. */
+  /** The last entry that the option `refuseEntries` has hidden from the state machine, or that has skipped a call; or 0. */
   refusedIndex = 0;
   readonly #parts: LeadingParts;
   readonly #member: MemberContext;
@@ -182,6 +182,11 @@ export class Leadership {
       else if (service.format === 1 && member.options.logFormatMax > 1 && !this.#isNewStore) this.#leaveFormat1();
       // A failure can be ignored here, because it is reported and the next snapshot will have the layouts.
       yield* outcomeOf(this.#parts.layouts.prepare());
+    }
+    // The other members must be able to learn of a skipped call before its caller does.
+    if (this.refusedIndex > 0 && member.replicated.skipped.stored.length > 0) {
+      notes.post();
+      yield* notes.posted();
     }
     // Without a snapshot the refused commands would be applied at a start without the option. A failure is reported.
     if (this.refusedIndex > 0) yield* outcomeOf(snapshots.save(this.refusedIndex));

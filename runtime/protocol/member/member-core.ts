@@ -3,6 +3,7 @@ import type { ServerEvent } from "../server/server-events.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
 import { AdminCommands } from "./admin-commands.ts";
 import { type StoppingParts, shutDownCleanly } from "./clean-shutdown.ts";
+import { clearSkipped } from "./clear-skipped.ts";
 import { UnavailableError } from "./engine-errors.ts";
 import { EntryApplier } from "./entry-applier.ts";
 import { EntryGuard } from "./entry-guard.ts";
@@ -265,6 +266,8 @@ export class MemberCore {
         return yield* this.#backup(call.copyId);
       case "confirm":
         return yield* this.#confirm();
+      case "clearSkipped":
+        return { cleared: yield* clearSkipped(this.#parts, call.upToIndex) };
       case "retire":
         return yield* this.#retire();
       case "moveLeadership":

@@ -142,6 +142,7 @@ export type MemberCall =
   | { readonly type: "backup"; readonly copyId: number }
   /** Succeeds if the member still leads. A log in format 2 has an identity afterwards. */
   | { readonly type: "confirm" }
+  | { readonly type: "clearSkipped"; readonly upToIndex: number }
   | { readonly type: "retire" }
   /** `from` is this member. */
   | {
@@ -172,6 +173,7 @@ export interface Answers {
   readonly tryVersion: Upgraded;
   readonly order: AdminCommandDone;
   readonly backup: { readonly index: number };
+  readonly clearSkipped: { readonly cleared: number };
   readonly confirm: undefined;
   readonly moveLeadership: { readonly leader: MemberId };
   readonly retire: { readonly index: number };

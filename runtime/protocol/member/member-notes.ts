@@ -65,7 +65,10 @@ export class MemberNotes {
     // A member of 0.2.0 reads only format 2, but never runs beside code that needs format 3.
     const formatMin = replicated.jobPort?.optionOfFormat3 === undefined ? undefined : 3;
     const fields = { index, isStopped, formatMin, ...this.abilities, ...this.#problem };
-    const note = encodeStoreMessage({ type: "MemberNote", ...fields }, formatMin ?? 2);
+    // A member that has diverged may have skipped a call that was answered.
+    const skipped = this.#problem.divergedIndex === undefined ? replicated.skipped.stored : [];
+    const skips = skipped.length > 0 ? skipped.map(({ call }) => call) : undefined;
+    const note = encodeStoreMessage({ type: "MemberNote", ...fields, skips }, skips ? 4 : (formatMin ?? 2));
     this.#lastWrite = procedures.start(this.#write(note, this.#lastWrite));
   }
 

@@ -48,3 +48,27 @@ export interface CallWatcher {
   settled?(handler: HandlerName, outcome: CallOutcome): void;
   warned?(handler: HandlerName, warning: HandlerWarning): void;
 }
+
+/** Makes the calls of a service's handlers, so that it can end one that does not end by itself. */
+export interface CallSupervisor {
+  run(call: SupervisedCall): unknown;
+}
+
+export interface SupervisedCall {
+  readonly handler: HandlerName;
+  /** `undefined` outside of the log. */
+  readonly logged: ApplyContext | undefined;
+  readonly isStrict: boolean;
+  readonly isDryRun: boolean;
+  /** The function, its `this`, and its arguments. */
+  readonly run: CallableFunction;
+  readonly holder: unknown;
+  readonly args: readonly unknown[];
+}
+
+/** What a service gives its supervisor. */
+export interface Supervision {
+  readonly handlers: readonly HandlerName[];
+  /** Runs code in the middle of a call without the rules for handlers, so that it has the real clock and randomness. */
+  outsideHandler<Value>(run: () => Value): Value;
+}

@@ -11,16 +11,19 @@ export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
   const needsFormat3 =
     format < 3 && (entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3));
   // Only a strict version has seeds, and every member that can run one reads format 4.
-  const frameVersion = laterFormat(needsFormat3 ? 3 : format, entry.seed === undefined ? 1 : 4);
+  const needsFormat4 = entry.seed !== undefined || entry.service?.some(({ type }) => type === "ClearSkipped");
+  const frameVersion = laterFormat(needsFormat3 ? 3 : format, needsFormat4 ? 4 : 1);
   // An earlier format cannot name the format that an upgrade switches to.
   const change = entry.service?.findLast((record) => record.type === "Format");
   return encodeLogMessage(entry, change ? laterFormat(frameVersion, change.format as LogFormat) : frameVersion);
 }
 
-/** Encodes a chunk of a snapshot. Like an entry, a chunk is written in format 3 only if its content needs that format. */
+/** Encodes a chunk of a snapshot. Like an entry, a chunk is written in a later format only if its content needs that format. */
 export function encodeChunk(records: readonly SnapshotRecord[], format: LogFormat): Uint8Array {
   const needsFormat3 = format < 3 && records.some(isSnapshotRecordOfFormat3);
-  return encodeSnapshotMessage({ type: "SnapshotChunk", records }, needsFormat3 ? 3 : format);
+  const needsFormat4 = records.some(({ type }) => type === "SkippedCall");
+  const frameVersion = laterFormat(needsFormat3 ? 3 : format, needsFormat4 ? 4 : 1);
+  return encodeSnapshotMessage({ type: "SnapshotChunk", records }, frameVersion);
 }
 
 /** The lowest log format that can contain a frame of this version. */

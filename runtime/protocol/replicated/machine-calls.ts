@@ -8,6 +8,7 @@ import { planOf } from "./jobs/job.ts";
 import type { WithLimits } from "./logged-limits.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
+import { SkippedCalls } from "./skipped-calls.ts";
 import { type ChangedParts, StagedChanges } from "./staged-changes.ts";
 import type { ApplyContext, CommandContext, SessionInfo, StateMachine, Timers, Work } from "./state-machine.ts";
 import type { SystemCalls, WithSystemCalls } from "./system-calls.ts";
@@ -28,6 +29,7 @@ export interface CallParts extends ChangedParts {
  * any call.
  */
 export class MachineCalls {
+  readonly skipped: SkippedCalls = new SkippedCalls();
   readonly #service: ServiceState;
   readonly #parts: CallParts;
   readonly #staged: StagedChanges;
@@ -45,6 +47,7 @@ export class MachineCalls {
     const staged = new StagedChanges(parts);
     this.#staged = staged;
     this.#system = {
+      skipped: this.skipped,
       timerAt: (name) => staged.timerAt(name),
       keepTimer: (name, atUnixMs) => staged.keepTimer(name, atUnixMs),
       hasCapacityForJob: (byteLength, capability) => staged.hasCapacityForJob(byteLength, capability),

@@ -1,4 +1,4 @@
-import type { MigrationMode } from "../../../generated/log/messages.ts";
+import type { MigrationMode, SkippedInput } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { copyOut } from "../shared/own-bytes.ts";
 import { readableError, refusalOf } from "../shared/refusal.ts";
@@ -63,24 +63,40 @@ export class MachineEvents {
       // Leave out the error's text, because `workFailed` may store the reason, and such texts differ between versions of
       // Node.
       return `workDone has failed with a ${(error as Error).constructor.name}, which the server has reported`;
+    } finally {
+      this.#storeSkipped({ workId: job.workId, job: job.payload, result });
     }
     this.#calls.commit();
     return undefined;
   }
 
   workFailed(job: Job, problem: string): void {
-    this.#notify({ event: "workFailed", workId: job.workId, capability: job.capability }, undefined, (context) =>
-      this.#machine.workFailed?.(copyOut(job.payload), problem, withJob(context, job)),
+    this.#notify(
+      { event: "workFailed", workId: job.workId, capability: job.capability },
+      undefined,
+      (context) => this.#machine.workFailed?.(copyOut(job.payload), problem, withJob(context, job)),
+      job.payload,
     );
   }
 
-  #notify(where: ErrorPlace, sessionId: SessionId | undefined, notify: (context: ApplyContext) => unknown): void {
+  #notify(
+    where: ErrorPlace,
+    sessionId: SessionId | undefined,
+    notify: (context: ApplyContext) => unknown,
+    job?: Uint8Array,
+  ): void {
     try {
       refusePromise(notify(this.#calls.beginEvent()), where.call ?? where.event ?? "");
     } catch (error) {
       this.#report(where, sessionId, readableError(error));
     }
+    this.#storeSkipped({ timer: where.timer, workId: where.workId, job, sessionId });
     this.#calls.commit();
+  }
+
+  #storeSkipped(input: SkippedInput): void {
+    const { skipped } = this.#calls;
+    if (skipped.planned !== undefined) skipped.store(input, this.#entry.atUnixMs);
   }
 
   #report(where: ErrorPlace, sessionId: SessionId | undefined, error: unknown): void {

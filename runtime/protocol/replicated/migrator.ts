@@ -1,6 +1,6 @@
 import type { MigrationMode } from "../../../generated/log/messages.ts";
 import type { ServiceSchema } from "../../../generated/protocol/messages.ts";
-import type { CallWatcher, HandlerName } from "./call-watcher.ts";
+import type { CallSupervisor, CallWatcher, HandlerName, Supervision } from "./call-watcher.ts";
 import type { KeyRecord } from "./keys/key-records.ts";
 import type { ApplyContext, Guard, StateMachine, WorkId } from "./state-machine.ts";
 import type { Inspection, MigrationStep, ScheduledState, SystemPort } from "./system-port.ts";
@@ -22,6 +22,8 @@ export interface Migrator {
   inspect(scheduled: ScheduledState): Inspection;
   /** Makes the service report each later call of a handler to the watcher. Returns all handlers that it can have. */
   watchCalls(watcher: CallWatcher): readonly HandlerName[];
+  /** Lets the supervisor make each later call of a handler. */
+  supervise(supervisor: CallSupervisor): Supervision;
   /** The paths of the handlers that one of the latest entries has called. */
   handlersIn(index: number): readonly string[];
   /** Lists the data that this code cannot read and would therefore lose. */

@@ -83,7 +83,14 @@ export class NumberedRequests {
   }
 
   /** Applies a command that was not seen before. */
-  #command(session: SessionInfo, requestId: RequestId, payload: Uint8Array, answers: RunAnswers): void {
+  #command(
+    session: SessionInfo,
+    requestId: RequestId,
+    payload: Uint8Array,
+    answers: RunAnswers,
+    key?: CommandKey,
+  ): void {
+    const { skipped } = this.#calls;
     const context = this.#calls.beginCommand(session, requestId);
     let result: unknown;
     try {
@@ -101,6 +108,9 @@ export class NumberedRequests {
         else answers.refused(requestId, error, this.#parts.machine);
       }
       return;
+    } finally {
+      if (skipped.planned !== undefined)
+        skipped.store({ command: payload, owner: session.owner ?? "", key }, context.atUnixMs);
     }
     this.#calls.commit();
     try {
@@ -118,15 +128,17 @@ export class NumberedRequests {
     session: SessionInfo,
     requestId: RequestId,
     payload: Uint8Array,
-    { name, keptFor, tenant }: CommandKey,
+    key: CommandKey,
     answers: RunAnswers,
   ): void {
+    const { name, keptFor, tenant } = key;
     const { keys, entry } = this.#parts;
     const { index, atUnixMs } = entry;
     const owner = session.owner ?? "";
     // The state machine may change the bytes, so they are read first.
     const fingerprint = keys.fingerprintOf(payload);
     const first = keys.firstAnswer(owner, name, tenant, atUnixMs);
+    const skipFault = this.#calls.skipped.faultOfKey(owner, key);
     if (first === "ambiguous") {
       this.#fail(requestId, "KeyReused", answers);
     } else if (first?.fingerprint === fingerprint) {
@@ -134,10 +146,13 @@ export class NumberedRequests {
       answers.fromKey(requestId, first.result, first.index);
     } else if (first !== undefined) {
       this.#otherBytes(requestId, payload, first, answers);
+    } else if (skipFault !== undefined) {
+      this.#digest.refusal();
+      answers.refused(requestId, skipFault, this.#parts.machine);
     } else if (!keys.freeCapacity(owner, atUnixMs, tenant)) {
       this.#fail(requestId, "KeysFull", answers);
     } else {
-      this.#command(session, requestId, payload, answers);
+      this.#command(session, requestId, payload, answers, key);
       const answer = answers.kept.at(-1);
       if (answer?.requestId !== requestId || answer.refusal !== undefined) return;
       const expiresAt = Math.min(atUnixMs + keptFor, Number.MAX_SAFE_INTEGER);

@@ -1,4 +1,5 @@
 import type {
+  CallPosition,
   EndReason,
   JobDecisions,
   LogRecord,
@@ -38,6 +39,7 @@ import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
 import { type CachedResponse, reasonBeside } from "./response-cache.ts";
 import { ServiceState } from "./service-state.ts";
 import { Session } from "./session.ts";
+import type { SkippedCalls } from "./skipped-calls.ts";
 import type { RunningAttempt, StateEffect } from "./state-effect.ts";
 import type { ApplyContext, Guard, QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
 import { StateView } from "./state-view.ts";
@@ -286,6 +288,7 @@ export class ReplicatedState {
     const { service } = this;
     const isFirst = this.#entry.index === 0;
     this.#begin(entry);
+    this.#calls.skipped.planned = entry.skips;
     if (entry.service !== undefined) {
       for (const record of entry.service) this.#applyService(record, isFirst);
       this.#dispatch();
@@ -312,6 +315,11 @@ export class ReplicatedState {
   query(query: Uint8Array, context?: QueryContext): Uint8Array {
     const machine = this.#stateMachine;
     return copyIn(checkedResult(context === undefined ? machine.query(query) : machine.query(query, context)));
+  }
+
+  /** @internal */
+  get skipped(): SkippedCalls {
+    return this.#calls.skipped;
   }
 
   /** @internal The idempotency keys, for a leader to read. */
@@ -377,7 +385,13 @@ export class ReplicatedState {
     const view = new StateView(
       this.service.snapshot(this.#newestUnixMs),
       this.#sessions.values(),
-      [identity ? [identityRoute(identity)] : [], [...this.#work.snapshot()], this.#timers.view(), this.#keys.view()],
+      [
+        identity ? [identityRoute(identity)] : [],
+        [...this.#work.snapshot()],
+        this.#timers.view(),
+        this.#keys.view(),
+        this.skipped.stored,
+      ],
       this.#viewClosed,
     );
     this.#views.add(view);
@@ -402,6 +416,7 @@ export class ReplicatedState {
     this.#sessions.clear();
     this.#timers.clear();
     this.#keys.clear();
+    this.skipped.clear(Number.POSITIVE_INFINITY);
     this.#entry.index = appliedIndex;
     this.#newestUnixMs = 0;
     this.service.restore(undefined);
@@ -434,6 +449,8 @@ export class ReplicatedState {
         this.#timers.set(record.name, record.at);
       } else if (record.type === "Key") {
         this.#keys.add(record);
+      } else if (record.type === "SkippedCall") {
+        this.skipped.add(record);
       } else if (record.type !== "Start" && record.type !== "State" && record.type !== "End") {
         const storeId = storeIdIn(record);
         if (storeId === undefined) work.add(record);
@@ -538,6 +555,9 @@ export class ReplicatedState {
       case "ResumeJobs":
         this.#work.unpause(record.capabilities);
         return;
+      case "ClearSkipped":
+        this.skipped.clear(record.upToIndex);
+        return;
       case "Retire":
         service.isRetired = true;
         return;
@@ -624,6 +644,7 @@ export class ReplicatedState {
         this.#digest.refusal();
         this.lastAdminCommand = { index, error: readableError(error) };
       }
+      this.skipped.store({}, this.#entry.atUnixMs);
     }
   }
 
@@ -694,6 +715,8 @@ export interface AppliedEntry {
   /** The random number of the leadership that proposed the entry. */
   readonly epoch?: number | undefined;
   readonly decisions?: JobDecisions | undefined;
+  /** @internal */
+  readonly skips?: readonly CallPosition[] | undefined;
   /** The secret from which `context.random` is derived. */
   readonly seed?: Uint8Array | undefined;
 }

@@ -1,6 +1,7 @@
 import type { MigrationMode, WorkPolicy } from "../../../generated/log/messages.ts";
 import { ownError } from "../shared/own-errors.ts";
 import type { Job } from "./jobs/job.ts";
+import type { SkippedCalls } from "./skipped-calls.ts";
 import type { ApplyContext, WorkId } from "./state-machine.ts";
 import type { StateMachineReport } from "./state-machine-report.ts";
 
@@ -9,6 +10,7 @@ import type { StateMachineReport } from "./state-machine-report.ts";
  * it has returned. No limit applies to them, because recording a failure must not fail.
  */
 export interface SystemCalls {
+  readonly skipped: Pick<SkippedCalls, "planned" | "faultOf" | "wasSkipped">;
   /** When a timer fires; `undefined` if there is no such timer. */
   timerAt(name: string): number | undefined;
   keepTimer(name: string, atUnixMs: number): void;

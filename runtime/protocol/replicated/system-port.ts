@@ -199,6 +199,8 @@ export interface StateJson {
   readonly shapes: JsonShapes;
   /** Whether the schema has `strict`. */
   readonly isStrict?: boolean;
+  /** Throws `WireError` if this code cannot read the frame. */
+  frameText(family: "command" | "work" | "workResult", frame: Uint8Array): string;
   rowText(table: string, row: object, options?: { readonly hasIsoTimes: boolean }): string;
   /** `version` is the value of `VERSION_PROPERTY`, if the text has it. */
   readRow(table: string, text: string): { readonly row: object; readonly version: RowPut["version"] };

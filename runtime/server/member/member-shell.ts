@@ -55,6 +55,8 @@ import { WorkerMonitor } from "../monitoring/worker-monitor.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import { restoreSnapshot } from "../snapshots/snapshot.ts";
 import { SnapshotReader, type Store } from "../snapshots/snapshot-reader.ts";
+import { HandlerWatchdog } from "../watchdog/handler-watchdog.ts";
+import { SkipPlan } from "../watchdog/skip-plan.ts";
 import { newSeed } from "./entry-seeds.ts";
 import { FrameEncoder } from "./frame-encoder.ts";
 import { GatewayAccess } from "./gateway-listener.ts";
@@ -76,6 +78,7 @@ export class MemberShell {
   readonly workers: WorkerMonitor;
   readonly loading: LoadProgressMonitor;
   readonly shipper: Shipper | undefined;
+  readonly watchdog: HandlerWatchdog | undefined;
   readonly commitProblems: CommitProblems = new CommitProblems();
   keyRefusedAtUnixMs: number | undefined;
   readonly traffic: Traffic = new Traffic();
@@ -101,6 +104,10 @@ export class MemberShell {
   readonly #copies = new Map<number, Store>();
   readonly #gated: GatedConnections;
   readonly #sendBacklogs: SendBacklogs;
+  readonly #skipPlan: SkipPlan;
+  /** Whether the notes of the other members, with the calls that they have skipped, have yet to be read. */
+  #lacksSkips: boolean;
+  #entryEpoch: number | undefined;
   #lastId = 0;
   /** The engine's index of the last entry or snapshot that it has delivered. */
   #deliveredIndex = 0;
@@ -148,6 +155,9 @@ export class MemberShell {
     this.#heap = new HeapMonitor(replicated, stateMachine, options.limits.endpoint, options.onReport);
     this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, options.onReport);
     const service = migratorOf(stateMachine);
+    this.#skipPlan = new SkipPlan(options.skips, service && options.engine.home?.directory);
+    this.#lacksSkips = service !== undefined && options.engine.notes !== undefined;
+    this.watchdog = this.#newWatchdog();
     this.capacity = new CapacityMonitor(replicated, service, this.#heap.budget);
     this.workers = new WorkerMonitor(replicated, service && jobTypes(stateMachine));
     this.loading = new LoadProgressMonitor(options.onReport);
@@ -171,6 +181,17 @@ export class MemberShell {
       });
     const received = () => this.traffic.receivedFrames;
     this.#alarm = new Alarm((asOf) => this.step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
+  }
+
+  #newWatchdog(): HandlerWatchdog | undefined {
+    const service = migratorOf(this.#state.stateMachine);
+    if (service === undefined) return undefined;
+    return new HandlerWatchdog(service, {
+      options: this.#options,
+      plan: this.#skipPlan,
+      isReplaying: () => this.core.phase === "starting",
+      epoch: () => this.#entryEpoch,
+    });
   }
 
   #newCore(): MemberCore {
@@ -424,6 +445,7 @@ export class MemberShell {
       onEntry: (entry) => this.#apply(entry),
       onSnapshot: (snapshot) => this.#restore(snapshot),
       onLeadership: (role) => {
+        if (role.role === "leader") this.#tookOver();
         this.commitProblems.clear();
         this.step({ type: "role", role });
         this.#updateShipper();
@@ -449,17 +471,33 @@ export class MemberShell {
     };
   }
 
+  #tookOver(): void {
+    if (this.#options.engine.isSingleMember) this.watchdog?.tookOver(this.#skipPlan.settle());
+    else if (this.#state.replicated.appliedIndex > 0) this.watchdog?.tookOver("unknown");
+  }
+
+  /** Without the notes a member gets stuck where the others have skipped, and says so. That is no reason to refuse each start. */
+  async #learnSkips(): Promise<void> {
+    this.#lacksSkips = false;
+    const notes = await this.#options.engine.notes?.read().catch(() => undefined);
+    if (notes !== undefined) this.#skipPlan.learn(readNotes(notes));
+  }
+
   /** If this returns a promise, the next entry waits for it. */
   #apply(stored: Entry): void | Promise<void> {
     if (this.#reader.reading !== undefined) return this.#reader.reading.then(() => this.#apply(stored));
+    if (this.#lacksSkips && this.core.phase === "starting") return this.#learnSkips().then(() => this.#apply(stored));
     checkDelivery(stored, this.#deliveredIndex);
     this.#deliveredIndex = stored.index;
     if (isEmptyEntry(stored)) {
       this.#emptyIndex = stored.index;
       return;
     }
-    const ship = this.shipper?.applying(stored.payload);
-    const entry = readLogEntry(stored, this.core.indexBase);
+    const { indexBase } = this.core;
+    const amended = this.#skipPlan.amend(stored, indexBase + stored.index);
+    const ship = this.shipper?.applying(amended.payload);
+    const entry = readLogEntry(amended, indexBase);
+    this.#entryEpoch = entry.epoch;
     const tracing = this.#telemetry?.tracing;
     tracing?.applying(entry.index, entry.records);
     if (this.core.phase === "starting") {
@@ -577,6 +615,7 @@ export class MemberShell {
     if (report.type === "overloaded" && report.limit === keysLimit) this.keyRefusedAtUnixMs = Date.now();
     if (report.type === "requestRefused" && report.limit !== undefined && this.core.phase === "serving")
       this.capacity.refused(report.limit);
+    if (report.type === "diverged") this.#skipPlan.diverged(report.index);
     if (report.type === "workUnreadable") this.workers.foundUnreadable(report.capability, report.workId);
     if (report.type === "attemptFailed") this.monitor.attemptFailed(report, Date.now());
     this.#options.onReport(report);

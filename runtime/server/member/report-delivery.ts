@@ -64,6 +64,8 @@ function problemOf(report: ServerReport): string | undefined {
       return `a snapshot could not be stored, and the log grows: ${textOfThrown(report.error)}`;
     case "stateMachineError":
       return `the state machine has a bug${subjectOf(report)}: ${loggedText(textOfThrown(report.error))}${report.isKept ? ` (${keptAdvice(report)})` : ""}`;
+    case "callSkipped":
+      return `${report.handler} did not end in entry ${report.index}, so that call was skipped`;
     case "diverged":
       return `the state machine diverges at entry ${report.index}: clients got other outcomes`;
     case "memberDiverged":

@@ -29,6 +29,8 @@ export interface ProblemFacts extends ServerStatus {
   readonly queuedJobs?: number | undefined;
   readonly failedJobs?: number | undefined;
   readonly failedTimers?: number | undefined;
+  /** The handler of each skipped call. */
+  readonly skippedHandlers?: readonly string[];
   readonly hasSnapshotFailed?: boolean;
   readonly lacksCopies?: boolean | undefined;
   readonly certificateWarnings?: readonly string[] | undefined;
@@ -127,6 +129,7 @@ const RULES: readonly Rule[] = [
     code: "failures",
     find: ({ failedTimers }) => failures("timer", failedTimers),
   },
+  { name: "calls_skipped", ...OF_SERVICE, code: "failures", find: skipProblem },
   {
     name: "migration_stalls",
     ...OF_SERVICE,
@@ -195,6 +198,12 @@ function strandedText({ jobType, cause }: StrandedJobs): string {
 function failures(noun: "job" | "timer", count = 0): string | undefined {
   if (count === 0) return undefined;
   return `${count === 1 ? `1 ${noun} has` : `${count} ${noun}s have`} failed. hawser ${noun}s --failed shows why`;
+}
+
+function skipProblem({ skippedHandlers: handlers = [] }: ProblemFacts): string | undefined {
+  if (handlers.length === 0) return undefined;
+  const calls = handlers.length === 1 ? "1 call was" : `${handlers.length} calls were`;
+  return `${calls} skipped, because ${[...new Set(handlers)].join(", ")} did not end. hawser skipped shows and clears them`;
 }
 
 function backupProblem({ continuousBackup: backup }: ProblemFacts): string | undefined {

@@ -82,6 +82,10 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.isSingleMember;
   }
 
+  get electionTimeoutMs(): number | undefined {
+    return this.#engine.electionTimeoutMs;
+  }
+
   get logId(): string | undefined {
     return this.#engine.logId;
   }

@@ -259,6 +259,11 @@ function weight(record: SnapshotRecord): number {
     case "JobRate":
     case "PausedJobs":
       return RECORD_BYTES + record.capability.length;
+    case "SkippedCall": {
+      const { command, job, result, timer, owner, key } = record.input;
+      const texts = [record.call.handler, timer, owner, key?.name, key?.tenant].join("");
+      return RECORD_BYTES + 3 * texts.length + (command?.length ?? 0) + (job?.length ?? 0) + (result?.length ?? 0);
+    }
     case "State":
       return RECORD_BYTES + record.chunk.length;
     case "Service":

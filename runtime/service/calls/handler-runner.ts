@@ -1,6 +1,7 @@
 import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import type { CallOutcome, HandlerKind } from "../../protocol/replicated/call-watcher.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import type { Database } from "../database.ts";
 import { Allowance } from "./budget.ts";
 import type { Handler, HandlerTable } from "./handler-table.ts";
@@ -35,7 +36,7 @@ export class HandlerRunner {
     if (typeof run !== "function") return undefined;
 
     const database = this.#database;
-    const { watchers, warnings, recent } = this.#table;
+    const { watchers, warnings, recent, supervisor } = this.#table;
     const isStrict = (context?.version ?? this.version) >= this.#strictSince;
     const call = new RunningCall(handler, context, isStrict, this.#allowanceOf(handler), warnings);
     const logged = database.dryRunMemory === undefined ? context : undefined;
@@ -47,7 +48,13 @@ export class HandlerRunner {
     database.meter = call;
     call.outer = observePlatform(call);
     try {
-      const result: unknown = Reflect.apply(run, holder, args);
+      const skipped = (logged as Partial<WithSystemCalls> | undefined)?.system?.skipped;
+      if (logged !== undefined && skipped?.planned !== undefined) call.fault = skipped.faultOf(logged.id, handler.path);
+      if (call.fault !== undefined) throw call.fault;
+      const result: unknown =
+        supervisor === undefined
+          ? Reflect.apply(run, holder, args)
+          : supervisor.run({ handler, logged, isStrict, isDryRun: logged !== context, run, holder, args });
       refusePromise(result, NOUNS[handler.kind] ?? "a handler");
       if (call.fault !== undefined) throw call.fault;
       hasThrown = false;

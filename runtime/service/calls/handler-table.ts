@@ -1,4 +1,10 @@
-import type { CallWatcher, HandlerKind, HandlerName, TableUse } from "../../protocol/replicated/call-watcher.ts";
+import type {
+  CallSupervisor,
+  CallWatcher,
+  HandlerKind,
+  HandlerName,
+  TableUse,
+} from "../../protocol/replicated/call-watcher.ts";
 import { checkKeys } from "../../shell/check-options.ts";
 import type { ServiceDefinition } from "../definition.ts";
 import { type Budget, completeBudget, DEFAULT_BUDGET } from "./budget.ts";
@@ -21,6 +27,7 @@ type ByName = ReadonlyMap<string, Handler>;
 
 /** Names every function that a service's own code can have, and gives each its budget. */
 export class HandlerTable {
+  supervisor: CallSupervisor | undefined;
   readonly all: Handler[] = [];
   readonly watchers: CallWatcher[] = [];
   readonly warnings: HandlerWarnings = new HandlerWarnings(this.watchers);

@@ -64,8 +64,10 @@ export class Failures {
     const longestMs = isLockedTable(error) ? CLOSED_PAUSE_MAX_MS : PAUSE_MAX_MS;
     const grownMs = backoffMs(throws - 1, FIRST_PAUSE_MS, longestMs);
     const pauseMs = Math.max(grownMs, Math.floor(failedCount / TRIES_PER_MS));
-    // An operator refuses an entry because its handler crashes the process, which a retry would do too.
-    systemCallsOf(context).keepTimer(name, this.#isRefused(context) ? NEVER : context.atUnixMs + pauseMs);
+    const system = systemCallsOf(context);
+    // A handler is refused or skipped because it stops the process, which a retry would do too.
+    const awaitsOperator = this.#isRefused(context) || system.skipped.wasSkipped(context.id);
+    system.keepTimer(name, awaitsOperator ? NEVER : context.atUnixMs + pauseMs);
     problems.delete(name);
     if (problems.stored.bytes >= PROBLEM_BYTES_MAX) return;
     const text = shortened(textOfThrown(error));

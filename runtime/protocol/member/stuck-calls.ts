@@ -1,0 +1,96 @@
+/**
+ * Decides what happens to a call of a handler that does not end.
+ *
+ * A call outside of the log changes nothing, so it can be interrupted, and then only that call fails. A call of an entry may
+ * be halfway through a write. Only a restart repairs that, and the next process skips the call.
+ *
+ * Time that the whole process stands still never counts, so a pause is not taken for a loop.
+ */
+
+/** What is known about a call that is still running. */
+export interface CallFacts {
+  readonly cpuMs: number;
+  /** For how long the watching thread has been able to run meanwhile. */
+  readonly awakeMs: number;
+  /** The part of the free heap that the call has taken, from 0 to 1. */
+  readonly heapShare: number;
+  readonly isNamed: boolean;
+  readonly isInterruptible: boolean;
+  /** Whether the process may exit because of this call. */
+  readonly mayExit: boolean;
+  readonly cpuMsMax: number;
+  /** After this time the other members would replace this one as their leader. */
+  readonly electionTimeoutMs: number | undefined;
+}
+
+export type Verdict =
+  | { readonly type: "wait" | "name" | "exit" }
+  | { readonly type: "interrupt"; readonly problem: string };
+
+export function verdictOn(facts: CallFacts): Verdict {
+  const { cpuMs, cpuMsMax, awakeMs, heapShare } = facts;
+  const problem = facts.isInterruptible ? reasonToInterrupt(facts) : undefined;
+  if (problem !== undefined) return { type: "interrupt", problem };
+  if (facts.isNamed) return { type: facts.mayExit && cpuMs >= cpuMsMax ? "exit" : "wait" };
+  // A loop that allocates would abort the process before its time is up.
+  const isStuck =
+    cpuMs >= Math.min(NAMED_AFTER_CPU_MS, cpuMsMax) || awakeMs >= NAMED_AFTER_MS || heapShare >= NAMED_HEAP_SHARE;
+  return { type: isStuck ? "name" : "wait" };
+}
+
+function reasonToInterrupt({ cpuMs, cpuMsMax, awakeMs, heapShare, electionTimeoutMs }: CallFacts): string | undefined {
+  if (cpuMs >= cpuMsMax)
+    return `did not end within ${cpuMsMax} ms of processor time: fix it, or raise HANDLER_CPU_MS_MAX`;
+  if (electionTimeoutMs !== undefined && awakeMs >= ELECTION_SHARE * electionTimeoutMs)
+    return `did not end in time for the election timeout of ${electionTimeoutMs} ms: fix it, or raise ELECTION_TIMEOUT_MS`;
+  if (heapShare >= INTERRUPTED_HEAP_SHARE) return "did not end before it had taken most of the free heap";
+  return undefined;
+}
+
+/**
+ * Chooses the calls outside of the log that can be interrupted. That costs about as much as a short query, so a busy
+ * handler is only sampled until there is a reason to suspect it.
+ */
+export class InterruptionPolicy {
+  readonly #suspects = new Set<string>();
+  readonly #samples = new Map<string, { since: number; count: number }>();
+  /** Until then, clients may resend the query that has stopped the last leader. */
+  #resendsUntil = Number.NEGATIVE_INFINITY;
+  #suspectsAll = false;
+
+  /** `suspects`: the handlers that the last leader was stuck in, or `unknown` if that may have been another member. */
+  tookOver(suspects: readonly string[] | "unknown", now: number): void {
+    this.#resendsUntil = now + RESENDS_MS;
+    this.#suspectsAll = suspects === "unknown";
+    if (suspects !== "unknown") for (const handler of suspects) this.suspect(handler);
+  }
+
+  suspect(handler: string): void {
+    this.#suspects.add(handler);
+  }
+
+  /** Without `strict` a long call may be correct, so it is interrupted only where it would repeat an outage. */
+  covers(handler: string, isStrict: boolean, now: number): boolean {
+    if (now < this.#resendsUntil && (this.#suspectsAll || this.#suspects.has(handler))) return true;
+    if (!isStrict) return false;
+    const sample = this.#samples.get(handler);
+    if (sample === undefined || now >= sample.since + 1_000) {
+      this.#samples.set(handler, { since: now, count: 1 });
+      return true;
+    }
+    sample.count += 1;
+    return sample.count <= SAMPLES_PER_SECOND || this.#suspects.has(handler);
+  }
+}
+
+/** When a call is named although it hardly uses the processor. */
+export const NAMED_AFTER_MS = 5_000;
+const NAMED_AFTER_CPU_MS = 2_000;
+const NAMED_HEAP_SHARE = 0.25;
+/** Garbage does not reach this, because V8 collects it before half of the free heap is taken. */
+const INTERRUPTED_HEAP_SHARE = 0.6;
+/** The last heartbeat may have been sent a fifth of the timeout before the call began. */
+const ELECTION_SHARE = 0.7;
+const RESENDS_MS = 60_000;
+/** These take less than a hundredth of a processor. */
+const SAMPLES_PER_SECOND = 500;

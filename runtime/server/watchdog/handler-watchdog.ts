@@ -1,0 +1,182 @@
+import { writeSync } from "node:fs";
+import { InterruptionPolicy, type Verdict, verdictOn } from "../../protocol/member/stuck-calls.ts";
+import type { CallSupervisor, SupervisedCall, Supervision } from "../../protocol/replicated/call-watcher.ts";
+import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
+import type { Migrator } from "../../protocol/replicated/migrator.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { heapLimitBytes, oldGenerationBytes } from "../../shell/heap-gauge.ts";
+import { placeOf } from "../../telemetry/error-location.ts";
+import type { CheckedServerOptions } from "../options.ts";
+import type { CallMark } from "./call-marks.ts";
+import type { SkipPlan } from "./skip-plan.ts";
+import { type CallCheck, watchdogThread } from "./watchdog-thread.ts";
+
+export interface WatchedMember {
+  readonly options: CheckedServerOptions;
+  readonly plan: SkipPlan;
+  isReplaying(): boolean;
+  /** The epoch of the entry that is being applied. Format 1 of the log has none. */
+  epoch(): number | undefined;
+}
+
+/** What the program around a server allows. */
+export interface WatchdogHost {
+  /** Only `runService` owns its process. Any other program may have work that an exit would lose. */
+  readonly ownsProcess: boolean;
+  /** Whether the logger writes without the event loop. */
+  readonly logsAtOnce: boolean;
+}
+
+/** What the checks have found out about the running call. */
+interface Findings {
+  readonly freeHeapBytes: number;
+  isNamed: boolean;
+  mark?: CallMark | undefined;
+  fault?: HandlerFault;
+}
+
+/** Watches the handlers of one server, and carries out the decisions of `verdictOn`. */
+export class HandlerWatchdog implements CallSupervisor {
+  host: WatchdogHost = { ownsProcess: false, logsAtOnce: false };
+  readonly #member: WatchedMember;
+  readonly #thread = watchdogThread();
+  readonly #policy = new InterruptionPolicy();
+  readonly #supervision: Supervision;
+  readonly #numbers: readonly number[];
+  #call: SupervisedCall | undefined;
+  #findings: Findings | undefined;
+
+  constructor(service: Migrator, member: WatchedMember) {
+    this.#member = member;
+    this.#supervision = service.supervise(this);
+    this.#numbers = this.#supervision.handlers.map(({ path }) => this.#thread.numberOf(path));
+  }
+
+  /** See `InterruptionPolicy.tookOver`. */
+  tookOver(suspects: readonly string[] | "unknown"): void {
+    this.#policy.tookOver(suspects, this.#thread.awakeMs);
+  }
+
+  run(call: SupervisedCall): unknown {
+    const thread = this.#thread;
+    const { handler, logged, run, holder, args } = call;
+    // A call within another one counts as part of it.
+    if (thread.isWatching) return Reflect.apply(run, holder, args);
+    this.#call = call;
+    thread.begin(this.#numbers[handler.number] as number, logged?.index ?? 0, this.#check);
+    try {
+      if (logged !== undefined || !this.#mayInterrupt(call)) return Reflect.apply(run, holder, args);
+      const outcome = thread.interruptibly(() => Reflect.apply(run, holder, args));
+      if (outcome === undefined) throw this.#findings?.fault;
+      return outcome.value;
+    } finally {
+      if (thread.end()) this.#forgetFindings();
+      this.#call = undefined;
+    }
+  }
+
+  #mayInterrupt({ handler, isStrict, isDryRun }: SupervisedCall): boolean {
+    return isDryRun ? isStrict : this.#policy.covers(handler.path, isStrict, this.#thread.awakeMs);
+  }
+
+  readonly #check: CallCheck = (cpuMs, awakeMs, isInterruptible) =>
+    this.#supervision.outsideHandler(() => this.#decide(cpuMs, awakeMs, isInterruptible));
+
+  #decide(cpuMs: number, awakeMs: number, isInterruptible: boolean): Verdict["type"] {
+    const call = this.#call as SupervisedCall;
+    const { engine, limits } = this.#member.options;
+    const freeHeapBytes = heapLimitBytes() - oldGenerationBytes();
+    this.#findings ??= { freeHeapBytes, isNamed: false };
+    const findings = this.#findings;
+    // Without strict, a member of a cluster interrupts only what would cost it the leadership.
+    const hasCpuLimit = call.isStrict || engine.electionTimeoutMs === undefined;
+    const verdict = verdictOn({
+      cpuMs,
+      awakeMs,
+      heapShare: 1 - freeHeapBytes / findings.freeHeapBytes,
+      isNamed: findings.isNamed,
+      isInterruptible,
+      mayExit: this.#mayExit(call, findings),
+      cpuMsMax: hasCpuLimit ? limits.member.handlerCpuMsMax : Number.POSITIVE_INFINITY,
+      // The other members expect the pause of a dry run.
+      electionTimeoutMs: call.isDryRun ? undefined : engine.electionTimeoutMs,
+    });
+    if (verdict.type === "name") this.#name(call, findings, cpuMs, isInterruptible);
+    if (verdict.type === "interrupt") {
+      findings.fault = this.#faultInHandler(`${call.handler.path} ${verdict.problem}`);
+      this.#policy.suspect(call.handler.path);
+    }
+    return verdict.type;
+  }
+
+  /** A replay that the next process would only repeat must go on, because this machine may just be slower. */
+  #mayExit({ isStrict }: SupervisedCall, { mark }: Findings): boolean {
+    return isStrict && this.host.ownsProcess && (mark !== undefined || !this.#member.isReplaying());
+  }
+
+  #name(call: SupervisedCall, findings: Findings, cpuMs: number, isInterruptible: boolean): void {
+    const { options, plan } = this.#member;
+    const { logged } = call;
+    const handler = call.handler.path;
+    const epoch = this.#member.epoch();
+    const position = logged && epoch !== undefined ? { handler, index: logged.index, id: logged.id, epoch } : undefined;
+    findings.isNamed = true;
+    findings.mark = logged === undefined ? plan.markSuspect(handler) : position && plan.markStuck(position);
+    const skipCalls = position && findings.mark === undefined ? plan.settingWith(position) : undefined;
+    const advice = isInterruptible ? "The call will fail if it goes on" : this.#advice(call, findings, skipCalls);
+    const { at } = placeOf(this.#faultInHandler("stuck"));
+    const index = logged?.index;
+    if (!this.host.logsAtOnce)
+      warnAtOnce(`${handler} does not end${index ? ` in entry ${index}` : ""}, at ${at}. ${advice}`);
+    options.onReport({ type: "handlerStuck", handler, index, at, cpuMs: Math.round(cpuMs), skipCalls, advice });
+  }
+
+  #advice(call: SupervisedCall, findings: Findings, skipCalls: string | undefined): string {
+    const { engine, limits } = this.#member.options;
+    const exit = `The process kills itself after ${limits.member.handlerCpuMsMax} ms of processor time (HANDLER_CPU_MS_MAX)`;
+    const end = this.#mayExit(call, findings) ? exit : "If it is not just slow, end the process with kill -9";
+    if (call.logged === undefined) return end;
+    if (findings.mark !== undefined) return `${end}. The next start skips this call`;
+    const setting = skipCalls === undefined ? `REFUSE_ENTRIES=${call.logged.index}` : `SKIP_CALLS=${skipCalls}`;
+    return engine.isSingleMember
+      ? `${end}. If other code has answered this call, start that code. Otherwise start once with ${setting}`
+      : `${end}. To go on without this call, kill all members that log it, and then start them with ${setting}`;
+  }
+
+  /** An error whose stack begins where the handler is now. */
+  #faultInHandler(problem: string): HandlerFault {
+    const fault = new HandlerFault(problem);
+    const { stackTraceLimit } = Error;
+    Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
+    Error.captureStackTrace(fault, this.#thread.check);
+    Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+    // The first frame is the inspector's expression.
+    fault.stack = String(fault.stack).replace(/\n\s+at .*/, "");
+    return fault;
+  }
+
+  /** The call has ended after all, and is about to be answered. No later process may skip it. */
+  #forgetFindings(): void {
+    const mark = this.#findings?.mark;
+    this.#findings = undefined;
+    try {
+      if (mark !== undefined) this.#member.plan.withdraw(mark);
+    } catch (error) {
+      if (mark?.kind !== "stuck") return;
+      // An error from here would count as the handler's, and the entry would be answered.
+      warnAtOnce(`the process aborts, because it cannot remove ${mark.file} from its store: ${textOfThrown(error)}`);
+      process.abort();
+    }
+  }
+}
+
+/** Node's own warnings need the event loop. */
+function warnAtOnce(text: string): void {
+  try {
+    writeSync(2, `HawserWarning: ${text}\n`);
+  } catch {
+    // Standard error is closed or full, and there is no other place to say so.
+  }
+}
+
+const FRAMES_MAX = 50;

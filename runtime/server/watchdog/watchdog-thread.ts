@@ -1,0 +1,154 @@
+import type { Session } from "node:inspector";
+import { createRequire } from "node:module";
+import { runInThisContext } from "node:vm";
+import { isMainThread, Worker } from "node:worker_threads";
+import { NAMED_AFTER_MS, type Verdict } from "../../protocol/member/stuck-calls.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { warn } from "../../shell/call-safely.ts";
+import { SLOT, THREAD_SOURCE } from "./thread-source.ts";
+
+/** Runs on the main thread in the middle of a call that lasts, on top of the handler's stack. */
+export type CallCheck = (cpuMs: number, awakeMs: number, isInterruptible: boolean) => Verdict["type"];
+
+/** The one thread of this process, which the first call starts. */
+export function watchdogThread(): WatchdogThread {
+  // Some test runners give a module another global object than the one that the inspector uses.
+  const global: Record<symbol, WatchdogThread | undefined> = runInThisContext("globalThis");
+  const key = Symbol.for(KEY);
+  const thread = global[key] ?? new WatchdogThread();
+  Object.defineProperty(global, key, { value: thread });
+  return thread;
+}
+
+/**
+ * The main thread's side of the thread that watches calls. It uses V8's inspector within the process, and opens no port.
+ *
+ * Optimized code assumes that nothing else runs during a loop. So whatever `check` tells the code around the call goes
+ * through `Atomics`.
+ */
+export class WatchdogThread {
+  isWatching = false;
+  readonly #slots = new Float64Array(new SharedArrayBuffer(8 * Object.keys(SLOT).length));
+  readonly #flags = new Int32Array(new SharedArrayBuffer(8));
+  readonly #numbers = new Map<string, number>();
+  readonly #inspector = loadInspector();
+  #worker: Worker | undefined;
+  #session: Session | undefined;
+  #count = 0;
+  #check: CallCheck | undefined;
+  #interruptible: (() => void) | undefined;
+
+  constructor() {
+    const workerData = { slots: this.#slots, main: this.#inspector && MAIN, namedAfterMs: NAMED_AFTER_MS };
+    const failed = (error: unknown) => {
+      this.#worker = undefined;
+      warn(`handlers that do not end will go unnoticed, because their watchdog has failed: ${textOfThrown(error)}`);
+    };
+    try {
+      // The thread must not load the program's preloaded modules, or add listeners to its standard output.
+      const options = { eval: true, workerData, execArgv: [], env: {}, stdout: true, stderr: true };
+      this.#worker = new Worker(THREAD_SOURCE, options).on("error", failed);
+      this.#worker.unref();
+    } catch (error) {
+      failed(error);
+    }
+  }
+
+  /** A coarse monotonic clock that costs nothing to read. */
+  get awakeMs(): number {
+    return this.#slots[SLOT.awakeMs] as number;
+  }
+
+  /** The number by which the thread knows a handler. */
+  numberOf(handler: string): number {
+    if (!this.#numbers.has(handler)) {
+      this.#numbers.set(handler, this.#numbers.size);
+      this.#worker?.postMessage(handler);
+    }
+    return this.#numbers.get(handler) as number;
+  }
+
+  begin(handlerNumber: number, index: number, check: CallCheck): void {
+    this.isWatching = true;
+    this.#check = check;
+    this.#count += 1;
+    this.#slots[SLOT.handler] = handlerNumber;
+    this.#slots[SLOT.index] = index;
+    this.#slots[SLOT.call] = this.#count;
+  }
+
+  /** Returns whether the call was checked. */
+  end(): boolean {
+    this.#slots[SLOT.call] = 0;
+    this.#check = undefined;
+    this.isWatching = false;
+    return Atomics.exchange(this.#flags, WAS_CHECKED, 0) === 1;
+  }
+
+  /**
+   * Returns `undefined` if the call was interrupted; no `catch` or `finally` within it has run then. V8 terminates only up
+   * to the nearest evaluation of the inspector, so the call is made inside of one.
+   */
+  interruptibly(run: () => unknown): { readonly value: unknown } | undefined {
+    if (this.#inspector === undefined || this.#worker === undefined) return { value: run() };
+    if (this.#session === undefined) {
+      this.#session = new this.#inspector.Session();
+      this.#session.connect();
+    }
+    let outcome = undefined as { readonly value: unknown } | { readonly error: unknown } | undefined;
+    this.#interruptible = () => {
+      try {
+        outcome = { value: run() };
+      } catch (error) {
+        outcome = { error };
+      }
+    };
+    this.#session.post("Runtime.evaluate", ENTER);
+    this.#interruptible = undefined;
+    Atomics.store(this.#flags, STAGE, OUTSIDE);
+    if (outcome !== undefined && "error" in outcome) throw outcome.error;
+    return outcome;
+  }
+
+  /** Called through the inspector, by `interruptibly`. */
+  enter(): void {
+    Atomics.store(this.#flags, STAGE, INSIDE);
+    this.#interruptible?.();
+    // If the call has ended at the last moment, the termination is still on its way, and must hit nothing else.
+    while (Atomics.compareExchange(this.#flags, STAGE, INSIDE, OUTSIDE) === TERMINATING);
+  }
+
+  /** Called through the inspector, by the thread. */
+  check(call: number, cpuMs: number, awakeMs: number): Verdict["type"] {
+    const isDebugged = this.#inspector?.url() !== undefined;
+    if (call !== this.#slots[SLOT.call] || this.#check === undefined || isDebugged) return "wait";
+    const isInterruptible = Atomics.load(this.#flags, STAGE) === INSIDE;
+    // The call is just entering or leaving its evaluation.
+    if (!isInterruptible && this.#interruptible !== undefined) return "wait";
+    Atomics.store(this.#flags, WAS_CHECKED, 1);
+    const action = this.#check(cpuMs, awakeMs, isInterruptible);
+    if (action === "interrupt") Atomics.store(this.#flags, STAGE, TERMINATING);
+    return action;
+  }
+}
+
+/** A thread can inspect only the main thread, and only in Node without its permission model. */
+function loadInspector(): typeof import("node:inspector") | undefined {
+  const isNode = !("bun" in process.versions || "deno" in process.versions);
+  if (!isNode || !isMainThread || !process.features.inspector || process.permission !== undefined) return undefined;
+  return createRequire(process.execPath)("node:inspector");
+}
+
+/** Copies of hawser share the thread, so a change to the methods of the class needs another number here. */
+const KEY = "hawser.watchdog.1";
+const MAIN = `globalThis[Symbol.for("${KEY}")]`;
+const ENTER = { expression: `${MAIN}.enter()` };
+
+/** The positions of the flags. */
+const WAS_CHECKED = 0;
+const STAGE = 1;
+
+/** The stages of an interruptible call. */
+const OUTSIDE = 0;
+const INSIDE = 1;
+const TERMINATING = 2;
