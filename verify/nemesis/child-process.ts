@@ -91,4 +91,4 @@ function bundleOf(script: string): string {
 }
 
 const bundles = new Set<string>();
-const OUTPUT_TAIL_MAX = 600;
+const OUTPUT_TAIL_MAX = 1_000;

@@ -21,5 +21,10 @@ export function hasJobOptions(): boolean {
   return process.env[CODE] === "format 3";
 }
 
+/** Whether the service has `strict`. The runs that change the format of the log stand for existing services, which do not. */
+export function isStrict(): boolean {
+  return newestFormat() >= 4 && process.env[CODE] !== "any format";
+}
+
 const CODE = "NEMESIS_CODE";
 const FORMAT = "NEMESIS_FORMAT";

@@ -150,5 +150,6 @@ export function pairs<Item>(items: readonly Item[]): readonly (readonly [before:
  * - `gentle`: may come during a migration, and no call of hawser's client may fail.
  * - `operation`: an operator's task, which may come during a migration.
  * - `migration`: has another event in its middle.
+ * - `bug`: a faulty handler, which comes alone.
  */
-export type EventKind = "fault" | "gentle" | "operation" | "migration";
+export type EventKind = "fault" | "gentle" | "operation" | "migration" | "bug";

@@ -1,4 +1,6 @@
 /** One server of the nemesis: `server.child.ts SETTINGS`. It is started like a user's, by `runService`. */
+import { isStrict } from "./code-under-test.ts";
+import { PLANNED_FAULT } from "./features/faulty-handlers.ts";
 import { runService, service } from "hawser";
 import type { Handlers } from "hawser/service";
 import { features } from "./features/index.ts";
@@ -32,7 +34,7 @@ const { api }: typeof import("./generated/new/http.ts") = await import(`./genera
 
 await runService({
   // `service` refuses the start if a handler is missing.
-  stateMachine: service(definition, sections as unknown as Handlers<Types>, { oldestVersion: 1 }),
+  stateMachine: service({ ...definition, ...(isStrict() && { strictSince: 1 }) }, sections as unknown as Handlers<Types>, { oldestVersion: 1 }),
   api,
   webSocket: true,
   snapshotEntries,
@@ -40,6 +42,7 @@ await runService({
   onReport(report) {
     if (report.type === "diverged") tell({ type: "trouble", text: JSON.stringify(report) });
     if (report.type !== "stateMachineError" || String(report.error).includes("on purpose")) return;
+    if (PLANNED_FAULT.test(String(report.error))) return;
     tell({ type: "trouble", text: `a handler has thrown ${report.error}` });
   },
 });

@@ -42,6 +42,8 @@ export class Server {
   release: ServerSettings["release"] = "old";
   /** The code of an error with which the present process may end. */
   mayFailWith: string | undefined;
+  /** The end of the output of the last process that has ended. */
+  lastOutput = "";
   onMemory: (use: MemoryUse) => void = () => {};
   readonly #owner: ServerOwner;
   #process: NemesisChild<ServerMessage, ServerOrder> | undefined;
@@ -70,6 +72,10 @@ export class Server {
     return [this.links.members, this.links.http, ...this.links.clients];
   }
 
+  get isDown(): boolean {
+    return this.#process === undefined;
+  }
+
   /** Starts a process unless one exists. It does not wait until the server is ready. */
   start(environment: Readonly<Record<string, string>> = {}): void {
     if (this.#process !== undefined) return;
@@ -86,6 +92,7 @@ export class Server {
       },
       ended: (how) => {
         this.#process = undefined;
+        this.lastOutput = child.outputTail;
         // A process that is still loading its modules has no handler for SIGTERM yet.
         if (this.#isEnding && ["SIGKILL", "SIGTERM", "exit code 0"].includes(how)) return;
         if (this.mayFailWith !== undefined && child.outputTail.includes(this.mayFailWith)) return;

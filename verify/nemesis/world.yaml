@@ -49,6 +49,7 @@ timers:
   reading: { key: Op, doc: "Fires once, and reads the accounts." }
   tick: { key: Text, doc: Repeats. }
   billing: { key: Text, doc: "Repeats, and adds a job." }
+  endless: { key: Text, doc: Never ends. }
 
 messages:
   command:
@@ -70,11 +71,13 @@ messages:
     Issue: { tag: 16, doc: Adds a ticket., fields: { op: Op } }
     Count: { tag: 17, doc: Adds one to the session's tally., fields: { serial: Whole, notices: Whole, filling: Filling } }
     Whose: { tag: 18, doc: Answers with the number of the caller's tenant., fields: { serial: Whole } }
+    Misbehave: { tag: 19, doc: "Writes a register, and makes a mistake.", fields: { mistake: Text, key: Text } }
   result:
     Done: { tag: 1, doc: The command's entry of the journal., fields: { seq: Whole, index: Whole, n: Whole } }
     Refused: { tag: 2, doc: The command has changed nothing., fields: { index: Whole } }
     Written: { tag: 3, doc: Whether the command has written., fields: { isDone: Flag } }
     Counted: { tag: 4, doc: The new tally., fields: { serial: Whole, count: Whole } }
+    Said: { tag: 5, doc: What a careless handler has computed., fields: { text: Text } }
   query:
     Journal: { tag: 1, doc: Reads the journal., fields: { seq: Whole } }
     Read: { tag: 2, doc: Reads a register., fields: { key: Text } }
@@ -82,6 +85,7 @@ messages:
     Sum: { tag: 4, doc: "Reads the end of the journal, and accounts at both ends of their table." }
     OwnTally: { tag: 5, doc: Reads the session's tally., fields: { fillingBytes: Whole } }
     Latest: { tag: 6, doc: Reads a page of the journal from its end., fields: { cursor: Text?, until: Text?, limit: Whole? } }
+    Endless: { tag: 7, doc: Never ends. }
   queryResult:
     Page: { tag: 1, doc: A part of the journal., fields: { entries: Entries } }
     Holds: { tag: 2, doc: The value of a register., fields: { value: Whole } }
@@ -122,6 +126,8 @@ flows:
   sum: { ask: Sum, answer: [Seen] }
   ownTally: { ask: OwnTally, answer: [Tallied] }
   latest: { ask: Latest, answer: [Listed] }
+  misbehave: { ask: Misbehave, answer: [Said] }
+  endless: { ask: Endless, answer: [Holds] }
   task: { ask: Task, answer: [Ok] }
   charge: { ask: Charge, answer: [Ok] }
   export: { ask: Export, answer: [Ok] }

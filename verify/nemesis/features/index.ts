@@ -1,3 +1,4 @@
+import { faultyHandlers } from "./faulty-handlers.ts";
 import type { Feature } from "../feature.ts";
 import { access } from "./access.ts";
 import { accounts } from "./accounts.ts";
@@ -29,6 +30,7 @@ export const features: readonly Feature[] = [
   jobs,
   timers,
   commands,
+  faultyHandlers,
   disk,
   stores,
   journal,
