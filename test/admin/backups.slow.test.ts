@@ -36,6 +36,7 @@ describe("the operator's routes", () => {
     ["POST", "/api/upgrade"],
     ["GET", "/api/time"],
     ["POST", "/api/set-time"],
+    ["GET", "/api/skipped"],
     ["POST", "/api/retire"],
   ] as const;
 

@@ -406,6 +406,7 @@ describe("hawser", () => {
       "upgrade",
       "leader",
       "clock",
+      "skipped",
       "backup",
       "restore",
       "compact",

@@ -64,8 +64,6 @@ function problemOf(report: ServerReport): string | undefined {
       return `a snapshot could not be stored, and the log grows: ${textOfThrown(report.error)}`;
     case "stateMachineError":
       return `the state machine has a bug${subjectOf(report)}: ${loggedText(textOfThrown(report.error))}${report.isKept ? ` (${keptAdvice(report)})` : ""}`;
-    case "callSkipped":
-      return `${report.handler} did not end in entry ${report.index}, so that call was skipped`;
     case "diverged":
       return `the state machine diverges at entry ${report.index}: clients got other outcomes`;
     case "memberDiverged":
@@ -125,13 +123,15 @@ function problemOf(report: ServerReport): string | undefined {
     case "engineProblem":
       return report.problem;
     default:
-      return problemOfCopies(report);
+      return problemOfRecovery(report);
   }
 }
 
-/** Describes a problem of a backup or of a copied store. */
-function problemOfCopies(report: ServerReport): string | undefined {
+/** Describes a problem of a backup, of a copied store, or of a start after a stuck handler. */
+function problemOfRecovery(report: ServerReport): string | undefined {
   switch (report.type) {
+    case "callSkipped":
+      return `${report.handler} did not end in entry ${report.index}, so that call was skipped`;
     case "backupFailed":
       return `the continuous backup has a problem: ${report.problem}`;
     case "backupWarning":

@@ -1,0 +1,154 @@
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
+import { type CallFacts, InterruptionPolicy, verdictOn } from "../../../runtime/protocol/member/stuck-calls.ts";
+import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
+import { SkippedCalls } from "../../../runtime/protocol/replicated/skipped-calls.ts";
+import { callName, checkSkipCalls, parseCallName } from "../../../runtime/server/watchdog/call-names.ts";
+import { SkipPlan } from "../../../runtime/server/watchdog/skip-plan.ts";
+import { watchdogThread } from "../../../runtime/server/watchdog/watchdog-thread.ts";
+
+const call = { handler: "commands.Pay", index: 5, id: 9, epoch: 77 };
+
+test.each<[Partial<CallFacts>, string]>([
+  [{ cpuMs: 1_999, awakeMs: 4_999 }, "wait"],
+  [{ cpuMs: 2_000 }, "name"],
+  [{ awakeMs: 5_000 }, "name"],
+  [{ heapShare: 0.3 }, "name"],
+  [{ cpuMs: 5_000, mayExit: true }, "name"],
+  [{ cpuMs: 5_000, mayExit: true, isNamed: true }, "exit"],
+  [{ cpuMs: 4_999, awakeMs: 1e6, mayExit: true, isNamed: true }, "wait"],
+  [{ cpuMs: 1e6, isNamed: true }, "wait"],
+  [{ cpuMs: 5_000, mayExit: true, isNamed: true, isInterruptible: true }, "interrupt"],
+  [{ heapShare: 0.6, isInterruptible: true }, "interrupt"],
+  [{ awakeMs: 700, electionTimeoutMs: 1_000, isInterruptible: true }, "interrupt"],
+  [{ awakeMs: 700, electionTimeoutMs: 1_000 }, "wait"],
+])("the verdict on %o is to %s", (facts, type) => {
+  const flags = { isNamed: false, isInterruptible: false, mayExit: false };
+  const usual = { cpuMs: 0, awakeMs: 0, heapShare: 0, cpuMsMax: 5_000, electionTimeoutMs: undefined, ...flags };
+  expect(verdictOn({ ...usual, ...facts }).type).toBe(type);
+});
+
+test("a busy query is sampled until it is suspected, and without strict only resends are covered", () => {
+  const policy = new InterruptionPolicy();
+  const covered = (handler: string, isStrict: boolean, now: number) =>
+    Array.from({ length: 600 }).filter(() => policy.covers(handler, isStrict, now)).length;
+  expect([covered("a", true, 0), covered("b", true, 0), covered("a", true, 1_000)]).toEqual([500, 500, 500]);
+  expect(covered("a", false, 0)).toBe(0);
+  policy.tookOver(["a"], 0);
+  expect([covered("a", false, 1), covered("b", false, 1), covered("a", false, 60_000)]).toEqual([600, 0, 0]);
+  expect(covered("a", true, 60_000)).toBe(600);
+  policy.tookOver("unknown", 60_000);
+  expect(covered("b", false, 60_001)).toBe(600);
+});
+
+test("an interruption hits only its call, even if that ends at the last moment", () => {
+  const thread = watchdogThread();
+  for (const endsItself of [false, true]) {
+    const wasChecked = new Int32Array(new SharedArrayBuffer(4));
+    thread.begin(thread.numberOf("test"), 0, () => {
+      Atomics.store(wasChecked, 0, 1);
+      return "interrupt";
+    });
+    const outcome = thread.interruptibly(() => {
+      while (!endsItself || Atomics.load(wasChecked, 0) === 0);
+    });
+    expect(thread.end()).toBe(true);
+    if (!endsItself) expect(outcome).toBeUndefined();
+    expect(thread.interruptibly(() => 7)).toEqual({ value: 7 });
+  }
+});
+
+describe("the processes of a single server", () => {
+  function newStore() {
+    const directory = mkdtempSync(join(tmpdir(), "hawser-marks-"));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const start = () => new SkipPlan([], directory);
+    const first = start();
+    first.settle();
+    return { directory, start, first };
+  }
+
+  test("may mark a call in a replay only behind one that is known to be unanswered", () => {
+    const { start, first } = newStore();
+    const later = { ...call, index: 6 };
+    first.markStuck(call);
+    const second = start();
+    expect(skipsOf(second, 4)).toBeUndefined();
+    expect(second.markStuck({ ...call, index: 4 })).toBeUndefined();
+    expect(skipsOf(second, 5)).toEqual([call]);
+    second.markStuck(later);
+
+    const third = start();
+    expect([skipsOf(third, 5), skipsOf(third, 6)]).toEqual([[call], [later]]);
+    third.settle();
+
+    // The third has served, but could store no snapshot.
+    const fourth = start();
+    expect([skipsOf(fourth, 5), skipsOf(fourth, 6)]).toEqual([[call], [later]]);
+    expect(fourth.markStuck({ ...call, index: 7 })).toBeUndefined();
+  });
+
+  test("drop a mark of another history", () => {
+    const { directory, start, first } = newStore();
+    first.markStuck({ ...call, epoch: 78 });
+    const second = start();
+    expect(skipsOf(second, 5)).toBeUndefined();
+    second.settle();
+    expect(readdirSync(directory)).toEqual([]);
+  });
+
+  test("drop a mark that the log contradicts", () => {
+    const { start, first } = newStore();
+    first.markStuck(call);
+    const second = start();
+    skipsOf(second, 5);
+    second.diverged(5);
+    expect(skipsOf(start(), 5)).toBeUndefined();
+  });
+
+  test("promise no skip if the mark cannot be written", () => {
+    const { directory, first } = newStore();
+    rmSync(directory, { recursive: true });
+    expect(first.markStuck(call)).toBeUndefined();
+  });
+});
+
+test("a skipped command's key is refused only to its owner and tenant, until it is cleared", () => {
+  const skipped = new SkippedCalls();
+  const key = { name: "order", keptFor: 1, tenant: "acme" };
+  skipped.planned = [call];
+  expect([skipped.faultOf(8, call.handler), skipped.faultOf(9, "allow.Pay")]).toEqual([undefined, undefined]);
+  const fault = skipped.faultOf(9, call.handler);
+  skipped.store({ owner: "ann", key }, 0);
+  skipped.clear(4);
+  expect(fault?.message).toContain("commands.Pay did not end in entry 5");
+  expect(skipped.faultOfKey("ann", key)).toEqual(fault);
+  expect(skipped.faultOfKey("bob", key)).toBeUndefined();
+  expect(skipped.faultOfKey("ann", { ...key, tenant: "globex" })).toBeUndefined();
+  skipped.clear(5);
+  expect(skipped.faultOfKey("ann", key)).toBeUndefined();
+});
+
+test("the name of any call is safe in a shell, and is read back", () => {
+  const number = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });
+  const handler = fc.string({ unit: "binary", minLength: 1 });
+  fc.assert(
+    fc.property(fc.record({ handler, index: number, id: number, epoch: number }), (position) => {
+      expect(callName(position)).toMatch(/^[\w.%@]+$/);
+      expect(parseCallName(callName(position))).toEqual(position);
+    }),
+  );
+});
+
+test.each(["12", "a@1.2", "a@0.1.1", "a%@1.1.1", "%d800@1.1.1", "a@1.1.9007199254740993"])("%s names no call", (name) => {
+  expect(() => checkSkipCalls([name])).toThrow("as the event handlerStuck prints them");
+});
+
+function skipsOf(plan: SkipPlan, index: number) {
+  const payload = encodeEntry({ type: "LogEntry", proposedAt: 1, records: [], epoch: call.epoch }, 3);
+  return readLogEntry(plan.amend({ index, term: 1, payload }, index)).skips;
+}

@@ -1,0 +1,48 @@
+/** Runs the probe. A file, which is read at each call, says which handler misbehaves. */
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { open } from "node:inspector";
+import { runService, startService } from "hawser";
+import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
+import { built, Probe, type ProbeContext } from "../probe.ts";
+import type { ChildOptions, Fault } from "./stage.ts";
+
+const { faultFile, isStrict, isEmbedded, isDebugged, settings }: ChildOptions = JSON.parse(process.argv[2] as string);
+const readFault = (): Partial<Fault> => JSON.parse(readFileSync(faultFile, "utf8"));
+
+const behaviours = {
+  loops({ tables }: Partial<ProbeContext> = {}) {
+    if (probe.path === "commands.Run") tables.items.put({ number: 1_000, text: "must be undone" });
+    for (let left = 100; left > 0; left -= 0);
+  },
+  backtracks: () => /^(a+)+$/.test(`${"a".repeat(60)}!`),
+  allocates() {
+    for (const parts = []; ; ) parts.push(JSON.stringify({ count: parts.length }));
+  },
+  lasts() {
+    console.log("began");
+    while (readFault().path !== undefined);
+    return "done";
+  },
+  sleeps: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
+  // `cat` ends when the test closes this process's input.
+  waitsNatively: () => spawnSync("cat", { stdio: ["inherit", "ignore", "ignore"] }).status,
+};
+export type Behaviour = keyof typeof behaviours;
+
+const probe = new Probe(isStrict ? 1 : undefined);
+const stateMachine = probe.service();
+migratorOf(stateMachine)?.watchCalls({
+  began(_, context) {
+    const { path = "", isLogged, behaviour = "loops" } = readFault();
+    probe.path = isLogged === (context !== undefined) ? path : "";
+    probe.action = behaviours[behaviour];
+  },
+  ended() {},
+});
+
+if (isDebugged) open(0, "127.0.0.1");
+const program = { stateMachine, api: built.api };
+if (isEmbedded) await startService({ ...program, settings });
+else await runService({ ...program, defaults: settings, args: [] });
+console.log("serving");

@@ -1,0 +1,177 @@
+import { cpSync, lstatSync, readdirSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { runHawser } from "../../support/run-hawser.ts";
+import { eventually } from "../../support/until.ts";
+import { COMMAND, HANDLER_LINE, QUERY, refusalIn, Stage } from "./stage.ts";
+
+const fill = (from: number) => ({ type: "Fill", from, count: 1, text: "" });
+const marksIn = (stage: Stage) => readdirSync(stage.path("data")).filter((name) => name.startsWith("call-"));
+
+test("in format 3, a key stays refused over restarts and restores, until the operator clears it", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ settings: { logFormatMax: 3, backupTo: stage.path("archive") } });
+  const first = await member.run("first");
+  // The next process starts from a snapshot, and so does its archive. In a replay the fault would hit this call too.
+  await member.stop();
+  await member.start();
+  await eventually(async () => expect((await runHawser(["restore", stage.path("archive"), "--verify"])).exitCode).toBe(0));
+  stage.setFault(COMMAND);
+  void member.run("endless");
+  const { index, msg } = await member.logged("handlerStuck");
+  expect(msg).toContain("end the process with kill -9. The next start skips this call");
+  for (let starts = 0; starts < 3; starts++) {
+    await member.start();
+    expect(await member.run("endless")).toMatchObject(refusalIn(index));
+    expect(await member.run("first")).toEqual(first);
+    if (starts === 0) await member.stop();
+  }
+  expect(marksIn(stage)).toEqual([]);
+  expect(await stage.hawser("status")).toMatchObject({ exitCode: 1, stdout: expect.stringContaining("1 call was skipped") });
+  expect(await stage.hawser("backup", "--out", stage.path("backup"))).toMatchObject({ exitCode: 0 });
+  await member.stop();
+  expect(await runHawser(["log", stage.path("data")])).toMatchObject({ exitCode: 0 });
+
+  const sources = [[stage.path("backup")], [stage.path("archive")], [stage.path("archive"), "--at", String(index)]];
+  for (const [number, source] of sources.entries()) {
+    const data = stage.path(`restored-${number}`);
+    expect(await runHawser(["restore", ...source, "--data", data])).toMatchObject({ exitCode: 0 });
+    await member.start({ data, backupTo: "off" });
+    expect(await member.run("endless")).toMatchObject(refusalIn(index));
+  }
+
+  stage.setFault(undefined);
+  await member.start();
+  expect(await stage.list("skipped", "--clear")).toMatchObject([{ index, idempotencyKey: "endless" }]);
+  await member.start();
+  expect(await stage.list("skipped")).toEqual([]);
+  expect(await member.run("endless")).toMatchObject({ status: 200 });
+});
+
+test("of several commands in a batch, only the endless ones are skipped", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ isStrict: true });
+  const client = await stage.connect();
+  stage.setFault(COMMAND);
+  const commands = [fill(1), { type: "Run" }, fill(2), { type: "Run" }, fill(3)];
+  const outcomes = Promise.allSettled(commands.map((command) => client.submit(command)));
+  await member.child.ended();
+  await member.launch();
+  await member.child.ended();
+  await member.start();
+  expect((await outcomes).map(({ status }) => status === "fulfilled")).toEqual([true, false, true, false, true]);
+  expect(await client.query({ type: "Count" })).toMatchObject({ items: 3 });
+  expect(await stage.list("skipped")).toHaveLength(2);
+});
+
+test.each([{ isStrict: false }, { isStrict: true, isEmbedded: true }])(
+  "with %o, a slow call is named but not ended, and is not skipped once it was answered",
+  async (options) => {
+    const stage = new Stage();
+    const member = await stage.startSingle(options);
+    stage.setFault({ ...COMMAND, behaviour: "lasts" });
+    const answer = member.run("slow");
+    await member.logged("handlerStuck");
+    expect(marksIn(stage)).toHaveLength(1);
+    await delay(1_000);
+    stage.setFault(undefined);
+    expect(await answer).toMatchObject({ status: 200, body: { text: "done" } });
+    expect(marksIn(stage)).toEqual([]);
+  },
+);
+
+test("new code that loops in an answered command cannot skip it", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ isStrict: true });
+  const answer = await member.run("answered");
+  await stage.connect();
+  stage.setFault(COMMAND);
+  await member.launch();
+  const { msg, skipCalls } = await member.logged("handlerStuck");
+  expect(msg).toContain("If other code has answered this call, start that code");
+  await expect(member.start({ skipCalls })).rejects.toThrow("diverges");
+  expect(marksIn(stage)).toEqual([]);
+  stage.setFault(undefined);
+  await member.start();
+  expect(await member.run("answered")).toEqual(answer);
+});
+
+test("a copy of the store does not trust the mark, and starts with the printed setting", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ isStrict: true });
+  stage.setFault(COMMAND);
+  await member.run("endless");
+  const data = stage.path("copy");
+  cpSync(stage.path("data"), data, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
+  await member.launch({ data });
+  const { index, msg, skipCalls } = await member.logged("handlerStuck");
+  expect(msg).toContain(`start once with SKIP_CALLS=${skipCalls}`);
+  await member.start({ data, skipCalls });
+  await member.start({ data });
+  expect(await member.run("endless")).toMatchObject(refusalIn(index));
+});
+
+test("a loop that fills the heap is named before the process aborts", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ heapMiB: 256, settings: { handlerCpuMsMax: 60_000 } });
+  stage.setFault({ ...COMMAND, behaviour: "allocates" });
+  void member.run("endless");
+  await member.child.ended();
+  const [{ index }] = member.events("handlerStuck");
+  await member.start();
+  expect(await member.run("endless")).toMatchObject(refusalIn(index));
+});
+
+test.each(["pause", "debugger"])("a %s is not taken for a loop", async (cause) => {
+  const stage = new Stage();
+  const isDebugged = cause === "debugger";
+  const settings = { handlerCpuMsMax: isDebugged ? 300 : 2_000 };
+  const member = await stage.startSingle({ isStrict: true, isDebugged, settings });
+  stage.setFault({ ...COMMAND, behaviour: "lasts" });
+  const answer = member.run("slow");
+  await member.child.said("began");
+  await delay(150);
+  if (!isDebugged) member.child.process.kill("SIGSTOP");
+  await delay(6_000);
+  member.child.process.kill("SIGCONT");
+  await delay(150);
+  stage.setFault(undefined);
+  expect(await answer).toMatchObject({ status: 200 });
+  expect(member.events("handlerStuck")).toEqual([]);
+  expect(member.child.errors).not.toContain("handlerStuck");
+});
+
+test.each(["sleeps", "waitsNatively"] as const)("a handler that %s is named", async (behaviour) => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ isStrict: true });
+  stage.setFault({ ...COMMAND, behaviour });
+  void member.run("blocked");
+  const { child } = member;
+  await eventually(() => expect(child.lines + child.errors).toMatch(/"handlerStuck","handler":"commands.Run","index":\d/));
+});
+
+test.each(["loops", "backtracks", "allocates"] as const)("a query or watch that %s fails alone", async (behaviour) => {
+  const stage = new Stage();
+  const handlerCpuMsMax = behaviour === "allocates" ? 60_000 : 300;
+  const member = await stage.startSingle({ isStrict: true, heapMiB: 256, settings: { handlerCpuMsMax } });
+  const client = await stage.connect();
+  stage.setFault({ ...QUERY, behaviour });
+  await expect(client.query({ type: "Ask" })).rejects.toThrow("queries.Ask did not end");
+  expect(JSON.stringify(await member.logged("stateMachineError"))).toMatch(HANDLER_LINE);
+  await expect(client.watch({ type: "Ask" })[Symbol.asyncIterator]().next()).rejects.toThrow("queries.Ask did not end");
+  await client.submit(fill(1));
+  expect(await client.query({ type: "Count" })).toMatchObject({ items: 1 });
+  await member.stop();
+  expect(member.child.errors).toBe("");
+});
+
+test("without strict, a query that its client resends does not stop the next process", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle();
+  const client = await stage.connect();
+  stage.setFault(QUERY);
+  const outcome = client.query({ type: "Ask" }).catch(String);
+  expect(await member.logged("handlerStuck")).toMatchObject({ handler: "queries.Ask" });
+  await member.start();
+  expect(await outcome).toContain("queries.Ask did not end");
+});
