@@ -148,9 +148,27 @@ test("data that does not fit is named and kept, until the user accepts its loss"
   expect(await read(project, "plums")).toBe(0);
 });
 
+test("with strict, the server shows the line of an endless loop, and comes back by itself", async () => {
+  const project = await DevProject.create(LONG_FORM);
+  project.edit("schema.yaml", "\ntypes:", "\nstrict: { since: 1 }\ntypes:");
+  project.edit(HANDLERS, ADD, `${ADD} if (item === "endless") for (;;);`);
+  const line =
+    project
+      .read(HANDLERS)
+      .split("\n")
+      .findIndex((text) => text.includes(ADD)) + 1;
+  const run = project.dev([], { HANDLER_CPU_MS_MAX: "500" });
+  await run.prints(READY);
+  await add(project, "apples", 5);
+  add(project, "endless", 1).catch(() => {});
+  expect(await run.prints("The last good server runs again.")).toContain(`warehouse.ts:${line}:`);
+  expect(await read(project, "apples")).toBe(5);
+  expect(JSON.parse(await listed(project, "skipped"))).toMatchObject({ command: { item: "endless" } });
+});
+
 test("answered commands survive a crash, an endless loop and a kill of the command, and no process stays", async () => {
   const project = await DevProject.create(LONG_FORM);
-  const faults = 'if (item === "endless") for (;;);';
+  const faults = 'if (item === "endless") for (;;); if (item === "fatal") process.kill(process.pid, "SIGKILL");';
   project.edit(HANDLERS, ADD, `${ADD} ${faults}`);
   project.edit("src/server.ts", "await runService", 'console.log("pid", process.pid);\nawait runService');
   const first = project.dev();
@@ -172,10 +190,15 @@ test("answered commands survive a crash, an endless loop and a kill of the comma
       )
       .toBe("hangs");
   };
+  add(project, "fatal", 1).catch(() => {});
+  expect(await first.prints("The last good server runs again.")).toMatch(
+    /Entry \d+ of the log crashes that code, and is skipped/,
+  );
   await hangs();
+  await first.prints("commands.Add does not end");
   // The new handler would give the old commands other results.
   project.edit(HANDLERS, faults, `${faults} count *= 10;`);
-  expect(await first.prints(READY)).toMatch(/Entry \d+ of the log crashes that code, and is skipped/);
+  expect(await first.prints(READY)).toContain("a call was skipped because its handler did not end");
   expect(await add(project, "apples", 1)).toEqual({ type: "Done", count: 16 });
 
   first.child.kill("SIGKILL");

@@ -1,8 +1,9 @@
 /** One server of the nemesis: `server.child.ts SETTINGS`. It is started like a user's, by `runService`. */
-import { isStrict } from "./code-under-test.ts";
-import { PLANNED_FAULT } from "./features/faulty-handlers.ts";
+
 import { runService, service } from "hawser";
 import type { Handlers } from "hawser/service";
+import { isStrict } from "./code-under-test.ts";
+import { PLANNED_FAULT } from "./features/faulty-handlers.ts";
 import { features } from "./features/index.ts";
 import type { Types } from "./generated/new/service.ts";
 import { memoryUse } from "./memory-use.ts";
@@ -34,7 +35,11 @@ const { api }: typeof import("./generated/new/http.ts") = await import(`./genera
 
 await runService({
   // `service` refuses the start if a handler is missing.
-  stateMachine: service({ ...definition, ...(isStrict() && { strictSince: 1 }) }, sections as unknown as Handlers<Types>, { oldestVersion: 1 }),
+  stateMachine: service(
+    { ...definition, ...(isStrict() && { strictSince: 1 }) },
+    sections as unknown as Handlers<Types>,
+    { oldestVersion: 1 },
+  ),
   api,
   webSocket: true,
   snapshotEntries,

@@ -1,7 +1,7 @@
-import { describeWithEtcd } from "../../support/real-etcd.ts";
 import { expect, test } from "vitest";
 import { freePort } from "../../support/child-server.ts";
 import { startLoneEtcd } from "../../support/lone-etcd.ts";
+import { describeWithEtcd } from "../../support/real-etcd.ts";
 import { eventually } from "../../support/until.ts";
 import { COMMAND, type Member, QUERY, refusalIn, Stage } from "./stage.ts";
 
@@ -23,44 +23,46 @@ async function startCluster(isStrict: boolean, hasOwnSnapshots: boolean): Promis
 }
 
 describeWithEtcd("three members", () => {
-test.each([
-  { isStrict: true, hasOwnSnapshots: false },
-  { isStrict: false, hasOwnSnapshots: true },
-])("with %o, all members skip a call that one was told to skip", async (options) => {
-  const stage = await startCluster(options.isStrict, options.hasOwnSnapshots);
-  const [told, untold, down] = stage.members as [Member, Member, Member];
-  await (await stage.connect()).submit({ type: "Mark" });
-  await down.stop();
-  stage.setFault(COMMAND);
-  void told.run("endless");
-  const { index, skipCalls } = await told.logged("handlerStuck");
-  expect(await untold.logged("handlerStuck")).toMatchObject({ index, skipCalls });
-  await untold.child.kill();
-  await told.start({ skipCalls });
-  await eventually(async () => expect(await told.run("endless")).toMatchObject(refusalIn(index)));
-  await told.child.kill();
+  test.each([
+    { isStrict: true, hasOwnSnapshots: false },
+    { isStrict: false, hasOwnSnapshots: true },
+  ])("with %o, all members skip a call that one was told to skip", async (options) => {
+    const stage = await startCluster(options.isStrict, options.hasOwnSnapshots);
+    const [told, untold, down] = stage.members as [Member, Member, Member];
+    await (await stage.connect()).submit({ type: "Mark" });
+    await down.stop();
+    stage.setFault(COMMAND);
+    void told.run("endless");
+    const { index, skipCalls } = await told.logged("handlerStuck");
+    expect(await untold.logged("handlerStuck")).toMatchObject({ index, skipCalls });
+    await untold.child.kill();
+    await told.start({ skipCalls });
+    await eventually(async () => expect(await told.run("endless")).toMatchObject(refusalIn(index)));
+    await told.child.kill();
 
-  // Each member leads alone once, so each shows its own state.
-  for (const member of [down, untold, told]) {
-    await member.start();
-    await eventually(async () => expect(await member.run("endless")).toMatchObject(refusalIn(index)));
-    if (member === told) expect(await stage.list("skipped", "--clear")).toMatchObject([{ index }]);
-    else await member.child.kill();
-  }
-  await down.start();
-  await told.stop();
-  await eventually(async () => expect(await stage.list("skipped")).toEqual([]));
-});
+    // Each member leads alone once, so each shows its own state.
+    for (const member of [down, untold, told]) {
+      await member.start();
+      await eventually(async () => expect(await member.run("endless")).toMatchObject(refusalIn(index)));
+      if (member === told) expect(await stage.list("skipped", "--clear")).toMatchObject([{ index }]);
+      else await member.child.kill();
+    }
+    await down.start();
+    await told.stop();
+    await eventually(async () => expect(await stage.list("skipped")).toEqual([]));
+  });
 
-test.each([true, false])("with strict %s, a query stops at most one leader", async (isStrict) => {
-  const stage = await startCluster(isStrict, false);
-  const client = await stage.connect({ sessionTimeoutMs: 20_000 });
-  stage.setFault(QUERY);
-  await expect(client.query({ type: "Ask" })).rejects.toThrow("queries.Ask did not end");
-  expect(await client.submit({ type: "Run" })).toMatchObject({ type: "RunResult" });
-  const health = await Promise.allSettled(
-    stage.members.map(({ settings }) => fetch(`${settings["adminAddress"]}/healthz`, { signal: AbortSignal.timeout(5_000) })),
-  );
-  expect(health.filter(({ status }) => status === "rejected").length).toBeLessThanOrEqual(isStrict ? 0 : 1);
-});
+  test.each([true, false])("with strict %s, a query stops at most one leader", async (isStrict) => {
+    const stage = await startCluster(isStrict, false);
+    const client = await stage.connect({ sessionTimeoutMs: 20_000 });
+    stage.setFault(QUERY);
+    await expect(client.query({ type: "Ask" })).rejects.toThrow("queries.Ask did not end");
+    expect(await client.submit({ type: "Run" })).toMatchObject({ type: "RunResult" });
+    const health = await Promise.allSettled(
+      stage.members.map(({ settings }) =>
+        fetch(`${settings["adminAddress"]}/healthz`, { signal: AbortSignal.timeout(5_000) }),
+      ),
+    );
+    expect(health.filter(({ status }) => status === "rejected").length).toBeLessThanOrEqual(isStrict ? 0 : 1);
+  });
 });

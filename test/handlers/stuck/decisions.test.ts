@@ -144,9 +144,12 @@ test("the name of any call is safe in a shell, and is read back", () => {
   );
 });
 
-test.each(["12", "a@1.2", "a@0.1.1", "a%@1.1.1", "%d800@1.1.1", "a@1.1.9007199254740993"])("%s names no call", (name) => {
-  expect(() => checkSkipCalls([name])).toThrow("as the event handlerStuck prints them");
-});
+test.each(["12", "a@1.2", "a@0.1.1", "a%@1.1.1", "%d800@1.1.1", "a@1.1.9007199254740993"])(
+  "%s names no call",
+  (name) => {
+    expect(() => checkSkipCalls([name])).toThrow("as the event handlerStuck prints them");
+  },
+);
 
 function skipsOf(plan: SkipPlan, index: number) {
   const payload = encodeEntry({ type: "LogEntry", proposedAt: 1, records: [], epoch: call.epoch }, 3);

@@ -15,7 +15,9 @@ test("in format 3, a key stays refused over restarts and restores, until the ope
   // The next process starts from a snapshot, and so does its archive. In a replay the fault would hit this call too.
   await member.stop();
   await member.start();
-  await eventually(async () => expect((await runHawser(["restore", stage.path("archive"), "--verify"])).exitCode).toBe(0));
+  await eventually(async () =>
+    expect((await runHawser(["restore", stage.path("archive"), "--verify"])).exitCode).toBe(0),
+  );
   stage.setFault(COMMAND);
   void member.run("endless");
   const { index, msg } = await member.logged("handlerStuck");
@@ -27,7 +29,10 @@ test("in format 3, a key stays refused over restarts and restores, until the ope
     if (starts === 0) await member.stop();
   }
   expect(marksIn(stage)).toEqual([]);
-  expect(await stage.hawser("status")).toMatchObject({ exitCode: 1, stdout: expect.stringContaining("1 call was skipped") });
+  expect(await stage.hawser("status")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("1 call was skipped"),
+  });
   expect(await stage.hawser("backup", "--out", stage.path("backup"))).toMatchObject({ exitCode: 0 });
   await member.stop();
   expect(await runHawser(["log", stage.path("data")])).toMatchObject({ exitCode: 0 });
@@ -147,7 +152,9 @@ test.each(["sleeps", "waitsNatively"] as const)("a handler that %s is named", as
   stage.setFault({ ...COMMAND, behaviour });
   void member.run("blocked");
   const { child } = member;
-  await eventually(() => expect(child.lines + child.errors).toMatch(/"handlerStuck","handler":"commands.Run","index":\d/));
+  await eventually(() =>
+    expect(child.lines + child.errors).toMatch(/"handlerStuck","handler":"commands.Run","index":\d/),
+  );
 });
 
 test.each(["loops", "backtracks", "allocates"] as const)("a query or watch that %s fails alone", async (behaviour) => {

@@ -39,7 +39,9 @@ export class Stage {
   constructor() {
     this.setFault(undefined);
     writeFileSync(this.path("token"), TOKEN);
-    onTestFailed(() => console.log(this.members.map(({ child }) => child.lines.slice(-8).join("\n") + child.errors).join("\n")));
+    onTestFailed(() =>
+      console.log(this.members.map(({ child }) => child.lines.slice(-8).join("\n") + child.errors).join("\n")),
+    );
     onTestFinished(async () => {
       for (const { child } of this.members) await child.kill();
       rmSync(this.folder, { recursive: true });

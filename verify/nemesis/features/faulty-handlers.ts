@@ -104,7 +104,8 @@ export const faultyHandlers: Feature<Seen> = {
     },
     "no UUID comes twice": {
       find: where(
-        (outcome, all) => outcome.mistake === "uuid" && all.find(({ texts }) => texts[0] === outcome.texts[0]) !== outcome,
+        (outcome, all) =>
+          outcome.mistake === "uuid" && all.find(({ texts }) => texts[0] === outcome.texts[0]) !== outcome,
       ),
       corrupt: ({ outcomes }) => outcomes.push({ ...outcomes[1]! }),
     },

@@ -1,9 +1,9 @@
-import { faultyHandlers } from "./faulty-handlers.ts";
 import type { Feature } from "../feature.ts";
 import { access } from "./access.ts";
 import { accounts } from "./accounts.ts";
 import { commands } from "./commands.ts";
 import { disk } from "./disk.ts";
+import { faultyHandlers } from "./faulty-handlers.ts";
 import { jobs } from "./jobs.ts";
 import { journal } from "./journal.ts";
 import { live } from "./live.ts";
