@@ -79,7 +79,7 @@ export class Stage {
 
   async connect(options: object = {}): Promise<Client<Untyped>> {
     const members = Object.fromEntries(
-      this.members.map(({ settings }) => [settings["member"] ?? "node-1", settings["address"]]),
+      this.members.map(({ settings }) => [settings["member"] ?? "node-1", String(settings["address"])]),
     );
     const patience = { connectTimeoutMs: 120_000, requestTimeoutMs: 120_000, sessionTimeoutMs: 120_000 };
     const client = await connect({ members, codec: built.clientCodec(), ...patience, ...options });
