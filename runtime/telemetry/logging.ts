@@ -353,7 +353,7 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ workId, capability, error }) => ({
       workId,
       capability,
-      error: { ...classOf(error), ...placeOf(error) },
+      error: { ...classOf(error), message: loggableMessageOf(error), ...placeOf(error) },
     }),
     isFrequent: true,
   },

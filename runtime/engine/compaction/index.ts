@@ -1,6 +1,8 @@
 /** Removes the bytes of deleted data from a directory that no server uses, for `hawser compact`. */
+
 import { readdir, realpath } from "node:fs/promises";
 import { join } from "node:path";
+import { isCallMark } from "../call-marks.ts";
 import { EngineError } from "../consensus.ts";
 import { errorCodeOf, unusableDirectory } from "../data-directory.ts";
 import { isFlag } from "../directory-lock.ts";
@@ -44,7 +46,13 @@ export async function* compactDirectory(path: string, { texts, member }: Compact
     }
     if (hasSnapshots) yield* compactSnapshots(directory, member, search);
     for (const name of (await readdir(directory)).sort()) {
-      const isOwn = name === dataFile || name === lockFile || isSnapshotFile(name) || isFlag(name) || isHomeMark(name);
+      const isOwn =
+        name === dataFile ||
+        name === lockFile ||
+        isSnapshotFile(name) ||
+        isFlag(name) ||
+        isHomeMark(name) ||
+        isCallMark(name);
       if (!isOwn) yield { type: "foreignFile", path: join(directory, name) };
     }
     if (!search.isEmpty) yield* search.inFiles(directory);

@@ -37,7 +37,7 @@ const hidden = "(hidden)";
  * sizes with its value.
  */
 const harmless =
-  /( {4}at (?:[^\n(/]{1,200}\(|async )?(?:file:\/\/\/|node:|\/|[A-Z]:\\)[^\n?:]{1,500}(?::[^\n?:]{1,500})??:\d+:\d+\)?|--max-[a-z-]{1,20}-size=(?:\d{1,9}|MIB)\b)/;
+  /((?: {4}|\()at (?:[^\n(/]{1,200}\(|async )?(?:file:\/\/\/|node:|\/|[A-Z]:\\)[^\n?:]{1,500}(?::[^\n?:]{1,500})??:\d+:\d+\)?|--max-[a-z-]{1,20}-size=(?:\d{1,9}|MIB)\b)/;
 /** Matches `user:password@` in a URL. */
 const urlCredentials = /\/\/[^\s"'/][^\s"']*@/g;
 /** Matches the host of a URL, because people write `tcp://` before a key, too. */

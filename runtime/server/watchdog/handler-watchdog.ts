@@ -1,4 +1,5 @@
 import { writeSync } from "node:fs";
+import type { CallMark } from "../../engine/call-marks.ts";
 import { InterruptionPolicy, type Verdict, verdictOn } from "../../protocol/member/stuck-calls.ts";
 import type { CallSupervisor, SupervisedCall, Supervision } from "../../protocol/replicated/call-watcher.ts";
 import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
@@ -7,7 +8,6 @@ import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { heapLimitBytes, oldGenerationBytes } from "../../shell/heap-gauge.ts";
 import { placeOf } from "../../telemetry/error-location.ts";
 import type { CheckedServerOptions } from "../options.ts";
-import type { CallMark } from "./call-marks.ts";
 import type { SkipPlan } from "./skip-plan.ts";
 import { type CallCheck, watchdogThread } from "./watchdog-thread.ts";
 

@@ -1,9 +1,9 @@
 import { decodeLogMessage } from "../../../generated/log/codec.ts";
 import type { CallPosition } from "../../../generated/log/messages.ts";
+import { type CallMark, CallMarks } from "../../engine/call-marks.ts";
 import type { Entry } from "../../engine/consensus.ts";
 import type { Notes } from "../../protocol/member/member-notes.ts";
 import { encodeEntry } from "../../protocol/replicated/entry-format.ts";
-import { type CallMark, CallMarks } from "./call-marks.ts";
 import { callName, escaped, parseCallName, unescaped } from "./call-names.ts";
 
 /**

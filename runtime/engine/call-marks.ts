@@ -31,7 +31,7 @@ export class CallMarks {
 
   read(): readonly CallMark[] {
     return readdirSync(this.#directory).flatMap((file) => {
-      const [, kind, inode, subject] = /^call-(stuck|skipped|suspect)-(\d+)-(.+)$/.exec(file) ?? [];
+      const [, kind, inode, subject] = FILE_NAME.exec(file) ?? [];
       if (subject === undefined) return [];
       return { kind: kind as MarkKind, subject, file, isCopy: inode !== this.#inodeOf(file) };
     });
@@ -67,4 +67,9 @@ export class CallMarks {
   }
 }
 
+export function isCallMark(name: string): boolean {
+  return FILE_NAME.test(name);
+}
+
+const FILE_NAME = /^call-(stuck|skipped|suspect)-(\d+)-(.+)$/;
 const DRAFT = "call-new";
