@@ -1,7 +1,6 @@
 import type { SkippedCall } from "../protocol/replicated/skipped-calls.ts";
 import type { Inspection, StateJson } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { WireError } from "../wire/index.ts";
 
 /** A skipped call, as `hawser skipped` prints it. */
 export function skippedCallJson({ call, at, input }: SkippedCall, inspection: Inspection | undefined): object {
@@ -30,7 +29,7 @@ function messageJson(
   try {
     if (inspection !== undefined) return JSON.parse(inspection.json().frameText(family, frame));
   } catch (error) {
-    if (!(error instanceof WireError || error instanceof InvalidArgumentError)) throw error;
+    if (!(error instanceof InvalidArgumentError)) throw error;
   }
   return Buffer.from(frame).toString("hex");
 }

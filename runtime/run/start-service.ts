@@ -86,6 +86,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     const membership = await chooseMembership(options, settings, credentials);
     const web = await WebFront.listen(isDev ? options : { ...options, devUser: undefined }, settings, credentials, log);
     const own = serverOptionsIn(options);
+    const devClaims = isDev ? options.devClaims : undefined;
     if (!isDev && Reflect.get(options.stateMachine, "definition")?.shortForm?.isReleased === false)
       log.warn({}, UNRELEASED);
     if (isDev) migratorOf(options.stateMachine)?.callVersions.announceLayouts();
@@ -98,11 +99,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
         ...membership,
         alsoAt: [...(own.alsoAt ?? []), ...(web?.places ?? [])],
         workers: own.workers ?? web?.workers,
-        claims: withDevClaims(
-          credentials.claims(options),
-          isDev ? options.devClaims : undefined,
-          credentials.claimsType,
-        ),
+        claims: withDevClaims(credentials.claims(options), devClaims, credentials.claimsType),
         curve: credentials.curve(own.authorize !== undefined),
         ...optionsFrom(settings, options),
         telemetry: telemetries,

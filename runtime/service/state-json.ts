@@ -113,7 +113,11 @@ class CatalogJson implements StateJson {
   frameText(family: ServiceFamily, frame: Uint8Array): string {
     const codec = this.#definition.codecs[family];
     if (codec === undefined) throw new InvalidArgumentError(`the schema has no messages of the family ${family}`);
-    return plainJson(codec.decode(frame).message);
+    try {
+      return plainJson(codec.decode(frame).message);
+    } catch (cause) {
+      throw cause instanceof WireError ? new InvalidArgumentError(cause.message, { cause }) : cause;
+    }
   }
 
   timerText(timer: TimerSummary): string {

@@ -199,7 +199,7 @@ export interface StateJson {
   readonly shapes: JsonShapes;
   /** Whether the schema has `strict`. */
   readonly isStrict?: boolean;
-  /** Throws `WireError` if this code cannot read the frame. */
+  /** Throws `InvalidArgumentError` if this code cannot read the frame. */
   frameText(family: "command" | "work" | "workResult", frame: Uint8Array): string;
   rowText(table: string, row: object, options?: { readonly hasIsoTimes: boolean }): string;
   /** `version` is the value of `VERSION_PROPERTY`, if the text has it. */
