@@ -9,7 +9,7 @@ import { heapLimitBytes, oldGenerationBytes } from "../../shell/heap-gauge.ts";
 import { placeOf } from "../../telemetry/error-location.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import type { SkipPlan } from "./skip-plan.ts";
-import { type CallCheck, watchdogThread } from "./watchdog-thread.ts";
+import { type CallCheck, captureLongStack, watchdogThread } from "./watchdog-thread.ts";
 
 export interface WatchedMember {
   readonly options: CheckedServerOptions;
@@ -146,10 +146,7 @@ export class HandlerWatchdog implements CallSupervisor {
   /** An error whose stack begins where the handler is now. */
   #faultInHandler(problem: string): HandlerFault {
     const fault = new HandlerFault(problem);
-    const { stackTraceLimit } = Error;
-    Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
-    Error.captureStackTrace(fault, this.#thread.check);
-    Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+    captureLongStack(fault, this.#thread.check);
     // The first frame is the inspector's expression.
     fault.stack = String(fault.stack).replace(/\n\s+at .*/, "");
     return fault;
@@ -178,5 +175,3 @@ function warnAtOnce(text: string): void {
     // Standard error is closed or full, and there is no other place to say so.
   }
 }
-
-const FRAMES_MAX = 50;

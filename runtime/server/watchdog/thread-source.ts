@@ -22,9 +22,14 @@ const { slots, main, namedAfterMs } = workerData;
 const TICK_MS = 50;
 const handlers = [];
 let watched = { call: 0 };
-let isAsking = false;
+let session;
+let terminated;
 
-parentPort.on("message", (handler) => handlers.push(handler));
+parentPort.on("message", (message) => {
+  if (message.type === "handler") return handlers.push(message.handler);
+  terminated = post("Runtime.terminateExecution", {});
+  Atomics.store(message.isPosted, 0, 1);
+});
 setInterval(tick, TICK_MS);
 
 function tick() {
@@ -44,25 +49,29 @@ function tick() {
   watched.awakeMs += TICK_MS;
   watched.silentMs += TICK_MS;
   if (watched.silentMs >= namedAfterMs && !watched.isNamed) nameBlockedCall();
-  if (main !== undefined && !isAsking) void ask(watched);
+  if (main !== undefined && session === undefined) void ask(watched);
 }
 
 async function ask({ call, cpuMs, awakeMs }) {
-  const session = new (require("node:inspector").Session)();
-  const post = (method, params) => new Promise((resolve) => session.post(method, params, (_, answer) => resolve(answer)));
-  isAsking = true;
+  session = new (require("node:inspector").Session)();
   session.connectToMainThread();
-  const answer = await post("Runtime.evaluate", { expression: main + ".check(" + [call, cpuMs, awakeMs] + ")" });
-  const action = answer?.result.value;
+  const expression = main + ".check(" + [call, cpuMs, awakeMs] + ")";
+  let action;
+  do action = (await post("Runtime.evaluate", { expression }))?.result.value;
+  while (action === "again");
   if (action !== undefined) watched.silentMs = 0;
-  if (action === "interrupt") await post("Runtime.terminateExecution", {});
+  await terminated;
   if (action === "exit") {
     process.kill(process.pid, "SIGKILL");
     // The first process of a container cannot kill itself.
     await post("Runtime.evaluate", { expression: "process.abort()" });
   }
   session.disconnect();
-  isAsking = false;
+  session = undefined;
+}
+
+function post(method, params) {
+  return new Promise((resolve) => session.post(method, params, (_, answer) => resolve(answer)));
 }
 
 // Native code such as execSync does not let the inspector in, so the server's logger is out of reach.

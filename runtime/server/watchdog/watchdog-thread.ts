@@ -35,6 +35,7 @@ export class WatchdogThread {
   #worker: Worker | undefined;
   #session: Session | undefined;
   #count = 0;
+  #postponements = 0;
   #check: CallCheck | undefined;
   #interruptible: (() => void) | undefined;
 
@@ -63,7 +64,7 @@ export class WatchdogThread {
   numberOf(handler: string): number {
     if (!this.#numbers.has(handler)) {
       this.#numbers.set(handler, this.#numbers.size);
-      this.#worker?.postMessage(handler);
+      this.#worker?.postMessage({ type: "handler", handler });
     }
     return this.#numbers.get(handler) as number;
   }
@@ -119,7 +120,7 @@ export class WatchdogThread {
   }
 
   /** Called through the inspector, by the thread. */
-  check(call: number, cpuMs: number, awakeMs: number): Verdict["type"] {
+  check(call: number, cpuMs: number, awakeMs: number): Verdict["type"] | "again" {
     const isDebugged = this.#inspector?.url() !== undefined;
     if (call !== this.#slots[SLOT.call] || this.#check === undefined || isDebugged) return "wait";
     const isInterruptible = Atomics.load(this.#flags, STAGE) === INSIDE;
@@ -127,9 +128,37 @@ export class WatchdogThread {
     if (!isInterruptible && this.#interruptible !== undefined) return "wait";
     Atomics.store(this.#flags, WAS_CHECKED, 1);
     const action = this.#check(cpuMs, awakeMs, isInterruptible);
-    if (action === "interrupt") Atomics.store(this.#flags, STAGE, TERMINATING);
-    return action;
+    return action === "interrupt" ? this.#interrupt() : action;
   }
+
+  /** A stream that is interrupted within a write never writes again, and it may be the server's log. */
+  #interrupt(): "interrupt" | "again" {
+    this.#postponements += 1;
+    if (this.#postponements < POSTPONEMENTS_MAX && isWithinNode()) return "again";
+    this.#postponements = 0;
+    Atomics.store(this.#flags, STAGE, TERMINATING);
+    // The handler must not move on before the thread has asked for its termination.
+    const isPosted = new Int32Array(new SharedArrayBuffer(4));
+    this.#worker?.postMessage({ type: "terminate", isPosted });
+    while (Atomics.load(isPosted, 0) === 0);
+    return "interrupt";
+  }
+}
+
+/** Gives an error the stack below the call of `top`, long enough to pass through a library to the handler. */
+export function captureLongStack(error: Error, top: CallableFunction): void {
+  const { stackTraceLimit } = Error;
+  Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
+  Error.captureStackTrace(error, top);
+  Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+}
+
+/** Whether the interruptible call is within one of Node's modules. Otherwise the nearest of them is the one that made the call. */
+function isWithinNode(): boolean {
+  const error = new Error("here");
+  captureLongStack(error, isWithinNode);
+  const nearest = /[( ]node:(\w+)/.exec(String(error.stack))?.[1];
+  return nearest !== undefined && nearest !== "inspector";
 }
 
 /** A thread can inspect only the main thread, and only in Node without its permission model. */
@@ -143,6 +172,10 @@ function loadInspector(): typeof import("node:inspector") | undefined {
 const KEY = "hawser.watchdog.1";
 const MAIN = `globalThis[Symbol.for("${KEY}")]`;
 const ENTER = { expression: `${MAIN}.enter()` };
+
+const FRAMES_MAX = 50;
+/** The loop itself may be in a callback of one of Node's modules. */
+const POSTPONEMENTS_MAX = 1_000;
 
 /** The positions of the flags. */
 const WAS_CHECKED = 0;

@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Writable } from "node:stream";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
@@ -60,6 +61,26 @@ test("an interruption hits only its call, even if that ends at the last moment",
     if (!endsItself) expect(outcome).toBeUndefined();
     expect(thread.interruptibly(() => 7)).toEqual({ value: 7 });
   }
+});
+
+test("a stream still works after a loop that writes to it was interrupted", () => {
+  const thread = watchdogThread();
+  let last = "";
+  const stream = new Writable({
+    write(chunk, _, done) {
+      last = String(chunk);
+      done();
+    },
+  });
+  for (let round = 0; round < 3; round++) {
+    thread.begin(thread.numberOf("test"), 0, () => "interrupt");
+    thread.interruptibly(() => {
+      for (;;) stream.write("within");
+    });
+    thread.end();
+  }
+  stream.write("afterwards");
+  expect(last).toBe("afterwards");
 });
 
 describe("the processes of a single server", () => {
