@@ -28,7 +28,6 @@ const behaviours = {
   // `cat` ends when the test closes this process's input.
   waitsNatively: () => spawnSync("cat", { stdio: ["inherit", "ignore", "ignore"] }).status,
 };
-export type Behaviour = keyof typeof behaviours;
 
 const probe = new Probe(isStrict ? 1 : undefined);
 const stateMachine = probe.service();

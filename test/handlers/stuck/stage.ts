@@ -10,12 +10,11 @@ import { type Outcome, runHawser } from "../../support/run-hawser.ts";
 import { until } from "../../support/until.ts";
 import type { Host } from "../hosts.ts";
 import { built, type Untyped } from "../probe.ts";
-import type { Behaviour } from "./server.child.ts";
 
 export interface Fault {
   readonly path: string;
   readonly isLogged: boolean;
-  readonly behaviour?: Behaviour;
+  readonly behaviour?: "loops" | "backtracks" | "allocates" | "lasts" | "sleeps" | "waitsNatively";
 }
 
 export interface ChildOptions {

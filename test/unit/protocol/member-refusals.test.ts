@@ -85,13 +85,19 @@ test("a leader that is still preparing at the end of the timeout does not move i
 test("format 3 waits for a member whose last note says that it cannot read it", () => {
   const problemWith = (formatMax: number) => {
     const notes = { abilities: { formatMax: 3 }, read: giving(new Map([["b", { formatMax }]])) };
-    return format3Problem({ member: { memberIds: [], replicated: { service: {} } }, notes } as never).next().value;
+    return format3Problem({
+      member: { memberIds: [], replicated: { skipped: { stored: [] }, service: {} } },
+      notes,
+    } as never).next().value;
   };
   expect([problemWith(2), problemWith(3)]).toEqual([expect.stringMatching(/^b /), undefined]);
 });
 
 test("the log does not go back to format 2 if a job with its own key has arrived since the first check", () => {
-  const member = { ask: giving(undefined), replicated: { service: { format: 3 }, jobPort: { hasCustomKeys: true } } };
+  const member = {
+    ask: giving(undefined),
+    replicated: { skipped: { stored: [] }, service: { format: 3 }, jobPort: { hasCustomKeys: true } },
+  };
   const commits = { alone: (procedure: unknown) => procedure };
   expect(() =>
     rollBackFormat({ member, commits, snapshots: {}, notes: { read: giving(new Map()) } } as never, 2).next(),
@@ -102,7 +108,12 @@ test("the log does not go back to format 2 while the code of another member need
   const posted: Uint8Array[] = [];
   const memberWith = (optionOfFormat3: string | undefined) => ({
     options: { engine: { hasNotes: true }, logFormatMax: 3, versions: { version: 1, oldestVersion: 1 } },
-    replicated: { appliedIndex: 1, service: { format: 3 }, jobPort: { optionOfFormat3, jobsWithPartKeys: () => [] } },
+    replicated: {
+      skipped: { stored: [] },
+      appliedIndex: 1,
+      service: { format: 3 },
+      jobPort: { optionOfFormat3, jobsWithPartKeys: () => [] },
+    },
     memberIds: ["a", "b"],
     procedures: { start: (procedure: Generator) => void procedure.next() },
     ask: ({ note }: { note: Uint8Array }) => giving(posted.push(note))(),
@@ -116,7 +127,7 @@ test("the log does not go back to format 2 while the code of another member need
 
 test("a copied store that another member has adopted skips no further ids", () => {
   const commit = vi.fn();
-  const member = { ask: giving(false), replicated: { appliedIndex: 1, service: {} } };
+  const member = { ask: giving(false), replicated: { skipped: { stored: [] }, appliedIndex: 1, service: {} } };
   expect([adoptCopy({ member, commits: { commit } } as never).next().done, commit.mock.calls]).toEqual([true, []]);
 });
 
@@ -125,4 +136,9 @@ test("a member that has failed reports no further error, and keeps the first one
   const first = new Error("the cause");
   for (const error of [first, new Error("a consequence")]) member.fail(error);
   expect([member.failure, member.take().map(({ type }) => type)]).toEqual([first, ["report", "stopped"]]);
+});
+
+test("the log does not go back to format 3 while it has a skipped call", () => {
+  const member = { replicated: { skipped: { stored: [{}] }, service: { format: 4 } } };
+  expect(rollbackRefusal(member as never, 3, new Map())?.message).toContain("hawser skipped URL --clear");
 });

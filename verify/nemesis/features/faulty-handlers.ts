@@ -9,6 +9,8 @@ import { finding, now } from "../history.ts";
 import { jsonLines, type Testbed } from "../testbed.ts";
 import { failureOf, meansTryAgain, type World } from "../world.ts";
 
+type Mistake = "loop" | "timer" | "budget" | "platformUuid" | "date" | "uuid";
+
 interface Outcome {
   readonly at: number;
   readonly mistake: Mistake | "query";
@@ -38,7 +40,6 @@ const mistakes = {
   // The schema has no key `strict`, because `--commit` gives it to earlier generators.
   uuid: (context: Context) => (context as Context & { random: Random }).random.uuid(),
 };
-type Mistake = keyof typeof mistakes;
 
 const EXPECTED: Readonly<Record<Outcome["mistake"], { text: RegExp; hasRow?: true; skipped?: string }>> = {
   loop: { text: /commands\.Misbehave did not end in entry \d+/, skipped: "commands.Misbehave" },
