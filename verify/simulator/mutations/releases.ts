@@ -51,7 +51,7 @@ export const releaseMutations: readonly Mutation[] = [
     name: "refusal-text-in-digest",
     doc: "a member stops because its errors have other words",
     file: requests,
-    original: "this.#digest.refusal();",
+    original: "        this.#digest.refusal();",
     mutated: "this.#digest.result(Buffer.from(String(error)));",
   },
   {

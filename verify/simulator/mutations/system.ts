@@ -12,14 +12,14 @@ const bugs: readonly Mutation[] = [
     name: "failure-without-timer",
     doc: "a handler that has thrown is never called again",
     file: failures,
-    original: "systemCallsOf(context).keepTimer(name, this.#isRefused(context) ? NEVER : context.atUnixMs + pauseMs);",
+    original: "system.keepTimer(name, awaitsOperator ? NEVER : context.atUnixMs + pauseMs);",
     mutated: "",
   },
   {
     name: "failure-meets-limit",
     doc: "a failure is lost when the timers are full",
     file: failures,
-    original: "systemCallsOf(context).keepTimer(name,",
+    original: "system.keepTimer(name,",
     mutated: "context.timers.set(name,",
   },
   {
