@@ -5,7 +5,7 @@ const bugs: readonly Mutation[] = [
     name: "rule-not-asked",
     doc: "a command's handler runs for everybody who is admitted",
     file: "../service/service.ts",
-    original: "this.#guard?.check(command, session, { schemaVersion })",
+    original: "this.#guard?.check(command, session, { schemaVersion, context })",
     mutated: "this.#guard?.callerOf(session, {})",
   },
   {
@@ -75,8 +75,8 @@ const bugs: readonly Mutation[] = [
     name: "worker-of-other-kind",
     doc: "a connection takes jobs of a type that it may not run",
     file: "../service/service-guard.ts",
-    original: "this.#jobTypes.has(name) && this.#allow",
-    mutated: "false && this.#allow",
+    original: "this.#jobTypes.has(name) && this.#call(",
+    mutated: "false && this.#call(",
   },
   {
     name: "claims-not-compared",

@@ -34,9 +34,8 @@ export const replicatedMutations: readonly Mutation[] = [
     name: "snapshot-without-answers",
     doc: "a member that restarts has forgotten which commands were applied",
     file: "replicated/replicated-state.ts",
-    original:
-      "        session?.remember([{ requestId, index, result, refusal, failure, firstIndex, ...(limit && { limit }) }]);",
-    mutated: "        void [session, requestId, index, result, refusal, failure, firstIndex, limit];",
+    original: "session?.remember(",
+    mutated: "void (",
   },
   {
     name: "server-request-skipped",

@@ -40,8 +40,8 @@ const bugs: readonly Mutation[] = [
     name: "done-job-stays",
     doc: "a job stays among the failed ones after `done` has returned",
     file: jobs,
-    original: "    this.#forget(workId);\n    refusePromise(",
-    mutated: "    refusePromise(",
+    original: "    this.#forget(workId);\n    this.#calls.call(",
+    mutated: "    this.#calls.call(",
   },
   {
     name: "retry-repeats-result",
