@@ -12,6 +12,6 @@ export function seats(): Service {
       },
     },
     timers: { holdEnds: (seat, { tables }) => tables.holds.delete(seat) },
-    queries: { GetHolds: (_, { tables }) => ({ holds: tables.holds.range({ limit: 1_000 }) }) },
+    queries: { GetHolds: (_, { tables }) => ({ holds: tables.holds.range({ limit: 10_000 }) }) },
   });
 }

@@ -10,6 +10,6 @@ const seats = service({
     },
   },
   timers: { holdEnds: (seat, { tables }) => tables.holds.delete(seat) },
-  queries: { GetHolds: (_, { tables }) => ({ holds: tables.holds.range({ limit: 1_000 }) }) },
+  queries: { GetHolds: (_, { tables }) => ({ holds: tables.holds.range({ limit: 10_000 }) }) },
 });
 await run(seats);

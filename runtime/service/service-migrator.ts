@@ -10,8 +10,8 @@ import type {
 } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "../protocol/replicated/system-port.ts";
+import { observePlatform } from "../shell/platform.ts";
 import { ServiceCallVersions } from "./call-versions.ts";
-import { observePlatform } from "./calls/platform.ts";
 import { Database } from "./database.ts";
 import { existsIn, type FamilyCodec } from "./definition.ts";
 import { Findings } from "./findings.ts";

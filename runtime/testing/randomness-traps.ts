@@ -1,5 +1,5 @@
-import { isCalledByLibrary, observePlatform, type Wrapper } from "../service/calls/platform.ts";
-import { QUERY_CLOCK_PROBLEM } from "../service/calls/running-call.ts";
+import { replaceDate } from "../shell/observed-date.ts";
+import { isCalledByLibrary, observePlatform, QUERY_CLOCK_PROBLEM, type Wrapper } from "../shell/platform.ts";
 import { StateMachineFault } from "./fault.ts";
 
 /**
@@ -24,6 +24,7 @@ export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQ
     return realMonotonic.call(performance);
   }
   const restoreMonotonic = replace(performance, "now", monotonic);
+  const usualDate = replaceDate();
   const outer = observePlatform({
     readsClock(what, realUnixMs, wrapper) {
       note(what, clockProblem, wrapper);
@@ -41,6 +42,7 @@ export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQ
     throw fault ?? error;
   } finally {
     observePlatform(outer);
+    if (usualDate !== undefined) globalThis.Date = usualDate;
     restoreMonotonic();
   }
   if (fault !== undefined) throw fault;

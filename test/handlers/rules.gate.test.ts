@@ -119,7 +119,7 @@ describe.each([
 describe("without strict", () => {
   const mistakes = [
     ...readers.map((kind) => ({ kind, topic: "budget", action: readAll })),
-    ...logged.map((kind) => ({ kind, topic: "clock", action: () => new Date() })),
+    ...logged.map((kind) => ({ kind, topic: "clock", action: () => Date.now() })),
     ...logged.map((kind) => ({ kind, topic: "randomness", action: () => Math.random() })),
   ];
 

@@ -65,7 +65,7 @@ export class MemberLimits {
   readonly stopSnapshotTimeoutMs: number = 20_000;
   /** How long a stopping leader waits for its last snapshot if that delays the handover to another running member. */
   readonly handOverSnapshotTimeoutMs: number = 200;
-  /** The processor time after which a call of a handler counts as endless. Under `strict` the server then ends it. */
+  /** @internal The processor time after which a call of a handler counts as endless. Under `strict` the server then ends it. */
   readonly handlerCpuMsMax: number = 5_000;
   /** How long a stopping server waits until all proposed commands are applied and answered. */
   readonly drainTimeoutMs: number = 5_000;

@@ -5,7 +5,7 @@ import type { CallSupervisor, SupervisedCall, Supervision } from "../../protocol
 import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
 import type { Migrator } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import { heapLimitBytes, oldGenerationBytes } from "../../shell/heap-gauge.ts";
+import { collectGarbage, heapLimitBytes, oldGenerationBytes } from "../../shell/heap-gauge.ts";
 import { placeOf } from "../../telemetry/error-location.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import type { SkipPlan } from "./skip-plan.ts";
@@ -29,7 +29,8 @@ export interface WatchdogHost {
 
 /** What the checks have found out about the running call. */
 interface Findings {
-  readonly freeHeapBytes: number;
+  /** The most that was free during the call. Garbage may have hidden some of it at first. */
+  freeHeapBytes: number;
   isNamed: boolean;
   mark?: CallMark | undefined;
   fault?: HandlerFault;
@@ -67,8 +68,10 @@ export class HandlerWatchdog implements CallSupervisor {
     try {
       if (logged !== undefined || !this.#mayInterrupt(call)) return Reflect.apply(run, holder, args);
       const outcome = thread.interruptibly(() => Reflect.apply(run, holder, args));
-      if (outcome === undefined) throw this.#findings?.fault;
-      return outcome.value;
+      if (outcome !== undefined) return outcome.value;
+      // What the call has left would hide the growth of the next one.
+      if (oldGenerationBytes() > heapLimitBytes() / 2) collectGarbage("major");
+      throw this.#findings?.fault;
     } finally {
       if (thread.end()) this.#forgetFindings();
       this.#call = undefined;
@@ -88,6 +91,7 @@ export class HandlerWatchdog implements CallSupervisor {
     const freeHeapBytes = heapLimitBytes() - oldGenerationBytes();
     this.#findings ??= { freeHeapBytes, isNamed: false };
     const findings = this.#findings;
+    findings.freeHeapBytes = Math.max(findings.freeHeapBytes, freeHeapBytes);
     // Without strict, a member of a cluster interrupts only what would cost it the leadership.
     const hasCpuLimit = call.isStrict || engine.electionTimeoutMs === undefined;
     const verdict = verdictOn({

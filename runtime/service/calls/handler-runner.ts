@@ -2,10 +2,11 @@ import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import type { CallOutcome, HandlerKind } from "../../protocol/replicated/call-watcher.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
+import { replaceDate, watchDateVariable } from "../../shell/observed-date.ts";
+import { observePlatform } from "../../shell/platform.ts";
 import type { Database } from "../database.ts";
 import { Allowance } from "./budget.ts";
 import type { Handler, HandlerTable } from "./handler-table.ts";
-import { observePlatform } from "./platform.ts";
 import { RunningCall } from "./running-call.ts";
 
 /** Calls a service's own code on one database. Nothing else does, so a rule that is added here holds for every handler. */
@@ -46,6 +47,8 @@ export class HandlerRunner {
     const outerMeter = database.meter;
     let hasThrown = true;
     database.meter = call;
+    const usualDate = isStrict ? replaceDate() : undefined;
+    const unwatchDate = isStrict || handler.dateChecksLeft === 0 ? undefined : watchDate(handler, call);
     call.outer = observePlatform(call);
     try {
       const skipped = (logged as Partial<WithSystemCalls> | undefined)?.system?.skipped;
@@ -67,6 +70,8 @@ export class HandlerRunner {
       throw call.fault;
     } finally {
       observePlatform(call.outer);
+      if (usualDate !== undefined) globalThis.Date = usualDate;
+      unwatchDate?.();
       database.meter = outerMeter;
       for (const watcher of watchers) watcher.ended(handler, call, hasThrown);
     }
@@ -85,6 +90,11 @@ export class HandlerRunner {
     if (kind === "command" || kind === "timer" || kind === "jobResult" || kind === "session") this.causing = allowance;
     return allowance;
   }
+}
+
+function watchDate(handler: Handler, call: RunningCall): (() => void) | undefined {
+  handler.dateChecksLeft -= 1;
+  return watchDateVariable((getter) => call.readsDateVariable(getter));
 }
 
 const NOUNS: Readonly<Partial<Record<HandlerKind, string>>> = { rule: "a rule", migration: "a migration" };

@@ -1,5 +1,5 @@
 import type { CallWatcher, HandlerName, HandlerWarning } from "../../protocol/replicated/call-watcher.ts";
-import { observePlatform } from "./platform.ts";
+import { observePlatform } from "../../shell/platform.ts";
 
 /** Passes warnings about handlers to the watchers. Each needs a stack, which takes longer than most calls. */
 export class HandlerWarnings {

@@ -2,11 +2,13 @@ import type { HandlerWarning, TableUse } from "../../protocol/replicated/call-wa
 import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
 import { RAISE_HEAP } from "../../protocol/replicated/limits.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import { isCalledByLibrary, type PlatformObserver, QUERY_CLOCK_PROBLEM, type Wrapper } from "../../shell/platform.ts";
 import { type Allowance, READ_LESS } from "./budget.ts";
 import type { Handler } from "./handler-table.ts";
 import type { HandlerWarnings } from "./handler-warnings.ts";
 import { HeapGuard } from "./heap-guard.ts";
-import { isCalledByLibrary, type PlatformObserver, type Wrapper } from "./platform.ts";
+import { expectRejectedFault } from "./rejected-faults.ts";
+import { callsDateForNow } from "./source-of-call.ts";
 
 /** One call of a handler. The tables and the platform tell it what the handler does, and it applies the rules. */
 export class RunningCall implements TableUse, PlatformObserver {
@@ -25,6 +27,7 @@ export class RunningCall implements TableUse, PlatformObserver {
   readonly #isStrict: boolean;
   readonly #allowance: Allowance;
   readonly #warnings: HandlerWarnings;
+  #dateReadCount = 0;
   #heap: HeapGuard | undefined;
   #bytesUntilHeapCheck = HEAP_CHECK_BYTES;
 
@@ -44,7 +47,7 @@ export class RunningCall implements TableUse, PlatformObserver {
 
   /** Counts a row before it is decoded. Throws if the call must not read it. */
   reads(byteLength: number): void {
-    if (this.fault !== undefined) throw this.fault;
+    if (this.fault !== undefined) throwFault(this.fault);
     const allowance = this.#allowance;
     this.rowsRead += 1;
     this.bytesRead += byteLength;
@@ -58,7 +61,7 @@ export class RunningCall implements TableUse, PlatformObserver {
 
   /** Counts a row before it is stored or deleted. Throws if the call must not write it. */
   writes(byteLength: number): void {
-    if (this.fault !== undefined) throw this.fault;
+    if (this.fault !== undefined) throwFault(this.fault);
     const allowance = this.#allowance;
     this.rowsWritten += 1;
     this.bytesWritten += byteLength;
@@ -69,27 +72,23 @@ export class RunningCall implements TableUse, PlatformObserver {
   }
 
   readsClock(what: string, realUnixMs: number, wrapper: Wrapper): number {
-    const { path, kind } = this.#handler;
-    if (this.#context !== undefined) {
-      if (this.#isStrict) return this.#context.atUnixMs;
-      this.#warn(
-        "clock",
-        `${path} calls ${what}, ${DIFFERS}. Unless the time only goes to a logger, ${CLOCK_ADVICE}`,
-        wrapper,
-      );
-    } else if (kind === "query" && this.#warnings.isDue(this.#handler, "clock")) {
-      const error = faultAt(`${path} calls ${what}, ${QUERY_CLOCK_PROBLEM}`, wrapper);
-      // No setting ends this warning, so a logger must not cause it.
-      if (!isCalledByLibrary(error)) this.#warnings.report(this.#handler, { topic: "clock", error });
-    }
+    if (this.#context !== undefined && this.#isStrict) return this.#context.atUnixMs;
+    this.#warnOfClock(what, wrapper);
     return this.outer?.readsClock(what, realUnixMs, wrapper) ?? realUnixMs;
+  }
+
+  /** Where the constructor is not observed, only the source tells `new Date()` from `new Date(atUnixMs)`. */
+  readsDateVariable(getter: Wrapper): void {
+    this.#dateReadCount += 1;
+    if (this.#dateReadCount <= DATE_READS_MAX && callsDateForNow(faultAt("Date is read", getter)))
+      this.#warnOfClock("new Date()", getter);
   }
 
   usesRandomness(what: string, wrapper: Wrapper): void {
     if (this.#context !== undefined) {
       const problem = `${this.#handler.path} calls ${what}, ${DIFFERS}`;
       if (this.#isStrict) {
-        this.fault ??= faultAt(`${problem}: use context.random`, wrapper);
+        this.fault ??= faultAt(`${problem}: use context.random. ${POOL_WARNING}`, wrapper);
         return;
       }
       this.#warn("randomness", `${problem}: add strict to the schema, and use context.random`, wrapper);
@@ -97,9 +96,21 @@ export class RunningCall implements TableUse, PlatformObserver {
     this.outer?.usesRandomness(what, wrapper);
   }
 
+  #warnOfClock(what: string, wrapper: Wrapper): void {
+    const { path, kind } = this.#handler;
+    if (this.#context !== undefined) {
+      const advice = `Unless the time only goes to a logger, ${CLOCK_ADVICE}`;
+      this.#warn("clock", `${path} calls ${what}, ${DIFFERS}. ${advice}`, wrapper);
+    } else if (kind === "query" && this.#warnings.isDue(this.#handler, "clock")) {
+      const error = faultAt(`${path} calls ${what}, ${QUERY_CLOCK_PROBLEM}`, wrapper);
+      // No setting ends this warning, so a logger must not cause it.
+      if (!isCalledByLibrary(error)) this.#warnings.report(this.#handler, { topic: "clock", error });
+    }
+  }
+
   #exceeded(limit: keyof TableUse): void {
     const problem = this.#allowance.problem(limit, this.#handler.path);
-    if (this.#isStrict) this.#fail(problem);
+    if (this.#isStrict) this.#fail(this.#context === undefined ? problem : `${problem}, in a new release`);
     // One warning is enough for the call.
     this.#allowance[limit] = Number.POSITIVE_INFINITY;
     this.#warn("budget", `${problem}. With strict in the schema, the call would fail`, this.#exceeded);
@@ -114,13 +125,18 @@ export class RunningCall implements TableUse, PlatformObserver {
 
   #fail(problem: string): never {
     this.fault = faultAt(problem, this.#fail);
-    throw this.fault;
+    throwFault(this.fault);
   }
 
   #warn(topic: HandlerWarning["topic"], problem: string, wrapper: Wrapper): void {
     if (this.#warnings.isDue(this.#handler, topic))
       this.#warnings.report(this.#handler, { topic, error: faultAt(problem, wrapper) });
   }
+}
+
+function throwFault(fault: HandlerFault): never {
+  expectRejectedFault(fault);
+  throw fault;
 }
 
 /** An error whose stack begins at the caller of `wrapper`, and is long enough to pass through a library to the handler. */
@@ -135,12 +151,11 @@ function faultAt(problem: string, wrapper: Wrapper): HandlerFault {
   return fault;
 }
 
-export const QUERY_CLOCK_PROBLEM: string =
-  "but a watch does not run again when only the time has changed: let the caller pass the time as an argument, " +
-  "or let a timer change a row";
-
 const DIFFERS = "which gives another value on each member and after each restart";
+const POOL_WARNING = "Do so even if later calls succeed: a library may draw from a pool, which spoils the log";
 const CLOCK_ADVICE = "use context.atUnixMs, or add strict to the schema, which makes Date give that time";
+/** Each needs a stack, and a loop may read `Date` for every row. */
+const DATE_READS_MAX = 20;
 const FRAMES_MAX = 30;
 const HEAP_CHECK_BYTES = 32 * 1_024;
 const ROW_OVERHEAD_BYTES = 32;

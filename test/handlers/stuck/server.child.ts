@@ -19,6 +19,9 @@ const behaviours = {
   allocates() {
     for (const parts = []; ; ) parts.push(JSON.stringify({ count: parts.length }));
   },
+  growsOneArray() {
+    for (const numbers = []; ; ) numbers.push(1);
+  },
   lasts() {
     console.log("began");
     while (readFault().path !== undefined);

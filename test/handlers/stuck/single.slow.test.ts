@@ -172,6 +172,16 @@ test.each(["loops", "backtracks", "allocates"] as const)("a query or watch that 
   expect(member.child.errors).toBe("");
 });
 
+test("the garbage of an interrupted query does not hide the growth of the next one", async () => {
+  const stage = new Stage();
+  await stage.startSingle({ isStrict: true, heapMiB: 256, settings: { handlerCpuMsMax: 60_000 } });
+  const client = await stage.connect();
+  for (const behaviour of ["allocates", "growsOneArray"] as const) {
+    stage.setFault({ ...QUERY, behaviour });
+    await expect(client.query({ type: "Ask" })).rejects.toThrow("most of the free heap");
+  }
+});
+
 test("without strict, a query that its client resends does not stop the next process", async () => {
   const stage = new Stage();
   const member = await stage.startSingle();

@@ -14,7 +14,7 @@ import { built, type Untyped } from "../probe.ts";
 export interface Fault {
   readonly path: string;
   readonly isLogged: boolean;
-  readonly behaviour?: "loops" | "backtracks" | "allocates" | "lasts" | "sleeps" | "waitsNatively";
+  readonly behaviour?: "loops" | "backtracks" | "allocates" | "growsOneArray" | "lasts" | "sleeps" | "waitsNatively";
 }
 
 export interface ChildOptions {

@@ -3,8 +3,7 @@
  *
  * Functions are wrapped when this module loads, because libraries such as uuid and lodash keep the function that they find
  * when they load. Without an observer a wrapper only passes the call on. It never throws, since that would leave a
- * library's pool of random bytes unfilled. The constructor `Date` is replaced only while there is an observer, because other
- * code compares it by identity.
+ * library's pool of random bytes unfilled. observed-date.ts deals with the constructor `Date`.
  */
 import nodeCrypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
@@ -22,17 +21,11 @@ export type Wrapper = (...args: never[]) => unknown;
 export function observePlatform(observer: PlatformObserver | undefined): PlatformObserver | undefined {
   const previous = shared.observer;
   shared.observer = observer;
-  if (!canReplaceDate || (previous === undefined) === (observer === undefined)) return previous;
-  if (observer === undefined) {
-    globalThis.Date = dates.usual;
-    datePrototype.constructor = dates.ofInstances;
-    return previous;
-  }
-  // The fake timers of a test replace `Date` at any time.
-  if (Date !== dates.usual) dates = datesOf(Date);
-  globalThis.Date = dates.observed;
-  datePrototype.constructor = dates.observed;
   return previous;
+}
+
+export function isObserved(): boolean {
+  return shared.observer !== undefined;
 }
 
 /** Whether a library has called the wrapper at which the stack of this error was cut. Loggers read the clock. */
@@ -41,24 +34,15 @@ export function isCalledByLibrary({ stack }: Error): boolean {
   return /[\\/]node_modules[\\/]|[( ]node:/.test(caller);
 }
 
-function datesOf(usual: DateConstructor) {
-  const read = (what: string, wrapper: Wrapper) => observedTime(what, unobserved(usual.now), wrapper);
-  const now = (): number => read("Date.now()", now);
-  const apply = (): string => new usual(read("Date()", apply)).toString();
-  const construct = (_: unknown, args: unknown[], derived: unknown): object => {
-    const target = derived === observed ? usual : (derived as DateConstructor);
-    return Reflect.construct(usual, args.length > 0 ? args : [read("new Date()", construct)], target);
-  };
-  const get = (_: unknown, name: string | symbol) => (name === "now" ? now : Reflect.get(usual, name));
-  const observed = new Proxy<DateConstructor>(usual, { apply, construct, get });
-  return { usual, observed, ofInstances: datePrototype.constructor };
-}
+export const QUERY_CLOCK_PROBLEM: string =
+  "but a watch does not run again when only the time has changed: let the caller pass the time as an argument, " +
+  "or let a timer change a row";
 
-function observedTime(what: string, realUnixMs: number, wrapper: Wrapper): number {
+export function observedTime(what: string, realUnixMs: number, wrapper: Wrapper): number {
   return shared.observer?.readsClock(what, realUnixMs, wrapper) ?? realUnixMs;
 }
 
-function unobserved(read: () => number): number {
+export function unobserved(read: () => number): number {
   const { observer } = shared;
   shared.observer = undefined;
   try {
@@ -130,10 +114,8 @@ function sharedState(): Shared {
 }
 
 const shared = sharedState();
-const datePrototype = Date.prototype;
-/** `node --frozen-intrinsics` forbids it. */
-const canReplaceDate = !Object.isFrozen(datePrototype);
-let dates = datesOf(Date);
+/** The functions that any copy of hawser has put in the place of the platform's. */
+export const wrappers: WeakSet<object> = shared.wrappers;
 
 wrapClocks();
 wrapRandomness(Math, "Math", ["random"]);
