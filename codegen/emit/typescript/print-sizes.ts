@@ -98,6 +98,8 @@ class Printer {
     const branch = (one: SizeCase | undefined) =>
       returnSum(writer, one ? this.#case(one, `(value as ${codecType(one.into.shape, this.#file)})`) : ["0"]);
     const isRanged = hasRanges(cases);
+    // Comparing these with a bound can throw, before the encoder has had the chance to name the wrong field.
+    if (isRanged) writer.writeLine(`if (typeof (${tag}) === "symbol" || typeof (${tag}) === "object") return 0;`);
     writer.write(`switch (${isRanged ? "true" : tag})`).block(() => {
       for (const one of cases) {
         for (const label of isRanged ? [amongText(tag, one, typeScriptOperators)] : labelsOf(one.is))
