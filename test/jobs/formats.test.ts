@@ -196,3 +196,11 @@ test("a job may have run after an older file of the store was put back", async (
   writeFileSync(file, older);
   expect(await mayHaveRun(await start())).toBe(true);
 });
+
+test("an upgrade that another one has overtaken lowers the format only by a rollback, with its checks", async () => {
+  const office = await startPostOffice(withJobs(), { directory: await oldStore() });
+  const [, { index }] = await Promise.all([office.server.upgrade(), office.server.upgrade({ logFormat: 3 })]);
+  const changes = office.reports.filter((report) => report.type === "logFormatChanged");
+  expect(changes.map(({ logFormat }) => logFormat)).toEqual([newestLogFormat, 3]);
+  expect(changes[1]?.index).toBeGreaterThan(index);
+});

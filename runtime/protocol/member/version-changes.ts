@@ -263,7 +263,9 @@ export class VersionChanges {
       const refusal =
         dryRun && refusalOfVersion(dryRun, { replicated, limits: entries.limits }, change.to, time.read());
       if (refusal !== undefined) throw errorOf(refusal);
-      const index = records === undefined ? replicated.appliedIndex : yield* commits.commit(...records);
+      // Another upgrade may have raised the format meanwhile. Only `rollBackFormat` may lower it, after its checks.
+      const due = records?.filter((record) => record.type !== "Format" || record.format > replicated.service.format);
+      const index = due === undefined ? replicated.appliedIndex : yield* commits.commit(...due);
       return { index, version: change.to, ...(dryRun?.steps.length && { steps: dryRun.steps }) };
     } finally {
       // Any further entry ends the pause.
