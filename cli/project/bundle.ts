@@ -240,7 +240,11 @@ const OPTIONS = { format: "esm", platform: "node", tsconfigRaw: {}, logLevel: "e
 /** An `import` or `export` with a relative path. */
 const DECLARATION = /^(import|export) (\{[^}]*\}|\*|\* as \w+) from "(\.[^"]+)";$/gm;
 const inRuntime = (...paths: readonly string[]) => paths.map((path) => `dist/runtime/${path}.js`);
-const ALONE = [...inRuntime("react/index", "security/index", "service/index"), "dist/cli/main.js"];
+/** The test kit needs `observed-date`, but not the packages of a service. */
+const ALONE = [
+  ...inRuntime("react/index", "security/index", "service/index", "shell/observed-date"),
+  "dist/cli/main.js",
+];
 const BARE_SERVER = inRuntime("server/index", "engine/lmdb/index", "telemetry/prometheus");
 /** From the barest server to `runService`. Each needs packages that the one before does not. */
 const SERVERS = [
