@@ -9,7 +9,8 @@ import { root } from "../support/run-program.ts";
 
 /** Returns a cached folder with the commit's `sources`, including what its `generator` writes, and its compiled `dist`. */
 export function buildRelease(commit: string, generator: string | undefined): Promise<string> {
-  return buildOnce(`released/${commit}-${digestOfTools()}`, (result) => {
+  const kind = generator === undefined ? "plain" : "generated";
+  return buildOnce(`released/${commit}-${kind}-${digestOfTools()}`, (result) => {
     // The cache is below node_modules, where Node and the compiler treat TypeScript differently.
     const folder = mkdtempSync(join(tmpdir(), "hawser-released-build-"));
     try {
