@@ -49,11 +49,12 @@ function reasonToInterrupt({ cpuMs, cpuMsMax, awakeMs, heapShare, electionTimeou
 
 /**
  * Chooses the calls outside of the log that can be interrupted. That costs about as much as a short query, so a busy
- * handler is only sampled until there is a reason to suspect it.
+ * handler is left out until there is a reason to suspect it.
  */
 export class InterruptionPolicy {
   readonly #suspects = new Set<string>();
-  readonly #samples = new Map<string, { since: number; count: number }>();
+  /** The calls of each handler in this second, and whether the previous second had too many. */
+  readonly #rates = new Map<string, { since: number; count: number; wasBusy: boolean }>();
   /** Until then, clients may resend the query that has stopped the last leader. */
   #resendsUntil = Number.NEGATIVE_INFINITY;
   #suspectsAll = false;
@@ -73,13 +74,14 @@ export class InterruptionPolicy {
   covers(handler: string, isStrict: boolean, now: number): boolean {
     if (now < this.#resendsUntil && (this.#suspectsAll || this.#suspects.has(handler))) return true;
     if (!isStrict) return false;
-    const sample = this.#samples.get(handler);
-    if (sample === undefined || now >= sample.since + 1_000) {
-      this.#samples.set(handler, { since: now, count: 1 });
-      return true;
+    let rate = this.#rates.get(handler);
+    if (rate === undefined || now >= rate.since + 1_000) {
+      const wasBusy = rate !== undefined && rate.count > CALLS_PER_SECOND_MAX && now < rate.since + 2_000;
+      rate = { since: now, count: 0, wasBusy };
+      this.#rates.set(handler, rate);
     }
-    sample.count += 1;
-    return sample.count <= SAMPLES_PER_SECOND || this.#suspects.has(handler);
+    rate.count += 1;
+    return (!rate.wasBusy && rate.count <= CALLS_PER_SECOND_MAX) || this.#suspects.has(handler);
   }
 }
 
@@ -92,5 +94,5 @@ const INTERRUPTED_HEAP_SHARE = 0.6;
 /** The last heartbeat may have been sent a fifth of the timeout before the call began. */
 const ELECTION_SHARE = 0.7;
 const RESENDS_MS = 60_000;
-/** These take less than a hundredth of a processor. */
-const SAMPLES_PER_SECOND = 500;
+/** These take about a hundredth of a processor. */
+const CALLS_PER_SECOND_MAX = 200;

@@ -33,11 +33,12 @@ test.each<[Partial<CallFacts>, string]>([
   expect(verdictOn({ ...usual, ...facts }).type).toBe(type);
 });
 
-test("a busy query is sampled until it is suspected, and without strict only resends are covered", () => {
+test("a busy query is left out until it is suspected, and without strict only resends are covered", () => {
   const policy = new InterruptionPolicy();
   const covered = (handler: string, isStrict: boolean, now: number) =>
     Array.from({ length: 600 }).filter(() => policy.covers(handler, isStrict, now)).length;
-  expect([covered("a", true, 0), covered("b", true, 0), covered("a", true, 1_000)]).toEqual([500, 500, 500]);
+  expect([covered("a", true, 0), covered("b", true, 0), covered("a", true, 1_000)]).toEqual([200, 200, 0]);
+  expect(covered("b", true, 2_000)).toBe(200);
   expect(covered("a", false, 0)).toBe(0);
   policy.tookOver(["a"], 0);
   expect([covered("a", false, 1), covered("b", false, 1), covered("a", false, 60_000)]).toEqual([600, 0, 0]);
