@@ -10,7 +10,7 @@ export function skippedCallJson({ call, at, input }: SkippedCall, inspection: In
     index: call.index,
     at: new Date(at).toISOString(),
     ...others,
-    // Whoever knows the id of a live session can resume it.
+    // The list hides a live session's id, because a client could resume the session with it.
     sessionId: call.handler === "sessionEnded" ? sessionId : undefined,
     idempotencyKey: key?.name,
     tenant: key?.tenant,

@@ -7,7 +7,7 @@
  * Time that the whole process stands still never counts, so a pause is not taken for a loop.
  */
 
-/** What is known about a call that is still running. */
+/** The watchdog's measurements of a running call, and the limits that apply to it. */
 export interface CallFacts {
   readonly cpuMs: number;
   /** For how long the watching thread has been able to run meanwhile. */

@@ -39,7 +39,7 @@ export function completeBudget(path: string, given: Budget): TableUse {
   return budget;
 }
 
-/** What is left of one budget. A handler shares it with the handlers `changed` that it causes. */
+/** Counts down one budget. The handlers `changed` share that of their cause, so they cannot multiply its work. */
 export class Allowance {
   rowsRead: number;
   bytesRead: number;
