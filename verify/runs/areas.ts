@@ -101,6 +101,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/python-client": [...http, "examples/python-client", "examples/key-value"],
   "test/readme": [...projects, ...toolkit, "README.md", "examples"],
   "test/released/": [...product, "api"],
+  "test/released/stand-ins": ["verify/releases"],
   "test/runtimes/": [...http, "test/service"],
   "test/rust-guide": [...generator, "codegen/emit/rust"],
   "test/service/": [...services, ...etcd, "runtime/telemetry"],
@@ -121,6 +122,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "verify/etcd-simulation/": [...core, ...etcd],
   "verify/fuzz/": product,
   "verify/nemesis/": servers,
+  "verify/releases/": servers,
   "verify/shared/": [],
   "verify/simulator/": services,
 };

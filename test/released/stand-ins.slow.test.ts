@@ -1,0 +1,77 @@
+/** 0.3.0 lets the fallback of a migrated field pass as data. The oracle must find each form of that in the released code. */
+import { expect, test } from "vitest";
+import { expectViolation } from "../../verify/releases/expect-violation.ts";
+import type { Edit } from "../../verify/releases/history/edits.ts";
+import { randomPlan } from "../../verify/releases/history/random-plan.ts";
+import { runWorlds } from "../../verify/releases/run.ts";
+import { commit04a4acd8, describeWithReleasedSources } from "./released-code.ts";
+
+interface Bug {
+  readonly name: string;
+  readonly edit: Pick<Edit, "kind" | "slot">;
+  /** A world ends at its first violation, so these events keep the other bugs out of the way. */
+  readonly only: readonly string[];
+  readonly violation: RegExp;
+}
+
+const bugs: readonly Bug[] = [
+  {
+    name: "an old caller reads an invented price",
+    edit: { kind: "scale", slot: "price" },
+    only: ["deploy", "get"],
+    violation: /^right answers: GetResult.order.price is 0, the reference has /,
+  },
+  {
+    name: "an old caller's tip is lost",
+    edit: { kind: "scale", slot: "tip" },
+    only: ["deploy", "tip"],
+    violation: /^right answers: TipResult.due is -7/,
+  },
+  {
+    name: "a migration adds each order to its total again",
+    edit: { kind: "scale", slot: "price" },
+    only: ["deploy", "balance"],
+    violation: /^right answers: BalanceResult.worth is \d{7,}/,
+  },
+  {
+    name: "a waiting job runs with a stand-in as its amount",
+    edit: { kind: "scale", slot: "price" },
+    only: ["deploy", "bill"],
+    violation: /^right jobs: Charge.priceR2 is -77777770/,
+  },
+  {
+    name: "a banned user's command is applied before a manual upgrade",
+    edit: { kind: "move", slot: "debt" },
+    only: ["deploy-manual", "place"],
+    violation: /^right access: PlaceResult is {}, the reference has "Forbidden"/,
+  },
+  {
+    name: "a private row is read before a manual upgrade",
+    edit: { kind: "enum", slot: "audience" },
+    only: ["deploy-manual", "quote"],
+    violation: /^right access: QuoteResult is {"worth".*, the reference has "Forbidden"/,
+  },
+];
+
+describeWithReleasedSources(commit04a4acd8, "the oracle on 0.3.0", (sources) => {
+  test.each(bugs)("finds that $name", async ({ edit, only, violation }) => {
+    const plan = { isStrict: false, edits: [{ ...edit, release: 2, by: "migration" } as const] };
+    await expectViolation({ sources: sources(), plan, only, steps: 40 }, violation);
+  });
+
+  test("finds a wrong value in a random history, with all events", async () => {
+    await expectViolation({ sources: sources(), plan: randomPlan(1, false), steps: 120 }, /^right /);
+  });
+
+  test("accepts renamed and added fields, which that release handles correctly", async () => {
+    const edits: Edit[] = [
+      { release: 2, kind: "rename", slot: "price" },
+      { release: 2, kind: "add", slot: "size" },
+      { release: 3, kind: "add", slot: "age" },
+      { release: 3, kind: "rename", slot: "tips" },
+    ];
+    const plan = { isStrict: false, edits };
+    for await (const { error, trace } of runWorlds({ sources: sources(), plan, seed: 1, worlds: [1, 2], steps: 120 }))
+      expect(error, trace.join("\n")).toBeUndefined();
+  });
+});

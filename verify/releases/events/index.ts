@@ -1,0 +1,43 @@
+import { tables } from "../history/records.ts";
+import type { World } from "../world/world.ts";
+import { randomCall, retryWithKey, tipWithKey, visit } from "./calls.ts";
+import { lookAtPage } from "./open-page.ts";
+import { kill, randomDeploy, switchVersion } from "./operator.ts";
+import { exportRows, importRows } from "./rows.ts";
+import { workByFrames, workByJson } from "./workers.ts";
+
+export interface Event {
+  /** The relative frequency. */
+  readonly weight: number;
+  /** The frequency right after a change of the version, if it differs. */
+  readonly weightAfterChange?: number;
+  run(world: World): Promise<void>;
+}
+
+const call = (name: string, weight: number): Event => ({ weight, run: (world) => randomCall(world, name) });
+
+export const events: Readonly<Record<string, Event>> = {
+  place: call("Place", 24),
+  tip: call("Tip", 8),
+  cancel: call("Cancel", 4),
+  suspend: call("Suspend", 6),
+  bill: call("Bill", 14),
+  remind: call("Remind", 6),
+  get: call("Get", 16),
+  quote: call("Quote", 14),
+  balance: call("Balance", 10),
+  tipped: call("Tipped", 6),
+  list: call("List", 6),
+  key: { weight: 6, run: tipWithKey },
+  retry: { weight: 10, run: retryWithKey },
+  visit: { weight: 4, run: visit },
+  page: { weight: 6, run: lookAtPage },
+  "json-worker": { weight: 10, run: (world) => workByJson(world, world.anyRelease()) },
+  "frames-worker": { weight: 4, run: (world) => workByFrames(world, world.anyRelease()) },
+  export: { weight: 8, run: (world) => exportRows(world, world.random.pick(["orders", ...tables])) },
+  import: { weight: 4, run: importRows },
+  deploy: { weight: 4, run: (world) => randomDeploy(world, "at-start") },
+  "deploy-manual": { weight: 7, run: (world) => randomDeploy(world, "manual") },
+  switch: { weight: 12, run: switchVersion },
+  kill: { weight: 1, weightAfterChange: 20, run: kill },
+};

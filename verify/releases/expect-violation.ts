@@ -1,0 +1,15 @@
+import { expect } from "vitest";
+import { type RunOptions, runWorlds } from "./run.ts";
+
+/** Runs worlds until one ends with this violation, and fails the test if none does. */
+export async function expectViolation(options: Omit<RunOptions, "seed" | "worlds">, violation: RegExp): Promise<void> {
+  const worlds = Array.from({ length: WORLDS_MAX }, (_, index) => index + 1);
+  const endings: string[] = [];
+  for await (const { error } of runWorlds({ ...options, seed: 1, worlds })) {
+    if (error !== undefined && violation.test(error.message)) return;
+    endings.push(error?.message ?? "no violation");
+  }
+  expect.fail(`no world ends with ${violation}:\n${endings.join("\n")}`);
+}
+
+const WORLDS_MAX = 12;

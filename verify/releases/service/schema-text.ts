@@ -1,0 +1,110 @@
+import { stringify } from "yaml";
+import { conversionName, type Edit } from "../history/edits.ts";
+import type { History } from "../history/history.ts";
+import {
+  EXTRA_FALLBACK,
+  keyOf,
+  NO_NOTE,
+  records,
+  rowOf,
+  slotNamed,
+  slots,
+  standIns,
+  type Table,
+  tables,
+} from "../history/records.ts";
+import { migrationsUpTo } from "./migrations.ts";
+import { commands, queries } from "./shop.ts";
+
+/** The schema that a team would write for a release, just before it runs `hawser release`. */
+export function schemaText(history: History, release: number): string {
+  const fields = (record: string) => fieldsOf(history, release, record);
+  const call = (name: string) => ({
+    args: fields(name),
+    ...(name === "List" ? { pages: "Order" } : records[`${name}Result`] && { returns: fields(`${name}Result`) }),
+    ...(["Tip", "Bill", "Get"].includes(name) && { refuses: "NotFound" }),
+  });
+  const schema = {
+    service: "shop",
+    release: release > 1 ? release - 1 : undefined,
+    strict: history.plan.isStrict || undefined,
+    caller: { isStaff: "boolean" },
+    types: {
+      Buyer: { fields: fields("Buyer") },
+      Line: { fields: fields("Line") },
+      Payment: { cases: { Card: fields("Card"), Cash: {} } },
+      ...section(Object.keys(slots).flatMap((slot) => typesOf(history, release, slot))),
+    },
+    tables: section(tables.map((table) => [history.tableName(table, release), tableOf(history, release, table)])),
+    timers: { reminder: "string" },
+    commands: section(Object.keys(commands).map((name) => [name, call(name)])),
+    queries: section(Object.keys(queries).map((name) => [name, call(name)])),
+    jobs: { Charge: call("Charge") },
+    migrations: section(migrationsUpTo(history, release).map(({ name, table }) => [name, table])),
+    dropped: section(droppedIn(history, release)),
+  };
+  return stringify(schema, { aliasDuplicateObjects: false });
+}
+
+type Entry = readonly [string, unknown];
+
+function section(entries: readonly Entry[]): object | undefined {
+  return entries.length > 0 ? Object.fromEntries(entries) : undefined;
+}
+
+function typesOf(history: History, release: number, slot: string): Entry[] {
+  const former = history.form(slot, release - 1).types ?? {};
+  const types = Object.entries(history.form(slot, release).types ?? {});
+  return types.map(([name, type]) => [name, name in former ? type : { ...type, was: null }]);
+}
+
+function tableOf(history: History, release: number, table: Table): object {
+  const name = history.tableName(table, release);
+  const indexed = table === "orders" ? history.indexedField(release) : undefined;
+  return {
+    was: name === history.tableName(table, release - 1) ? undefined : null,
+    row: name.replace(table, rowOf[table]),
+    fields: fieldsOf(history, release, rowOf[table]),
+    key: name === table ? keyOf[table] : ["scope", keyOf[table]],
+    indexes: indexed && { byTips: indexed },
+  };
+}
+
+function fieldsOf(history: History, release: number, record: string): object {
+  const { fixed, slots: own = [], nested = {} } = records[record] ?? {};
+  const fields: Record<string, unknown> = { ...fixed };
+  for (const [name, [how, inner]] of Object.entries(nested))
+    fields[name] = { one: inner, list: `list<${inner}>`, map: `map<${inner}>`, case: "Payment" }[how];
+  for (const slot of own) {
+    Object.assign(fields, history.form(slot, release).fields);
+    const edit = history.plan.edits.find((edit) => edit.slot === slot && edit.release === release);
+    if (edit === undefined) continue;
+    for (const name of history.endsOf(edit).targets)
+      fields[name] = { type: fields[name], ...originOf(history, edit, name) };
+  }
+  return fields;
+}
+
+/** The keys that say where a new field gets its value. */
+function originOf(history: History, edit: Edit, field: string): object {
+  const { sources } = history.endsOf(edit);
+  if (edit.kind === "rename") return { was: sources[0] };
+  if (edit.kind === "add") return { was: null, fallback: EXTRA_FALLBACK };
+  if (edit.by === "conversion") {
+    const from = sources.length === 1 ? sources[0] : sources;
+    return { from: from === field ? undefined : from, via: conversionName(edit) };
+  }
+  // An old call without a note loses nothing, so it rightly gets this fallback.
+  const fact = edit.kind === "require" ? NO_NOTE : standIns[slotNamed(edit.slot).kind];
+  return { was: null, fallback: history.form(edit.slot, edit.release).write(fact)[field] };
+}
+
+function droppedIn(history: History, release: number): Entry[] {
+  const drops = history.plan.edits.filter((edit) => edit.kind === "drop" && edit.release === release);
+  return drops.flatMap((edit) => {
+    const [field] = history.endsOf(edit).sources;
+    const shown = history.form(edit.slot, release).read({}) ?? null;
+    const owners = Object.keys(records).filter((record) => records[record]?.slots?.includes(edit.slot));
+    return owners.map((record): Entry => [`${record}.${field}`, shown]);
+  });
+}

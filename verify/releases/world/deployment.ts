@@ -1,0 +1,65 @@
+import { randomBytes } from "node:crypto";
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import type { Fields } from "../history/forms.ts";
+import type { Project } from "../service/project.ts";
+import type { Code, Order, Reply, ServerProcess } from "./server-process.ts";
+
+/** One store on LMDB and its addresses, on which releases take turns. */
+export class Deployment {
+  code: Code = { release: 1, upgrade: "at-start" };
+  active = 1;
+  /** The previous version, if its rows were still being rewritten at the server's last reply. */
+  rewritingFrom: number | undefined;
+  newestDeployed = 1;
+  readonly url: string;
+  readonly #adminUrl: string;
+  readonly #data: string;
+  readonly #project: Project;
+  readonly #server: ServerProcess;
+  readonly #trace: string[];
+
+  constructor(project: Project, server: ServerProcess, ports: readonly number[], trace: string[]) {
+    this.url = `http://127.0.0.1:${ports[0]}`;
+    this.#adminUrl = `http://127.0.0.1:${ports[1]}`;
+    this.#data = mkdtempSync(join(project.folder, "data-"));
+    this.#project = project;
+    this.#server = server;
+    this.#trace = trace;
+  }
+
+  async start(code: Code): Promise<Reply["error"]> {
+    const { sources, folder, history } = this.#project;
+    const addresses = { address: "tcp://127.0.0.1:0", httpAddress: this.url, adminAddress: this.#adminUrl };
+    const settings = { ...addresses, data: this.#data, operatorToken };
+    const error = await this.send({ type: "start", sources, folder, plan: history.plan, code, settings });
+    if (error !== undefined) return error;
+    this.code = code;
+    this.newestDeployed = Math.max(this.newestDeployed, code.release);
+    return undefined;
+  }
+
+  async send(order: Order): Promise<Reply["error"]> {
+    const { error, active, isRewriting, logged } = await this.#server.send(order);
+    this.#trace.push(...logged.map((text) => `    the server logs: ${text}`));
+    if (active !== undefined) {
+      this.rewritingFrom = isRewriting ? (this.rewritingFrom ?? this.active) : undefined;
+      this.active = active;
+    }
+    return error;
+  }
+
+  kill(): Promise<void> {
+    return this.#server.kill();
+  }
+
+  /** Runs `hawser rows`, and returns its error or the rows that it has printed. */
+  async rows(table: string, ...flags: readonly string[]): Promise<Fields[] | string> {
+    process.env["HAWSER_OPERATOR_TOKEN"] = operatorToken;
+    const { exitCode, stdout, stderr } = await this.#project.hawser(["rows", this.#adminUrl, table, ...flags]);
+    if (exitCode !== 0) return stderr.trim();
+    return stdout.split("\n").flatMap((line) => (line.startsWith("{") ? [JSON.parse(line)] : []));
+  }
+}
+
+const operatorToken = randomBytes(32).toString("hex");

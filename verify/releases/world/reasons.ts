@@ -1,0 +1,104 @@
+/** The only reasons for which the service may refuse. Without them, a service that refuses everything would pass. */
+import type { Edit } from "../history/edits.ts";
+import type { Fields } from "../history/forms.ts";
+import type { History } from "../history/history.ts";
+import { rowOf, slotNamed, type Table, tables } from "../history/records.ts";
+import { commands } from "../service/shop.ts";
+import type { Caller } from "./callers.ts";
+import type { Answer } from "./reference.ts";
+import type { World } from "./world.ts";
+
+/** Whether a message has a field between two releases for which the author has written no way across. */
+export function hasGap(history: History, record: string, from: number, to: number): boolean {
+  return history.editsBetween(record, from, to).some(({ kind, by }) => kind === "remove" || by === "migration");
+}
+
+/** Whether a record loses or converts a field between two releases. Only the newer service can bridge that. */
+export function isReshaped(history: History, record: string, from: number, to: number): boolean {
+  return history.editsBetween(record, from, to).some(({ kind }) => kind !== "rename" && kind !== "add");
+}
+
+/** Whether a release would lose a fact other than a remark. */
+export function isTooRich(history: History, record: string, facts: Answer, release: number): boolean {
+  return (
+    typeof facts !== "string" &&
+    history.misfits(record, facts, release).some((slot) => slotNamed(slot).kind !== "remark")
+  );
+}
+
+/** Whether a table may be locked, because it waits for its migration or is in the middle of it. */
+export function mayBeLocked({ history, deployment }: World, table: Table): boolean {
+  const { code, active, rewritingFrom = active } = deployment;
+  const needsStep = ({ kind, by }: Edit) => by === "migration" || kind === "remove" || kind === "drop";
+  const awaitsUpgrade = hasGap(history, rowOf[table], active, code.release);
+  return awaitsUpgrade || history.editsBetween(rowOf[table], rewritingFrom, active).some(needsStep);
+}
+
+export function mayAnyBeLocked(world: World): boolean {
+  return tables.some((table) => mayBeLocked(world, table));
+}
+
+/** The refusals that the releases of a call and of its server justify. */
+export function versionRefusals(
+  { history, deployment }: World,
+  { release, way }: Caller,
+  name: string,
+  args: Fields,
+  answer: Answer,
+): string[] {
+  const { active } = deployment;
+  const code = deployment.code.release;
+  const result = `${name}Result`;
+  const isCommand = name in commands;
+  const refusals: string[] = [];
+  if (release < code) {
+    const mayLoseAnswer = isCommand && isTooRich(history, result, answer, release);
+    if (hasGap(history, name, release, code) || hasGap(history, result, release, code) || mayLoseAnswer)
+      refusals.push("Outdated");
+  }
+  if (release > code && (way !== "frames" || isReshaped(history, name, active, release))) refusals.push("Ahead");
+  // The server runs a query in the caller's release if its code knows that release.
+  if (release > (isCommand ? active : code)) {
+    const isDropped = history.editsBetween(name, active, release).some(({ kind }) => kind === "drop");
+    const mayLoseArgs = isDropped || hasGap(history, name, active, release) || isTooRich(history, name, args, active);
+    if (mayLoseArgs || isReshaped(history, result, active, release)) refusals.push("Ahead");
+  }
+  return refusals;
+}
+
+/** Why the code of a release may refuse to upgrade the store. */
+export function upgradeObstacle(
+  { history, deployment, reference, receipts }: World,
+  release: number,
+): string | undefined {
+  const { active } = deployment;
+  if (reference.charges.size > 0 && hasGap(history, "Charge", active, release))
+    return "a waiting job would lose a value";
+  if (receipts.awaitsJob && ["Charge", "ChargeResult"].some((record) => hasGap(history, record, active, release)))
+    return "a finished job would lose a value";
+  for (const table of tables) {
+    const ways = history.editsBetween(rowOf[table], active, release).map(({ by }) => by);
+    if (ways.includes("migration") && ways.indexOf("migration") < ways.lastIndexOf("conversion"))
+      return "a conversion follows a skipped migration";
+  }
+  return undefined;
+}
+
+/** Why the store may be unable to return to a release. */
+export function rollbackObstacle(
+  { history, deployment, reference, receipts, keyedCalls }: World,
+  release: number,
+): string | undefined {
+  const { active } = deployment;
+  const isStuck = (record: string, facts: Answer) =>
+    hasGap(history, record, release, active) || isTooRich(history, record, facts, release);
+  const orders = reference.rows("orders");
+  if (orders.some((order) => isTooRich(history, "Order", order, release))) return "a row has a newer value";
+  if (orders.length > 0 && history.editsBetween("Order", release, active).some(({ kind }) => kind === "remove"))
+    return "a row has lost a field";
+  if ([...reference.charges.values()].some((job) => isStuck("Charge", job))) return "a job has a newer value";
+  if (receipts.awaitsJob) return "a finished job waits for its handler";
+  if (keyedCalls.some((call) => call.version > release && isStuck("TipResult", call.answer)))
+    return "a stored answer has a newer value";
+  return undefined;
+}

@@ -1,0 +1,54 @@
+import { type ChildProcess, fork } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import type { StartServiceOptions } from "hawser";
+import { sourceFlags } from "../../../test/support/node-flags.ts";
+import type { Plan } from "../history/history.ts";
+
+export interface Code {
+  readonly release: number;
+  readonly upgrade: "at-start" | "manual";
+}
+
+export interface StartOrder {
+  readonly type: "start";
+  readonly sources: string;
+  readonly folder: string;
+  readonly plan: Plan;
+  readonly code: Code;
+  readonly settings: StartServiceOptions["settings"];
+}
+
+export type Order =
+  | StartOrder
+  | { readonly type: "activate"; readonly version: number }
+  | { readonly type: "stop" | "status" };
+
+export interface Reply {
+  readonly error: { readonly code: string; readonly text: string } | undefined;
+  /** The active version, if the server runs. */
+  readonly active: number | undefined;
+  readonly isRewriting: boolean;
+  /** The errors that the server has logged since the last reply. */
+  readonly logged: readonly string[];
+}
+
+/** Sends orders to `server.child.ts`, one at a time. The child exits when this process does. */
+export class ServerProcess {
+  #child: ChildProcess | undefined;
+
+  async send(order: Order): Promise<Reply> {
+    this.#child ??= fork(join(import.meta.dirname, "server.child.ts"), { execArgv: [...sourceFlags] });
+    this.#child.send(order);
+    const [reply] = await once(this.#child, "message", { signal: AbortSignal.timeout(REPLY_TIMEOUT_MS) });
+    return reply;
+  }
+
+  async kill(): Promise<void> {
+    const child = this.#child;
+    this.#child = undefined;
+    if (child?.kill("SIGKILL")) await once(child, "exit");
+  }
+}
+
+const REPLY_TIMEOUT_MS = 60_000;
