@@ -309,6 +309,23 @@ types:
 
   JobTypes: { type: "list<u16, Capability>", since: 4, doc: "The names of some job types." }
 
+  AheadMode:
+    since: 4
+    doc: How code runs the version before its own.
+    enum: u8
+    unknown: reject
+    values:
+      Shared: { tag: 1, doc: "The code of the active version may apply the entry too." }
+      Exclusive: { tag: 2, doc: "The code of the active version must refuse the entry." }
+      RollingBack:
+        tag: 3
+        doc: Like Exclusive, and events are stored for that code without calling their handlers.
+
+  CodeAhead:
+    since: 4
+    doc: Describes a leader whose code is newer than the active version.
+    struct: { version: MachineVersion, mode: AheadMode }
+
   CallPosition:
     since: 4
     doc: Names one call of a service's handler, alike on all members and in each replay.
@@ -664,6 +681,12 @@ messages:
           doc: >-
             These calls fail without running, because they did not end. No leader proposes this field: a member adds it
             before it applies and archives the entry, which then has this format.
+        ahead:
+          type: CodeAhead?
+          since: 4
+          doc: >-
+            If present, a call is refused if it uses data that the migrations of that version have yet to fill. The
+            entry then has this format also in a log of an earlier one.
 
   snapshot:
     SnapshotChunk:
@@ -772,3 +795,7 @@ messages:
           type: "list<u16, CallPosition>?"
           since: 4
           doc: The calls that this member has skipped. A member that starts skips them too.
+        isExclusive:
+          type: bool?
+          since: 4
+          doc: True if the member's code cannot run beside the code of the version before.

@@ -1,5 +1,7 @@
 /** Writes the release notes of a short-form service: what changes for stored data and for old clients. */
+
 import { indexesOf, type SchemaDocument } from "../schema/document.ts";
+import { whyExclusive } from "../schema/short/exclusive.ts";
 import { valueText } from "../schema/short/merge-types.ts";
 import { type Matched, type Member, matchMembers, outlineOf } from "../schema/short/outline.ts";
 import { oldestServed } from "../schema/short/retire.ts";
@@ -56,6 +58,7 @@ class Notes {
       for (const name of gone) this.#removed(owner, name, before.get(name) as Member);
     }
     this.#service();
+    this.#deployment();
     return this.#notes;
   }
 
@@ -227,6 +230,17 @@ class Notes {
       const effect = "An old client gets an error instead, or an answer that its types do not have.";
       this.#add(`+ ${name} can answer ${answer}`, effect);
     }
+  }
+
+  #deployment(): void {
+    const newestOf = ({ versions }: SchemaDocument) => Object.keys(versions ?? {}).at(-1);
+    const reason = whyExclusive(this.#after);
+    if (reason === undefined || newestOf(this.#before) === newestOf(this.#after)) return;
+    this.#add(
+      `~ this release cannot run beside release ${newestOf(this.#before)}`,
+      reason,
+      "A rolling upgrade is REFUSED. Stop all members cleanly, deploy, and start them.",
+    );
   }
 
   #service(): void {

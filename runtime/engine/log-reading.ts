@@ -32,9 +32,21 @@ export function checkDelivery({ index, payload }: Entry, lastIndex: number): voi
 export function readLogEntry({ index, payload }: Entry, indexBase = 0): AppliedEntry {
   try {
     const { version, message } = decodeLogMessage(untransferable(payload));
-    const { proposedAt, records, check, service, epoch, decisions, seed, skips } = message;
+    const { proposedAt, records, check, service, epoch, decisions, seed, skips, ahead } = message;
     const format = logFormatOf(version);
-    return { index: indexBase + index, proposedAt, records, format, check, service, epoch, decisions, seed, skips };
+    return {
+      index: indexBase + index,
+      proposedAt,
+      records,
+      format,
+      check,
+      service,
+      epoch,
+      decisions,
+      seed,
+      skips,
+      ahead,
+    };
   } catch (error) {
     throw explained(error, `entry ${index} of the log`);
   }

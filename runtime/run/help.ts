@@ -18,7 +18,10 @@ const OPENING = `Runs one server of this service. Each setting is a flag or an e
 Lists have commas between their items.
 
 With --replay-archive it serves nothing. It restores BACKUP_TO into a temporary directory, starts this code on that
-copy, and exits: with 0 if a restore starts, 1 if it fails, and 2 if the test could not run.`;
+copy, and exits: with 0 if a restore starts, 1 if it fails, and 2 if the test could not run.
+
+With --roll-back it serves nothing either. It activates the previous release, rewrites the rows, and exits with 0 once
+the old code can start. Stop all members first. Add --accept-loss to drop values that the old release cannot hold.`;
 
 const CLOSING = `SIGTERM and Ctrl+C shut the server down cleanly. SIGHUP reads the clients' keys, the users, the claims, the keys for
 JWTs and the certificate for HTTP again.

@@ -12,7 +12,8 @@ import { prepareService, type RunningService } from "./start-service.ts";
 /**
  * Runs one server, and takes over the process for it. The server reads its settings from flags and environment
  * variables, which `--help` lists; logs JSON; serves probes, metrics, backups and the admin page; and handles signals
- * and systemd. With `--replay-archive` it only tests a restore of the continuous backup, and exits.
+ * and systemd. With `--replay-archive` it only tests a restore of the continuous backup, and exits. With
+ * `--roll-back` it only activates the previous release, and exits.
  *
  * Resolves when the server serves, and never rejects. The process exits when the server stops: with code 0 after a
  * stop, with 1 after a failure, and with 2 if the server did not start. The reason is the last line on standard error.
@@ -32,6 +33,7 @@ export async function runService(options: RunOptions): Promise<RunningService> {
     if (settings.asksForHelp) return await exit(0, process.stdout, helpText(settingsFor(options), defaults));
     checkNearMisses(settings, program);
     if (settings.asksForReplay) return await replay(program, settings);
+    if (settings.asksForRollback) return await rollBackAndExit(program, settings);
     const { current } = development;
     const running = await run(current === undefined ? program : await current.prepare(program, settings), settings);
     current?.serves(running);
@@ -69,6 +71,16 @@ async function replay(options: ProgramOptions, settings: Settings): Promise<neve
   const problem = await settings.naming(() => replayArchive(options, settings, print));
   if (problem === undefined) return exit(0, process.stdout);
   return exit(1, process.stderr, `A restore with this code fails: ${problem}`);
+}
+
+async function rollBackAndExit(options: ProgramOptions, settings: Settings): Promise<never> {
+  const { rollBack } = await import("./roll-back.ts");
+  try {
+    const version = await settings.naming(() => rollBack(options, settings));
+    return exit(0, process.stdout, `Release ${version} is active. Start its code now: this code may upgrade again.`);
+  } catch (error) {
+    return exit(1, process.stderr, `The rollback has failed: ${problemOf(error)}`);
+  }
 }
 
 /** Exits the process after its output is flushed, which can take a moment for a pipe. */

@@ -29,6 +29,9 @@ export class Settings {
   readonly asksForHelp: boolean;
   /** `--replay-archive` has no variable, because a server that inherited it would never serve. */
   readonly asksForReplay: boolean;
+  /** `--roll-back` and `--accept-loss` have none either. */
+  readonly asksForRollback: boolean;
+  readonly acceptsLoss: boolean;
   /** All variables, including those that are not settings. */
   readonly variables: ReadonlyMap<string, string>;
   /** Warnings about flags and variables that have no effect. They are logged at startup. */
@@ -42,6 +45,11 @@ export class Settings {
     const flags = parseFlags(args);
     this.asksForHelp = "help" in flags;
     this.asksForReplay = "replay-archive" in flags;
+    this.asksForRollback = "roll-back" in flags;
+    this.acceptsLoss = "accept-loss" in flags;
+    if (this.acceptsLoss && !this.asksForRollback) throw new InvalidArgumentError("--accept-loss needs --roll-back");
+    if (this.asksForReplay && this.asksForRollback)
+      throw new InvalidArgumentError("--roll-back and --replay-archive exclude each other");
     this.variables = variablesOf(environment);
     this.#defaults = defaults;
     for (const name of settingNames) {
@@ -200,6 +208,8 @@ function parseFlags(args: readonly string[]): Readonly<Record<string, readonly u
       ...Object.fromEntries(flags),
       help: { type: "boolean", short: "h", multiple: true },
       "replay-archive": { type: "boolean", multiple: true },
+      "roll-back": { type: "boolean", multiple: true },
+      "accept-loss": { type: "boolean", multiple: true },
     } as const;
     return parseArgs({ args: [...args], options }).values;
   } catch (cause) {

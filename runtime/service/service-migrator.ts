@@ -44,6 +44,7 @@ export class ServiceMigrator implements Migrator {
   readonly system: SystemPort | undefined;
   readonly guard: Migrator["guard"];
   readonly strictSince: number | undefined;
+  readonly ahead: Migrator["ahead"];
   readonly callVersions: Migrator["callVersions"];
   readonly #code: ServiceCode;
   readonly #messages: ServiceMessages;
@@ -54,6 +55,7 @@ export class ServiceMigrator implements Migrator {
     this.#code = code;
     this.guard = code.guard;
     this.strictSince = code.definition.strictSince;
+    this.ahead = code.definition.migrationPlans?.ahead;
     this.callVersions = new ServiceCallVersions(code);
     this.#messages = code.messages;
     this.#current = present;

@@ -81,6 +81,11 @@ export class StoredTable {
     return rowIn(this.#codec.decode(bytes).message);
   }
 
+  /** The version of the schema in which a row is stored. */
+  versionOf(text: RowText): number {
+    return this.#codec.decode(bytesOf(text)).version;
+  }
+
   keyOf(row: Row): TreeKey {
     // The rules of the schema make the fields of a key required.
     return this.rows.keys.ofRow(row) as TreeKey;

@@ -70,7 +70,7 @@ export class Transactions implements Transactor {
   begin(context: ApplyContext, schemaVersion: number): void {
     this.#context = context;
     this.schemaVersion = schemaVersion;
-    this.runner.version = context.version;
+    this.database.activeVersion = context.version;
     this.runner.causing = undefined;
     this.database.begin(context, schemaVersion);
   }
@@ -87,8 +87,12 @@ export class Transactions implements Transactor {
           throw ownError(
             new RangeError(`changed.${table} is called again and again, because handlers of changes change its rows`),
           );
+        const handler = this.code.functions.changed.get(table) as Handler;
+        const { unfilled } = this.database;
+        if (old && before) unfilled?.protect(stored, old, before, { handler, context: this.context });
+        if (text && after) unfilled?.protect(stored, text, after, { handler, context: this.context });
         const change = { before, after, row: after ?? before } as RowChange<Row>;
-        this.call(this.code.functions.changed.get(table), change, own);
+        this.call(handler, change, own);
       }
     }
   }

@@ -1,5 +1,6 @@
 import type { Action } from "../../generated/tables/messages.ts";
 import type { BytesCodec, ClientCodec } from "../client/codec.ts";
+import { isVersion } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { AdminCommand, JobSummary, TimerSummary } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
@@ -53,8 +54,15 @@ export type JobOrTimer = { readonly workId: number } | { readonly name: string }
  * and the test can continue.
  */
 export interface TestOperator<Types extends ServiceTypes> {
-  /** Adds or replaces a row. The handler `changed` sees it. */
-  put<Name extends keyof Types["tables"] & string>(table: Name, row: Types["tables"][Name]["row"]): Promise<boolean>;
+  /**
+   * Adds or replaces a row. The handler `changed` sees it. While the table is half migrated, `version` must say which
+   * version of the service the values belong to, except for the row at which the migration has stopped.
+   */
+  put<Name extends keyof Types["tables"] & string>(
+    table: Name,
+    row: Types["tables"][Name]["row"],
+    options?: { readonly version?: number | undefined },
+  ): Promise<boolean>;
   delete<Name extends keyof Types["tables"] & string>(
     table: Name,
     ...key: Types["tables"][Name]["key"]
@@ -155,7 +163,14 @@ function operatorOf<Types extends ServiceTypes>(log: TestLog): TestOperator<Type
     throw new InvalidArgumentError(`the operator needs one of jobs() or timers(), not ${describe(what)}`);
   };
   return {
-    put: (table, row) => give({ type: "ChangeRows", table, changes: [{ put: row }], onlyNew: false }),
+    async put(table, row, options) {
+      // A released test may bind this function and pass it to `map`, which gives it a number here.
+      if (typeof options === "object") checkKeys(options, ["version"], "the options of put");
+      const version = options?.version;
+      if (version !== undefined && !isVersion(version))
+        throw new InvalidArgumentError(`version is ${describe(version)}, it must be a whole number from 1`);
+      return give({ type: "ChangeRows", table, changes: [{ put: row, version }], onlyNew: false });
+    },
     delete: (table, ...key) => give({ type: "ChangeRows", table, changes: [{ delete: key }], onlyNew: false }),
     retry: (what) => acting(Object(what).split === true ? "Split" : "Retry")(what),
     cancel: acting("Cancel"),

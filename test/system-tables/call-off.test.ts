@@ -85,7 +85,10 @@ test("it is refused if changed throws for a restored row", async () => {
 
 test("an operator's repairs of closed tables are undone too", async () => {
   const { machine, operator, state, before } = await stalled();
-  await operator.put("counts", count(9));
+  await expect(operator.put("counts", count(9))).rejects.toThrow("the row does not say its version");
+  await expect(operator.put("counts", count(9), { version: 2 })).rejects.toThrow("needs values of version 1");
+  await expect(operator.put("counts", count(9), { version: 0 })).rejects.toThrow("version is 0");
+  await operator.put("counts", count(9), { version: 1 });
   await operator.delete("counts", 5);
   await operator.put("counts", count(5, { paid: 7 }));
   await machine.upgrade(1);

@@ -4,9 +4,11 @@
  * `removed`, and one that has grown or was renamed keeps its former state. The rules and the lock then check the result
  * like any other schema.
  */
+
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
 import type { SchemaDocument, SchemaValue, ShortFormRecord, TypeDefinition, VersionDefinition } from "../document.ts";
 import { Declarations, type Declared, type Field, type ShortFile } from "./declarations.ts";
+import { withReplacingMigrations } from "./exclusive.ts";
 import { withCurrentNames } from "./find-renames.ts";
 import { asReleased } from "./history.ts";
 import { ServiceMerger } from "./merge-service.ts";
@@ -41,7 +43,7 @@ export function lowerShort(file: ShortFile, released: SchemaDocument | undefined
   next.isChanged ||= needsVersion || Object.values(file.imported).some((type) => mentions(type, next.number));
   const long = merged(history, today, next, oldest);
   if (hasFailed()) return result();
-  return result(withoutEmpty(long, "") as unknown as SchemaDocument);
+  return result(withReplacingMigrations(withoutEmpty(long, "") as unknown as SchemaDocument, next.number));
 }
 
 /** Merges the declarations with the history. A file without calls only provides types for other files. */

@@ -3,7 +3,8 @@ import { migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry } from "../replicated/replicated-state.ts";
 import { identityIn } from "../replicated/store-identity.ts";
 import { OPERATOR_SESSION } from "../replicated/system-port.ts";
-import { STOP_NEEDS_SNAPSHOT } from "../shared/snapshot-advice.ts";
+import { ROLL_BACK_COMMAND, STOP_NEEDS_SNAPSHOT } from "../shared/snapshot-advice.ts";
+import { aheadCodeOf, foreignEntryError } from "./code-ahead.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberNotes } from "./member-notes.ts";
@@ -27,6 +28,7 @@ export class EntryGuard {
   quarantineError: EngineError | undefined;
   readonly #member: MemberContext;
   readonly #notes: MemberNotes;
+  readonly #isAhead: boolean;
   /** Settles when the engine has deleted the snapshots with the diverged state. */
   #snapshotsDeleted: Pending | undefined;
   #reportDueAt = Number.NEGATIVE_INFINITY;
@@ -34,6 +36,7 @@ export class EntryGuard {
   constructor(member: MemberContext, notes: MemberNotes) {
     this.#member = member;
     this.#notes = notes;
+    this.#isAhead = aheadCodeOf(member) !== undefined;
   }
 
   /** Whether this member may apply the entry. If not, the effect `refuse` follows. */
@@ -52,6 +55,7 @@ export class EntryGuard {
     const error =
       (differing === undefined ? undefined : this.#diverged(differing, entry)) ??
       this.#unable(entry, member.options.versions) ??
+      (this.#isAhead || entry.ahead !== undefined ? foreignEntryError(member, entry) : undefined) ??
       this.#misread(entry);
     if (error !== undefined) member.procedures.run(this.#refuse(entry, error));
     return error === undefined;
@@ -131,7 +135,11 @@ export class EntryGuard {
       entry.format === 1
         ? `rename the property version if it is your own data, or ${keep}, or start the former code once with this hawser and stop it cleanly`
         : `start the former code once and stop it cleanly, or ${keep}`;
-    const advice = objection.version > version ? "start the newer code" : `${remedy}. ${STOP_NEEDS_SNAPSHOT}`;
+    const ofOlder =
+      entry.ahead?.mode === "RollingBack"
+        ? `a rollback has not ended: ${ROLL_BACK_COMMAND} again`
+        : `${remedy}. ${STOP_NEEDS_SNAPSHOT}`;
+    const advice = objection.version > version ? `start the newer code; to go back, ${ROLL_BACK_COMMAND}` : ofOlder;
     return new EngineError(
       "ERR_STATE_MACHINE_VERSION",
       `entry ${entry.index} needs version ${objection.version} of the state machine, and this code has ${own}: ${advice}`,

@@ -2,12 +2,14 @@ import type { JobDecisions, LogRecord, ServiceRecord } from "../../../generated/
 import type { LogFormat } from "../replicated/log-formats.ts";
 import type { LoggedValues } from "../replicated/logged-limits.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
-import { migratorOf } from "../replicated/migrator.ts";
+import { type AheadCode, migratorOf } from "../replicated/migrator.ts";
 import type { EntryClock } from "../server/entry-clock.ts";
 import { LeaderLimits, type LimitRule } from "../server/limit-rules.ts";
 import type { ServerEndpoint } from "../server/server-endpoint.ts";
+import { aheadOfEntry } from "./code-ahead.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberRequest } from "./member-events.ts";
+import type { MemberNotes } from "./member-notes.ts";
 import { entryHead } from "./release-rules.ts";
 import { isCommands, ReportReserve, reportsApart } from "./report-reserve.ts";
 import { limitsForMigration } from "./version-dry-run.ts";
@@ -17,6 +19,8 @@ export class EntryMaker {
   readonly limits: LeaderLimits;
   /** The newest format that the known members of a new cluster support. */
   commonFormat: LogFormat | undefined;
+  readonly #notes: MemberNotes;
+  readonly #aheadCode: AheadCode | undefined;
   readonly #member: MemberContext;
   readonly #clock: EntryClock;
   readonly #endpoint: ServerEndpoint | undefined;
@@ -29,14 +33,16 @@ export class EntryMaker {
   /** The records of the last entry for the reserve of a full store. */
   #reserveRecords: readonly LogRecord[] | undefined;
 
-  constructor(member: MemberContext, clock: EntryClock, endpoint: ServerEndpoint | undefined) {
+  constructor(member: MemberContext, notes: MemberNotes, clock: EntryClock, endpoint: ServerEndpoint | undefined) {
     const { replicated, stateMachine, serviceNames, heap, newEpoch } = member.options;
     const migrator = migratorOf(stateMachine);
     this.#member = member;
+    this.#notes = notes;
     this.#clock = clock;
     this.#endpoint = endpoint;
     this.#reportReserve = new ReportReserve(replicated, migrator);
     this.#strictSince = migrator?.strictSince;
+    this.#aheadCode = migrator?.ahead;
     this.#epoch = newEpoch();
     const grace: LimitRule = (own, { records }) =>
       records === this.#reserveRecords || this.holdsDeadlines(records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
@@ -112,7 +118,9 @@ export class EntryMaker {
     const { format, check, service } = entryHead(replicated, versions, firstFormat, own, limitsOf);
     const epoch = format === 1 ? undefined : this.#epoch;
     const seed = format > 1 && this.#isStrict(service) ? this.#member.options.newSeed() : undefined;
-    const entry = { type: "LogEntry", proposedAt, records, check, service, epoch, decisions, seed } as const;
+    const ahead =
+      this.#aheadCode && aheadOfEntry(this.#member, this.#aheadCode, { records, service, decisions }, this.#notes);
+    const entry = { type: "LogEntry", proposedAt, records, check, service, epoch, decisions, seed, ahead } as const;
     return { type: "append", entry, format };
   }
 

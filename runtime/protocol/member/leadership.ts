@@ -3,6 +3,7 @@ import type { MemberId } from "../../../generated/protocol/messages.ts";
 import { type LogFormat, laterFormat } from "../replicated/log-formats.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
 import type { AdminCommands } from "./admin-commands.ts";
+import { aheadCodeOf } from "./code-ahead.ts";
 import { adoptCopy, type CopyParts } from "./copied-store.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { EntryGuard } from "./entry-guard.ts";
@@ -176,6 +177,7 @@ export class Leadership {
     if (!service.isRetired) {
       if (notes.isShared && member.replicated.guard?.tenantOf !== undefined) yield* this.#askAboutTenants(term);
       if (notes.isShared && member.replicated.appliedIndex === 0) yield* this.#askAboutFirstFormat();
+      if (notes.isShared && aheadCodeOf(member)?.mode === "Shared") yield* this.#readNotes(term);
       if (!changes.lacksVersion) changes.led();
       const isOwed = service.owedGap !== undefined || guard.hasAccepted || this.#wasCopy;
       if (changes.lacksVersion || isOwed || beginsFormat3(member) || this.#exceedsFormat) yield* this.#changeLog(term);
@@ -190,6 +192,12 @@ export class Leadership {
     }
     // Without a snapshot the refused commands would be applied at a start without the option. A failure is reported.
     if (this.refusedIndex > 0) yield* outcomeOf(snapshots.save(this.refusedIndex));
+  }
+
+  /** The notes decide by which rules the leader's first calls are applied. */
+  *#readNotes(term: Term): Procedure {
+    while (!term.isOver() && "error" in (yield* outcomeOf(this.#parts.notes.read())))
+      yield* until(term.isOver, this.#member.now + RETRY_MS);
   }
 
   /** A new store starts in an earlier format if a member with an older hawser has started already. */

@@ -4,6 +4,7 @@ import { InvalidArgumentError } from "../shared/errors.ts";
 import { AdminCommands } from "./admin-commands.ts";
 import { type StoppingParts, shutDownCleanly } from "./clean-shutdown.ts";
 import { clearSkipped } from "./clear-skipped.ts";
+import { foreignLeaderError } from "./code-ahead.ts";
 import { UnavailableError } from "./engine-errors.ts";
 import { EntryApplier } from "./entry-applier.ts";
 import { EntryGuard } from "./entry-guard.ts";
@@ -76,7 +77,7 @@ export class MemberCore {
       });
     const notes = new MemberNotes(member);
     const guard = new EntryGuard(member, notes);
-    const entries = new EntryMaker(member, time.clock, endpoint);
+    const entries = new EntryMaker(member, notes, time.clock, endpoint);
     const commits = new GroupCommit(member, entries, endpoint);
     const snapshots = new Snapshots(member, guard, commits);
     const basics = { member, time, notes, guard, entries, commits, snapshots };
@@ -280,7 +281,7 @@ export class MemberCore {
   *#start(): Procedure<undefined> {
     const { member, changes, notes, leadership, time } = this.#parts;
     notes.checkMembers();
-    const unfit = member.isStopping ? undefined : changes.checkStart();
+    const unfit = member.isStopping ? undefined : (changes.checkStart() ?? (yield* foreignLeaderError(member, notes)));
     if (unfit !== undefined) member.fail(unfit);
     // A leader with notes does not wait until it is ready, because its roll call may need members that are started
     // after it.

@@ -129,6 +129,8 @@ export type MemberCall =
       readonly timeoutMs: number;
       readonly acceptsLoss: boolean;
       readonly logFormat?: TargetLogFormat | undefined;
+      /** Whether members that do not answer count as stopped, and prevent nothing. */
+      readonly ignoresSilent?: boolean;
     }
   /**
    * Does a dry run of a version and activates it, without a roll call, and without waiting for rows to be rewritten.

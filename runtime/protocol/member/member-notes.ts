@@ -2,6 +2,7 @@ import { decodeStoreMessage, encodeStoreMessage } from "../../../generated/log/c
 import type { MemberNote } from "../../../generated/log/messages.ts";
 import type { MemberId } from "../../../generated/protocol/messages.ts";
 import { WireError } from "../../wire/index.ts";
+import { migratorOf } from "../replicated/migrator.ts";
 import type { MemberContext } from "./member-context.ts";
 import { outcomeOf, type Pending, type Procedure, valueBy } from "./procedures.ts";
 
@@ -18,6 +19,8 @@ export class MemberNotes {
   readonly abilities: SupportedVersions;
   /** Whether the engine has notes. */
   readonly isShared: boolean;
+  /** The notes as this member has last read them; `undefined` if the engine has none. */
+  lastRead: Notes | undefined;
   readonly #member: MemberContext;
   /** The divergence or refused entry, which every later note of this process repeats. */
   #problem: Pick<MemberNote, "divergedIndex" | "refusedIndex"> = {};
@@ -68,7 +71,11 @@ export class MemberNotes {
     // A member that has diverged may have skipped a call that was answered.
     const skipped = this.#problem.divergedIndex === undefined ? replicated.skipped.stored : [];
     const skips = skipped.length > 0 ? skipped.map(({ call }) => call) : undefined;
-    const note = encodeStoreMessage({ type: "MemberNote", ...fields, skips }, skips ? 4 : (formatMin ?? 2));
+    const isExclusive = migratorOf(this.#member.options.stateMachine)?.ahead?.mode === "Exclusive" || undefined;
+    const note = encodeStoreMessage(
+      { type: "MemberNote", ...fields, skips, isExclusive },
+      skips || isExclusive ? 4 : (formatMin ?? 2),
+    );
     this.#lastWrite = procedures.start(this.#write(note, this.#lastWrite));
   }
 
@@ -83,7 +90,9 @@ export class MemberNotes {
   }
 
   *read(): Procedure<Notes> {
-    return readNotes(this.isShared ? yield* this.#member.ask({ type: "readNotes" }) : new Map());
+    if (!this.isShared) return new Map();
+    this.lastRead = readNotes(yield* this.#member.ask({ type: "readNotes" }));
+    return this.lastRead;
   }
 
   /** Notes are written in order, so that an older one never replaces a newer one. */

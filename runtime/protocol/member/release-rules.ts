@@ -65,6 +65,18 @@ export function incompatibilityOf(
   return canRun ? undefined : { type: "version", version: activeVersion };
 }
 
+/** The version in which an entry can call the state machine; `undefined` if it calls nothing. */
+export function calledVersion(
+  { service: state, appliedIndex }: ReplicatedState,
+  { records, service = [], decisions }: Pick<AppliedEntry, "records" | "service" | "decisions">,
+): number | undefined {
+  const { version } = service.findLast((record) => record.type === "Version") ?? state;
+  const isChange = version !== state.version && appliedIndex > 0;
+  const hasEvents = service.some(({ type }) => type === "EndSessions" || type === "Wake");
+  const endsAttempts = decisions !== undefined && decisions.ends.length > 0;
+  return records.length > 0 || isChange || hasEvents || endsAttempts ? version : undefined;
+}
+
 /** Returns the earlier entry at which this member diverged from the leader, according to the check in `entry`. */
 export function divergence(replicated: ReplicatedState, { check }: AppliedEntry): number | undefined {
   return check && replicated.service.checks.firstDifference(check);

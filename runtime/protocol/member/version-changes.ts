@@ -2,6 +2,7 @@ import type { MigrationMode, ServiceRecord } from "../../../generated/log/messag
 import { newestLogFormat } from "../replicated/log-formats.ts";
 import { activeVersionOf, isVersion } from "../replicated/machine-versions.ts";
 import {
+  FOR_ROLLBACK,
   type Migrator,
   migratorOf,
   REWRITE_TIMER,
@@ -10,6 +11,7 @@ import {
 } from "../replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
+import { ROLL_BACK_COMMAND } from "../shared/snapshot-advice.ts";
 import { textOfThrown } from "../shared/thrown-text.ts";
 import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { EntryMaker } from "./entry-maker.ts";
@@ -113,7 +115,8 @@ export class VersionChanges {
     // Tables stay locked until a migration is cancelled, so cancelling does not wait for a member that is down.
     const isCallOff = this.#modeOf(version) === "Undo";
     const roll = yield* callRoll(this.#parts, version, isCallOff ? Math.min(timeoutMs, ABSENT_AFTER_MS) : timeoutMs);
-    refuseUnless(isCallOff && this.#modeOf(version) === "Undo" ? { ...roll, silent: [] } : roll, change);
+    const ignoresSilent = call.ignoresSilent || (isCallOff && this.#modeOf(version) === "Undo");
+    refuseUnless(ignoresSilent ? { ...roll, silent: [] } : roll, change);
     const isOlderFormat = logFormat !== undefined && logFormat < newestLogFormat;
     const refusal = isOlderFormat ? rollbackRefusal(member, logFormat, yield* notes.read()) : undefined;
     if (refusal !== undefined) throw refusal;
@@ -201,7 +204,9 @@ export class VersionChanges {
         formatMax === 1
           ? "logFormatMax is 1"
           : `its code supports ${oldestVersion === newest ? `only version ${newest}` : `the versions ${oldestVersion} to ${newest}`}`;
-      throw new InvalidArgumentError(`this member cannot run version ${version}: ${own}`);
+      const canRollBack = version === newest - 1 && version > 0 && FOR_ROLLBACK in this.#member.options.stateMachine;
+      const advice = canRollBack ? `. To go back, ${ROLL_BACK_COMMAND}` : "";
+      throw new InvalidArgumentError(`this member cannot run version ${version}: ${own}${advice}`);
     }
     this.#member.assertLeader();
     return version;

@@ -1,3 +1,4 @@
+import type { AheadMode } from "../../../generated/log/messages.ts";
 import type { StateEffect } from "./state-effect.ts";
 
 /** The log entry that is being applied, or was applied last. The parts of a replicated state share it. */
@@ -6,6 +7,7 @@ export class CurrentEntry {
   atUnixMs = 0;
   /** The leader's secret for `context.random`. */
   seed: Uint8Array | undefined;
+  aheadMode?: AheadMode | undefined;
   effects: StateEffect[] = [];
 }
 

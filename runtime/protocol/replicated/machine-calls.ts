@@ -61,6 +61,7 @@ export class MachineCalls {
       job: (workId) => staged.job(workId),
       mayHaveRun: (workId) => parts.work.mayHaveRun(workId),
       seed: () => parts.entry.seed,
+      aheadMode: () => parts.entry.aheadMode,
       nextId: () => parts.service.nextId(),
       commitChanges: () => staged.commit(),
       report: (where, error) => {

@@ -1,4 +1,4 @@
-import type { MigrationMode } from "../../../generated/log/messages.ts";
+import type { AheadMode, MigrationMode } from "../../../generated/log/messages.ts";
 import type { ServiceSchema } from "../../../generated/protocol/messages.ts";
 import type { CallSupervisor, CallWatcher, HandlerName, Supervision } from "./call-watcher.ts";
 import type { KeyRecord } from "./keys/key-records.ts";
@@ -18,6 +18,8 @@ export interface Migrator {
   readonly guard?: Guard | undefined;
   /** The first version of the service with `strict`. */
   readonly strictSince?: number | undefined;
+  /** `undefined` if this code runs no earlier version, or runs it as that version's own code does. */
+  readonly ahead?: AheadCode | undefined;
   readonly callVersions: CallVersions;
   inspect(scheduled: ScheduledState): Inspection;
   /** Makes the service report each later call of a handler to the watcher. Returns all handlers that it can have. */
@@ -45,6 +47,13 @@ export interface Migrator {
   forgetRows(): void;
   /** Returns the state machine's snapshot of the given rows, which belong to `version` and are keyed by table name. */
   snapshotOf(rows: Readonly<Record<string, readonly object[]>>, version: number): Iterable<Uint8Array>;
+}
+
+/** Says how code runs the version before its own. */
+export interface AheadCode {
+  readonly mode: AheadMode;
+  /** Whether its migrations remove no data. */
+  readonly onlyAdds?: boolean;
 }
 
 /** Serves clients that have another version of the schema. `version` is the service's active version. */
@@ -151,3 +160,6 @@ export function migratorOf(machine: StateMachine): Migrator | undefined {
 export function guardOf(machine: StateMachine): Guard | undefined {
   return migratorOf(machine)?.guard;
 }
+
+/** The method of a short-form service that makes the state machine for `--roll-back`. */
+export const FOR_ROLLBACK: unique symbol = Symbol.for("hawser.forRollback");

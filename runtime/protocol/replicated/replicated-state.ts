@@ -1,5 +1,6 @@
 import type {
   CallPosition,
+  CodeAhead,
   EndReason,
   JobDecisions,
   LogRecord,
@@ -467,12 +468,13 @@ export class ReplicatedState {
     return reasonBeside(refusal, parseStoredRefusal(refusal, migratorOf(this.#stateMachine)?.callVersions));
   }
 
-  #begin({ index, proposedAt, format = 1, epoch, check, decisions, seed }: AppliedEntry): void {
+  #begin({ index, proposedAt, format = 1, epoch, check, decisions, seed, ahead }: AppliedEntry): void {
     const { service } = this;
     const formatBefore = service.format;
     this.#entry.index = index;
     this.#entry.atUnixMs = proposedAt;
     this.#entry.seed = seed;
+    this.#entry.aheadMode = ahead?.mode;
     this.#entry.effects = [];
     this.#changes.begin();
     this.#work.entryBegan();
@@ -717,6 +719,8 @@ export interface AppliedEntry {
   readonly decisions?: JobDecisions | undefined;
   /** @internal */
   readonly skips?: readonly CallPosition[] | undefined;
+  /** @internal */
+  readonly ahead?: CodeAhead | undefined;
   /** The secret from which `context.random` is derived. */
   readonly seed?: Uint8Array | undefined;
 }

@@ -1,4 +1,4 @@
-import type { MigrationMode, WorkPolicy } from "../../../generated/log/messages.ts";
+import type { AheadMode, MigrationMode, WorkPolicy } from "../../../generated/log/messages.ts";
 import { ownError } from "../shared/own-errors.ts";
 import type { Job } from "./jobs/job.ts";
 import type { SkippedCalls } from "./skipped-calls.ts";
@@ -35,6 +35,8 @@ export interface SystemCalls {
   mayHaveRun(workId: WorkId): boolean;
   /** The entry's secret for `context.random`. */
   seed(): Uint8Array | undefined;
+  /** The mode in the entry's field `ahead`. */
+  aheadMode(): AheadMode | undefined;
   /** Another id like `context.id`. */
   nextId(): number;
   /** Lets the changes so far take effect, so that `discard` no longer drops them. */

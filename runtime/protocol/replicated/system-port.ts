@@ -77,7 +77,7 @@ export interface RowPut {
   readonly put: object;
   /** The row that is expected to be stored now. */
   readonly was?: object | undefined;
-  /** The version of the service that the values belong to. Without it nothing is checked, as for the rows of a test. */
+  /** The version of the service that the values belong to. Default: `"unknown"`. */
   readonly version?: number | typeof MIXED_VERSION | "unknown" | undefined;
 }
 

@@ -6,6 +6,15 @@ export function lockedTableError(table: string): Error {
   return Object.defineProperty(new Error(`the table ${table}${lockedTableEnding}`), MARK, { value: true });
 }
 
+/** Like `lockedTableError`, for a table that stays locked until an operator activates another version. */
+export function awaitsUpgradeError(message: string): Error {
+  return Object.defineProperty(new Error(message), MARK, { value: "awaitsUpgrade" });
+}
+
+export function isAwaitingUpgrade(error: unknown): boolean {
+  return error instanceof Error && Object.getOwnPropertyDescriptor(error, MARK)?.value === "awaitsUpgrade";
+}
+
 /**
  * Whether the error is about a locked table, even if a handler has wrapped it. The function checks a mark and not the
  * message, because a message may end in text from a caller.

@@ -11,6 +11,7 @@ import type { StateView } from "../../protocol/replicated/state-view.ts";
 import { identityIn } from "../../protocol/replicated/store-identity.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { copyIn, isBytes } from "../../protocol/shared/own-bytes.ts";
+import { ROLL_BACK_COMMAND } from "../../protocol/shared/snapshot-advice.ts";
 import { limits } from "../limits.ts";
 
 /** The replicated state at one moment. */
@@ -137,7 +138,7 @@ async function restoreRecords(state: MemberState, snapshot: SnapshotRef, records
   const version = record?.type === "Service" ? record.version : 1;
   if (version > state.versions.version) {
     const problem = `the snapshot of entry ${start.appliedIndex} needs version ${version} of the state machine`;
-    const advice = "start the newer code; to go back, let it activate the older version first";
+    const advice = `start the newer code; to go back, let it activate the older version first: ${ROLL_BACK_COMMAND}`;
     throw new EngineError(
       "ERR_STATE_MACHINE_VERSION",
       `${problem}, and this code has ${state.versions.version}: ${advice}`,

@@ -2,6 +2,7 @@ import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import type { CallOutcome, HandlerKind } from "../../protocol/replicated/call-watcher.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
+import { awaitsUpgradeError } from "../../protocol/shared/locked-tables.ts";
 import { replaceDate, watchDateVariable } from "../../shell/observed-date.ts";
 import { observePlatform } from "../../shell/platform.ts";
 import type { Database } from "../database.ts";
@@ -11,17 +12,17 @@ import { RunningCall } from "./running-call.ts";
 
 /** Calls a service's own code on one database. Nothing else does, so a rule that is added here holds for every handler. */
 export class HandlerRunner {
-  /** The active version of the service, for the calls that have no entry. */
-  version: number;
   /** The budget that the handlers `changed` of the running transaction count against. Without one, each has its own. */
   causing: Allowance | undefined;
   readonly #table: HandlerTable;
   readonly #database: Database;
   readonly #strictSince: number;
+  readonly #canRollBack: boolean;
 
   constructor(table: HandlerTable, database: Database, version: number) {
-    this.version = version;
+    database.activeVersion = version;
     this.#table = table;
+    this.#canRollBack = database.definition.migrationPlans?.runsPrevious === true;
     this.#database = database;
     this.#strictSince = database.definition.strictSince ?? Number.POSITIVE_INFINITY;
   }
@@ -32,13 +33,14 @@ export class HandlerRunner {
    */
   call(handler: Handler | undefined, context: ApplyContext | undefined, args: readonly unknown[]): unknown {
     if (handler === undefined) return undefined;
+    if (this.#canRollBack && context !== undefined) refuseInRollback(handler, context);
     const holder = handler.holder();
     const run: unknown = holder?.[handler.name];
     if (typeof run !== "function") return undefined;
 
     const database = this.#database;
     const { watchers, warnings, recent, supervisor } = this.#table;
-    const isStrict = (context?.version ?? this.version) >= this.#strictSince;
+    const isStrict = (context?.version ?? database.activeVersion) >= this.#strictSince;
     const call = new RunningCall(handler, context, isStrict, this.#allowanceOf(handler), warnings);
     const logged = database.dryRunMemory === undefined ? context : undefined;
     if (logged !== undefined) recent.add(handler, logged.index);
@@ -90,6 +92,13 @@ export class HandlerRunner {
     if (kind === "command" || kind === "timer" || kind === "jobResult" || kind === "session") this.causing = allowance;
     return allowance;
   }
+}
+
+/** Handlers that were not written for the previous release must not run in it. Their events are stored for its own code. */
+function refuseInRollback({ kind }: Handler, { system }: ApplyContext & Partial<WithSystemCalls>): void {
+  if (kind === "migration" || kind === "changed" || kind === "jobOption" || system?.aheadMode() !== "RollingBack")
+    return;
+  throw awaitsUpgradeError("the service is being rolled back: start the code of the active release");
 }
 
 function watchDate(handler: Handler, call: RunningCall): (() => void) | undefined {

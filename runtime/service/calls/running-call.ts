@@ -21,9 +21,9 @@ export class RunningCall implements TableUse, PlatformObserver {
   fault: HandlerFault | undefined;
   /** The observer around this call. That of the test kit fails a test where a server only warns. */
   outer: PlatformObserver | undefined;
-  readonly #handler: Handler;
+  readonly handler: Handler;
   /** `undefined` if no outcome in the log depends on the call. */
-  readonly #context: ApplyContext | undefined;
+  readonly context: ApplyContext | undefined;
   readonly #isStrict: boolean;
   readonly #allowance: Allowance;
   readonly #warnings: HandlerWarnings;
@@ -38,8 +38,8 @@ export class RunningCall implements TableUse, PlatformObserver {
     allowance: Allowance,
     warnings: HandlerWarnings,
   ) {
-    this.#handler = handler;
-    this.#context = context;
+    this.handler = handler;
+    this.context = context;
     this.#isStrict = isStrict;
     this.#allowance = allowance;
     this.#warnings = warnings;
@@ -56,7 +56,7 @@ export class RunningCall implements TableUse, PlatformObserver {
     if (allowance.rowsRead < 0) this.#exceeded("rowsRead");
     if (allowance.bytesRead < 0) this.#exceeded("bytesRead");
     this.#bytesUntilHeapCheck -= byteLength + ROW_OVERHEAD_BYTES;
-    if (this.#bytesUntilHeapCheck < 0 && this.#context === undefined) this.#checkHeap();
+    if (this.#bytesUntilHeapCheck < 0 && this.context === undefined) this.#checkHeap();
   }
 
   /** Counts a row before it is stored or deleted. Throws if the call must not write it. */
@@ -72,7 +72,7 @@ export class RunningCall implements TableUse, PlatformObserver {
   }
 
   readsClock(what: string, realUnixMs: number, wrapper: Wrapper): number {
-    if (this.#context !== undefined && this.#isStrict) return this.#context.atUnixMs;
+    if (this.context !== undefined && this.#isStrict) return this.context.atUnixMs;
     this.#warnOfClock(what, wrapper);
     return this.outer?.readsClock(what, realUnixMs, wrapper) ?? realUnixMs;
   }
@@ -85,8 +85,8 @@ export class RunningCall implements TableUse, PlatformObserver {
   }
 
   usesRandomness(what: string, wrapper: Wrapper): void {
-    if (this.#context !== undefined) {
-      const problem = `${this.#handler.path} calls ${what}, ${DIFFERS}`;
+    if (this.context !== undefined) {
+      const problem = `${this.handler.path} calls ${what}, ${DIFFERS}`;
       if (this.#isStrict) {
         this.fault ??= faultAt(`${problem}: use context.random. ${POOL_WARNING}`, wrapper);
         return;
@@ -97,20 +97,20 @@ export class RunningCall implements TableUse, PlatformObserver {
   }
 
   #warnOfClock(what: string, wrapper: Wrapper): void {
-    const { path, kind } = this.#handler;
-    if (this.#context !== undefined) {
+    const { path, kind } = this.handler;
+    if (this.context !== undefined) {
       const advice = `Unless the time only goes to a logger, ${CLOCK_ADVICE}`;
       this.#warn("clock", `${path} calls ${what}, ${DIFFERS}. ${advice}`, wrapper);
-    } else if (kind === "query" && this.#warnings.isDue(this.#handler, "clock")) {
+    } else if (kind === "query" && this.#warnings.isDue(this.handler, "clock")) {
       const error = faultAt(`${path} calls ${what}, ${QUERY_CLOCK_PROBLEM}`, wrapper);
       // No setting ends this warning, so a logger must not cause it.
-      if (!isCalledByLibrary(error)) this.#warnings.report(this.#handler, { topic: "clock", error });
+      if (!isCalledByLibrary(error)) this.#warnings.report(this.handler, { topic: "clock", error });
     }
   }
 
   #exceeded(limit: keyof TableUse): void {
-    const problem = this.#allowance.problem(limit, this.#handler.path);
-    if (this.#isStrict) this.#fail(this.#context === undefined ? problem : `${problem}, in a new release`);
+    const problem = this.#allowance.problem(limit, this.handler.path);
+    if (this.#isStrict) this.#fail(this.context === undefined ? problem : `${problem}, in a new release`);
     // One warning is enough for the call.
     this.#allowance[limit] = Number.POSITIVE_INFINITY;
     this.#warn("budget", `${problem}. With strict in the schema, the call would fail`, this.#exceeded);
@@ -120,7 +120,7 @@ export class RunningCall implements TableUse, PlatformObserver {
     this.#bytesUntilHeapCheck = HEAP_CHECK_BYTES;
     this.#heap ??= new HeapGuard();
     if (this.#heap.isExhausted())
-      this.#fail(`${this.#handler.path} reads more rows than the heap can hold: ${READ_LESS}, or ${RAISE_HEAP}`);
+      this.#fail(`${this.handler.path} reads more rows than the heap can hold: ${READ_LESS}, or ${RAISE_HEAP}`);
   }
 
   #fail(problem: string): never {
@@ -129,8 +129,8 @@ export class RunningCall implements TableUse, PlatformObserver {
   }
 
   #warn(topic: HandlerWarning["topic"], problem: string, wrapper: Wrapper): void {
-    if (this.#warnings.isDue(this.#handler, topic))
-      this.#warnings.report(this.#handler, { topic, error: faultAt(problem, wrapper) });
+    if (this.#warnings.isDue(this.handler, topic))
+      this.#warnings.report(this.handler, { topic, error: faultAt(problem, wrapper) });
   }
 }
 

@@ -10,6 +10,13 @@ import type { ShortForm } from "./short-handlers.ts";
 
 type Step = (row: Row, context: Context) => unknown;
 
+/** A migration of the schema with its handler. */
+export type OwnMigration = ShortForm["migrations"][number] & {
+  readonly up?: Step;
+  readonly down?: Step;
+  readonly changed?: Readonly<Record<string, unknown>>;
+};
+
 interface Steps {
   readonly up: Record<string, Step>;
   down: Record<string, Step> | undefined;
@@ -28,8 +35,8 @@ export function migrationsOf(
   const stepsOf = (release: number) => (releases[release] ??= { up: {}, down: {} });
   const tableNamed = (name: string) => definition.tables.find((one) => one.name === name) as TableDefinition;
   const rows = new Rows(definition, shortForm);
-  for (const [migration, { up, down }] of ownMigrations(shortForm, given)) {
-    const { name, since } = migration;
+  for (const migration of ownMigrations(shortForm, given)) {
+    const { name, since, up, down } = migration;
     const [table, steps] = [tableNamed(migration.table), stepsOf(since)];
     if (!existsIn(since - 1, table)) refuseIdle(up, `migrations.${name}`, `${table.name} is new`);
     if (!existsIn(since, table)) refuseIdle(down, `migrations.${name}.down`, `${table.name} is removed`);
@@ -63,7 +70,10 @@ function refuseIdle(step: Step | undefined, name: string, reason: string): void 
 }
 
 /** Throws `InvalidArgumentError` unless there is exactly one handler for each migration of the schema. */
-function ownMigrations({ migrations }: ShortForm, given: Readonly<Record<string, unknown>>) {
+export function ownMigrations(
+  { migrations }: ShortForm,
+  given: Readonly<Record<string, unknown>>,
+): readonly OwnMigration[] {
   const order = Object.keys(given);
   const unknown = order.find((name) => !migrations.some((one) => one.name === name && !one.isDropped));
   if (unknown !== undefined)
@@ -71,7 +81,7 @@ function ownMigrations({ migrations }: ShortForm, given: Readonly<Record<string,
       `migrations.${unknown} is not in the generated code: generate again if you have added it, or delete the handler if oldest has retired its release`,
     );
   const sorted = migrations.toSorted((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
-  return sorted.map((migration): readonly [typeof migration, { up?: Step; down?: Step }] => {
+  return sorted.map((migration) => {
     const { name, since, isDropped } = migration;
     const refuse = () => {
       throw new Error(`this code no longer has the migration ${name}: deploy release ${since} first`);
@@ -79,12 +89,13 @@ function ownMigrations({ migrations }: ShortForm, given: Readonly<Record<string,
     const handler = isDropped ? refuse : given[name];
     if (handler === undefined) throw new InvalidArgumentError(`the handler migrations.${name} is missing`);
     const steps = typeof handler === "function" ? { up: handler } : (handler as object);
-    checkKeys(steps, ["up", "down"], `migrations.${name}`);
+    checkKeys(steps, ["up", "down", "changed"], `migrations.${name}`);
     for (const [way, step] of Object.entries(steps)) {
-      if (typeof step !== "function")
+      if (way !== "changed" && typeof step !== "function")
         throw new InvalidArgumentError(`migrations.${name}.${way} is ${describe(step)}, it must be a function`);
     }
-    return [migration, steps];
+    const { up, down, changed } = steps as Required<OwnMigration>;
+    return { ...migration, up, down, changed };
   });
 }
 

@@ -114,6 +114,11 @@ export type Migration<Types extends ShortTypes, Rows extends MigrationTypes> =
   | {
       readonly up?: MigrationStep<Types, Rows, Rows["before"], Rows["after"]>;
       readonly down?: MigrationStep<Types, Rows, Rows["after"], Rows["before"]>;
+      /**
+       * Whether the handler `changed` of a table is called for the migrations of this release. Choose `"skip"` if the rows
+       * that it keeps are right already. With `"run"` it reads fallbacks in the rows of the previous release.
+       */
+      readonly changed?: { readonly [Table in keyof Types["tables"]]?: "skip" | "run" };
     };
 
 /**
@@ -131,8 +136,7 @@ export type MigrationStep<Types extends ShortTypes, Rows extends MigrationTypes,
 export interface ShortServiceOptions {
   /**
    * `"at-start"` (default): a server activates its release when it starts. `"manual"`: the server can also run the
-   * previous release, and `hawser upgrade` switches between the two. Use that for an upgrade without downtime, and for
-   * a rollback.
+   * previous release, and `hawser upgrade` switches between the two. Use that for an upgrade without downtime.
    */
   readonly upgrade?: "at-start" | "manual" | undefined;
 }
@@ -153,8 +157,12 @@ export interface ShortForm {
     readonly name: string;
     readonly table: string;
     readonly since: number;
+    /** Its release removes a table or a field that it may read. */
+    readonly replacesData?: boolean;
     readonly isDropped?: boolean;
   }[];
+  /** This code cannot run beside that of the previous release. */
+  readonly isExclusive?: boolean;
   /** The tables whose rows can have a value that a release replaces. */
   readonly replacedRows: readonly { readonly table: string; readonly since: number }[];
   readonly removals?: Removals;

@@ -1,16 +1,17 @@
 /** Completes the handlers of a short-form service with what its history needs, and makes an ordinary service of them. */
 
+import { FOR_ROLLBACK } from "../../protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { withSoleAnswer } from "../../protocol/shared/payload-codec.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import { withoutRemoved, withRemovedFields } from "../../wire/json/converted-values.ts";
 import { plainHandlers } from "../check-service.ts";
 import type { FamilyCodec, ServiceDefinition } from "../definition.ts";
-import { service } from "../service.ts";
+import { type Service, service } from "../service.ts";
 import type { Context } from "../service-code.ts";
 import { tooNew } from "../service-messages.ts";
+import { migrationPlansOf, type UpgradeMode } from "./migration-plans.ts";
 import { migrationsOf } from "./migration-steps.ts";
-import { guardingMoves } from "./moved-tables.ts";
 import type { ShortForm, ShortHandlers, ShortService, ShortServiceOptions, ShortTypes } from "./short-handlers.ts";
 
 type Sections = Readonly<Record<string, Readonly<Record<string, unknown>> | undefined>>;
@@ -23,39 +24,54 @@ export function shortService<Types extends ShortTypes>(
   options: ShortServiceOptions = {},
 ): ShortService<Types> {
   checkKeys(handlers as object, Object.keys(Object(handlers)), "the handlers");
-  const { work, jobs = work, migrations = {}, ...given } = plainHandlers(handlers as object) as Sections;
+  checkKeys(options, ["upgrade"], "the options of a service");
+  const { upgrade = "at-start" } = options;
+  if (upgrade !== "at-start" && upgrade !== "manual")
+    throw new InvalidArgumentError(`upgrade is ${describe(upgrade)}, it must be "at-start" or "manual"`);
+  const made = serviceFor(upgrade, generated, shortForm, handlers);
+  const forRollback = () => (upgrade === "manual" ? made : serviceFor("roll-back", generated, shortForm, handlers));
+  return Object.assign(made, {
+    clientCodec: shortForm.codec,
+    [FOR_ROLLBACK]: forRollback,
+  }) as Service as ShortService<Types>;
+}
+
+function serviceFor(mode: UpgradeMode, generated: ServiceDefinition, shortForm: ShortForm, handlers: object): Service {
+  const { work, jobs = work, migrations = {}, ...given } = plainHandlers(handlers) as Sections;
   const { removals } = shortForm;
   const definition = { ...generated, codecs: codecsOf(generated, shortForm), removals, needsOwnService: false };
-  const oldestVersion = oldestVersionOf(definition, shortForm, options);
-  const complete = withRemoved({ ...given, jobs }, definition, shortForm, oldestVersion);
-  const sections = options.upgrade === "manual" ? guardingMoves(complete, definition, shortForm) : complete;
+  const oldestVersion = oldestVersionOf(definition, shortForm, mode);
+  const oldestServed = mode === "roll-back" ? (definition.versions.at(-1) ?? 1) : oldestVersion;
+  const sections = withRemoved({ ...given, jobs }, definition, shortForm, oldestServed);
   const all = {
     ...sections,
     commands: withSoleAnswers(sections["commands"], shortForm),
     queries: withSoleAnswers(sections["queries"], shortForm),
     migrations: migrationsOf(definition, shortForm, migrations),
   };
-  const made = service(definition, all as never, { oldestVersion });
-  return Object.assign(made, { clientCodec: shortForm.codec }) as ShortService<Types>;
+  const migrationPlans = migrationPlansOf(definition, shortForm, { migrations, changed: given["changed"] }, mode);
+  return service({ ...definition, migrationPlans }, all as never, { oldestVersion });
 }
 
 function oldestVersionOf(
-  { versions }: ServiceDefinition,
+  { versions, callerSince = 0 }: ServiceDefinition,
   { removals }: ShortForm,
-  options: ShortServiceOptions,
+  mode: UpgradeMode,
 ): number {
-  checkKeys(options, ["upgrade"], "the options of a service");
-  const { upgrade = "at-start" } = options;
   const release = versions.at(-1) ?? 1;
-  if (upgrade === "at-start") return release;
-  if (upgrade !== "manual")
-    throw new InvalidArgumentError(`upgrade is ${describe(upgrade)}, it must be "at-start" or "manual"`);
+  if (mode === "at-start") return release;
   const previous = versions.at(-2) ?? release;
+  const advice =
+    mode === "manual" ? "leave out upgrade, and stop, deploy and start" : "restore a backup from before the upgrade";
+  if (mode === "roll-back" && previous < callerSince)
+    throw new InvalidArgumentError(
+      `release ${release} adds caller, so it cannot also run release ${previous}: ${advice}`,
+    );
   for (const [type, values] of Object.entries(removals?.values ?? {})) {
     const [value] = Object.entries(values).find(([, { since }]) => since > previous) ?? [];
     if (value === undefined) continue;
     throw new InvalidArgumentError(
-      `release ${release} replaces ${type}.${value}, so it cannot also run release ${previous}: leave out upgrade, and stop, deploy and start`,
+      `release ${release} replaces ${type}.${value}, so it cannot also run release ${previous}: ${advice}`,
     );
   }
   return previous;

@@ -165,6 +165,8 @@ function changeRow(calls: Transactions, system: SystemRules, change: RowChange, 
     // The handlers `changed` may read what the operator repairs.
     database.opensAll = system.isStalled;
     database.rowVersions = system.migrations.rowVersions();
+    const migration = table.isClosed ? system.migrations.present : undefined;
+    if (migration !== undefined) database.skipChangedBetween(migration.from, migration.to);
     return table;
   };
   if (change.type === "Delete") {

@@ -1,5 +1,7 @@
 import { existsIn } from "../definition.ts";
+import type { ServiceCode } from "../service-code.ts";
 import type { Transactions } from "../transactions.ts";
+import { plansBetween, skippedTables } from "../unfilled/plans.ts";
 import { migrationStepsOf, versionsBetween } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
@@ -7,7 +9,7 @@ import type { SystemRules } from "./system-rules.ts";
 export function changeProblems({ code, database, system }: Transactions, from: number, to: number): readonly string[] {
   if (system?.migrations.isPassing || database.keepsOrder)
     return [
-      `the migration to version ${from} has not ended: let code that supports that version (oldestVersion, or upgrade: "manual") run until it has`,
+      `the migration to version ${from} has not ended: let code that supports that version (oldestVersion, or upgrade: "manual") run until it has, or repeat --roll-back if that has begun it`,
     ];
   // Old rows of a removed table must be gone first. Commands have changed their copies since, so a deleted row would
   // reappear.
@@ -25,6 +27,8 @@ export function changeProblems({ code, database, system }: Transactions, from: n
     const { name } = outdated.definition;
     return [`the change to version ${from} has not yet deleted the old rows of ${name}: wait for versionComplete`];
   }
+  const conflict = database.sums.bytes > 0 ? skipConflict(code, from, to) : undefined;
+  if (conflict !== undefined) return [conflict];
   const { migrations } = code.handlers;
   return versionsBetween(migrations, from, to).flatMap((version) =>
     to > from || migrations?.[version]?.down !== undefined
@@ -33,6 +37,20 @@ export function changeProblems({ code, database, system }: Transactions, from: n
           `migrations.${version} cannot be rolled back: write its down, which may be {} if the rows can stay as they are`,
         ],
   );
+}
+
+/** A handler `changed` is skipped for a whole change of version, so it would also miss the steps of other releases. */
+function skipConflict(code: ServiceCode, from: number, to: number): string | undefined {
+  const plans = plansBetween(code.definition.migrationPlans, from, to);
+  for (const skipped of skippedTables(plans).filter((name) => code.handlers.changed?.[name] !== undefined)) {
+    const missed = migrationStepsOf(code, from, to).find(({ version, table }) => {
+      const plan = plans.find(({ release }) => release === version);
+      return plan?.changed.get(skipped) !== "skip" && (table.name === skipped || plan?.writesOthers);
+    });
+    if (missed !== undefined)
+      return `changed.${skipped} may need to see ${missed.name}, and a migration of another release skips it: deploy one release at a time`;
+  }
+  return undefined;
 }
 
 /** Lists the system rows that a version without system tables cannot store. */

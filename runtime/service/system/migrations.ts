@@ -207,6 +207,7 @@ export class Migrations {
     let count = limitsOf(context).rowsRewrittenPerEntryMax;
     database.opensAll = true;
     database.rowVersions = this.rowVersions(migration);
+    database.skipChangedBetween(migration.from, migration.to);
     if (migration.step.type === "Begin") this.#calls.call(code.functions.versionChanged, migration.from, own);
     if (migration.step.type === "Undo" && this.undoLog.undoBatch()) {
       this.#followAndClose(own, close);

@@ -38,8 +38,7 @@ export class RowImport {
   }
 
   /** Throws unless the row's values have the version that the table has at its key. */
-  checkVersion({ put, was, version }: RowPut): void {
-    if (version === undefined) return;
+  checkVersion({ put, was, version = "unknown" }: RowPut): void {
     const [table, row] = [this.#table, put as Row];
     const { migrations, isStalled, tables } = this.#system;
     if (table.isClosed && !isStalled) throw lockedTableError(table.definition.name);
@@ -52,7 +51,7 @@ export class RowImport {
       steps.length > 0
         ? `the migration ${progress} ${rowName(table, row)}, so it needs values of version ${needed}`
         : `the table needs values of version ${needed}`;
-    const cure = `If the row has such values, give --rows-version ${needed}`;
+    const cure = `If the row has such values, give --rows-version ${needed}, or in a test { version: ${needed} }`;
     if (version === MIXED_VERSION) throw new Error(`the row was exported during a migration, and ${need}. ${cure}`);
     if (version !== "unknown") {
       const between = this.#steps(version, needed);

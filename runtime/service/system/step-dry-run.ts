@@ -13,6 +13,7 @@ import type { RowText } from "../row-text.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
 import type { StoredTable } from "../stored-table.ts";
 import { Transactions } from "../transactions.ts";
+import { plansBetween } from "../unfilled/plans.ts";
 import { rowVersionsAt } from "./migrated-rows.ts";
 import type { StepDefinition } from "./migration-steps.ts";
 import { type PutListener, runStep } from "./run-step.ts";
@@ -115,6 +116,9 @@ export class StepDryRun {
   *#wholeRun(database: Database): Work {
     this.#seen = database.copy();
     this.#tried = new Transactions(this.#code, database.copy());
+    const { unfilled, definition } = this.#tried.database;
+    if (unfilled !== undefined)
+      unfilled.tried = plansBetween(definition.migrationPlans, this.#change.from, this.#change.to);
     this.#findings = new Findings();
     this.#growth = 0;
     // The jobs and timers of an earlier run would count against the limits.
@@ -153,6 +157,7 @@ export class StepDryRun {
     try {
       this.#tried.run(this.#change.context, (own) => {
         database.rowVersions = rowVersionsAt(definition, place);
+        database.skipChangedBetween(this.#change.from, this.#change.to);
         this.#tried.call(
           functions.versionChanged,
           this.#change.from,
@@ -259,6 +264,7 @@ export class StepDryRun {
     const left = keys[Symbol.iterator]();
     let next = left.next();
     const batch = (own: Context): void => {
+      this.#tried.database.skipChangedBetween(this.#change.from, this.#change.to);
       for (let count = 0; count < ROWS_PER_TURN && next.done !== true; count++, next = left.next())
         visit(next.value, own);
     };

@@ -16,7 +16,7 @@ import type { SystemRules } from "./system-rules.ts";
  */
 export async function tryUndo(
   present: () => Transactions,
-  { to, context, acceptsLoss }: DryRunInput,
+  { from, to, context, acceptsLoss }: DryRunInput,
   target: RowTarget,
 ): Promise<VersionDryRun> {
   const { code, database } = present();
@@ -27,6 +27,7 @@ export async function tryUndo(
     for (let isLeft = true; isLeft; await nextTurn()) {
       undone.run(context, (own) => {
         undone.database.opensAll = true;
+        undone.database.skipChangedBetween(from, to);
         isLeft = undoLog.undoBatch();
         undone.followChanges(own);
         undone.database.opensAll = false;

@@ -7,6 +7,7 @@ import { EntryMaker } from "../../../runtime/protocol/member/entry-maker.ts";
 import { GroupCommit } from "../../../runtime/protocol/member/group-commit.ts";
 import { MemberContext } from "../../../runtime/protocol/member/member-context.ts";
 import type { MemberOptions } from "../../../runtime/protocol/member/member-events.ts";
+import { MemberNotes } from "../../../runtime/protocol/member/member-notes.ts";
 import { ServiceTime } from "../../../runtime/protocol/member/service-time.ts";
 import { versionsOf } from "../../../runtime/protocol/replicated/machine-versions.ts";
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
@@ -164,7 +165,12 @@ class Stage {
       logFormatMax: 1,
     } as unknown as MemberOptions;
     this.#member = new MemberContext(options, (event) => "record" in event && this.failed.push(event.record));
-    const maker = new EntryMaker(this.#member, new ServiceTime(this.#member).clock, undefined);
+    const maker = new EntryMaker(
+      this.#member,
+      new MemberNotes(this.#member),
+      new ServiceTime(this.#member).clock,
+      undefined,
+    );
     this.commits = new GroupCommit(this.#member, maker, endpoint as ServerEndpoint | undefined);
   }
 

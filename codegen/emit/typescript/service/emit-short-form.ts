@@ -1,9 +1,11 @@
 /** Emits the API of a short-form service: the current types, the server, the client and the hooks. */
+
 import type { Model, SequenceType, Table } from "../../../model/model.ts";
 import { camelCase } from "../../../model/naming.ts";
 import { answeringFamilies, type Call, type CallKind, callsOf } from "../../../model/service-model.ts";
 import { type RecordDeclaration, shapesOf } from "../../../plan/shapes.ts";
 import type { SchemaDocument } from "../../../schema/document.ts";
+import { whyExclusive } from "../../../schema/short/exclusive.ts";
 import { own } from "../../../schema/short/short-document.ts";
 import { usesInAllTables } from "../../../schema/short/uses.ts";
 import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
@@ -215,6 +217,7 @@ class ShortService {
       `soleAnswers: ${soleAnswers(this.#calls.filter(({ kind }) => kind !== "work"))},`,
       `removedCalls: ${literal(Object.fromEntries(removed))},`,
       `migrations: ${list(this.#migrations.map(literal))},`,
+      ...(whyExclusive(document) === undefined ? [] : ["isExclusive: true,"]),
       `replacedRows: ${list([...new Set(replacedRows)])},`,
       ...(removals ? [`removals: ${removals},`] : []),
     ]);

@@ -1,0 +1,58 @@
+import type { JsonField, JsonShape, JsonShapes } from "../../wire/json/shapes.ts";
+
+/** The fields that a release adds to a shape, at any depth. */
+export function fieldsAddedTo(shape: JsonShape, shapes: JsonShapes, release: number): readonly JsonField[] {
+  const reached = new Set<JsonShape | undefined>([shape]);
+  const added: JsonField[] = [];
+  for (const next of reached) {
+    if (next === undefined) continue;
+    if (next.kind === "named") reached.add(shapes[next.name]);
+    if (next.kind === "union") for (const name of Object.values(next.cases)) reached.add(shapes[name]);
+    if ("item" in next) reached.add(next.item);
+    for (const field of next.kind === "record" ? next.fields : []) {
+      if (field.versions?.since === release) added.push(field);
+      else reached.add(field.shape);
+    }
+  }
+  return added;
+}
+
+/** Replaces some fields of decoded values by getters, because only a getter shows whether a handler uses a field. */
+export interface FieldTrap {
+  readonly shapes: JsonShapes;
+  readonly fields: ReadonlySet<JsonField>;
+  read(field: string): unknown;
+}
+
+export function trapFields(value: unknown, shape: JsonShape | undefined, trap: FieldTrap): void {
+  if (shape === undefined || typeof value !== "object" || value === null) return;
+  switch (shape.kind) {
+    case "named":
+      trapFields(value, trap.shapes[shape.name], trap);
+      return;
+    case "union":
+      trapFields(value, trap.shapes[shape.cases[Reflect.get(value, "type")] ?? ""], trap);
+      return;
+    case "nullable":
+      trapFields(value, shape.item, trap);
+      return;
+    case "list":
+    case "map":
+      for (const item of Object.values(value)) trapFields(item, shape.item, trap);
+      return;
+    case "record":
+      for (const field of shape.fields) {
+        if (trap.fields.has(field)) trapField(value, field.name, trap);
+        else trapFields(Reflect.get(value, field.name), field.shape, trap);
+      }
+  }
+}
+
+function trapField(record: object, name: string, trap: FieldTrap): void {
+  Object.defineProperty(record, name, {
+    enumerable: true,
+    configurable: true,
+    get: () => trap.read(name),
+    set: (value) => Object.defineProperty(record, name, { value, writable: true }),
+  });
+}

@@ -1,0 +1,54 @@
+import type { AheadCode } from "../../protocol/replicated/migrator.ts";
+import type { JsonField, JsonShapes } from "../../wire/json/shapes.ts";
+
+/** Describes the data that the migrations of a short-form service fill. */
+export interface MigrationPlans {
+  /** One plan for each release with migrations. */
+  readonly releases: readonly ReleasePlan[];
+  /** Whether this code can also run the release before its own. */
+  readonly runsPrevious: boolean;
+  /** The newest release's plan, if `runsPrevious`. */
+  readonly awaited: ReleasePlan | undefined;
+  readonly ahead: AheadCode | undefined;
+  /** The shapes of the rows. */
+  readonly shapes: JsonShapes;
+}
+
+export interface ReleasePlan {
+  readonly release: number;
+  readonly migrationNames: readonly string[];
+  /** The tables whose rows the migrations get. */
+  readonly sources: readonly string[];
+  /** Whether a migration may write tables other than its own. */
+  readonly writesOthers: boolean;
+  /** Whether the migrations read a table or a field that the release removes. */
+  readonly movesData: boolean;
+  /** By name. A table without a plan does not depend on the migrations. */
+  readonly tables: ReadonlyMap<string, TablePlan>;
+  /** The authors' choices for the handlers `changed`, by table. */
+  readonly changed: ReadonlyMap<string, ChangedChoice>;
+}
+
+export type ChangedChoice = "skip" | "run";
+
+export interface TablePlan {
+  /** The table gets its rows from a migration. */
+  readonly isNew: boolean;
+  /** A row that this release's code writes would lack a field that a migration has yet to read. */
+  readonly isReadOnly: boolean;
+  /** The new fields that a migration may fill, at any depth, and the indexes on them. */
+  readonly unfilledFields: ReadonlySet<JsonField>;
+  readonly unfilledIndexes: readonly string[];
+  /** Whether commands, timers and job results cannot reach the table under the rules of 0.3.0. */
+  readonly isHiddenInOldLogs: boolean;
+}
+
+/** The plans of the releases that a change of version enters or leaves. */
+export function plansBetween(plans: MigrationPlans | undefined, from: number, to: number): readonly ReleasePlan[] {
+  return plans?.releases.filter(({ release }) => Math.min(from, to) < release && release <= Math.max(from, to)) ?? [];
+}
+
+/** The tables whose handlers `changed` are not called for the migrations of these releases. */
+export function skippedTables(plans: readonly ReleasePlan[]): readonly string[] {
+  return plans.flatMap(({ changed }) => [...changed.keys()].filter((table) => changed.get(table) === "skip"));
+}

@@ -1,0 +1,129 @@
+/** `--roll-back`, and code that cannot run beside its predecessor, with the services' own programs. */
+import { expect, test } from "vitest";
+import { freePort } from "../support/child-server.ts";
+import { describeWithEtcd } from "../support/real-etcd.ts";
+import { Shop, type ShopServer, twoMembers } from "../support/shop-releases.ts";
+
+const TIMEOUT_MS = 240_000;
+const POLLING = { timeout: 30_000 };
+const ROLLED_BACK = /^0 Release 1 is active/;
+const CONFLICT = /^[12] .*cannot run beside it.*stop all members.*ERR_STATE_MACHINE_VERSION/;
+
+async function add(server: ShopServer, id: number, cents = 2000): Promise<void> {
+  await expect.poll(async () => (await server.call("commands/Add", { id, cents })).status, POLLING).toBe(200);
+}
+
+const priceOf = async (server: ShopServer, id: number) => (await server.call("queries/Price", { id })).body?.["cents"];
+
+test(
+  "a default deploy is rolled back, also after a kill, or the obstacle is named",
+  async () => {
+    const shop = Shop.released();
+    const back = [...shop.alone, "--roll-back"];
+    expect(await shop.run("second", back)).toMatch(/^1 .*has no store/);
+    expect(await shop.run("first", back)).toMatch(/^1 .*the first release/);
+    let server = await shop.serve("first", shop.alone);
+    for (const id of [1, 2, 3]) await add(server, id);
+    await server.stop();
+    server = await shop.serve("second", shop.alone);
+    await add(server, 4, 150);
+    expect(await shop.run("second", back)).toMatch(/^1 .*ERR_DATA_DIRECTORY_IN_USE/);
+    await server.stop();
+    expect(await shop.run("first", shop.alone)).toMatch(/^2 .*--roll-back/);
+    expect(await shop.run("second", back)).toMatch(/^1 .*version 2 stays active.*the row \[ 4 \] of items/);
+
+    server = await shop.serve("second", shop.alone);
+    await add(server, 4, 300);
+    await server.call("commands/Peek");
+    await server.call("commands/Remind", { afterMs: 1000 });
+    await server.child.kill();
+    expect(await shop.run("second", back)).toMatch(/^1 .*tag.*--accept-loss/);
+    back.push("--accept-loss");
+    expect(await shop.run("second", back, "KILL_AT_ITEM=3")).toMatch(/^SIGKILL/);
+    for (const program of ["first", "second"] as const)
+      expect(await shop.run(program, shop.alone)).toMatch(/^2 .*--roll-back/);
+    for (let run = 0; run < 2; run++) expect(await shop.run("second", back)).toMatch(ROLLED_BACK);
+
+    server = await shop.serve("first", shop.alone);
+    expect([await priceOf(server, 1), await priceOf(server, 4)]).toEqual([2000, 300]);
+    const notes = async () => (await server.call("queries/Notes")).body?.["texts"];
+    await expect.poll(notes, POLLING).toContain("code 1 in 1");
+    expect(await notes()).not.toContain("code 2 in 1");
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "neither of two exclusive releases replays the other's log",
+  async () => {
+    const shop = Shop.released();
+    for (const [writer, reader] of [
+      ["first", "manual"],
+      ["manual", "first"],
+    ] as const) {
+      const server = await shop.serve(writer, shop.alone);
+      expect((await server.call("commands/Peek")).status).toBe(200);
+      await server.child.kill();
+      expect(await shop.run(reader, shop.alone)).toMatch(CONFLICT);
+      await (await shop.serve(writer, shop.alone)).stop();
+      await (await shop.serve(reader, shop.alone)).stop();
+    }
+  },
+  TIMEOUT_MS,
+);
+
+describeWithEtcd("a cluster", () => {
+  test(
+    "admits only one of two exclusive releases at a time",
+    async () => {
+      const shop = Shop.released();
+      const flags = await twoMembers();
+      for (const [running, joining] of [
+        ["first", "manual"],
+        ["manual", "first"],
+      ] as const) {
+        const a = await shop.serve(running, flags.a);
+        await expect.poll(() => a.child.lines.join(), POLLING).toContain('"leading"');
+        expect(await shop.run(joining, flags.b)).toMatch(CONFLICT);
+        const b = await shop.serve(running, flags.b);
+        expect((await b.call("commands/Peek")).status).toBe(200);
+        await b.stop();
+        await a.stop();
+      }
+    },
+    TIMEOUT_MS,
+  );
+
+  test.each(["in etcd", "on the members"])(
+    "with snapshots %s is rolled back once its members have stopped",
+    async (place) => {
+      const shop = Shop.released();
+      const members = await twoMembers();
+      const ownSnapshots = async (name: string) => [
+        "--snapshots",
+        `${shop.folder}/${name}`,
+        "--snapshots-address",
+        `http://127.0.0.1:${await freePort()}`,
+      ];
+      const flagsOf = async (name: "a" | "b") => [
+        ...members[name],
+        ...(place === "in etcd" ? [] : await ownSnapshots(name)),
+      ];
+      const flags = { a: await flagsOf("a"), b: await flagsOf("b") };
+      let a = await shop.serve("first", flags.a);
+      await add(a, 1);
+      await a.stop();
+      a = await shop.serve("second", flags.a);
+      await add(a, 2, 300);
+      await (await shop.serve("second", flags.b)).stop();
+      expect(await shop.run("second", [...flags.b, "--roll-back"])).toMatch(/^1 .*a still leads: stop all members/);
+      await a.stop();
+      expect(await shop.run("second", [...flags.a, "--roll-back"])).toMatch(ROLLED_BACK);
+      a = await shop.serve("first", flags.a);
+      const b = await shop.serve("first", flags.b);
+      await a.stop();
+      await expect.poll(() => priceOf(b, 2), POLLING).toBe(300);
+    },
+    TIMEOUT_MS,
+  );
+});
