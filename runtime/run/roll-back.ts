@@ -35,7 +35,8 @@ export async function rollBack(program: ProgramOptions, settings: Settings): Pro
     stateMachine,
     ...membership,
     address: "memory://roll-back",
-    transport: createMemoryTransport(),
+    // The store knows its members by their real addresses, to which this server never connects.
+    transport: { ...createMemoryTransport(), checkAddress() {} },
     snapshotAtStop: true,
     logger,
     onReport({ type }) {

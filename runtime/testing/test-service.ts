@@ -169,7 +169,12 @@ function operatorOf<Types extends ServiceTypes>(log: TestLog): TestOperator<Type
       const version = options?.version;
       if (version !== undefined && !isVersion(version))
         throw new InvalidArgumentError(`version is ${describe(version)}, it must be a whole number from 1`);
-      return give({ type: "ChangeRows", table, changes: [{ put: row, version }], onlyNew: false });
+      return give({
+        type: "ChangeRows",
+        table,
+        changes: [{ put: row, version: version ?? "unknown" }],
+        onlyNew: false,
+      });
     },
     delete: (table, ...key) => give({ type: "ChangeRows", table, changes: [{ delete: key }], onlyNew: false }),
     retry: (what) => acting(Object(what).split === true ? "Split" : "Retry")(what),

@@ -1,8 +1,15 @@
 /** `--roll-back`, and code that cannot run beside its predecessor, with the services' own programs. */
+import { startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
+import { DEFAULTS } from "../../runtime/run/options.ts";
+import { rollBack } from "../../runtime/run/roll-back.ts";
+import { Settings } from "../../runtime/run/settings.ts";
 import { freePort } from "../support/child-server.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
 import { Shop, type ShopServer, twoMembers } from "../support/shop-releases.ts";
+import { Project } from "./project.ts";
+import { handlers, tracker } from "./tracker.ts";
 
 const TIMEOUT_MS = 240_000;
 const POLLING = { timeout: 30_000 };
@@ -71,6 +78,34 @@ test(
   },
   TIMEOUT_MS,
 );
+
+test("a rollback needs no handler of a removed call, upgrades no older store, and names a release without a way back", async () => {
+  const project = await Project.released(tracker.replace("commands:\n", "commands:\n  Gone: {}\n"));
+  const directory = project.path("data");
+  const machine = async (own: object = handlers) => (await project.build()).service(own);
+  const goBack = async () =>
+    rollBack({ stateMachine: await machine() }, Settings.of({ data: directory, logLevel: "error" }, DEFAULTS));
+  const engine = lmdbEngine({ directory });
+  await project.edit("  Gone: {}\n", "").release();
+  const server = await startServer({
+    memberId: "a",
+    address: "tcp://127.0.0.1:0",
+    engine,
+    stateMachine: await machine(),
+  });
+  await server.upgrade();
+  await server.stop();
+  expect(await goBack()).toBe(1);
+  await project.release("--bump");
+  await expect(goBack()).rejects.toThrow("version 1 is active, so there is nothing to roll back");
+  await project.edit("Open, Doing", "Open: { replaces: Doing }").release();
+  await expect(goBack()).rejects.toThrow(/replaces Status.Doing.*restore a backup/);
+});
+
+test("--accept-loss and --replay-archive are refused where they would have no effect", () => {
+  expect(() => new Settings(["--accept-loss"], {}, DEFAULTS)).toThrow("needs --roll-back");
+  expect(() => new Settings(["--roll-back", "--replay-archive"], {}, DEFAULTS)).toThrow("exclude each other");
+});
 
 describeWithEtcd("a cluster", () => {
   test(

@@ -87,6 +87,11 @@ export class VersionChanges {
     const { replicated, versions } = this.#member.options;
     const ofFormat = formatRefusal(this.#member);
     if (ofFormat !== undefined) return ofFormat;
+    // A leader would otherwise upgrade the store to the version that the operator wants to go back to.
+    if (this.lacksVersion && this.#migrator?.ahead?.mode === "RollingBack")
+      return errorOf({
+        text: `version ${replicated.service.version} is active, so there is nothing to roll back: start its code`,
+      });
     // An outdated version is not checked here: the dry run of the upgrade that must follow finds the same problems, and
     // lets `versionChanged` fix them first.
     if (this.#isChecked || replicated.service.isRetired || replicated.service.version < versions.oldestVersion)

@@ -77,7 +77,7 @@ export interface RowPut {
   readonly put: object;
   /** The row that is expected to be stored now. */
   readonly was?: object | undefined;
-  /** The version of the service that the values belong to. Default: `"unknown"`. */
+  /** The version of the service that the values belong to. Only the simulator and tests of hawser omit it, which skips the check. */
   readonly version?: number | typeof MIXED_VERSION | "unknown" | undefined;
 }
 

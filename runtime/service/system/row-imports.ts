@@ -38,7 +38,8 @@ export class RowImport {
   }
 
   /** Throws unless the row's values have the version that the table has at its key. */
-  checkVersion({ put, was, version = "unknown" }: RowPut): void {
+  checkVersion({ put, was, version }: RowPut): void {
+    if (version === undefined) return;
     const [table, row] = [this.#table, put as Row];
     const { migrations, isStalled, tables } = this.#system;
     if (table.isClosed && !isStalled) throw lockedTableError(table.definition.name);

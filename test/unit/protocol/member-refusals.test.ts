@@ -107,7 +107,12 @@ test("the log does not go back to format 2 if a job with its own key has arrived
 test("the log does not go back to format 2 while the code of another member needs format 3", () => {
   const posted: Uint8Array[] = [];
   const memberWith = (optionOfFormat3: string | undefined) => ({
-    options: { engine: { hasNotes: true }, logFormatMax: 3, versions: { version: 1, oldestVersion: 1 } },
+    options: {
+      engine: { hasNotes: true },
+      stateMachine: {},
+      logFormatMax: 3,
+      versions: { version: 1, oldestVersion: 1 },
+    },
     replicated: {
       skipped: { stored: [] },
       appliedIndex: 1,
