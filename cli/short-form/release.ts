@@ -59,7 +59,10 @@ type Ask = (prompt: string) => Promise<string | undefined>;
 export async function release(task: ReleaseTask, output: CommandOutput, ask?: Ask): Promise<ExitCode> {
   const { schema, needsVersion = false } = task;
   if (ask !== undefined) await answerQuestions(schema, ask, output);
-  const loaded = await loadSchemaText(await readTextFile(schema), schema, output, undefined, { needsVersion });
+  const loaded = await loadSchemaText(await readTextFile(schema), schema, output, undefined, {
+    needsVersion,
+    release: task.isAccepted ? "accepting" : "asking",
+  });
   if (loaded === undefined) return 1;
   const { document, short } = loaded;
   if (short === undefined)
@@ -102,7 +105,7 @@ async function answerQuestions(schema: string, ask: Ask, output: CommandOutput):
   const { withAnswer } = await import("../../codegen/schema/short/write-answer.ts");
   for (;;) {
     const text = await readTextFile(schema);
-    const loaded = loadSchema(text, schema);
+    const loaded = loadSchema(text, schema, undefined, { release: "asking" });
     const [question] = (!loaded.ok && loaded.questions) || [];
     const answer = question && (await answerTo(question, ask, output));
     const answered = answer && withAnswer(text, ...answer);

@@ -4,17 +4,13 @@ import { indexesOf, type SchemaDocument } from "../schema/document.ts";
 import { whyExclusive } from "../schema/short/exclusive.ts";
 import { valueText } from "../schema/short/merge-types.ts";
 import { type Matched, type Member, matchMembers, outlineOf } from "../schema/short/outline.ts";
+import { removalsIn } from "../schema/short/records.ts";
 import { oldestServed } from "../schema/short/retire.ts";
 import { listText, own } from "../schema/short/short-document.ts";
 import { shortType } from "../schema/short/translation.ts";
 import { type Use, usesIn } from "../schema/short/uses.ts";
-
-export interface Note {
-  /** It begins with `+`, `-` or `~`. */
-  readonly title: string;
-  /** An effect that loses data or breaks a caller contains a word in capitals. */
-  readonly effects: readonly string[];
-}
+import { conversionNotes, newConversions, removalEffects } from "./conversion-notes.ts";
+import type { Note } from "./note.ts";
 
 export function releaseNotes(before: SchemaDocument, after: SchemaDocument): readonly Note[] {
   return new Notes(before, after).all();
@@ -57,6 +53,7 @@ class Notes {
         this.#changed(owner, [former, name], [before.get(former), after.get(name)] as [Member, Member]);
       for (const name of gone) this.#removed(owner, name, before.get(name) as Member);
     }
+    this.#notes.push(...conversionNotes(this.#before, this.#after));
     this.#service();
     this.#deployment();
     return this.#notes;
@@ -94,6 +91,7 @@ class Notes {
     const jobs = this.#jobsIn(sent);
     const waits =
       jobs.length > 0 && `Jobs of ${listText(jobs)} that have such a value wait for a worker of this release.`;
+    if (kind === "field" && this.#isConverted(owner, name, "to")) return;
     if (kind === "field") {
       const value = definition.default === undefined ? "nothing" : valueText(definition.default);
       this.#add(
@@ -101,6 +99,8 @@ class Notes {
         tables.size > 0 && `Old rows of ${listText(tables)} have ${value} there.`,
         sent.size > 0 && `${this.#senders(sent)} have ${value} there.`,
         readers && `The ${readers} do not see it.`,
+        definition.elsewhere &&
+          "It has no fallback, so new clients can get this answer only once the release is active.",
         erases,
         waits,
         claims.size > 0 &&
@@ -133,6 +133,7 @@ class Notes {
     const label = (one: string) => (/^[A-Z]/.test(owner) ? `${owner}.${one}` : `${kind} ${one}`);
     const { read } = this.#useOf(was.useKey);
     if (former !== name) this.#add(`~ ${label(former)} is now ${name}`, own(RENAMED, kind) ?? RENAMED["field"]);
+    if (kind === "field" && this.#isConverted(owner, name, "to")) return;
     const [from, to] = [formText(was.definition), formText(is.definition)];
     const hasGrown = Object.entries(is.definition.before ?? {}).some(
       ([release, form]) => !own(was.definition.before, release) && Object.keys(form).some((key) => key !== "name"),
@@ -153,18 +154,14 @@ class Notes {
   }
 
   #removed(owner: string, name: string, { kind, useKey }: Member): void {
-    const { tables, sent, read, claims } = this.#useOf(useKey);
+    const { tables, sent, claims } = this.#useOf(useKey);
     if (kind === "field") {
-      const { default: value } = this.#removedField(owner, name) ?? {};
+      if (this.#isConverted(owner, name, "from")) return;
+      const removal = removalsIn(this.#after).find((one) => outlineName(one.owner) === owner && one.name === name);
       this.#add(
         `- ${owner}.${name}`,
         tables.size > 0 && `Its values in ${listText(tables)} are DELETED${this.#afterMigration(tables)}.`,
-        read.size > 0 &&
-          `Old clients of ${listText(read)} read ${value === undefined ? "nothing" : valueText(value)} there.`,
-        sent.size > 0 &&
-          `${this.#senders(sent)} still have it, and its value is DROPPED: the types of handlers lack it.`,
-        this.#jobsIn(sent).length > 0 &&
-          "No migration converts waiting jobs. To replace a job's field, add the new one first, and remove this one in a later release.",
+        ...(removal === undefined ? [] : removalEffects(removal, this.#useOf(useKey), this.#jobsIn(sent))),
       );
     } else if (kind === "value" || kind === "case") {
       const successor = own(own(this.#after.shortForm?.replacements, owner), name);
@@ -181,10 +178,10 @@ class Notes {
     else if (kind !== "type" && kind !== "answer") this.#add(`- ${kind} ${name}`, REMOVED[kind]);
   }
 
-  #removedField(owner: string, name: string): Member["definition"] | undefined {
-    const { types, messages } = this.#after;
-    const message = Object.values(messages).find((family) => own(family, owner))?.[owner];
-    return Reflect.get(own(types, owner) ?? {}, "struct")?.[name] ?? own(message?.fields, name);
+  #isConverted(owner: string, field: string, role: "from" | "to"): boolean {
+    return newConversions(this.#before, this.#after).some(
+      (site) => outlineName(site.owner) === owner && site[role].includes(field),
+    );
   }
 
   #afterMigration(tables: Iterable<string>): string {
@@ -283,6 +280,11 @@ class Notes {
       );
     }
   }
+}
+
+/** An outline has a record under the name of its generated type. */
+function outlineName(owner: string): string {
+  return owner.replace(/^[a-z]\w*\.|\./, "");
 }
 
 function formText(form: Member["definition"]): string {

@@ -165,9 +165,12 @@ export class ExampleValues {
       const { by } = part.step.kind === "optional" ? part.step : { by: undefined };
       if (by?.kind === "part" && around.outer.has(by.part) && !this.#isPresent(by, context)) continue;
       const step = isChosen ? this.#caseOf(inner, context) : part.step;
-      const value =
-        step &&
-        this.given(step, memberOf(given, name) ?? part.default ?? (inner.kind === "padding" ? "" : null), context);
+      const own = memberOf(given, name) ?? part.default ?? (inner.kind === "padding" ? "" : null);
+      // An example can be older than a required field that has no default.
+      const needsExample = own === null && part.isAbsentElsewhere && part.isOptionalLater;
+      const value = needsExample
+        ? this.#value(part.step, part.example, context)
+        : step && this.given(step, own, context);
       if (value !== undefined) values[name] = value;
     }
     return values;

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { History } from "../schema/document.ts";
+import type { FieldDefinition, History, SchemaDocument } from "../schema/document.ts";
 import { changesOf, formIn } from "../schema/earlier-forms.ts";
 import { withoutUndefined } from "./lower-step.ts";
 import type { EarlierForm, Step } from "./model.ts";
@@ -27,6 +27,14 @@ export function withHistory<Definition extends History>(
     return withoutUndefined({ before, name: form.name, step: isDeepStrictEqual(step, today) ? undefined : step });
   });
   return { step: today, earlier };
+}
+
+/** A field that is absent in other versions has the same generated code as one that becomes optional after its last version. */
+export function optionalAfterwards(field: FieldDefinition, { versions }: SchemaDocument): FieldDefinition {
+  const { type, before, removed = Math.max(...Object.keys(versions).map(Number)) + 1 } = field;
+  return type.trimEnd().endsWith("?")
+    ? field
+    : { ...field, type: `${type}?`, before: { ...before, [removed]: { type } } };
 }
 
 /** Sets `heldAs` on the integers of an older step that the current definition has widened. */

@@ -20,7 +20,7 @@ import {
   type TaggedMessage,
   valuesOfCases,
 } from "./conditions.ts";
-import { withHistory } from "./earlier-steps.ts";
+import { optionalAfterwards, withHistory } from "./earlier-steps.ts";
 import { type Endianness, floatStep, integerName, isBit, numberStep } from "./integers.ts";
 import {
   unscaled,
@@ -119,17 +119,21 @@ export class PartLowering {
       if (definition === undefined) return [];
       const { isPresent, lifetime } = lifetimeOf(definition, containerSince, this.#context.version);
       const { type } = parseFieldType(definition.type);
+      const { version, document } = this.#context;
+      const isAbsentElsewhere = definition.elsewhere !== undefined;
       const notes = {
         ...lifetime,
         doc: definition.doc?.trim(),
-        default: definition.default,
+        default: isAbsentElsewhere && version >= (definition.removed ?? Infinity) ? undefined : definition.default,
+        isAbsentElsewhere: isAbsentElsewhere || undefined,
         isIgnorable: definition.ignorable === true ? true : undefined,
         example: definition.example,
         unit: unitOf(definition, this.#context),
       };
       if (definition.inline === true) return this.#inline(type, definition, lifetime);
+      const forms = isAbsentElsewhere ? optionalAfterwards(definition, document) : definition;
       // A version without the field needs only the field's type in generated code.
-      const formed = withHistory(definition, isPresent ? this.#context.version : 0, (form) => this.#field(form));
+      const formed = withHistory(forms, isPresent ? version : 0, (form) => this.#field(form));
       if (!isPresent && isFiller(definition)) return [];
       if (!isPresent) return [withoutUndefined<Part>({ name, ...notes, step: { kind: "lacking", step: formed.step } })];
       const part: Draft = withoutUndefined<Part>({ name, ...notes, ...formed, role: this.#role(definition, type) });

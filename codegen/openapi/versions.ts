@@ -13,7 +13,7 @@ import { openApiDocument } from "./document.ts";
 /** A model that has only the messages, fields and values of one version, with the names and limits of that version. */
 export function modelOfVersion(model: Model, today: SchemaDocument, number: number): Model {
   if (model.versions.length === 1 && model.retired === undefined) return model;
-  const document = withFormerNames(documentIn(today, number), number);
+  const document = withFormerNames(documentIn(today, number, { isOnlyVersion: true }), number);
   const { packing = "byte", doc = "" } = document.versions[number] ?? {};
   const all = onlyIn(number, lowerVersion(document, { number: 0, packing: "byte", doc }));
   // `all` is a copy.
@@ -71,7 +71,7 @@ function isObject(value: unknown): value is object {
 }
 
 /** A copy of a part of a model without the fields, values, cases and messages that a version lacks. */
-function onlyIn<Part>(version: number, whole: Part): Part {
+export function onlyIn<Part>(version: number, whole: Part): Part {
   const has = ({ since = 1, removed = Infinity }: Partial<Lifetime> = {}) => since <= version && version < removed;
   const copy = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.filter((one) => has(Object(one)) && has(one?.step?.type)).map(copy);

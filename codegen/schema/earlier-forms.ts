@@ -26,12 +26,15 @@ export function formIn<Definition extends History>(definition: Definition, versi
 
 /**
  * The schema with the types, limits and names of one version, and without `before`. It still has the fields, values and messages of
- * all versions.
+ * all versions. With `isOnlyVersion` the caller will leave those out, so no field is optional for their sake.
  */
 export function documentIn(
   document: SchemaDocument,
   version: number,
-  { keepsNames = false }: { readonly keepsNames?: boolean } = {},
+  {
+    keepsNames = false,
+    isOnlyVersion = false,
+  }: { readonly keepsNames?: boolean; readonly isOnlyVersion?: boolean } = {},
 ): SchemaDocument {
   const formerNames = new Map<string, string>();
   const fieldsIn = (owner: string, fields: FieldDefinitions): FieldDefinitions =>
@@ -39,7 +42,8 @@ export function documentIn(
       if (typeof field === "string") return field;
       const { before: _, name, ...form } = formIn(field, version);
       if (name !== undefined) formerNames.set(`${owner} ${member}`, name);
-      return form;
+      const { elsewhere: _elsewhere, ...required } = form;
+      return isOnlyVersion ? required : form;
     });
   const recordsIn = <One extends { readonly fields?: FieldDefinitions }>(
     all: Readonly<Record<string, One>>,

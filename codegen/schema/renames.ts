@@ -2,6 +2,7 @@
 import { answeringFamilies, callKinds } from "../model/service-model.ts";
 import { parseFieldType, type TypeExpression } from "../model/type-expression.ts";
 import {
+  type ConvertedFields,
   type FieldDefinitions,
   fieldDefinition,
   indexesOf,
@@ -90,7 +91,7 @@ class Renaming {
   }
 
   #record(record: ShortFormRecord): ShortFormRecord {
-    const { formerNames = {}, replacements = {}, migrations = {}, unusedAnswers = {} } = record;
+    const { formerNames = {}, replacements = {}, migrations = {}, conversions = {}, unusedAnswers = {} } = record;
     const ownerName = (owner: string) => this.#name("types", owner);
     return {
       ...record,
@@ -100,8 +101,19 @@ class Renaming {
         this.#members(type, all, (value) => this.#name(type, value)),
       ]),
       migrations: this.#members("", migrations, (one) => ({ ...one, table: this.#name("tables", one.table) })),
+      conversions: this.#members("", conversions, ({ since, sites }) => ({
+        since,
+        ...(sites && { sites: sites.map((site) => this.#site(site)) }),
+      })),
       unusedAnswers: mapped(unusedAnswers, (call, all) => [this.#call(call), all.map((one) => this.#answer(one))]),
     };
+  }
+
+  #site({ owner, from, to }: ConvertedFields): ConvertedFields {
+    const [outer = "", inner] = owner.split(".");
+    const names = [this.#name("types", outer), ...(inner === undefined ? [] : [this.#name(outer, inner)])];
+    const renamed = (fields: readonly string[]) => fields.map((field) => this.#name(owner, field));
+    return { owner: names.join("."), from: renamed(from), to: renamed(to) };
   }
 
   #members<Member>(
@@ -148,7 +160,8 @@ class Renaming {
       const values = (["example", "default"] as const).flatMap((key) =>
         field[key] === undefined ? [] : [[key, this.#fieldValue(field[key], field)]],
       );
-      return { ...this.#withTypes(field), ...Object.fromEntries(values) };
+      const dropped = field.dropped && { ...field.dropped, value: this.#fieldValue(field.dropped.value, field) };
+      return { ...this.#withTypes(field), ...Object.fromEntries(values), ...(dropped && { dropped }) };
     });
   }
 

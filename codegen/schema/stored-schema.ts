@@ -97,4 +97,14 @@ function shortenedField({ doc, example, ...field }: Mapping): Mapping {
   return Object.keys(field).every((key) => KEYS_WITHOUT_EFFECT.includes(key)) ? field : { ...field, example };
 }
 
-const KEYS_WITHOUT_EFFECT = ["type", "since", "removed", "deprecated", "default", "ignorable", "unit", "when"];
+const KEYS_WITHOUT_EFFECT = [
+  "type",
+  "since",
+  "removed",
+  "deprecated",
+  "default",
+  "elsewhere",
+  "ignorable",
+  "unit",
+  "when",
+];

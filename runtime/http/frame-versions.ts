@@ -1,5 +1,11 @@
 import { lacksFieldOf, type RemovedFields } from "../protocol/shared/removed-fields.ts";
-import type { FamilyCodec, Message, ServiceDefinition, ServiceFamily } from "../service/definition.ts";
+import {
+  type FamilyCodec,
+  isConverted,
+  type Message,
+  type ServiceDefinition,
+  type ServiceFamily,
+} from "../service/definition.ts";
 import { attempt, isLossless } from "../service/service-messages.ts";
 import { WireError } from "../wire/index.ts";
 import { isInVersion, type VersionedValue } from "../wire/json/versions.ts";
@@ -9,6 +15,7 @@ export type Decoded = ReturnType<FamilyCodec["decode"]>;
 
 /** Chooses the version of the frame for a caller's JSON, so that none of its values is lost. */
 export class FrameVersions {
+  readonly #definition: ServiceDefinition;
   readonly #codec: FamilyCodec;
   readonly #versions: readonly number[];
   readonly #removedFields: Readonly<Record<string, RemovedFields>> | undefined;
@@ -16,7 +23,9 @@ export class FrameVersions {
   readonly #isNamed: boolean;
 
   /** `isNamed`: whether the caller's JSON has a version. */
-  constructor({ codecs, versions, removedFields }: ServiceDefinition, family: ServiceFamily, isNamed: boolean) {
+  constructor(definition: ServiceDefinition, family: ServiceFamily, isNamed: boolean) {
+    const { codecs, versions, removedFields } = definition;
+    this.#definition = definition;
     this.#codec = codecs[family] as FamilyCodec;
     this.#versions = versions;
     this.#removedFields = isNamed ? removedFields?.[family] : undefined;
@@ -29,6 +38,9 @@ export class FrameVersions {
     const codec = this.#codec;
     const frame = codec.encode(message, version);
     if (version <= activeVersion) return frame;
+    // The job has run, and the leader can convert its result.
+    if (this.#isResult && isConverted(this.#definition, "workResult", message.type, activeVersion, version))
+      return frame;
     const older = () => this.upTo(codec.decode(frame), activeVersion);
     return this.#isResult ? older() : (attempt(older) ?? frame);
   }

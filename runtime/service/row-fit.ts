@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../shell/next-turn.ts";
+import { ConversionError } from "./conversions/conversion-error.ts";
 import { checkRowLength } from "./database.ts";
 import { existsIn, type FamilyCodec, type ServiceDefinition } from "./definition.ts";
 import { shown } from "./findings.ts";
@@ -24,6 +25,8 @@ export interface RowTarget {
 export function fitOf(table: StoredTable, text: RowText, { codec, version, acceptsLoss }: RowTarget): number | string {
   const stored = codec.decode(bytesOf(text));
   if (stored.version === version) return 0;
+  const rounding = stored.version < version && !acceptsLoss ? codec.rounding?.(bytesOf(text)) : undefined;
+  if (rounding !== undefined) return rounding;
   const row = rowIn(stored.message);
   try {
     const bytes = table.encode(row, version);
@@ -33,7 +36,7 @@ export function fitOf(table: StoredTable, text: RowText, { codec, version, accep
     const lost = mayLose || isLossless(codec, bytes, stored) ? undefined : lostField(row, table.decodeBytes(bytes));
     return lost === undefined ? bytes.length - text.length : `its ${lost} would be lost; ${ACCEPT_LOSS}`;
   } catch (error) {
-    return textOfThrown(error);
+    return error instanceof ConversionError ? error.reason : textOfThrown(error);
   }
 }
 
@@ -82,7 +85,7 @@ export function lostInPut(
 }
 
 /** Names a row in a message. */
-export function rowName({ definition }: StoredTable, row: Row): string {
+export function rowName({ definition }: Pick<StoredTable, "definition">, row: Row): string {
   return `the row ${shown(keyPartsOf(definition, row))} of ${definition.name}`;
 }
 

@@ -4,7 +4,15 @@ import { ownError } from "../protocol/shared/own-errors.ts";
 import { withRefusal } from "../protocol/shared/refusal.ts";
 import { converted } from "../wire/json/converted-values.ts";
 import { WireError } from "../wire/wire-error.ts";
-import type { FamilyCodec, FlowDefinition, Message, ServiceDefinition, ServiceFamily } from "./definition.ts";
+import { ConversionError } from "./conversions/conversion-error.ts";
+import {
+  type FamilyCodec,
+  type FlowDefinition,
+  isConverted,
+  type Message,
+  type ServiceDefinition,
+  type ServiceFamily,
+} from "./definition.ts";
 
 /** Reads and writes the messages of a service, and checks them against its flows. */
 export class ServiceMessages {
@@ -33,6 +41,7 @@ export class ServiceMessages {
       if (decoded.version <= versionInForce) return decoded;
       cause = new Error(`the message has version ${decoded.version}; upgrade the service first`);
     } catch (error) {
+      if (error instanceof ConversionError && error.version <= versionInForce) throw error;
       cause = error;
     }
     const schema = `the schema ${this.#definition.name}`;
@@ -76,9 +85,12 @@ export class ServiceMessages {
   }
 
   #encode(family: ServiceFamily, message: Message, version: number): Uint8Array {
-    const isAnswer = family === "result" || family === "queryResult";
-    const shown = isAnswer ? withSubstitutes(this.#definition, family, message, version) : message;
-    return this.codec(family).encode(shown, version);
+    const codec = this.codec(family);
+    // A codec that converts chooses the substitutes itself.
+    return codec.encode(
+      codec.unconverted ? message : withSubstitutes(this.#definition, family, message, version),
+      version,
+    );
   }
 
   /** Decodes a frame. Returns `undefined` if the frame cannot be read. */
@@ -103,9 +115,22 @@ export class ServiceMessages {
    * stay as they are.
    */
   atMost(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
-    const given = this.tryDecode(family, frame);
+    const given = this.asWritten(family, frame);
     if (given === undefined || given.version <= version) return given && frame;
-    return attempt(() => this.#encode(family, given.message, version));
+    return attempt(() => this.#encode(family, this.codec(family).decode(frame).message, version));
+  }
+
+  /** Like `tryDecode`, but converts nothing. */
+  asWritten(family: ServiceFamily, frame: Uint8Array): ReturnType<FamilyCodec["decode"]> | undefined {
+    return attempt(() => (this.codec(family).unconverted ?? this.codec(family)).decode(frame));
+  }
+
+  /** A stored answer for a caller of this version. Only the service can convert it, so it does that for a newer caller too. */
+  storedAnswer(frame: Uint8Array, version: number): Uint8Array | undefined {
+    const given = this.asWritten("result", frame);
+    if (given === undefined || !isConverted(this.#definition, "result", given.message.type, given.version, version))
+      return this.atMost("result", frame, version);
+    return attempt(() => this.#encode("result", this.codec("result").decode(frame).message, version));
   }
 
   /**
@@ -178,7 +203,7 @@ export class ServiceMessages {
 }
 
 /** A copy of an answer in which each enum value that `version` lacks is replaced by its `olderAs`. */
-function withSubstitutes(
+export function withSubstitutes(
   { substitutes }: ServiceDefinition,
   family: ServiceFamily,
   answer: Message,

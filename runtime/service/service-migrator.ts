@@ -139,7 +139,12 @@ export class ServiceMigrator implements Migrator {
         const rollback = version < change.from ? { version, acceptsLoss } : undefined;
         const own = { system: after.database.system, storedCatalog: database.storedCatalog };
         const left = after.system && to < after.system.since ? rowsLeftIn(after.system) : [];
-        return [...ofPasses, ...ofRows, ...left, ...storedMessageProblems(code, kept, own, { context, rollback })];
+        return [
+          ...ofPasses,
+          ...ofRows,
+          ...left,
+          ...storedMessageProblems(code, kept, own, { context, rollback, acceptsLoss }),
+        ];
       },
     };
   }
@@ -163,14 +168,19 @@ export class ServiceMigrator implements Migrator {
     const messages = this.#messages;
     const asked = messages.tryDecode("command", command);
     if (asked === undefined) return undefined;
-    const answer = result && messages.tryDecode("result", result)?.message;
+    const answer = result && messages.asWritten("result", result)?.message;
     const isComparable = neededVersion <= (this.#code.definition.versions.at(-1) ?? 1);
     const couldBeSame = !isComparable && (answer === undefined || messages.belongsTo(asked.message, answer.type));
     // The HTTP API has sorted the maps of the first command, if that command came over HTTP.
     const frames = new Set([command, withSortedMaps(messages.codec("command"), command)]);
     const isSame = () => [...frames].some((frame) => messages.otherFrames("command", frame).some(hadBytes));
     if (!couldBeSame && !isSame()) return undefined;
-    return { bytes: result && messages.atMost("result", result, asked.version) };
+    return { bytes: result && messages.storedAnswer(result, asked.version) };
+  }
+
+  storedAnswer(command: Uint8Array, result: Uint8Array): Uint8Array | undefined {
+    const asked = this.#code.definition.convertedIn?.result && this.#messages.asWritten("command", command);
+    return asked === undefined ? result : this.#messages.storedAnswer(result, asked.version);
   }
 
   forgetRows(): void {
@@ -183,7 +193,8 @@ export class ServiceMigrator implements Migrator {
     for (const [name, given] of Object.entries(rows)) {
       const table = database.table(name);
       for (const row of given) {
-        const bytes = table.encode(row, version);
+        const message = { type: table.definition.message, row };
+        const bytes = (this.#rowCodec.unconverted ?? this.#rowCodec).encode(message, version);
         const key = table.keyOf(table.decodeBytes(bytes));
         table.replace(key, table.rows.tree.get(key), textOf(bytes));
       }

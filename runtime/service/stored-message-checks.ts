@@ -3,6 +3,7 @@ import type { StoredMessages } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.ts";
 import { DATE_MS_MAX } from "../protocol/shared/limits.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
+import { ConversionError } from "./conversions/conversion-error.ts";
 import type { ServiceDefinition, TimerDefinition } from "./definition.ts";
 import { Findings, shown } from "./findings.ts";
 import { ACCEPT_LOSS } from "./row-fit.ts";
@@ -34,6 +35,8 @@ export interface StoredMessagesDryRun {
   /** The context that `versionChanged` has used. What the handler has cancelled cannot be cancelled again. */
   readonly context: ApplyContext;
   readonly rollback: Rollback | undefined;
+  /** Whether the operator accepts that a conversion rounds a value. */
+  readonly acceptsLoss?: boolean;
 }
 
 /**
@@ -46,14 +49,16 @@ export function storedMessageProblems(
   dryRun?: StoredMessagesDryRun,
 ): readonly string[] {
   const findings = new Findings();
+  const checksRounding = dryRun !== undefined && dryRun.rollback === undefined && !dryRun.acceptsLoss;
   const check = (family: JobFamily, workId: WorkId, frame: Uint8Array, capability?: string, isReported = false) => {
     const problem =
       unreadableJob(messages, storedCatalog, family, frame, capability) ??
+      (checksRounding ? roundedJob(messages, family, frame) : undefined) ??
       (dryRun?.rollback &&
         jobLoss(lossOf(messages, family, frame, dryRun.rollback.version), dryRun.rollback, family, isReported));
     if (problem === undefined || (capability !== undefined && dryRun?.context.work.cancel(workId) === false)) return;
     const name =
-      family === "callerClaims" ? undefined : (capability ?? messages.tryDecode(family, frame)?.message.type);
+      family === "callerClaims" ? undefined : (capability ?? messages.asWritten(family, frame)?.message.type);
     const subject = `${PARTS[family]}job ${workId}${name ? ` of the type ${name}` : ""}`;
     findings.add(`${family} ${name}`, () => `${subject} ${problem}`);
   };
@@ -106,8 +111,17 @@ function unreadableJob(
     if (type !== (capability ?? type)) return `is called ${type} in this code: keep the old name ${UNTIL_ENDED}`;
     return family === "callerClaims" ? undefined : misread(catalog?.problemOf(family, type, version));
   } catch (error) {
-    return `cannot be read (${textOfThrown(error)}): keep its message and its version in the schema ${UNTIL_ENDED}`;
+    if (!(error instanceof ConversionError))
+      return `cannot be read (${textOfThrown(error)}): keep its message and its version in the schema ${UNTIL_ENDED}`;
+    // The running code may have stored such a result itself, as a failure that waits for a better `up`.
+    if (family === "workResult") return undefined;
+    return `cannot be converted: ${error.reason}. Correct that, or run the former code ${UNTIL_ENDED}`;
   }
+}
+
+function roundedJob(messages: ServiceMessages, family: JobFamily, frame: Uint8Array): string | undefined {
+  const rounding = messages.codec(family).rounding?.(frame);
+  return rounding && messages.tryDecode(family, frame) && `would lose a value: ${rounding}`;
 }
 
 /**

@@ -7,8 +7,9 @@ import { STOP_NEEDS_SNAPSHOT } from "../protocol/shared/snapshot-advice.ts";
 import { heapLimitBytes } from "../shell/heap-gauge.ts";
 import { nextTurn } from "../shell/next-turn.ts";
 import { optionsForNewSchema } from "./check-service.ts";
+import { ConversionError } from "./conversions/conversion-error.ts";
 import { Database } from "./database.ts";
-import type { FamilyCodec, ServiceDefinition } from "./definition.ts";
+import type { FamilyCodec, ServiceDefinition, TableDefinition } from "./definition.ts";
 import { rowName, visitRows } from "./row-fit.ts";
 import { bytesOf, type RowText, textOf } from "./row-text.ts";
 import { type Row, rowIn, type StoredTable } from "./stored-table.ts";
@@ -226,13 +227,21 @@ function decodedChunk(chunk: Uint8Array): TablesMessage {
 }
 
 function decodedRow(
-  { name, codecs, shortForm }: ServiceDefinition,
+  { name, codecs, shortForm, tables }: ServiceDefinition,
   bytes: Uint8Array,
 ): ReturnType<FamilyCodec["decode"]> {
   try {
     if (codecs.row === undefined) throw new Error("the schema has no tables");
     return codecs.row.decode(bytes);
   } catch (cause) {
+    if (cause instanceof ConversionError) {
+      const definition = tables.find(({ message }) => message === cause.given.type) as TableDefinition;
+      throw new UnreadableTablesError(
+        `${rowName({ definition }, rowIn(cause.given))} cannot be converted from release ${cause.version}: ${cause.reason}. ` +
+          "Correct the function, or start the former code and repair the row. If a migration fills its field, deploy that release first",
+        { cause },
+      );
+    }
     const problem = cause instanceof Error ? cause.message : String(cause);
     const advice = shortForm
       ? "If the store is older than oldest, deploy that release first. If it has run another branch or an unreleased schema, use hawser recover"

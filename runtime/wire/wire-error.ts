@@ -213,6 +213,26 @@ export function notInVersion(path: string, offset: number, value: unknown, versi
   return new WireError("ERR_WIRE_NOT_IN_VERSION", path, offset, problem);
 }
 
+/** The error for a missing field that only some versions have. */
+export function requiredInVersion(path: string, offset: number): WireError {
+  return new WireError("ERR_WIRE_NOT_IN_VERSION", path, offset, "is missing, and this version requires it");
+}
+
+/**
+ * Returns a decoded message to a client of the version `own`, or throws if the message has older fields in place of those
+ * that the client expects. `usableSince` has the first version with today's fields, by message.
+ */
+export function messageSince<Message extends { readonly type: string }>(
+  { version, message }: { readonly version: number; readonly message: Message },
+  own: number,
+  usableSince: Readonly<Record<string, number>>,
+): Message {
+  const since = usableSince[message.type] ?? 0;
+  if (version >= since || own < since) return message;
+  const problem = `has version ${version}, and only the service can convert it to version ${since}`;
+  throw new WireError("ERR_WIRE_NOT_IN_VERSION", message.type, 0, problem);
+}
+
 /**
  * Names the version that was to be written in such an error. Versions with the same layout share a function, which knows only the first
  * of them. Other errors are returned unchanged.

@@ -75,7 +75,7 @@ class World {
         const expected = isServed ? this.#expected(rows, table, release) : "Outdated";
         const listed = await this.#call(release, "queries", table.list.name, {});
         if (expected === "Outdated") expect(listed).toBe(expected);
-        else expect(listed).toEqual(withAnyOf(listed, { type: `${table.list.name}Result`, rows: expected }));
+        else expect(listed).toEqual({ type: `${table.list.name}Result`, rows: expected });
 
         const [id, row] = [service.pick([1, 2, 3]), service.record(table.fields, release.state)];
         const answer = await this.#call(release, "commands", table.put.name, {
@@ -99,22 +99,23 @@ class World {
 
   /** What a release sees of the rows, unless one has a value that it has no place for. */
   #expected(rows: ReadonlyMap<number, Stored>, table: Table, { state }: Release): readonly object[] | "Outdated" {
-    const { successors, olderAs, fallbacks, state: today } = this.#service;
+    const { successors, olderAs, fallbacks, standIns, state: today } = this.#service;
     let fits = true;
-    const status = (stored: unknown) => {
+    const status = (stored: unknown, isStandIn = false) => {
       let id = stored as number;
-      while (successors.has(id)) id = successors.get(id) as number;
+      while (!isStandIn && successors.has(id)) id = successors.get(id) as number;
       while (!state.values.some((one) => one.id === id) && olderAs.has(id)) id = olderAs.get(id) as number;
       return state.values.find((one) => one.id === id)?.name;
     };
     const seen = (record: Stored, fields: readonly Field[], now: readonly Field[]): object => {
       const values = fields.map(({ id, name, kind, isOptional, isWide }) => {
-        if (!now.some((one) => one.id === id)) return [name, ANY];
+        if (!now.some((one) => one.id === id))
+          return [name, kind === "status" ? status(standIns.get(id), true) : standIns.get(id)];
         const value: Untyped = id in record ? record[id] : fallbacks.get(id);
         fits &&= value === undefined ? isOptional : isWide || ![70_000, Infinity, "a long text"].includes(value);
         if (value === undefined || kind === "number" || kind === "float" || kind === "text") return [name, value];
         if (kind === "parts") return [name, value.map((part: Stored) => seen(part, state.part, today.part))];
-        return [name, kind === "status" ? status(value) : value.map(status)];
+        return [name, kind === "status" ? status(value) : value.map((item: number) => status(item))];
       });
       return Object.fromEntries(values);
     };
@@ -122,18 +123,6 @@ class World {
     const all = [...rows].toSorted(([a], [b]) => a - b).map(([id, row]) => ({ id, ...seen(row, table.fields, now) }));
     return fits ? all : "Outdated";
   }
-}
-
-/** A removed field has some empty value, or none. */
-const ANY = { asymmetricMatch: () => true };
-
-/** Replaces each `ANY` by the actual value, because vitest lets no matcher stand for a key that is absent. */
-function withAnyOf(actual: unknown, expected: unknown): unknown {
-  const at = (key: string | number): unknown => Reflect.get(Object(actual), key);
-  if (expected === ANY) return actual;
-  if (Array.isArray(expected)) return expected.map((item, index) => withAnyOf(at(index), item));
-  if (expected?.constructor !== Object) return expected;
-  return Object.fromEntries(Object.entries(expected as object).map(([key, value]) => [key, withAnyOf(at(key), value)]));
 }
 
 function written(record: Stored, fields: readonly Field[], state: State): object {

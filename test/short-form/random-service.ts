@@ -52,8 +52,12 @@ export class RandomService {
   readonly olderAs: Map<number, number> = new Map();
   /** What rows have in each field that their writer did not know. */
   readonly fallbacks: Map<number, unknown> = new Map();
+  /** What old clients read in each removed field. */
+  readonly standIns: Map<number, unknown> = new Map();
   readonly #random: () => number;
   #lastId = 0;
+  /** The fields that this release removes, each with the fields that stay beside it. */
+  #dropped: (readonly [Field, Field[]])[] = [];
   #touched = new Set<object>();
 
   constructor(random: () => number) {
@@ -81,6 +85,7 @@ export class RandomService {
       for (const key of ["fallback", "isNew", "replaces"] as const) delete one[key];
     }
     this.#touched = new Set();
+    this.#dropped = [];
     if (release > 3 && this.#random() < 0.3) state.oldest += 1;
     for (let count = 0; count < 5; count++) this.#edit();
   }
@@ -94,7 +99,7 @@ export class RandomService {
     const released = state.values.filter((one) => !one.isNew);
     const edits: readonly (readonly [object, () => unknown])[] = [
       [{}, () => fields.push(this.#newField(fields === state.part))],
-      [field, () => fields.length > 1 && fields.splice(fields.indexOf(field), 1)],
+      [field, () => fields.length > 1 && this.#removeField(fields, field)],
       [field, () => this.#rename(field, "f")],
       [field, () => Object.assign(field, { isOptional: true })],
       [field, () => Object.assign(field, { isWide: true })],
@@ -114,6 +119,18 @@ export class RandomService {
     if (this.#touched.has(subject) || this.#touched.has(table.fields)) return;
     this.#touched.add(subject);
     edit();
+  }
+
+  #removeField(fields: Field[], field: Field): void {
+    const { part, tables, values } = this.state;
+    const isUsed = (table: Table) => table.fields.some((one) => one.kind === "parts" && !this.#touched.has(one));
+    if (fields === part && !tables.some((table) => isUsed(table) && !this.#touched.has(table.fields))) return;
+    const status = this.pick(values.filter((one) => !one.isNew));
+    this.#touched.add(status);
+    const standIn = { number: 9, float: 9.5, text: "gone", status: status.id, statuses: [], parts: [] }[field.kind];
+    this.standIns.set(field.id, standIn);
+    this.#dropped.push([field, fields]);
+    fields.splice(fields.indexOf(field), 1);
   }
 
   #rename(named: Named, prefix: string): void {
@@ -195,7 +212,13 @@ export class RandomService {
     }));
     const rowOf = ({ name }: Table) => `T${name.slice(1)}Row`;
     const calls = (key: "put" | "list") => tables.map((table) => ({ ...table[key], row: rowOf(table) }));
+    const owners = new Map([[part, "Part"], ...tables.map((table) => [table.fields, rowOf(table)] as const)]);
+    const dropped = this.#dropped.flatMap(([{ id, name, kind }, fields]) => {
+      const value = kind === "status" ? nameOf(this.standIns.get(id)) : this.standIns.get(id);
+      return owners.has(fields) ? [[`${owners.get(fields)}.${name}`, value]] : [];
+    });
     const sections = {
+      dropped: Object.fromEntries(dropped),
       types: { Status: { enum: items }, Part: { fields: fieldsOf(part) } },
       tables: mapping(tables, ({ fields }) => ({ fields: { id: "id", ...fieldsOf(fields) } })),
       commands: mapping(calls("put"), ({ row }) => ({ args: { row } })),

@@ -17,7 +17,7 @@ test("says what changes, and releases a loss only when it is accepted", async ()
   const project = await Project.released(tracker);
   project.edit(
     "      note: string?\n",
-    "      dueAt: time?\n",
+    "      dueAt: { type: time?, was: null }\n",
     "points: u8",
     "points: int",
     "Closed]",
@@ -44,8 +44,9 @@ test("says what changes, and releases a loss only when it is accepted", async ()
           Calls of old clients of List FAIL if their answer has a value beyond the old limit.
       - Issue.note
           Its values in issues are DELETED.
-          Old clients of List read nothing there.
-          Old calls of Put still have it, and its value is DROPPED: the types of handlers lack it.
+          Old clients of List FAIL if their answer would have it.
+          Old calls of Put FAIL if they send it.
+          If a field replaces it, give that one from and via. If nobody needs it, write dropped: { Issue.note: null }.
       + Status.Blocked
           The old clients of List see Open in its place.
           An old client that sends a row back ERASES the value, unless the handler looks at callVersion.
@@ -111,7 +112,8 @@ test("another order, and the end of was and fallback, change nothing", async () 
 describe("asks, and writes the answer into the file", () => {
   test.each([
     [["note: string?", "text: string?"], ["1"], "text: { type: string?, was: note }"],
-    [["note: string?", "text: string"], ["2", '"none"'], 'text: { type: string, was: null, fallback: "none" }'],
+    [["note: string?", "text: string"], ["3", '"none"'], 'text: { type: string, was: null, fallback: "none" }'],
+    [["points: u8", "size: string"], ["1"], "size: { type: string, from: points, via: pointsToSize }"],
     [["Closed]", "Closed, Blocked]"], ["2"], "Blocked: { fallback: Doing }]"],
     [["Doing, ", ""], ["1"], "[Open: { replaces: Doing }, Closed]"],
     [["Doing, Closed", "Active, Closed"], ["1"], "Active: { was: Doing }"],
@@ -145,13 +147,13 @@ describe("refuses any other change, with the way to make it", () => {
   test.each([
     [
       ["points: u8", "points: string"],
-      /schema.yaml:17:7 H004 .*released as u8, and cannot become string.*add a field with a new name/s,
+      /schema.yaml:17:7 H004 .*released as u8, and cannot become string.*give the field a new name/s,
     ],
-    [["note: string?", "note: string"], /V012 .*requires a field that was optional.*add a field with a new name/s],
+    [["note: string?", "note: string"], /H004 .*released as optional.*add via/s],
     [["length: 1..20", "length: 1..10"], /schema.yaml:6:3 V012 .*takes 1..10/s],
     [
       ["note: string?", "note: { type: string?, length: ..9 }"],
-      /H004 .*released without a length.*add a field with a new name/s,
+      /H004 .*released without a length.*give the field a new name/s,
     ],
     [["    indexes:", "    key: title\n    indexes:"], /H004 .*released with the key id.*add a table with a new name/s],
     [["reminder: id", "reminder: string"], /schema.yaml:21:\d+ H004 .*released as id/],

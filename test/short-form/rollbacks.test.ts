@@ -31,7 +31,8 @@ test.each(["old", "new"])(
       .replace("status: Status } }", "status: Status }, returns: { ok: boolean, points: u8 } }")
       .replace("List: { returns", "List: { args: { count: u8 }, returns");
     const { deployment, first, deploy, connect, next } = await deployed(schema);
-    const second = await next(", points: u8 }", " }", "args: { count: u8 }, ", "");
+    const dropped = "dropped: { MailResult.points: 0, List.count: 0 }\njobs:";
+    const second = await next(", points: u8 }", " }", "args: { count: u8 }, ", "", "jobs:", dropped);
     const Remind = ({ id }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Mail", id, status: "Open" });
     const done = ({ id }: Untyped, { points }: Untyped, { tables }: Untyped) =>
       void tables.issues.patch(id, { points });

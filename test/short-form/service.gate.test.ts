@@ -160,7 +160,7 @@ describe("a migration", () => {
     "      note: string?\n",
     "",
     "timers:",
-    "  notes: { fields: { id: id, text: string } }\n\nmigrations: { moveNotes: issues, dropNotes: notes }\n\ntimers:",
+    "  notes: { fields: { id: id, text: string } }\n\nmigrations: { moveNotes: issues, dropNotes: notes }\ndropped: { Issue.note: null }\n\ntimers:",
   ];
   const migrations = {
     moveNotes: {

@@ -3,8 +3,9 @@ import type { Family, Model } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
 import { answeringFamilies, type Call, callsOf, serviceOf } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
+import type { SchemaDocument } from "../../schema/document.ts";
 import { layoutDigests } from "./service/layout-digests.ts";
-import { removedFieldsOf } from "./service/removed-fields.ts";
+import { VersionGaps } from "./service/version-gaps.ts";
 
 /**
  * Codecs as objects, for `connect` of hawser/client and `typed` of hawser/server: `commandMessageCodec` for each
@@ -13,7 +14,7 @@ import { removedFieldsOf } from "./service/removed-fields.ts";
  * The declarations have no side effects, and each side gets only the directions that it needs. So a bundler can remove
  * unused ones.
  */
-export function payloadCodecs(model: Model, isShortForm: boolean): readonly string[] {
+export function payloadCodecs(model: Model, document: SchemaDocument | undefined): readonly string[] {
   const hasVersion = isVersioned(model);
   const families = model.all.families.map((family) =>
     declaration(
@@ -25,13 +26,17 @@ export function payloadCodecs(model: Model, isShortForm: boolean): readonly stri
   );
   const calls = callsOf(model);
   const newest = model.versions.at(-1)?.number;
+  const gaps = serviceOf(model) && new VersionGaps(model, document);
+  // In the long form the author has chosen the default of a removed field, and released workers answer with it.
+  const shortFormGaps = document?.shortForm && gaps;
   const sessions = sides.flatMap(({ name, doc, parts }) => {
     const members = model.all.families.flatMap((family) => {
       const part = parts[family.name];
       if (part === undefined) return [];
       if (name === "serverCodec") return [partMember(family, part, hasVersion)];
-      const extras = [...versionMembers(family, model), ...workMembers(family, model, isShortForm)];
-      return [partMember(family, part, hasVersion, extras, answerTypes(family, calls))];
+      const extras = [...versionMembers(family, model, gaps), ...workMembers(family, model, shortFormGaps)];
+      const usableSince = shortFormGaps?.usableSince(family.name);
+      return [partMember(family, part, hasVersion, extras, answerTypes(family, calls), usableSince)];
     });
     return members.length === 0
       ? []
@@ -59,8 +64,13 @@ function encodeMember({ typeName }: Family, hasVersion: boolean): CodecMember {
   return { name: "encode", type: `(message: ${typeName}) => wire.EncodedFrame`, value };
 }
 
-function decodeMember({ typeName }: Family, hasVersion: boolean): CodecMember {
-  const value = hasVersion ? `(frame) => decode${typeName}(frame).message` : `decode${typeName}`;
+/** `usableSince`: the oldest version of each message that has the fields of the client's types. */
+function decodeMember({ typeName }: Family, hasVersion: boolean, usableSince: object = {}): CodecMember {
+  const message =
+    Object.keys(usableSince).length === 0
+      ? `decode${typeName}(frame).message`
+      : `wire.messageSince(decode${typeName}(frame), version, ${JSON.stringify(usableSince)})`;
+  const value = hasVersion ? `(frame) => ${message}` : `decode${typeName}`;
   return { name: "decode", type: `(frame: Uint8Array) => ${typeName}`, value };
 }
 
@@ -71,6 +81,7 @@ function partMember(
   hasVersion: boolean,
   extras: readonly CodecMember[] = [],
   answers: readonly string[] = [],
+  usableSince?: object,
 ): CodecMember {
   if (part === "both") {
     const name = codecName(family);
@@ -78,7 +89,7 @@ function partMember(
     const type = hasVersion ? `globalThis.ReturnType<typeof ${name}>` : `typeof ${name}`;
     return { name: family.name, type, value: hasVersion ? `${name}(version)` : name };
   }
-  const main = (part === "encode" ? encodeMember : decodeMember)(family, hasVersion);
+  const main = part === "encode" ? encodeMember(family, hasVersion) : decodeMember(family, hasVersion, usableSince);
   const types = [
     `readonly ${main.name}: ${main.type};`,
     ...extras.map((one) => `readonly ${one.name}?: ${one.type};`),
@@ -102,9 +113,13 @@ function partMember(
  * The members that let a service's client talk to a server with another version of the schema, or with another state of
  * a draft.
  */
-function versionMembers({ name, typeName }: Family, model: Model): readonly CodecMember[] {
+function versionMembers(
+  { name, typeName }: Family,
+  model: Model,
+  gaps: VersionGaps | undefined,
+): readonly CodecMember[] {
   const isCall = name === "command" || name === "query";
-  if (serviceOf(model) === undefined || !(isCall || name === "work" || name === "serverRequest")) return [];
+  if (gaps === undefined || !(isCall || name === "work" || name === "serverRequest")) return [];
   const hasVersion = isVersioned(model);
   // The newest version keeps its digests when it is frozen, so that freezing changes no code.
   const changing = model.versions.filter((version) => version.isDraft || version === model.versions.at(-1));
@@ -118,7 +133,7 @@ function versionMembers({ name, typeName }: Family, model: Model): readonly Code
     type: "(frame: Uint8Array, version: number) => Uint8Array",
     value: `(frame, other) => encode${typeName}(decode${typeName}(frame).message, other as ProtocolVersion)`,
   };
-  const removed = isCall && model.versions.length > 1 ? removedFieldsOf(model, typeName) : {};
+  const removed = isCall && model.versions.length > 1 ? gaps.of(name, "client") : {};
   const removedFields = {
     name: "removedFields",
     type: "(frame: Uint8Array) => readonly (readonly [since: number, removed: number])[] | undefined",
@@ -139,10 +154,12 @@ function versionMembers({ name, typeName }: Family, model: Model): readonly Code
 const REMOVED_FIELDS = "Readonly<Record<string, readonly (readonly [since: number, removed: number])[]>>";
 
 /** A worker names the versions that it reads, so that the leader writes its jobs in one of them. */
-function workMembers(family: Family, model: Model, isShortForm: boolean): readonly CodecMember[] {
+function workMembers(family: Family, model: Model, gaps: VersionGaps | undefined): readonly CodecMember[] {
   if (family.name !== "work" || !isVersioned(model)) return [];
-  const reword = rewordMember(family, model, isShortForm);
-  const value = `[${model.versions.map(({ number }) => number).join(", ")}]`;
+  const reword = rewordMember(family, model, gaps);
+  // A worker names its versions once for all job types, and has no conversions.
+  const oldest = Math.max(1, ...["work", "workResult"].flatMap((name) => Object.values(gaps?.usableSince(name) ?? {})));
+  const value = `[${model.versions.flatMap(({ number }) => (number < oldest ? [] : number)).join(", ")}]`;
   return [{ name: "versions", type: "readonly number[]", value }, ...(reword === undefined ? [] : [reword])];
 }
 
@@ -150,12 +167,11 @@ function workMembers(family: Family, model: Model, isShortForm: boolean): readon
  * Lets a worker answer in the version of its job, so that a server with older code can read the answer. A schema with one
  * version does not need this.
  */
-function rewordMember(work: Family, model: Model, isShortForm: boolean): CodecMember | undefined {
+function rewordMember(work: Family, model: Model, gaps: VersionGaps | undefined): CodecMember | undefined {
   const { versions, all } = model;
   const result = all.families.find(({ name }) => name === "workResult")?.typeName;
   if (result === undefined || versions.length === 1) return undefined;
-  // In the long form the author has chosen the default of a removed field, and released workers answer with it.
-  const removed = isShortForm ? removedFieldsOf(model, result) : {};
+  const removed = gaps?.of("workResult", "client") ?? {};
   const lacksField = [
     `const fields = (${JSON.stringify(removed)} as ${REMOVED_FIELDS})[given.message.type];`,
     "if (fields?.some(([since, removed]) => since <= asked && asked < removed && removed <= given.version)) return undefined;",

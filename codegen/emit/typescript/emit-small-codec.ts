@@ -185,9 +185,9 @@ class VersionForms {
 
   #fields({ parts }: SequenceStep, family?: Family): string {
     const fields = parts.flatMap((part) => {
-      const { name, step, role, isOptionalLater } = part;
+      const { name, step, role, isOptionalLater, isAbsentElsewhere } = part;
       if (name === undefined || role !== undefined) throw unsupportedFeature("a field that the encoder computes");
-      if (isOptionalLater) throw unsupportedFeature(`a field that becomes optional: ${name}`);
+      if (isOptionalLater && !isAbsentElsewhere) throw unsupportedFeature(`a field that becomes optional: ${name}`);
       const form = step.kind === "lacking" ? this.#absentForm(part) : this.#form(step, family);
       return form === undefined ? [] : [`${name}: ${form}`];
     });

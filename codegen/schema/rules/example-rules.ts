@@ -52,6 +52,8 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     return;
   }
   report(context, defaultProblems(context, field), true);
+  if (definition.dropped !== undefined)
+    report(context, fieldValueProblems(context, field, definition.dropped.value, `${pointer}/dropped/value`), true);
   if (definition.example !== undefined) {
     report(context, fieldValueProblems(context, field, definition.example, child(pointer, "example")));
     return;
@@ -69,7 +71,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
 /** E006. Skips the fields of a struct that no message uses, because that type is already reported as unused. */
 function checkWithoutValue(context: RuleContext, { name, pointer, definition }: Field): void {
   const isKnown = fieldSequences(context).some(({ entries }) => entries.some(({ field }) => field.pointer === pointer));
-  for (const key of ["example", "default", "ignorable"] as const) {
+  for (const key of ["example", "default", "elsewhere", "ignorable"] as const) {
     if (definition[key] === undefined || !isKnown) continue;
     const message = `"${name}" is computed by the encoder, so it is not part of the value`;
     context.reportKey("E006", `${pointer}/${key}`, message, `remove ${key}`);

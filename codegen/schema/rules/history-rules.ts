@@ -42,7 +42,7 @@ export function checkHistory(context: RuleContext): readonly number[] {
     if (definition !== undefined && "type" in definition) check(pointer, definition, definition);
   }
   for (const group of context.groups) {
-    for (const field of group.fields.filter(({ definition }) => definition.before !== undefined)) {
+    for (const field of group.fields.filter(({ definition }) => definition.before ?? definition.elsewhere)) {
       check(field.pointer, field.definition, field.lifetime);
       checkField(context, group, field);
     }
@@ -57,7 +57,10 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     !["tag", "length", "check", "align"].includes(site.type.kind) &&
     [definition.value, definition.by, definition.inline].every((key) => key === undefined);
   const problem = isPlain ? referenceTo(field, context) : "is not an ordinary field of a message, struct or case";
-  if (problem !== undefined) {
+  if (definition.elsewhere !== undefined && (problem ?? definition.when) !== undefined) {
+    const message = `"${name}" ${problem ?? "has when"}, so it cannot have elsewhere`;
+    context.reportKey("V011", `${pointer}/elsewhere`, message, "give it a default instead");
+  } else if (problem !== undefined) {
     const hint = "add a new field with since, and write removed on this one";
     context.reportKey("V011", `${pointer}/before`, `"${name}" ${problem}, so it cannot change`, hint);
   }
@@ -133,8 +136,11 @@ function checkSubstitutes(context: RuleContext): void {
  */
 export function checkGrowth(context: RuleContext): void {
   const all = lowerVersion(context.document, { number: 0, packing: "byte", doc: "" });
-  const check = (pointer: string, { step, earlier = [] }: Part | NamedType) => {
-    const stepOf = (form: EarlierForm | undefined) => form?.step ?? step;
+  const check = (pointer: string, { step, earlier = [] }: Part | NamedType, mayBecomeRequired = false) => {
+    const stepOf = (form: EarlierForm | undefined) => {
+      const own = form?.step ?? step;
+      return mayBecomeRequired && own.kind === "optional" ? own.step : own;
+    };
     for (const [index, form] of earlier.entries()) {
       const problem = shrinkage(stepOf(form), stepOf(earlier[index + 1]), all);
       if (problem === undefined) continue;
@@ -149,7 +155,7 @@ export function checkGrowth(context: RuleContext): void {
     const own = kind === "struct" ? step : step && sequencesOf(step).find(({ type }) => type?.name === name);
     for (const field of fields.filter(({ definition }) => definition.before !== undefined)) {
       const part = own?.kind === "sequence" ? fieldsOf(own).findLast((one) => one.name === field.name) : undefined;
-      if (part !== undefined) check(field.pointer, part);
+      if (part !== undefined) check(field.pointer, part, part.isAbsentElsewhere);
     }
   }
 }

@@ -81,6 +81,7 @@ const withoutMeaning = [
   "finite",
   "check",
   "default",
+  "elsewhere",
   "ignorable",
   "example",
   "by",

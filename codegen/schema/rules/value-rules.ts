@@ -400,6 +400,8 @@ function fieldsProblems(
 function mayBeLeftOut({ context, around: { defaults, isVerbatim } }: ValueSite, field: Field): boolean {
   const { site, definition, pointer } = field;
   if (site.optional || definition.when !== undefined || site.type.kind === "align") return true;
+  // The value may have been written for a version without the field.
+  if (definition.elsewhere !== undefined) return true;
   if (definition.default === undefined || isVerbatim || defaults.includes(pointer)) return false;
   return defaults.length === 0 || defaultProblems(context, field, defaults).every(({ rule }) => rule !== "E005");
 }

@@ -211,7 +211,8 @@ function checkDefault(context: RuleContext, group: FieldGroup, field: Field): vo
   const isNew = lifetime.since > group.lifetime.since;
   const isLacking = isNew || lifetime.removed < group.lifetime.removed;
   const missing = isNew ? `is new in version ${lifetime.since}` : `is removed in version ${lifetime.removed}`;
-  if (isLacking && !site.optional && definition.default === undefined && !isFiller(definition)) {
+  const mayBeAbsent = site.optional || definition.elsewhere !== undefined;
+  if (isLacking && !mayBeAbsent && definition.default === undefined && !isFiller(definition)) {
     const absent = definition.when === undefined ? `type: ${definition.type}?` : "default: null for absent";
     const [problem, hint] = valueFields(context).has(field)
       ? [

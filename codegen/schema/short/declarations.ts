@@ -41,7 +41,7 @@ export interface Declared extends Renamed {
 }
 
 /** A field, or an alias. The type in `form` is already in the long form. */
-export interface Field extends Declared {
+export interface Field extends Declared, Pick<ShortField, "from" | "via"> {
   readonly form: Form;
   /** The file does not say `finite`, and `form` has it only because it is a `number` of a strict service. */
   readonly isFiniteByDefault?: boolean;
@@ -181,7 +181,7 @@ export class Declarations {
       ...this.#declared(name, at, field),
       ...this.#withFinite(form, field, at),
       hasTimes,
-      ...picked(field, "fallback"),
+      ...picked(field, "fallback", "from", "via"),
     };
   }
 

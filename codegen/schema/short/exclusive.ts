@@ -1,14 +1,28 @@
 /** Decides which releases cannot run beside the code of the release before. */
-import { type FieldDefinitions, fieldDefinition, type SchemaDocument } from "../document.ts";
+
+import type { SchemaDocument } from "../document.ts";
+import { type DefinedFields, definedRecords, labelOf, type Removal, removalsIn, useKeyOf } from "./records.ts";
 import { usesIn } from "./uses.ts";
 
 /** Why the newest release's code can give a call another outcome than its predecessor's; `undefined` if it cannot. */
-export function whyExclusive({ versions, shortForm }: SchemaDocument): string | undefined {
+export function whyExclusive(document: SchemaDocument): string | undefined {
+  const { versions, shortForm } = document;
   const release = Math.max(...Object.keys(versions ?? {}).map(Number));
   const migrations = Object.values(shortForm?.migrations ?? {});
   if (migrations.some(({ since, replacesData }) => since === release && replacesData))
     return "Until its migrations have run, its code refuses calls that the old code applies.";
-  return undefined;
+  if (Object.values(shortForm?.conversions ?? {}).some(({ since }) => since === release))
+    return "Its handlers compute with converted values, so their results can differ from those of the old code.";
+  const removal = removalsIn(document).find((one) => changesOutcomes(one, document, release));
+  return removal && `Only one of the two refuses the calls that need ${labelOf(removal.owner, removal.name)}.`;
+}
+
+/** Whether this release begins or ends the refusals for a field without `dropped`. Queries are not in the log. */
+function changesOutcomes({ owner, since, field }: Removal, document: SchemaDocument, release: number): boolean {
+  if ((since === release) === (field.dropped?.since === release)) return false;
+  const { tables, sent, read } = usesIn(document)(useKeyOf(owner));
+  const isLogged = (call: string) => !Object.hasOwn(document.messages["query"] ?? {}, call);
+  return [...sent, ...read].some(isLogged) || (tables.size > 0 && !field.type.endsWith("?"));
 }
 
 /**
@@ -29,11 +43,8 @@ export function withReplacingMigrations(document: SchemaDocument, release: numbe
 
 function removesStoredField(document: SchemaDocument, release: number): boolean {
   const useOf = usesIn(document);
-  const losesField = (fields: FieldDefinitions = {}) =>
-    Object.values(fields).some((field) => fieldDefinition(field).removed === release);
-  return Object.entries(document.types ?? {}).some(([name, type]) => {
-    if (useOf(name).tables.size === 0) return false;
-    if ("struct" in type) return losesField(type.struct);
-    return "cases" in type && Object.values(type.cases).some(({ fields }) => losesField(fields));
-  });
+  const losesField = (fields: DefinedFields) => Object.values(fields).some(({ removed }) => removed === release);
+  return [...definedRecords(document)].some(
+    ([owner, fields]) => useOf(useKeyOf(owner)).tables.size > 0 && losesField(fields),
+  );
 }

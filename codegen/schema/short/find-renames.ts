@@ -2,18 +2,16 @@
  * Applies the short file's renames to the history. Only `was` renames a member; where a `was` may be missing, the author
  * gets a question.
  */
+
+import { pascalCase } from "../../model/naming.ts";
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
-import {
-  type FieldDefinitions,
-  fieldDefinition,
-  type Lifetime,
-  type SchemaDocument,
-  type TimerDefinition,
-} from "../document.ts";
+import type { Lifetime, SchemaDocument, TimerDefinition } from "../document.ts";
 import { withNames } from "../renames.ts";
 import type { Declarations, Declared, Field } from "./declarations.ts";
-import type { NextRelease } from "./next-release.ts";
-import { listText, own } from "./short-document.ts";
+import { hasNewConversion } from "./declared-conversions.ts";
+import type { Choice, NextRelease } from "./next-release.ts";
+import { declaredRecords, labelOf } from "./records.ts";
+import { listOf, listText, own } from "./short-document.ts";
 import { usesIn } from "./uses.ts";
 
 /** The members of one owner, in the file and in the history. */
@@ -23,6 +21,8 @@ interface Group {
   readonly released: Readonly<Record<string, Lifetime>> | undefined;
   /** Whether this new member could be a rename of the removed member `gone`. By default any could. */
   isAlike?(member: Declared, gone: string): boolean;
+  /** Replaces the usual question about a new member. */
+  ask?(member: Declared, gone: readonly string[]): void;
   /** The consequence if it is not a rename, for the hint. */
   readonly loss?: string;
   /** The message and the hint, if these members must keep their names. */
@@ -32,7 +32,9 @@ interface Group {
 /** Returns the history with the current names. Owners are renamed first, so that the members of a renamed owner are found. */
 export function withCurrentNames(history: SchemaDocument, today: Declarations, next: NextRelease): SchemaDocument {
   return [ownerGroups, typeGroups, valueGroups, fieldGroups].reduce((document, groupsIn) => {
-    const renames = new Map(groupsIn(document, today).map((group) => [group.owner, renamesIn(group, document, next)]));
+    const renames = new Map(
+      groupsIn(document, today, next).map((group) => [group.owner, renamesIn(group, document, next)]),
+    );
     for (const [owner, names] of renames)
       next.renames.set(owner, new Map([...names].map(([old, name]) => [name, old])));
     if ([...renames.values()].every(({ size }) => size === 0)) return document;
@@ -100,38 +102,55 @@ function valueGroups(history: SchemaDocument, today: Declarations): readonly Gro
   });
 }
 
-function fieldGroups({ types, messages }: SchemaDocument, today: Declarations): readonly Group[] {
-  const groups: Group[] = [];
+function fieldGroups(history: SchemaDocument, today: Declarations, next: NextRelease): readonly Group[] {
   const kindOf = (type: string, aliasOf: (name: string) => string | undefined) => {
     const resolved = (text: string, depth: number): string =>
       text.replace(/\b[A-Z]\w*/g, (name) => (depth > 0 ? resolved(aliasOf(name) ?? name, depth - 1) : name));
     // Ignore widths and type names in the comparison: widths can grow, and a renamed enum or record has no `was` yet.
     return resolved(type, 8).replace(/\b[uivz]\d+\w*|\b[A-Z]\w*|[ ?]/g, (word) => (/^[A-Z]/.test(word) ? "T" : ""));
   };
-  const add = (owner: string, fields: readonly Field[], old: FieldDefinitions | undefined) => {
-    const released = Object.fromEntries(Object.entries(old ?? {}).map(([name, one]) => [name, fieldDefinition(one)]));
+  return declaredRecords(history, today).map(({ owner, fields, released }) => {
     const isAlike = ({ form }: Field, gone: string) =>
       kindOf(form.type, (name) => Reflect.get(today.types.get(name) ?? {}, "form")?.type) ===
-      kindOf(released[gone]?.type ?? "", (name) => Reflect.get(own(types, name) ?? {}, "type"));
-    groups.push({
-      owner,
-      today: fields,
-      released,
-      isAlike,
-      loss: ", and the old values are dropped unless a migration copies them",
-    });
-  };
-  for (const type of today.types.values()) {
-    const old = own(types, type.name);
-    if (type.kind === "struct" && old && "struct" in old) add(type.name, type.fields, old.struct);
-    if (type.kind === "union" && old && "union" in old)
-      for (const { name, fields } of type.cases) add(`${type.name}.${name}`, fields, own(old.cases, name)?.fields);
-  }
-  for (const { kind, name, fields } of today.calls) add(`${kind}.${name}`, fields, own(messages[kind], name)?.fields);
-  for (const { name, fields } of today.answers.values())
-    for (const family of Object.values(answeringFamilies))
-      add(`${family}.${name}`, fields, own(messages[family], name)?.fields);
-  return groups;
+      kindOf(released[gone]?.type ?? "", (name) => Reflect.get(own(history.types, name) ?? {}, "type"));
+    const sources = fields.filter((field) => hasNewConversion(field, history)).flatMap(({ from }) => listOf(from));
+    const isOpen = (gone: string) =>
+      !sources.includes(gone) && own(next.file.document.dropped, labelOf(owner, gone)) === undefined;
+    const ask = (field: Field, all: readonly string[]) => {
+      if (field.via !== undefined || field.from !== undefined) return;
+      const gone = all.filter(isOpen);
+      const alike = gone.filter((name) => isAlike(field, name));
+      // Without an answer such a field counts as unrelated. Old callers then get errors, and no wrong values.
+      const isComplete = field.fallback !== undefined || field.form.type.endsWith("?");
+      if (alike.length > 0 || (gone.length > 0 && (next.asksAll || !isComplete)))
+        askAboutField(owner, field, { gone, alike }, next);
+    };
+    return { owner, today: fields, released, ask };
+  });
+}
+
+/** `alike`: those of the removed fields whose type allows a rename. */
+function askAboutField(
+  owner: string,
+  { name, at }: Field,
+  { gone, alike }: Readonly<Record<"gone" | "alike", readonly string[]>>,
+  next: NextRelease,
+): void {
+  const viaOf = (source = "") => `${source}To${pascalCase(name)}`;
+  const labels = listText(gone.map((old) => labelOf(owner, old)));
+  const text = `${labels} ${gone.length === 1 ? "is" : "are"} gone and ${name} is new. Where do its values come from?`;
+  const hints = [
+    ...(alike.length > 0 ? [`for a new name, write was: ${alike[0]}`] : []),
+    `for a conversion, write from: ${gone[0]}, via: ${viaOf(gone[0])}`,
+    "for an unrelated field, write was: null",
+  ];
+  next.ask(at, text, hints.join("; "), [
+    ...alike.map((value): Choice => ({ label: `${name} was ${value}, with the same values`, at, key: "was", value })),
+    ...gone.map((value): Choice => {
+      return { label: `a function converts ${value} to ${name}`, at, key: "from", value, via: viaOf(value) };
+    }),
+    { label: "it is unrelated, and the old values are deleted", at, key: "was", value: null },
+  ]);
 }
 
 /**
@@ -153,6 +172,10 @@ function renamesIn(group: Group, history: SchemaDocument, next: NextRelease): Re
     else next.refuse(at, ...group.refusal(was, name));
   }
   for (const member of added.filter(({ was }) => was !== null)) {
+    if (group.ask !== undefined) {
+      group.ask(member, [...gone]);
+      continue;
+    }
     const { name, at } = member;
     const alike = [...gone].filter((old) => isAlike(member, old));
     if (alike.length === 0) continue;
@@ -182,7 +205,11 @@ function nameProblem(
     const twin = today.find((other) => other.was === was && other.name !== name);
     if (today.some((other) => other.name === was))
       return [`${name} was ${was}, but ${was} is still here`, "remove was, or give the other one a new name too"];
-    if (twin) return [`${name} and ${twin.name} both have was: ${was}`, "keep one. A migration can copy the values"];
+    if (twin)
+      return [
+        `${name} and ${twin.name} both have was: ${was}`,
+        "keep one. With from and via, the other can copy the values",
+      ];
     if (isLive(was) && isLive(name))
       return [`${name} and ${was} are both released`, "remove was. A migration can merge their values"];
   }

@@ -12,7 +12,7 @@ import { child, readSchemaSource, type SchemaSource } from "../schema-source.ts"
 import { hasShortShape } from "../shape.ts";
 import type { ShortFile } from "./declarations.ts";
 import { asWritten, historyPathOf } from "./history.ts";
-import { lowerShort } from "./lower-short.ts";
+import { lowerShort, type ShortOptions } from "./lower-short.ts";
 import type { Question } from "./next-release.ts";
 import { isShortText, own, type ShortDocument } from "./short-document.ts";
 
@@ -23,7 +23,7 @@ export interface ShortLoading {
   loadLong(text: string): SchemaDocument | string;
   /** Returns the types imported from long-form files, and adds their positions to the source. */
   importLong(list: NonNullable<ShortDocument["imports"]>): SchemaDocument["types"] | undefined;
-  readonly needsVersion?: boolean | undefined;
+  readonly options: ShortOptions;
 }
 
 export interface ShortResult {
@@ -43,7 +43,7 @@ export function loadShort(
   const file = withImports(text, source, sink, loading);
   const history = file && readHistory(file, loading);
   if (file === undefined || sink.diagnostics.length > 0) return failed;
-  const { long, origins, questions } = lowerShort(file, history, loading.needsVersion);
+  const { long, origins, questions } = lowerShort(file, history, loading.options);
   return { source: long && source.lowered(long as unknown as SchemaValue, origins), history, questions };
 }
 

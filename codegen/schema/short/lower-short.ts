@@ -8,6 +8,7 @@
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
 import type { SchemaDocument, SchemaValue, ShortFormRecord, TypeDefinition, VersionDefinition } from "../document.ts";
 import { Declarations, type Declared, type Field, type ShortFile } from "./declarations.ts";
+import { DeclaredConversions } from "./declared-conversions.ts";
 import { withReplacingMigrations } from "./exclusive.ts";
 import { withCurrentNames } from "./find-renames.ts";
 import { asReleased } from "./history.ts";
@@ -26,10 +27,19 @@ export interface Lowered {
   readonly questions: readonly Question[];
 }
 
-/** With `needsVersion` the result has a new version even if the file has not changed. */
-export function lowerShort(file: ShortFile, released: SchemaDocument | undefined, needsVersion = false): Lowered {
+export interface ShortOptions {
+  /** The result has a new version even if the file has not changed. */
+  readonly needsVersion?: boolean;
+  /** `hawser release` asks the questions that a draft may leave open. `accepting`: it has `--yes`. */
+  readonly release?: "asking" | "accepting";
+}
+
+export function lowerShort(file: ShortFile, released: SchemaDocument | undefined, options: ShortOptions = {}): Lowered {
+  const { needsVersion = false, release } = options;
+  // Scripts for hawser 0.3.0 have released with `--yes` what it did not ask about. Their services are not strict.
+  const asksAll = release === "asking" || (release === "accepting" && file.document.strict === true);
   const today = new Declarations(file);
-  const next = new NextRelease(file, released ?? NO_HISTORY);
+  const next = new NextRelease(file, released ?? NO_HISTORY, asksAll);
   const hasFailed = () => file.sink.diagnostics.length > 0;
   const result = (long?: SchemaDocument) => ({ long, origins: next.origins, questions: next.questions });
   if (hasFailed()) return result();
@@ -41,15 +51,24 @@ export function lowerShort(file: ShortFile, released: SchemaDocument | undefined
   // Stop here, or an unanswered rename would also be reported as a new field without a fallback.
   if (hasFailed()) return result();
   next.isChanged ||= needsVersion || Object.values(file.imported).some((type) => mentions(type, next.number));
-  const long = merged(history, today, next, oldest);
+  const conversions = new DeclaredConversions(history, today, next);
+  if (hasFailed()) return result();
+  const long = merged(history, today, next, oldest, conversions);
+  if (!hasFailed() && long.messages !== undefined) conversions.checkRelease(long);
   if (hasFailed()) return result();
   return result(withReplacingMigrations(withoutEmpty(long, "") as unknown as SchemaDocument, next.number));
 }
 
 /** Merges the declarations with the history. A file without calls only provides types for other files. */
-function merged(history: SchemaDocument, today: Declarations, next: NextRelease, oldest: number): SchemaDocument {
+function merged(
+  history: SchemaDocument,
+  today: Declarations,
+  next: NextRelease,
+  oldest: number,
+  conversions: DeclaredConversions,
+): SchemaDocument {
   const { document, docs, imported } = next.file;
-  const merger = new TypeMerger(history, today, next, oldest);
+  const merger = new TypeMerger(history, today, next, oldest, conversions);
   const doc = docs.get("/service") ?? noDoc;
   next.origins.set("", "/service").set("/versions", "/oldest").set("/statuses", "/statuses").set("/caller", "/caller");
   if (next.number === 1 && today.calls.length + today.tables.length + today.timers.length === 0) {
@@ -67,6 +86,7 @@ function merged(history: SchemaDocument, today: Declarations, next: NextRelease,
   const shortForm: ShortFormRecord = {
     format: 1,
     formerNames: formerNames(history, next),
+    conversions: conversions.merged(),
     ...record,
     presentation: declaredPresentation(today),
   };

@@ -1,4 +1,5 @@
 /** Merges the current types and fields with their history, into the long form. */
+
 import { isDeepStrictEqual } from "node:util";
 import {
   type AliasDefinition,
@@ -18,7 +19,9 @@ import {
 import { formIn } from "../earlier-forms.ts";
 import { child } from "../schema-source.ts";
 import type { Declarations, DeclaredType, Field, Fields, Value } from "./declarations.ts";
+import type { DeclaredConversions } from "./declared-conversions.ts";
 import { byName, inReleasedOrder, type NextRelease } from "./next-release.ts";
+import { labelOf, useKeyOf } from "./records.ts";
 import { emptyValue, exampleValue } from "./sample-values.ts";
 import { type Form, formKeys, listOf, listText, noDoc, own, picked } from "./short-document.ts";
 import { shortType } from "./translation.ts";
@@ -32,12 +35,20 @@ export class TypeMerger {
   readonly #history: SchemaDocument;
   readonly #today: Declarations;
   readonly #next: NextRelease;
+  readonly #conversions: DeclaredConversions;
   readonly #oldest: number;
   readonly #useOf: (owner: string) => Use;
   /** Examples and empty values need all types, so they come last. */
   readonly #later: ((types: SchemaDocument["types"]) => void)[] = [];
 
-  constructor(history: SchemaDocument, today: Declarations, next: NextRelease, oldest: number) {
+  constructor(
+    history: SchemaDocument,
+    today: Declarations,
+    next: NextRelease,
+    oldest: number,
+    conversions: DeclaredConversions,
+  ) {
+    this.#conversions = conversions;
     this.#oldest = oldest;
     this.#history = history;
     this.#today = today;
@@ -63,8 +74,11 @@ export class TypeMerger {
   fields(owner: string, pointer: string, { fields }: Fields, old: FieldDefinitions | undefined): FieldDefinitions {
     const merged = inReleasedOrder(old, fields).map(({ name, now, old: written }) => {
       const before = written === undefined ? undefined : fieldDefinition(written);
-      if (now === undefined) return [name, this.#removedField(before as FieldDefinition)];
       const at = child(pointer, name);
+      if (now === undefined) {
+        this.#next.origins.set(`${at}/dropped/value`, child("/dropped", labelOf(owner, name)));
+        return [name, this.#withDropped(owner, name, this.#removedField(owner, name, before as FieldDefinition))];
+      }
       this.#next.origins.set(at, now.at).set(`${at}/default`, `${now.at}/fallback`);
       if (before !== undefined) return [name, this.#releasedField(owner, now, before)];
       return [name, old === undefined ? this.#newForm(now) : this.#newField(owner, now)];
@@ -120,6 +134,7 @@ export class TypeMerger {
   #newField(owner: string, now: Field): FieldDefinition {
     const { tables, sent, read, claims } = this.#ownerUse(owner);
     const field = Object.assign(this.#newForm(now), this.#next.since());
+    if (this.#conversions.computes(owner, now.name)) return Object.assign(field, { elsewhere: "absent" as const });
     // An old client's answer drops the value. A rollback drops it from rows, if the operator accepts the loss.
     if (tables.size + read.size + claims.size > 0) field.ignorable = true;
     const label = labelOf(owner, now.name);
@@ -134,24 +149,37 @@ export class TypeMerger {
       ...(claims.size > 0 ? ["old tokens"] : []),
     ];
     if (now.fallback !== undefined) field.default = now.fallback;
-    else if (holders.length === 0) this.#addEmptyDefault(field);
+    else if (holders.length === 0) field.elsewhere = "absent";
     else {
-      const hint = `make it optional with ?, or write { type: ${shortType(field.type)}, fallback: VALUE }`;
+      const hint = `make it optional with ?, or write { type: ${shortType(field.type)}, fallback: VALUE }. To compute it from other fields, write from and via`;
       const choice = { label: "a value that you type", at: now.at, key: "fallback" } as const;
       this.#next.ask(now.at, `${label} is new. What do ${listText(holders)} have there?`, hint, [choice]);
     }
     return field;
   }
 
-  #removedField(old: FieldDefinition): FieldDefinition {
+  #removedField(owner: string, name: string, old: FieldDefinition): FieldDefinition {
     if (old.removed !== undefined) return old;
-    const field = { ...old, ...this.#next.removed(), ignorable: true };
-    if (!formIn(old, 1).type.endsWith("?") && old.default === undefined) this.#addEmptyDefault(field);
+    const field: Writable<FieldDefinition> = { ...old, ...this.#next.removed() };
+    if (!this.#conversions.reads(owner, name)) field.ignorable = true;
+    // Tokens have no release, so a new token without the claim must fit the older releases too.
+    if (this.#ownerUse(owner).claims.size === 0) field.elsewhere = "absent";
+    else if (!formIn(old, 1).type.endsWith("?") && old.default === undefined)
+      this.#later.push((types) => Object.assign(field, { default: emptyValue(field, types) }));
     return field;
   }
 
-  #addEmptyDefault(field: Form): void {
-    this.#later.push((types) => Object.assign(field, { default: emptyValue(field, types) }));
+  /** A later release may add `dropped`, when the author finds that old callers or waiting jobs need it. */
+  #withDropped(owner: string, name: string, field: FieldDefinition): FieldDefinition {
+    const label = labelOf(owner, name);
+    const value = own(this.#next.file.document.dropped, label);
+    if (value === undefined) return field;
+    if (field.dropped === undefined) return { ...field, dropped: { since: this.#next.since().since ?? 1, value } };
+    if (!isDeepStrictEqual(value, field.dropped.value)) {
+      const message = `${label} was dropped with the value ${valueText(field.dropped.value)}`;
+      this.#next.refuse(child("/dropped", label), message, "delete this entry, because the history has it");
+    }
+    return field;
   }
 
   #releasedField(owner: string, now: Field, old: FieldDefinition): FieldDefinition {
@@ -162,7 +190,13 @@ export class TypeMerger {
       this.#next.refuse(now.at, `${label} was released with the fallback ${valueText(old.default)}`, hint);
     }
     const form = this.#releasedForm(label, now, old, formerName);
-    return Object.assign(form, picked(old, "since", "deprecated", "default", "ignorable"));
+    const becomesRequired = this.#conversions.computes(owner, now.name);
+    if (!becomesRequired && old.type.endsWith("?") && !form.type.endsWith("?")) {
+      const hint = "add via with the name of a conversion, which gives a value where there is none";
+      this.#next.refuse(now.at, `${label} was released as optional`, hint);
+    }
+    const kept = picked(old, "since", "deprecated", "default", "elsewhere", "ignorable");
+    return Object.assign(form, kept, becomesRequired && { elsewhere: "absent" as const });
   }
 
   /**
@@ -193,7 +227,7 @@ export class TypeMerger {
     }
     if (from.finite && !to.finite) earlier.finite = true;
     if (to.finite && !from.finite) {
-      const hint = "write finite: false beside number. Or add a field with a new name, and fill it in a migration";
+      const hint = "write finite: false beside number. Or give the field a new name, and convert it with from and via";
       this.#next.refuse(now.at, `${label} was released with NaN and infinities, so it cannot become finite`, hint);
     }
     const hasGrown = Object.keys(earlier).some((key) => key !== "name");
@@ -229,13 +263,12 @@ export class TypeMerger {
     this.#next.refuse(
       at,
       message,
-      "put it back. For another form, add a field with a new name, and fill it in a migration",
+      "put it back. For another form, give the field a new name, and convert it with from and via",
     );
   }
 
-  /** Where an owner's fields are used. The fields of a case are used wherever its union is. */
   #ownerUse(owner: string): Use {
-    return this.#useOf(owner.replace(/^([A-Z]\w*)\..*/, "$1"));
+    return this.#useOf(useKeyOf(owner));
   }
 
   // -------------------------------------------------------- enums and unions
@@ -326,7 +359,7 @@ export class TypeMerger {
     const { tables, sent } = this.#useOf(name);
     if (tables.size + sent.size > 0) {
       const message = `${name}.${member} cannot be removed, because ${listText([...tables, ...sent])} may have it`;
-      this.#next.refuse(at, message, "put it back, or add a field with a new type, and fill it in a migration");
+      this.#next.refuse(at, message, "put it back, or convert the field to a new type with from and via");
     }
     return { ...old, ...this.#next.removed() };
   }
@@ -339,10 +372,6 @@ export function withFields(fields: FieldDefinitions): { readonly fields?: FieldD
 
 export function valueText(value: SchemaValue | undefined): string {
   return JSON.stringify(value ?? null, (_, one) => (typeof one === "bigint" ? Number(one) : one));
-}
-
-function labelOf(owner: string, name: string): string {
-  return `${owner.replace(/^[a-z]\w*\./, "")}.${name}`;
 }
 
 /** Resolves aliases in a form. */

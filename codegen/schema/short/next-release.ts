@@ -16,9 +16,11 @@ export interface Choice {
   readonly label: string;
   /** The pointer to the definition that gets the key. */
   readonly at: string;
-  readonly key: "was" | "fallback" | "replaces";
+  readonly key: "was" | "fallback" | "replaces" | "from" | "via";
   /** If absent, the author types the value. */
   readonly value?: SchemaValue;
+  /** With `from`: the name of the conversion, which is written too. */
+  readonly via?: string;
 }
 
 /** The state that the lowering steps share about the next release. */
@@ -32,8 +34,11 @@ export class NextRelease {
   readonly renames: Map<string, Map<string, string>> = new Map();
   /** Whether the long form needs a new version. */
   isChanged: boolean;
+  /** Whether a removed field and a new one of another type need an answer too. */
+  readonly asksAll: boolean;
 
-  constructor(file: ShortFile, history: SchemaDocument) {
+  constructor(file: ShortFile, history: SchemaDocument, asksAll: boolean) {
+    this.asksAll = asksAll;
     this.file = file;
     this.number = Object.keys(history.versions).length + 1;
     this.isChanged = this.number === 1;

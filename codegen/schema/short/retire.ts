@@ -40,15 +40,16 @@ export function withoutRetired(document: SchemaDocument, oldest: number, importe
   }));
   const types = mapped(document.types, (one, name) => (Object.hasOwn(imported, name) ? one : type(one)));
   const flows = mapped(document.flows ?? {}, (flow) => (isServed(flow.ask) ? flow : undefined));
-  const { formerNames = {}, ...shortForm } = document.shortForm ?? { format: 1 };
+  const { formerNames = {}, conversions, ...shortForm } = document.shortForm ?? { format: 1 };
   const names = mapped(formerNames, (all, owner) => (owner === "timers" ? all : nonEmpty(mapped(all, later))));
+  const kept = conversions && mapped(conversions, (one) => (one.since > oldest ? one : { since: one.since }));
   return withUsedTypes({
     ...document,
     types,
     messages,
     tables,
     flows,
-    shortForm: { ...shortForm, formerNames: names },
+    shortForm: { ...shortForm, formerNames: names, ...(kept && { conversions: kept }) },
   });
 }
 

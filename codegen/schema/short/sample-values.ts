@@ -45,7 +45,9 @@ class Samples {
         return this.#named(type.name, limits);
       case "list":
       case "map": {
-        const count = this.#size(typeof type.length === "number" ? type.length : undefined, limits.count, 1);
+        const item = type.kind === "list" ? type.element : type.value;
+        const usual = item.kind === "named" && this.#open.has(item.name) ? 0 : 1;
+        const count = this.#size(typeof type.length === "number" ? type.length : undefined, limits.count, usual);
         if (type.kind === "list") return Array.from({ length: count }, () => this.#of(type.element, {}));
         return Object.fromEntries(Array.from({ length: count }, (_, at) => [`k${at}`, this.#of(type.value, {})]));
       }
@@ -103,7 +105,8 @@ class Samples {
   #record(fields: FieldDefinitions = {}): Readonly<Record<string, SchemaValue>> {
     const required = Object.entries(fields)
       .map(([name, field]) => [name, fieldDefinition(field)] as const)
-      .filter(([, field]) => !formIn(field, 1).type.endsWith("?") && field.value === undefined);
+      .filter(([, field]) => !formIn(field, 1).type.endsWith("?") && field.value === undefined)
+      .filter(([, { elsewhere, removed }]) => elsewhere === undefined || removed === undefined);
     return Object.fromEntries(required.map(([name, field]) => [name, field.default ?? this.ofForm(field)]));
   }
 }

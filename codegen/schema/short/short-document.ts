@@ -19,6 +19,8 @@ export interface ShortDocument {
   readonly jobs?: ShortCalls;
   /** The table of each migration. */
   readonly migrations?: Readonly<Record<string, string>>;
+  /** By `Type.field`: the value that old callers read in a removed field. What they send there is ignored. */
+  readonly dropped?: Readonly<Record<string, SchemaValue>>;
   readonly statuses?: Readonly<Record<string, number>>;
 }
 
@@ -51,12 +53,15 @@ export interface ShortField extends Omit<Form, "finite">, Renamed {
   readonly finite?: boolean;
   /** The value of a new field in old rows and calls. */
   readonly fallback?: SchemaValue;
+  /** The fields of the last release from which the conversion `via` computes this field. */
+  readonly from?: string | readonly string[];
+  readonly via?: string;
 }
 
 export type ShortFields = Readonly<Record<string, string | ShortField>>;
 
 /** A named type. It has one of `type`, `enum`, `cases` and `fields`; only an answer may have none. */
-export interface ShortType extends Partial<Omit<ShortField, "fallback">> {
+export interface ShortType extends Partial<Omit<ShortField, "fallback" | "from" | "via">> {
   readonly enum?: readonly (string | Readonly<Record<string, ShortValue>>)[];
   readonly cases?: Readonly<Record<string, ShortFields | null>>;
   readonly fields?: ShortFields;

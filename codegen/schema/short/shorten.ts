@@ -63,7 +63,7 @@ export function obstaclesIn(document: SchemaDocument): readonly string[] {
 
 const KNOWN_KEYS = new Set([
   ...formKeys,
-  ..."type doc since removed deprecated default ignorable before as depth".split(" "),
+  ..."type doc since removed deprecated default elsewhere dropped ignorable before as depth".split(" "),
 ]);
 
 /** The short file for the last release of a history. Its types keep their widths. */

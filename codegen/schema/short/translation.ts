@@ -69,7 +69,7 @@ const REWORDINGS: readonly (readonly [RegExp, string])[] = [
   [/\bthe message\b/g, "the call or answer"],
 ];
 
-const PUT_BACK = "put it back. For another form, add a field with a new name, and fill it in a migration";
+const PUT_BACK = "put it back. For another form, give the field a new name, and convert it with from and via";
 
 /** These replace advice about `since`, `removed` and the like, which the short form lacks. */
 const ADVICE: Readonly<Record<string, string>> = {

@@ -8,7 +8,12 @@ import { listOf } from "./short-document.ts";
  * Writes the answer to a question into a short file, and changes nothing else. `value` is YAML. Returns `undefined` if the
  * definition is in another file.
  */
-export function withAnswer(text: string, { at, key }: Choice, value: string): string | undefined {
+export function withAnswer(text: string, choice: Choice, value: string): string | undefined {
+  const answered = withKey(text, choice, value);
+  return answered && choice.via !== undefined ? withKey(answered, { ...choice, key: "via" }, choice.via) : answered;
+}
+
+function withKey(text: string, { at, key }: Choice, value: string): string | undefined {
   const source = readSchemaSource(text, new DiagnosticSink(text, ""));
   if (source === undefined || !source.has(at)) return undefined;
   const replace = (start: number, end: number, part: string) => text.slice(0, start) + part + text.slice(end);

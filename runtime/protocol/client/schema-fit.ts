@@ -78,6 +78,8 @@ export class SchemaFit {
     const isAboutAnswer = error.cause === "Outdated";
     if (isAboutAnswer && version <= server.active)
       return versionError(error, "Outdated", "the answer needs a newer client");
+    // A server that knows this version may have converted the call, and says so if it could not.
+    if (!isAboutAnswer && version <= server.newest && error.refusal?.kind !== "NotInActiveVersion") return error;
     if (!isAboutAnswer && this.#upTo(served, kind, payload) !== undefined) return error;
     return versionError(
       error,

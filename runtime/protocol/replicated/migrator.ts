@@ -43,6 +43,8 @@ export interface Migrator {
    * the same command in another version of the schema.
    */
   repetition(command: Uint8Array, first: FirstCommand): { readonly bytes: Uint8Array | undefined } | undefined;
+  /** The answer of a key for the same bytes again. A rollback may have converted it to a version that its caller cannot read. */
+  storedAnswer?(command: Uint8Array, result: Uint8Array): Uint8Array | undefined;
   /** Frees all rows, because a snapshot is about to replace them and the heap may not hold both. */
   forgetRows(): void;
   /** Returns the state machine's snapshot of the given rows, which belong to `version` and are keyed by table name. */

@@ -143,7 +143,7 @@ export class NumberedRequests {
       this.#fail(requestId, "KeyReused", answers);
     } else if (first?.fingerprint === fingerprint) {
       this.#digest.key(first.index);
-      answers.fromKey(requestId, first.result, first.index);
+      answers.fromKey(requestId, this.#storedAnswer(payload, first), first.index);
     } else if (first !== undefined) {
       this.#otherBytes(requestId, payload, first, answers);
     } else if (skipFault !== undefined) {
@@ -159,6 +159,12 @@ export class NumberedRequests {
       this.#digest.key(index);
       keys.add({ owner, name, tenant, fingerprint, index, result: answer.result, expiresAt });
     }
+  }
+
+  #storedAnswer(command: Uint8Array, { result }: KeyRecord): Uint8Array | undefined {
+    const migrator = migratorOf(this.#parts.machine);
+    // A service that another copy of the package has made may be older than this method.
+    return result && migrator?.storedAnswer ? migrator.storedAnswer(command, result) : result;
   }
 
   /**

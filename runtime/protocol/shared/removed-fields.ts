@@ -1,4 +1,7 @@
-/** The versions that have each removed field of a message, at any depth. */
+/**
+ * The versions that have each removed field of a message, at any depth. For code without a service's conversions, these
+ * include the versions before each conversion in the message or its answers.
+ */
 export type RemovedFields = readonly (readonly [since: number, removed: number])[];
 
 /**

@@ -3,9 +3,9 @@ import type { AheadCode } from "../../protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { lacksFieldOf } from "../../protocol/shared/removed-fields.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
-import type { JsonShapes } from "../../wire/json/shapes.ts";
+import type { JsonField, JsonRecordShape, JsonShapes } from "../../wire/json/shapes.ts";
 import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
-import { structFields } from "../struct-fields.ts";
+import { resolved } from "../row-shapes.ts";
 import { fieldsAddedTo } from "../unfilled/new-fields.ts";
 import type { ChangedChoice, MigrationPlans, ReleasePlan, TablePlan } from "../unfilled/plans.ts";
 import { type OwnMigration, ownMigrations } from "./migration-steps.ts";
@@ -28,9 +28,12 @@ export function migrationPlansOf(
 ): MigrationPlans {
   const migrations = ownMigrations(shortForm, handlers.migrations);
   const shapes: JsonShapes = migrations.length === 0 ? {} : JSON.parse(definition.catalog?.json ?? "{}");
+  const converted = convertedFields(shortForm, shapes);
   const releases = definition.versions.flatMap((release) => {
     const own = migrations.filter(({ since }) => since === release);
-    return own.length === 0 ? [] : [releasePlan(definition, shapes, release, own, handlers.changed ?? {})];
+    return own.length === 0
+      ? []
+      : [releasePlan(definition, { shapes, converted }, release, own, handlers.changed ?? {})];
   });
   if (mode === "at-start") return { releases, shapes, runsPrevious: false, awaited: undefined, ahead: undefined };
   const awaited = releases.find(({ release, tables }) => release === definition.versions.at(-1) && tables.size > 0);
@@ -43,9 +46,19 @@ function aheadCodeOf(shortForm: ShortForm, awaited: ReleasePlan | undefined, mod
   return awaited && { mode: "Shared", onlyAdds: !awaited.movesData };
 }
 
+/** A conversion fills these new fields as soon as a row is read, so they wait for no migration. */
+function convertedFields({ conversions }: ShortForm, shapes: JsonShapes): readonly JsonField[] {
+  return (conversions?.converted ?? []).flatMap(({ record, to, since }) => {
+    const shape = shapes[record];
+    return shape?.kind === "record"
+      ? shape.fields.filter(({ name, versions }) => to.includes(name) && versions?.since === since)
+      : [];
+  });
+}
+
 function releasePlan(
   definition: ServiceDefinition,
-  shapes: JsonShapes,
+  { shapes, converted }: { readonly shapes: JsonShapes; readonly converted: readonly JsonField[] },
   release: number,
   migrations: readonly OwnMigration[],
   changed: Readonly<Record<string, unknown>>,
@@ -67,9 +80,10 @@ function releasePlan(
     const isNew = table.since === release;
     const isHiddenInOldLogs = isNew ? movesRows : isMigrated(table) && losesField(table);
     const isReadOnly = losesField(table) && (isMigrated(table) || replacesData);
-    const unfilledFields = new Set(isNew ? [] : fieldsAddedTo({ kind: "named", name: table.message }, shapes, release));
+    const added = isNew ? [] : fieldsAddedTo({ kind: "named", name: table.message }, shapes, release);
+    const unfilledFields = new Set(added.filter((field) => !converted.includes(field)));
     if (!isNew && !isReadOnly && unfilledFields.size === 0) continue;
-    const unfilledIndexes = isNew ? [] : indexesOnNewFields(definition, table, release);
+    const unfilledIndexes = indexesOn(unfilledFields, table, shapes);
     tables.set(table.name, { isNew, isReadOnly, unfilledFields, unfilledIndexes, isHiddenInOldLogs });
   }
   return {
@@ -83,8 +97,9 @@ function releasePlan(
   };
 }
 
-function indexesOnNewFields(definition: ServiceDefinition, table: TableDefinition, release: number): readonly string[] {
-  const added = structFields(definition, table.message).filter(({ versions }) => versions?.since === release);
+function indexesOn(fields: ReadonlySet<JsonField>, table: TableDefinition, shapes: JsonShapes): readonly string[] {
+  const [row] = (shapes[table.message] as JsonRecordShape).fields as [JsonField];
+  const added = (resolved(row.shape, shapes) as JsonRecordShape).fields.filter((field) => fields.has(field));
   const names = new Set(added.map(({ name }) => name));
   return Object.entries(table.indexes).flatMap(([index, key]) =>
     key.some(({ name }) => names.has(name)) ? index : [],

@@ -3,7 +3,13 @@ import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import { withoutRemoved, withRemovedFields } from "../../wire/json/converted-values.ts";
 import { namedStep } from "../calls/handler-table.ts";
-import { existsIn, type FamilyCodec, type ServiceDefinition, type TableDefinition } from "../definition.ts";
+import {
+  existsIn,
+  type FamilyCodec,
+  isConverted,
+  type ServiceDefinition,
+  type TableDefinition,
+} from "../definition.ts";
 import type { Context } from "../service-code.ts";
 import { keyPartsOf, type Row, rowIn } from "../stored-table.ts";
 import type { ShortForm } from "./short-handlers.ts";
@@ -100,17 +106,24 @@ export function ownMigrations(
 }
 
 class Rows {
+  readonly #definition: ServiceDefinition;
   readonly #codec: FamilyCodec | undefined;
   readonly #shortForm: ShortForm;
 
-  constructor({ codecs }: ServiceDefinition, shortForm: ShortForm) {
-    this.#codec = codecs.row;
+  constructor(definition: ServiceDefinition, shortForm: ShortForm) {
+    this.#definition = definition;
+    this.#codec = definition.codecs.row;
     this.#shortForm = shortForm;
   }
 
   /** A step that stores what `convert` returns as a row of `release`, without the values that this release has replaced. */
   step(table: TableDefinition, convert: Step, release: number): Step {
     const { removals, replacedRows } = this.#shortForm;
+    // The step expects the rows of its own release, and the codec gives only converted ones.
+    if (isConverted(this.#definition, "row", table.message, release))
+      return () => {
+        throw new Error(`a later release converts the rows of ${table.name}: deploy release ${release} first`);
+      };
     const hasReplaced = replacedRows.some((one) => one.table === table.name && one.since === release);
     return (given, context) => {
       const whole = { type: table.message, row: given };

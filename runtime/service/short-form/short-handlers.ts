@@ -2,6 +2,7 @@
 
 import type { Removals } from "../../wire/json/converted-values.ts";
 import type { IfStrict, WithBudgets } from "../calls/strict-types.ts";
+import type { ConversionPlan } from "../conversions/plan.ts";
 import type { FlowTypes, ServiceTypes, TableTypes } from "../definition.ts";
 import type {
   AccessHandlers,
@@ -90,6 +91,7 @@ export type ShortHandlers<Types extends ShortTypes> = Group<
     Types["removedCalls"]
   > &
   Group<"migrations", { readonly [Name in keyof Types["migrations"]]: Migration<Types, Types["migrations"][Name]> }> &
+  (Types extends { readonly conversions: infer Conversions } ? { readonly conversions: Conversions } : unknown) &
   TimerSection<Types, WriteExtras<Types>> &
   IfStrict<Types, WithBudgets<Types>> &
   EventHandlers<Types, WriteExtras<Types>> & {
@@ -166,4 +168,5 @@ export interface ShortForm {
   /** The tables whose rows can have a value that a release replaces. */
   readonly replacedRows: readonly { readonly table: string; readonly since: number }[];
   readonly removals?: Removals;
+  readonly conversions?: ConversionPlan;
 }

@@ -4,12 +4,13 @@ import { FOR_ROLLBACK } from "../../protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { withSoleAnswer } from "../../protocol/shared/payload-codec.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
-import { withoutRemoved, withRemovedFields } from "../../wire/json/converted-values.ts";
 import { plainHandlers } from "../check-service.ts";
-import type { FamilyCodec, ServiceDefinition } from "../definition.ts";
+import { ConversionFunctions } from "../conversions/functions.ts";
+import type { ServiceDefinition } from "../definition.ts";
 import { type Service, service } from "../service.ts";
 import type { Context } from "../service-code.ts";
 import { tooNew } from "../service-messages.ts";
+import { currentCodecs } from "./current-codecs.ts";
 import { migrationPlansOf, type UpgradeMode } from "./migration-plans.ts";
 import { migrationsOf } from "./migration-steps.ts";
 import type { ShortForm, ShortHandlers, ShortService, ShortServiceOptions, ShortTypes } from "./short-handlers.ts";
@@ -37,9 +38,16 @@ export function shortService<Types extends ShortTypes>(
 }
 
 function serviceFor(mode: UpgradeMode, generated: ServiceDefinition, shortForm: ShortForm, handlers: object): Service {
-  const { work, jobs = work, migrations = {}, ...given } = plainHandlers(handlers) as Sections;
-  const { removals } = shortForm;
-  const definition = { ...generated, codecs: codecsOf(generated, shortForm), removals, needsOwnService: false };
+  const { work, jobs = work, migrations = {}, conversions = {}, ...given } = plainHandlers(handlers) as Sections;
+  const { removals, conversions: plan } = shortForm;
+  const functions = new ConversionFunctions(plan?.converted ?? [], conversions);
+  const definition = {
+    ...generated,
+    ...(plan && { removedFields: plan.removedFields }),
+    codecs: currentCodecs(generated, shortForm, functions),
+    removals,
+    needsOwnService: false,
+  };
   const oldestVersion = oldestVersionOf(definition, shortForm, mode);
   const oldestServed = mode === "roll-back" ? (definition.versions.at(-1) ?? 1) : oldestVersion;
   const sections = withRemoved({ ...given, jobs }, definition, shortForm, oldestServed);
@@ -75,27 +83,6 @@ function oldestVersionOf(
     );
   }
   return previous;
-}
-
-/**
- * Wraps the codecs, so that handlers neither supply nor see removed fields, and see no replaced values. A row of an older
- * release keeps its removed fields and replaced values until it is converted, because a migration may read them.
- */
-function codecsOf({ codecs, versions }: ServiceDefinition, { removals }: ShortForm): ServiceDefinition["codecs"] {
-  const all = Object.entries(codecs).map(([family, codec]): [string, FamilyCodec] => {
-    if (removals?.shapes[family] === undefined) return [family, codec];
-    // Values are replaced only in these families. Stored answers stay as their callers got them, and a token must not
-    // gain a role that it has not proven.
-    const values = /^(command|query|work|workResult)$/.test(family) ? Number.POSITIVE_INFINITY : 0;
-    const encode: FamilyCodec["encode"] = (message, version) =>
-      codec.encode(version === versions.at(-1) ? message : withRemovedFields(message, removals, family), version);
-    const decode: FamilyCodec["decode"] = (frame) => {
-      const { version, message } = codec.decode(frame);
-      return { version, message: withoutRemoved(message, removals, family, { fields: version, values }) };
-    };
-    return [family, { encode, decode }];
-  });
-  return Object.fromEntries(all);
 }
 
 /**

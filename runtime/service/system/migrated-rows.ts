@@ -1,6 +1,6 @@
 import type { WireError } from "../../wire/wire-error.ts";
 import type { RowVersions } from "../database.ts";
-import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
+import { existsIn, isConverted, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import type { TreeKey } from "../keys.ts";
 import { fieldsLost, firstLost, versionsFrom } from "../lost-fields.ts";
 import { rowName } from "../row-fit.ts";
@@ -33,6 +33,11 @@ export function laterStep({ later }: StepDefinition, table: TableDefinition): St
 
 /** Whether a change between these versions of the schema drops something from the rows of a table. */
 export function losesFields(definition: ServiceDefinition, table: TableDefinition, from: number, to: number): boolean {
+  // A converted field is not lost, although its layout is gone.
+  if (from < to && isConverted(definition, "row", table.message, from, to))
+    return (definition.removedFields?.row?.[table.message] ?? []).some(
+      ([, removed]) => from < removed && removed <= to,
+    );
   return fieldsLost(definition, table, to, versionsFrom(definition, from, to)).length > 0;
 }
 

@@ -35,6 +35,11 @@ export class JsonWriter {
     );
   }
 
+  /** Writes a part of a message. `path` names it in errors. */
+  value(value: unknown, shape: JsonShape, path: string): string {
+    return this.#value(value, shape, path, undefined);
+  }
+
   #value(value: unknown, shape: JsonShape, path: string, deciders: Deciders): string {
     switch (shape.kind) {
       case "boolean":

@@ -4,7 +4,7 @@ import { recordsOf } from "../../../json/records.ts";
 import { namesIn, shapesIn } from "../../../json/shape-search.ts";
 import { jsonLines } from "../../../json-lines.ts";
 import { baseOf } from "../../../model/measure.ts";
-import type { Model } from "../../../model/model.ts";
+import type { Model, Part } from "../../../model/model.ts";
 import { familyNamed } from "../../../model/service-model.ts";
 import { propertiesOf } from "../../../plan/fields.ts";
 import { literalOf } from "../../../plan/literals.ts";
@@ -31,16 +31,28 @@ export function substitutesOf(model: Model): { readonly since: number; readonly 
   return shapes && { since, shapes };
 }
 
-/** The text of `Removals` in hawser/wire, if these families can have something that the short form has removed. */
-export function removalsText(model: Model, document: SchemaDocument, families: readonly string[]): string | undefined {
+/**
+ * The text of `Removals` in hawser/wire, if these families can have something that the short form has removed. `isHidden`
+ * selects among the removed fields.
+ */
+export function removalsText(
+  model: Model,
+  document: SchemaDocument,
+  families: readonly string[],
+  isHidden: (part: Part) => boolean,
+): string | undefined {
   const [values, declared] = [replacedValues(document), shapesOf(model.all)];
   const records = recordsOf(model.all).flatMap(({ typeName, step, family }) => {
-    const fields = propertiesOf(step).flatMap(({ name, removed, default: value, step: own }) => {
-      if (removed === undefined) return [];
-      const text =
-        value === undefined ? "undefined" : literalText(literalOf(value, declared.of(own, family), declared), declared);
-      return `${name}: { since: ${removed}, value: ${text} }`;
-    });
+    const fields = propertiesOf(step)
+      .filter(isHidden)
+      .flatMap(({ name, removed, default: value, step: own }) => {
+        if (removed === undefined) return [];
+        const text =
+          value === undefined
+            ? "undefined"
+            : literalText(literalOf(value, declared.of(own, family), declared), declared);
+        return `${name}: { since: ${removed}, value: ${text} }`;
+      });
     return fields.length === 0 ? [] : [[typeName, `${typeName}: { ${fields.join(", ")} }`] as const];
   });
   const shapes = shapesTo([...Object.keys(values), ...new Map(records).keys()], jsonShapes(model), model, families);
@@ -66,12 +78,16 @@ export function replacedValues({ shortForm, types }: SchemaDocument): Readonly<R
 
 type ReplacedValues = Readonly<Record<string, { readonly since: number; readonly name: string }>>;
 
-/** The shapes that lead from the families to the types `targets`; `undefined` if none does. */
-function shapesTo(
+/**
+ * The shapes that lead from the families to the types `targets`; `undefined` if none does. With `hasLifetimes` their records
+ * also list each field that some versions lack.
+ */
+export function shapesTo(
   targets: readonly string[],
   all: Shapes,
   model: Model,
   families: readonly string[],
+  hasLifetimes = false,
 ): Shapes | undefined {
   const leading = new Set(targets);
   const leads = (shape: Shape): boolean =>
@@ -88,8 +104,13 @@ function shapesTo(
       };
     if (shape.kind !== "record") return shape;
     const fields = shape.fields
-      .filter((field) => field.decides || leads(field.shape))
-      .map(({ name, shape: inner, decides }) => ({ name, shape: inner, ...(decides && { decides }) }));
+      .filter((field) => field.decides || leads(field.shape) || (hasLifetimes && field.versions))
+      .map(({ name, shape: inner, decides, versions }) => ({
+        name,
+        shape: inner,
+        ...(decides && { decides }),
+        ...(hasLifetimes && versions && { versions }),
+      }));
     return { ...shape, fields };
   };
 

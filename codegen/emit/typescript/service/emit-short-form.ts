@@ -1,6 +1,6 @@
 /** Emits the API of a short-form service: the current types, the server, the client and the hooks. */
 
-import type { Model, SequenceType, Table } from "../../../model/model.ts";
+import type { Model, Part, SequenceType, Table } from "../../../model/model.ts";
 import { camelCase } from "../../../model/naming.ts";
 import { answeringFamilies, type Call, type CallKind, callsOf } from "../../../model/service-model.ts";
 import { type RecordDeclaration, shapesOf } from "../../../plan/shapes.ts";
@@ -11,6 +11,7 @@ import { usesInAllTables } from "../../../schema/short/uses.ts";
 import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
 import { Unsupported } from "../../unsupported.ts";
 import { printSourceFile } from "../source-file.ts";
+import { ConversionPlan } from "./conversion-plan.ts";
 import { removalsText, replacedValues } from "./conversions.ts";
 import { block, list, literal, tableType, typeBlock } from "./emit-service.ts";
 import { docLines, releaseTypes } from "./release-types.ts";
@@ -26,6 +27,7 @@ export function emitShortForm(
   return [
     file("types.ts", releaseTypes(document, service.release)),
     ...service.migratedReleases.map((one) => file(`rows-of-release-${one}.ts`, releaseTypes(document, one, true))),
+    ...service.plan.releases.map((one) => file(`types-of-release-${one}.ts`, releaseTypes(document, one))),
     file("server.ts", service.server()),
     file("client.ts", service.client()),
   ];
@@ -57,6 +59,7 @@ export function emitReact(model: Model, options: GenerateOptions, document: Sche
 
 class ShortService {
   readonly release: number;
+  readonly plan: ConversionPlan;
   readonly #model: Model;
   readonly #document: SchemaDocument;
   readonly #extension: string;
@@ -68,6 +71,7 @@ class ShortService {
   constructor(model: Model, document: SchemaDocument, extension: string) {
     const { unusedAnswers, migrations = {} } = document.shortForm ?? {};
     this.release = model.versions.at(-1)?.number ?? 1;
+    this.plan = new ConversionPlan(model, document);
     this.#model = model;
     this.#document = document;
     this.#extension = extension;
@@ -99,6 +103,7 @@ class ShortService {
       ),
       `import { definition } ${from("service")}`,
       `import type * as types ${from("types")}`,
+      ...this.plan.releases.map((one) => `import type * as types${one} ${from(`types-of-release-${one}`)}`),
       "",
       "/** The release that this code has. `context.version` is lower until it is active. */",
       `export const release = ${this.release};`,
@@ -152,6 +157,7 @@ class ShortService {
       `timers: ${typeBlock(Object.entries(timers).map(([name, { key }]) => `${name}: types.${key};`))};`,
       ...(removedTimers.length === 0 ? [] : [`removedTimers: ${names(removedTimers)};`]),
       `migrations: ${typeBlock(migrations.map((one) => `${one.name}: ${this.#migrationType(one.table, one.since)};`))};`,
+      ...(this.plan.releases.length > 0 ? [`conversions: ${block(this.plan.types())};`] : []),
       "serverRequest: never;",
       "systemTables: true;",
       ...(strictSince === undefined ? [] : ["strict: true;"]),
@@ -210,8 +216,10 @@ class ShortService {
       Object.values(values).flatMap(({ since }) => [...useOf(type).tables].map((table) => literal({ table, since }))),
     );
     const families = model.all.families.map(({ name }) => name);
-    const removals = removalsText(model, document, families);
+    // The plan of the conversions has the other fields.
+    const removals = removalsText(model, document, families, (part) => !part.isAbsentElsewhere);
     const removed = this.#calls.flatMap(({ ask }) => (ask.removed ? [[ask.name, ask.removed]] : []));
+    const plan = this.plan.text();
     return block([
       "codec,",
       `soleAnswers: ${soleAnswers(this.#calls.filter(({ kind }) => kind !== "work"))},`,
@@ -220,6 +228,7 @@ class ShortService {
       ...(whyExclusive(document) === undefined ? [] : ["isExclusive: true,"]),
       `replacedRows: ${list([...new Set(replacedRows)])},`,
       ...(removals ? [`removals: ${removals},`] : []),
+      ...(plan ? [`conversions: ${plan},`] : []),
     ]);
   }
 
@@ -230,7 +239,9 @@ class ShortService {
     const jobs = this.#ofKind("work");
     const names = (calls: readonly Call[]) => literal(calls.map(({ ask }) => ask.name));
     const pages = queries.some((call) => this.#hasPages(call)) ? ", subscribePages: hawser.subscribePages" : "";
-    const removals = removalsText(this.#model, this.#document, ["result", "queryResult", "work"]);
+    // The source of a conversion is not ignorable, and a client reads no frame that has one.
+    const isHidden = (part: Part) => !part.isAbsentElsewhere || part.isIgnorable === true;
+    const removals = removalsText(this.#model, this.#document, ["result", "queryResult", "work"], isHidden);
     const all = removals ? `hawser.withCurrentShape(clientCodec(), ${removals})` : "clientCodec()";
     const results = `workResult: { ...all.workResult, soleAnswers: ${soleAnswers(jobs)} }`;
     const part = (name: string, calls: readonly Call[], text: string) =>

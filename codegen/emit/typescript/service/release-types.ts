@@ -14,7 +14,7 @@ import { replacedValues } from "./conversions.ts";
  * all releases, and these types hide the others. With `isOnlyRows` it leaves out the types that no table uses.
  */
 export function releaseTypes(document: SchemaDocument, release: number, isOnlyRows = false): readonly string[] {
-  const forms = documentIn(document, release, { keepsNames: true });
+  const forms = documentIn(document, release, { keepsNames: true, isOnlyVersion: true });
   const all = lowerVersion(forms, { number: 0, packing: "byte", doc: "" });
   const useOf = usesInAllTables(document);
   const replaced = replacedValues(document);

@@ -83,14 +83,15 @@ export class JobTranscoder {
     const active = this.#activeVersions;
     const known = this.knownVersions(session, attempt);
     const named = active.filter((version) => known?.includes(version)).reverse();
-    if (!session.isGateway) return this.#first(attempt, known === undefined ? active : named);
-    // JSON has one version, so a worker that is ahead reads no other. Its result is transcoded back.
+    const hasNamed = this.hasNamed(session, attempt.capability);
+    if (!session.isGateway && (!hasNamed || named.length > 0))
+      return this.#first(attempt, known === undefined ? active : named);
+    // A worker that is ahead reads no older version if it uses JSON, or if a conversion lies between. Its result is
+    // transcoded back.
     named.push(
       ...this.#schema.definition.versions.filter((version) => !active.includes(version) && known?.includes(version)),
     );
-    if (this.#polls.get(session.sessionId)?.get(attempt.capability)?.hasUnnamed === false) {
-      return this.#first(attempt, named);
-    }
+    if (hasNamed) return this.#first(attempt, named);
     // Workers over HTTP answer in the version of their job. A newer worker must not get a version that lacks a part of its
     // answer.
     const flow = this.#schema.definition.flows.find(({ ask }) => ask === attempt.capability);

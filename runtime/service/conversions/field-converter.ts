@@ -1,0 +1,115 @@
+import { JsonWriter } from "../../wire/json/json-writer.ts";
+import type { JsonRecordShape } from "../../wire/json/shapes.ts";
+import { Obstacle } from "./conversion-error.ts";
+import type { ConversionFunctions, Way } from "./functions.ts";
+import type { ConversionPlan, ConversionSite } from "./plan.ts";
+
+export type Fields = Record<string, unknown>;
+
+/** Applies one conversion to one record. Its methods read `given`, change `copy`, and throw `Obstacle`. */
+export class FieldConverter {
+  readonly #site: ConversionSite;
+  readonly #plan: ConversionPlan;
+  readonly #functions: ConversionFunctions;
+  /** The fields that only the older release has, those that only the newer one has, and those that become required. */
+  readonly #removed: readonly string[];
+  readonly #added: readonly string[];
+  readonly #required: readonly string[];
+  /** The arguments of `down`. */
+  readonly #remaining: readonly string[];
+
+  constructor(site: ConversionSite, plan: ConversionPlan, functions: ConversionFunctions) {
+    const { from, to, replaced } = site;
+    this.#site = site;
+    this.#plan = plan;
+    this.#functions = functions;
+    this.#removed = replaced.filter((field) => !to.includes(field));
+    this.#added = to.filter((field) => !from.includes(field));
+    this.#required = to.filter((field) => from.includes(field));
+    this.#remaining = [...from.filter((field) => !replaced.includes(field)), ...to];
+  }
+
+  up(given: Fields, copy: Fields): void {
+    const { from, to, via, since } = this.#site;
+    this.#apply("up", from, given, to, copy);
+    for (const field of this.#removed) copy[field] = undefined;
+    for (const field of this.#required) {
+      if (given[field] === undefined || given[field] === copy[field] || this.#agree([field], since, given, copy))
+        continue;
+      throw new Obstacle(`conversions.${via}.up changes a value of ${field}, which needs a new name for that`);
+    }
+  }
+
+  down(given: Fields, copy: Fields): void {
+    const { replaced, via, since } = this.#site;
+    if (this.#removed.length > 0 || (replaced.length > 0 && this.#functions.has(via, "down"))) {
+      // A later release may have added an enum value or made a field optional, and `down` would take that for something else.
+      if (this.#textOf(this.#remaining, since, given) === undefined)
+        throw new Obstacle(`conversions.${via}.down was written for the values of release ${since}`);
+      this.#apply("down", this.#remaining, given, replaced, copy);
+    }
+    this.leaveOut(copy);
+  }
+
+  /** Like `down`, for a value that the service will read again. */
+  downAndBack(given: Fields, copy: Fields): void {
+    const { from, to, via, since } = this.#site;
+    this.down(given, copy);
+    const again: Fields = {};
+    this.#apply("up", from, copy, to, again);
+    if (!this.#agree(to, since, given, again))
+      throw new Obstacle(`conversions.${via}.up would not give the same ${to.join(" and ")} back`);
+  }
+
+  /** For a reader that is older than all replaced fields. */
+  leaveOut(copy: Fields): void {
+    for (const field of this.#added) copy[field] = undefined;
+  }
+
+  /** Like `up`, but also throws if `down` shows a loss that the author has not allowed. */
+  upExactly(given: Fields, copy: Fields): void {
+    const { via, since } = this.#site;
+    this.up(given, copy);
+    if (this.#removed.length === 0 || !this.#functions.has(via, "down") || this.#functions.rounds(via)) return;
+    const again: Fields = {};
+    this.down(copy, again);
+    if (this.#agree(this.#removed, since - 1, given, again)) return;
+    const [before, after] = [given, again].map((record) => this.#textOf(this.#removed, since - 1, record));
+    throw new Obstacle(`conversions.${via} rounds it`, { cause: `up and down turn ${before} into ${after}` });
+  }
+
+  /** One field is passed as its value, and several as an object. */
+  #apply(way: Way, inputs: readonly string[], given: Fields, outputs: readonly string[], copy: Fields): void {
+    const { via, keys, skipsAbsent } = this.#site;
+    const input =
+      inputs.length === 1
+        ? given[inputs[0] as string]
+        : Object.fromEntries(inputs.map((field) => [keys[field], given[field]]));
+    const output = skipsAbsent && input === undefined ? undefined : this.#functions.call(via, way, input);
+    if (outputs.length === 1) {
+      if (skipsAbsent && input !== undefined && output === undefined)
+        throw new Obstacle(`conversions.${via}.${way} returns nothing`);
+      copy[outputs[0] as string] = output;
+      return;
+    }
+    if (typeof output !== "object" || output === null)
+      throw new Obstacle(`conversions.${via}.${way} returns no object`);
+    for (const field of outputs) copy[field] = (output as Fields)[keys[field] as string];
+  }
+
+  #agree(fields: readonly string[], release: number, first: Fields, second: Fields): boolean {
+    const text = this.#textOf(fields, release, first);
+    return text !== undefined && text === this.#textOf(fields, release, second);
+  }
+
+  /** These fields as JSON, without what other releases have in them; `undefined` if they do not fit the release's types. */
+  #textOf(names: readonly string[], release: number, record: Fields): string | undefined {
+    const shapes = this.#plan.shapesIn[release] ?? {};
+    const fields = (shapes[this.#site.record] as JsonRecordShape).fields.filter(({ name }) => names.includes(name));
+    try {
+      return new JsonWriter(shapes).value(record, { kind: "record", fields }, "");
+    } catch {
+      return undefined;
+    }
+  }
+}
