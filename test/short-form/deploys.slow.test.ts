@@ -1,15 +1,17 @@
 /** `--roll-back`, and code that cannot run beside its predecessor, with the services' own programs. */
-import { startServer } from "hawser/server";
+
+import { type StateMachine, startServer } from "hawser/server";
+import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { DEFAULTS } from "../../runtime/run/options.ts";
 import { rollBack } from "../../runtime/run/roll-back.ts";
 import { Settings } from "../../runtime/run/settings.ts";
 import { freePort } from "../support/child-server.ts";
-import { describeWithEtcd } from "../support/real-etcd.ts";
+import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { Shop, type ShopServer, twoMembers } from "../support/shop-releases.ts";
-import { Project } from "./project.ts";
-import { handlers, tracker } from "./tracker.ts";
+import { Project, type Untyped } from "./project.ts";
+import { handlers, issue, tracker } from "./tracker.ts";
 
 const TIMEOUT_MS = 240_000;
 const POLLING = { timeout: 30_000 };
@@ -108,6 +110,47 @@ test("--accept-loss and --replay-archive are refused where they would have no ef
 });
 
 describeWithEtcd("a cluster", () => {
+  test(
+    "rolls forward a release that only adds data, and refuses nothing that the old member applies",
+    async () => {
+      const project = await Project.released(tracker);
+      const first = await project.build();
+      await project
+        .edit("points: u8", "points: u8\n      rank: u8?", "timers:", "migrations: { rank: issues }\ntimers:")
+        .release();
+      const second = await project.build();
+      const migrations = { rank: { up: (row: Untyped) => ({ ...row, rank: 1 }), changed: { issues: "run" } } };
+      const own = { ...handlers, migrations, changed: { issues: ({ row }: Untyped) => row.rank } };
+      const { endpoints } = await startEtcd(1);
+      const members = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
+      const start = (memberId: "a" | "b", stateMachine: StateMachine = second.service(own, { upgrade: "manual" })) =>
+        startServer({
+          memberId,
+          members,
+          address: members[memberId],
+          engine: etcdEngine({ endpoints, memberId }),
+          stateMachine,
+          onReport() {},
+        });
+      await using old = await start("a", first.service(handlers));
+      const client = await first.connect(Object.values(members));
+      onTestFinished(() => client.$client.disconnect());
+      await client.put({ issue });
+      await using leader = await start("b");
+      await old.moveLeadership({ to: "b" });
+      for (const id of [2, 3]) await client.put({ issue: { ...issue, id } });
+      await expect.poll(() => old.inspect()?.tables(), POLLING).toMatchObject([{ rows: 3 }]);
+      await old.stop();
+      await using _follower = await start("a");
+      let id = 3;
+      const put = () => client.put({ issue: { ...issue, id: ++id } });
+      await expect.poll(() => put().catch((error: Error) => error.cause), POLLING).toBe("Migrating");
+      await leader.upgrade();
+      await put();
+    },
+    TIMEOUT_MS,
+  );
+
   test(
     "admits only one of two exclusive releases at a time",
     async () => {
