@@ -180,3 +180,25 @@ test("a rule that needs a moved table gives 503 over HTTP", async () => {
   await deployment.server.upgrade();
   expect((await send("rule", "rule")).status).toBe(200);
 });
+
+test("a converted table stays open beside the migration of another one", async () => {
+  const fields = "cents: { type: int, from: euros, via: toCents }";
+  const change = {
+    edits: [
+      "euros: int",
+      fields,
+      "list<Part> }",
+      "list<Part> }, indexes: { byCents: cents }",
+      "timers:",
+      "migrations: { clear: triggers }\ntimers:",
+    ],
+    migrations: { clear: ({ id }: Untyped, { tables }: Untyped) => tables.triggers.delete(id) },
+    price: (tables: Untyped) => tables.items.byCents.range({ limit: 1 })[0].cents,
+  };
+  const conversions = { toCents: { up: (euros: number) => euros * 100, down: (cents: number) => cents / 100 } };
+  const Do = (_: Untyped, { tables }: Untyped) => void tables.items.patch(1, { cents: 100 });
+  const machine = await beforeUpgrade(await buildOf(change), { ...handlersOf(change), conversions, commands: { Do } });
+  const session = await machine.session({ claims });
+  await submit(session, "rule");
+  expect(await session.query({ type: "Price", kind: "" })).toMatchObject({ cents: 100 });
+});
