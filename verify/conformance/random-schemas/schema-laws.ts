@@ -118,7 +118,8 @@ function before(schema: Definition, version: number): Definition {
       if (inner["since"] === version) delete node[key];
       if (inner["deprecated"] === version) delete inner["deprecated"];
       if (inner["removed"] !== version) continue;
-      for (const one of ["removed", ...("since" in inner ? [] : ["default", "ignorable"])]) delete inner[one];
+      for (const one of ["removed", ...("since" in inner ? [] : ["default", "elsewhere", "ignorable"])])
+        delete inner[one];
     }
   }
   return copy;

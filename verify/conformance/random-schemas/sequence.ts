@@ -59,7 +59,8 @@ export class Sequence {
   finished(): this {
     for (const { name, uses } of this.own) {
       if (uses.length === 0 || uses.includes("kept")) continue;
-      for (const key of ["example", "default", "ignorable", "since", "removed"]) delete this.fields[name]?.[key];
+      for (const key of ["example", "default", "elsewhere", "ignorable", "since", "removed"])
+        delete this.fields[name]?.[key];
       this.value = undefined;
     }
     return this;
@@ -297,7 +298,12 @@ export class Sequence {
       Object.assign(field, life);
       if ("value" in field) continue;
       const value = "when" in field && draw.chance(0.6) ? null : shape?.value;
-      Object.assign(field, shape?.type.endsWith("?") ? {} : { default: value }, draw.maybe(0.4, { ignorable: true }));
+      const isPlain = uses.length === 0 && Object.keys(field).every((key) => !["when", "by", "inline"].includes(key));
+      const lack =
+        isPlain && draw.chance(0.25)
+          ? { elsewhere: "absent", ...draw.maybe(0.3, { default: value }) }
+          : { default: value };
+      Object.assign(field, shape?.type.endsWith("?") ? {} : lack, draw.maybe(0.4, { ignorable: true }));
     }
     if (this.#place.isLast || !draw.may("constants", 0.3)) return;
     this.addType("u8", { value: 0, removed: since });

@@ -45,7 +45,7 @@ function simpler(schema: Definition, failed: ReadonlySet<string>): readonly Cand
   return candidates.sort((one, other) => one.size - other.size);
 }
 
-const ages = ["since", "removed", "deprecated", "default", "ignorable"];
+const ages = ["since", "removed", "deprecated", "default", "elsewhere", "ignorable"];
 const service = ["flows", "tables", "timers", "caller", "statuses", "systemTables"];
 const small = { type: "u8", example: 1, doc };
 
