@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { HandlerFault } from "../protocol/replicated/handler-fault.ts";
 import { tooNewMessageIn } from "../protocol/shared/old-protocols/error-texts.ts";
 import { ownError } from "../protocol/shared/own-errors.ts";
 import { withRefusal } from "../protocol/shared/refusal.ts";
@@ -42,6 +43,7 @@ export class ServiceMessages {
       cause = new Error(`the message has version ${decoded.version}; upgrade the service first`);
     } catch (error) {
       if (error instanceof ConversionError && error.version <= versionInForce) throw error;
+      if (error instanceof HandlerFault) throw error;
       cause = error;
     }
     const schema = `the schema ${this.#definition.name}`;

@@ -72,6 +72,7 @@ export class Transactions implements Transactor {
     this.schemaVersion = schemaVersion;
     this.database.activeVersion = context.version;
     this.runner.causing = undefined;
+    this.runner.applying = context;
     this.database.begin(context, schemaVersion);
   }
 
@@ -102,6 +103,7 @@ export class Transactions implements Transactor {
    * before this transaction began.
    */
   end(isKept: boolean): void {
+    this.runner.applying = undefined;
     const { context } = this;
     this.#context = undefined;
     if (isKept) {

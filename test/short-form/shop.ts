@@ -27,9 +27,9 @@ jobs:
 `;
 }
 
-export const toCents = { up: (euros: number) => Math.round(euros * 100), down: (cents: number) => cents / 100 };
+export const toCents: Untyped = { up: (euros: number) => Math.round(euros * 100), down: (cents: number) => cents / 100 };
 
-export const splitName = {
+export const splitName: Untyped = {
   up: (name: string) => ({ first: name.split(" ")[0], last: name.split(" ").slice(1).join(" ") }),
   down: ({ first, last }: Untyped) => `${first} ${last}`.trim(),
 };

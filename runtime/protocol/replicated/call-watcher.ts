@@ -20,6 +20,7 @@ export type HandlerKind =
   | "jobOption"
   | "changed"
   | "session"
+  | "conversion"
   | "migration";
 
 /** What a call has read and written in the service's own tables. */

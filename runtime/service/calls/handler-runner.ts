@@ -14,6 +14,8 @@ import { RunningCall } from "./running-call.ts";
 export class HandlerRunner {
   /** The budget that the handlers `changed` of the running transaction count against. Without one, each has its own. */
   causing: Allowance | undefined;
+  /** The context of the call in the log to which a conversion belongs. */
+  applying: ApplyContext | undefined;
   readonly #table: HandlerTable;
   readonly #database: Database;
   readonly #strictSince: number;
@@ -79,6 +81,10 @@ export class HandlerRunner {
     }
   }
 
+  convert(name: string, way: "up" | "down", value: unknown): unknown {
+    return this.call(this.#table.conversions.get(name)?.get(way), this.applying, [value]);
+  }
+
   /** Tells the watchers how a command or query has ended. */
   settled(handler: Handler | undefined, outcome: CallOutcome): void {
     if (handler === undefined) return;
@@ -96,7 +102,13 @@ export class HandlerRunner {
 
 /** Handlers that were not written for the previous release must not run in it. Their events are stored for its own code. */
 function refuseInRollback({ kind }: Handler, { system }: ApplyContext & Partial<WithSystemCalls>): void {
-  if (kind === "migration" || kind === "changed" || kind === "jobOption" || system?.aheadMode() !== "RollingBack")
+  if (
+    kind === "migration" ||
+    kind === "conversion" ||
+    kind === "changed" ||
+    kind === "jobOption" ||
+    system?.aheadMode() !== "RollingBack"
+  )
     return;
   throw awaitsUpgradeError("the service is being rolled back: start the code of the active release");
 }

@@ -50,12 +50,14 @@ export class HandlerTable {
   readonly sessionCreated: Handler;
   readonly sessionEnded: Handler;
   readonly versionChanged: Handler;
+  /** By conversion, and then by direction. */
+  readonly conversions: Map<string, ByName> = new Map();
   readonly #steps = new Map<string, Handler>();
   readonly #given: Section;
   readonly #budgets: Readonly<Record<string, Budget | undefined>>;
 
   /** Throws `InvalidArgumentError` for a wrong budget. */
-  constructor({ flows, timers, tables }: ServiceDefinition, handlers: object) {
+  constructor({ flows, timers, tables, conversions }: ServiceDefinition, handlers: object) {
     const given = handlers as Section;
     const asks = (kind: string) => flows.filter((flow) => flow.kind === kind).map(({ ask }) => ask);
     const nameOf = ({ name }: { readonly name: string }) => name;
@@ -79,6 +81,11 @@ export class HandlerTable {
     this.sessionEnded = single("session", "sessionEnded");
     this.versionChanged = single("migration", "versionChanged");
     this.#addSteps();
+    for (const [name, pair] of Object.entries<object>(conversions?.handlers ?? {})) {
+      const handlerOf = (way: string) =>
+        this.#add("conversion", `conversions.${name}.${way}`, way, () => pair as Section);
+      this.conversions.set(name, new Map(Object.keys(pair).map((way) => [way, handlerOf(way)])));
+    }
     const paths = this.all.map(({ path }) => path);
     checkKeys(this.#budgets, paths, "budgets");
   }

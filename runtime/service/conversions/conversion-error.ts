@@ -2,9 +2,7 @@ import { withRefusal } from "../../protocol/shared/refusal.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { WireError } from "../../wire/wire-error.ts";
 import type { Message, ServiceFamily } from "../definition.ts";
-
-/** Why a value cannot cross a release. Callers get the message, so it has only names. The `cause` may contain data. */
-export class Obstacle extends Error {}
+import type { Obstacle } from "./obstacle.ts";
 
 /** A valid message has no equivalent in another release. */
 export class ConversionError extends WireError {

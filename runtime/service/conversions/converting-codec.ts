@@ -2,13 +2,15 @@
  * Above this codec every message has today's shape, and below it the shape of its frame's version. A message crosses one
  * release at a time, through its author's functions, or the codec throws `ConversionError`.
  */
+
 import type { JsonUnionShape } from "../../wire/json/shapes.ts";
 import { WireError } from "../../wire/wire-error.ts";
 import type { FamilyCodec, Message, ServiceFamily } from "../definition.ts";
 import { rowIn } from "../stored-table.ts";
-import { ConversionError, Obstacle } from "./conversion-error.ts";
+import { ConversionError } from "./conversion-error.ts";
 import type { Fields } from "./field-converter.ts";
 import type { ConversionFunctions } from "./functions.ts";
+import { Obstacle } from "./obstacle.ts";
 import type { ConversionPlan } from "./plan.ts";
 import { type Direction, type ReleaseStep, releaseStep } from "./release-step.ts";
 

@@ -1,7 +1,7 @@
 import { JsonWriter } from "../../wire/json/json-writer.ts";
 import type { JsonRecordShape } from "../../wire/json/shapes.ts";
-import { Obstacle } from "./conversion-error.ts";
 import type { ConversionFunctions, Way } from "./functions.ts";
+import { Obstacle } from "./obstacle.ts";
 import type { ConversionPlan, ConversionSite } from "./plan.ts";
 
 export type Fields = Record<string, unknown>;

@@ -1,19 +1,24 @@
+import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import { observePlatform, type PlatformObserver } from "../../shell/platform.ts";
-import { Obstacle } from "./conversion-error.ts";
-import type { ConversionPlan } from "./plan.ts";
+import { Obstacle } from "./obstacle.ts";
 
 export type Way = "up" | "down";
 
-type Pair = { readonly [Name in Way]?: (value: unknown) => unknown } & { readonly rounds?: boolean };
+type Convert = (value: unknown) => unknown;
+type Pair = { readonly [Name in Way]?: Convert } & { readonly rounds?: boolean };
 
 /** The functions that a service's author has written for its conversions. */
 export class ConversionFunctions {
+  /** The functions by conversion and direction. They throw only `Obstacle`. */
+  readonly handlers: Record<string, { readonly [Name in Way]?: Convert }> = {};
+  /** Returns the service's runner, unless a handler is running, whose call the conversion is a part of. */
+  runner: (() => { convert(name: string, way: Way, value: unknown): unknown } | undefined) | undefined;
   readonly #pairs: Readonly<Record<string, Pair | undefined>>;
 
   /** Throws `InvalidArgumentError` unless there is exactly one `up` for each conversion. */
-  constructor(sites: ConversionPlan["converted"], given: object) {
+  constructor(sites: readonly { readonly via: string }[], given: object) {
     const names = new Set(sites.map(({ via }) => via));
     const unknown = Object.keys(given).find((name) => !names.has(name));
     if (unknown !== undefined)
@@ -21,7 +26,16 @@ export class ConversionFunctions {
         `conversions.${unknown} is not in the generated code: generate again if you have added it, or delete it if oldest has reached its release`,
       );
     this.#pairs = given as Record<string, Pair>;
-    for (const name of names) checkPair(`conversions.${name}`, this.#pairs[name]);
+    for (const name of names) {
+      const path = `conversions.${name}`;
+      const pair = this.#pairs[name];
+      checkPair(path, pair);
+      const { up, down } = pair;
+      this.handlers[name] = {
+        up: pure(`${path}.up`, up.bind(pair)),
+        ...(down && { down: pure(`${path}.down`, down.bind(pair)) }),
+      };
+    }
   }
 
   has(name: string, way: Way): boolean {
@@ -35,20 +49,28 @@ export class ConversionFunctions {
 
   /** Throws `Obstacle` if the function is missing or throws. */
   call(name: string, way: Way, value: unknown): unknown {
-    const pair = this.#pairs[name];
-    if (pair?.[way] === undefined) throw new Obstacle(`conversions.${name} has no ${way}`);
+    const run = this.handlers[name]?.[way];
+    if (run === undefined) throw new Obstacle(`conversions.${name} has no ${way}`);
+    const runner = this.runner?.();
+    return runner === undefined ? run(value) : runner.convert(name, way, value);
+  }
+}
+
+function pure(path: string, run: Convert): Convert {
+  return (value) => {
     const purity = new Purity();
     const outer = observePlatform(purity);
     try {
-      const result = pair[way](value);
+      const result = run(value);
+      refusePromise(result, "a conversion");
       if (purity.used === undefined) return result;
     } catch (cause) {
-      if (purity.used === undefined) throw new Obstacle(`conversions.${name}.${way} throws`, { cause });
+      if (purity.used === undefined) throw new Obstacle(`${path} throws`, { cause });
     } finally {
       observePlatform(outer);
     }
-    throw new Obstacle(`conversions.${name}.${way} calls ${purity.used}, which only a migration may do`);
-  }
+    throw new Obstacle(`${path} calls ${purity.used}, which only a migration may do`);
+  };
 }
 
 /** A row is converted at each read until it is rewritten, so not even the time of a log entry would give it one value. */
@@ -65,7 +87,7 @@ class Purity implements PlatformObserver {
   }
 }
 
-function checkPair(path: string, pair: Pair | undefined): void {
+function checkPair(path: string, pair: Pair | undefined): asserts pair is Pair & { readonly up: Convert } {
   if (pair?.up === undefined) throw new InvalidArgumentError(`the handler ${path}.up is missing`);
   checkKeys(pair, ["up", "down", "rounds"], path);
   for (const [key, value] of Object.entries(pair)) {

@@ -2,9 +2,9 @@
 import type { JsonRecordShape, JsonShape } from "../../wire/json/shapes.ts";
 import { isRecord } from "../../wire/values.ts";
 import type { Message, ServiceFamily } from "../definition.ts";
-import { Obstacle } from "./conversion-error.ts";
 import { FieldConverter, type Fields } from "./field-converter.ts";
 import type { ConversionFunctions } from "./functions.ts";
+import { Obstacle } from "./obstacle.ts";
 import type { ConversionPlan, ConversionSite, RemovalSite } from "./plan.ts";
 
 /** `upExactly` is for dry runs. */
