@@ -70,7 +70,9 @@ export class DeclaredConversions {
       const message = `this release also migrates the rows of ${table}, or replaces an enum value in them`;
       next.refuse(at, message, "release and deploy one of the two changes first");
     }
-    const removed = removalsIn(long).map(({ owner, name }) => labelOf(owner, name));
+    const removed = removalsIn(long)
+      .filter(({ owner }) => !Object.hasOwn(next.file.imported, useKeyOf(owner)))
+      .map(({ owner, name }) => labelOf(owner, name));
     for (const label of Object.keys(next.file.document.dropped ?? {}).filter((key) => !removed.includes(key))) {
       const hint = didYouMean(label, removed) ?? "delete this entry";
       next.refuse(child("/dropped", label), `${label} is not a removed field that old callers need a value for`, hint);

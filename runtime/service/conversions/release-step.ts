@@ -107,7 +107,8 @@ class StepBuilder {
     if (edits.length === 0) return unchanged;
     return (value) => {
       if (typeof value !== "object" || value === null) return value;
-      const copy = { ...value };
+      // V8 is many times slower at adding a property to the result of a spread.
+      const copy = Object.assign({}, value as Fields);
       for (const edit of edits) edit(value as Fields, copy);
       return copy;
     };
