@@ -1,5 +1,6 @@
 import { MIXED_VERSION, VERSION_PROPERTY } from "../../runtime/protocol/replicated/system-port.ts";
-import { jsonText, withIsoTimes } from "../../runtime/service/row-shapes.ts";
+import { jsonText, rowShapeOf, withIsoTimes } from "../../runtime/service/row-shapes.ts";
+import { keyIn } from "../../runtime/wire/json/versions.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { escaped } from "../store/log-lines.ts";
 import { columnsOf } from "./csv/columns.ts";
@@ -26,8 +27,8 @@ export function exportRows(request: ListRequest, options: ExportOptions, output:
   const { table, csv, hasVersion, hasIsoTimes, hasKeyFirst } = options;
   return reading(request, output, async (source) => {
     const before = await versionOf(source, options);
-    const shape = csv || hasIsoTimes || hasKeyFirst ? await tableShapeOf(await source.schema(), table) : undefined;
-    const order = shape && hasKeyFirst ? await keyFirstOrderOf(source, table, shape) : undefined;
+    const shape = csv || hasIsoTimes || hasKeyFirst ? await exportedShape(source, table, before) : undefined;
+    const order = shape && hasKeyFirst ? await keyFirstOrderOf(source, table, shape, before) : undefined;
     const converted = (line: string) => (shape && hasIsoTimes ? withIsoTimes(line, shape.row, shape.shapes) : line);
     if (before === undefined && hasVersion) throw new CommandError("the server does not say its version");
     const batches = await source.lines("rows", request.parameters);
@@ -62,9 +63,32 @@ export function exportRows(request: ListRequest, options: ExportOptions, output:
   });
 }
 
-async function keyFirstOrderOf(source: OpenSource, table: string, { row }: TableShape): Promise<readonly string[]> {
+/** In the short form, rows have the fields and names of their release. */
+async function exportedShape(source: OpenSource, table: string, version: Version | undefined): Promise<TableShape> {
+  const schema = await source.schema();
+  const shape = await tableShapeOf(schema, table);
+  // A server that reports no shapes runs hawser 0.3.0, whose rows have the fields and names of its newest release.
+  if (!shape.isShortForm || schema?.shapes === undefined || typeof version !== "number") return shape;
+  const fields = shape.row.fields.flatMap((field) => {
+    const name = keyIn(field, { version });
+    return name === undefined ? [] : [{ ...field, name }];
+  });
+  return { ...shape, row: { ...shape.row, fields } };
+}
+
+async function keyFirstOrderOf(
+  source: OpenSource,
+  table: string,
+  { row, shapes }: TableShape,
+  version: Version | undefined,
+): Promise<readonly string[]> {
   const key = (await source.tables()).find(({ name }) => name === table)?.key ?? [];
-  return [...new Set([...key, ...row.fields.map(({ name }) => name)])];
+  const view = typeof version === "number" ? { version } : undefined;
+  const namesOf = (name: string) => {
+    const field = rowShapeOf(shapes, table)?.fields.find((candidate) => candidate.name === name);
+    return [name, (field && keyIn(field, view)) ?? name];
+  };
+  return [...new Set([...key.flatMap(namesOf), ...row.fields.map(({ name }) => name)])];
 }
 
 function inOrder(line: string, order: readonly string[] | undefined): string {

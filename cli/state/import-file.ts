@@ -55,11 +55,12 @@ async function* csvBatches(file: InputFile, options: FileOptions, context: FileC
   const { RECORD_LENGTH_MAX } = await import("./csv/records.ts");
   const columns = columnsOf(context.shape as TableShape, context.version);
   const chunks = encoding === undefined ? limited(file) : inUtf8(limited(file), encoding);
+  const versionOf = (marked: number | undefined) => options.version ?? marked ?? context.version;
   // CSV is read twice. A pipe does not allow that, and a file could change in between.
   const copy = new Spool<string>();
   try {
     for await (const text of decoded(chunks, RECORD_LENGTH_MAX)) copy.append(text);
-    for (const batch of readCsv(copy, columns, { ...csv, times, warn: context.warn })) {
+    for (const batch of readCsv(copy, columns, { ...csv, times, versionOf, warn: context.warn })) {
       yield batch;
       // Lets the timer of the progress run.
       await setImmediate();

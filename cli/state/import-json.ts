@@ -1,6 +1,12 @@
 /** Turns JSON as files have it into the JSON that a service takes: times, former names, and PostgreSQL's spellings. */
 import { VERSION_PROPERTY } from "../../runtime/protocol/replicated/system-port.ts";
-import { type AnnotatedShape, type JsonRewrite, jsonText, rewritten } from "../../runtime/service/row-shapes.ts";
+import {
+  type AnnotatedShape,
+  formerNameIn,
+  type JsonRewrite,
+  jsonText,
+  rewritten,
+} from "../../runtime/service/row-shapes.ts";
 import { parseJson, RoundedNumber } from "../../runtime/wire/json/parse-json.ts";
 import type { JsonShape } from "../../runtime/wire/json/shapes.ts";
 import { WireError } from "../../runtime/wire/wire-error.ts";
@@ -35,11 +41,12 @@ export function importedJson(json: unknown, root: JsonShape, table: TableShape, 
         throw error instanceof ValueError ? errorAt(path, error.message) : error;
       }
     },
-    record(object, { fields }, path) {
-      for (const { name, versions, isOptional, isNullAbsent } of fields) {
+    record(object, record, path) {
+      for (const field of record.fields) {
+        const { name, versions, isOptional, isNullAbsent } = field;
         if (versions === undefined) continue;
-        const former = versions.formerNames?.find((earlier) => Object.hasOwn(object, earlier.name))?.name;
-        if (former !== undefined && !Object.hasOwn(object, name) && !fields.some((field) => field.name === former)) {
+        const former = formerNameIn(object, field, record);
+        if (former !== undefined) {
           object[name] = object[former];
           delete object[former];
           isChanged = true;

@@ -25,7 +25,7 @@ Options:
   --to KEY            the highest key to print
   --after KEY         continues a list after this key
   --reverse           begins with the highest key
-  --with-version      adds "$version" to each row, so that an import refuses it in another version of the service
+  --with-version      adds "$version" to each row, so that an import in another version converts or refuses it
   --mid-migration     prints a table in the middle of its migration, although only some rows are converted
   --iso-times         prints times like 2026-01-31T09:30:00.000Z
   --key-first         prints the fields of the key before the others

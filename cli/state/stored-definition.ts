@@ -2,6 +2,7 @@ import { basename } from "node:path";
 import type { Model } from "../../codegen/model/model.ts";
 import { familyNamed, keyFieldsOf, storedTimerName, timerKeyOf } from "../../codegen/model/service-model.ts";
 import { isVersioned } from "../../codegen/plan/frame-parts.ts";
+import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import type { Catalog } from "../../runtime/engine/inspection/index.ts";
 import type { FamilyCodec, Message, ServiceDefinition, TableDefinition } from "../../runtime/service/definition.ts";
 import { isShortForm, type Layout } from "../../runtime/service/layouts.ts";
@@ -10,11 +11,16 @@ import { converted } from "../../runtime/wire/json/converted-values.ts";
 import type { JsonRecordShape, JsonShapes } from "../../runtime/wire/json/shapes.ts";
 import { CommandError } from "../command.ts";
 import { ownFunctions } from "../schema/own-functions.ts";
-import { storedModel } from "./stored-schema.ts";
+import { loadedSchema } from "./stored-schema.ts";
+
+export interface StoredDefinition extends ServiceDefinition {
+  /** The last release whose conversion computes a field, by `TABLE.FIELD`. */
+  readonly computedSince: ReadonlyMap<string, number>;
+}
 
 /** As much of a service's definition as reading its state needs. A store never chooses a module, so `functions` is the user's path. */
-export async function storedDefinition(catalog: Catalog, functions: string | undefined): Promise<ServiceDefinition> {
-  const model = await storedModel(catalog);
+export async function storedDefinition(catalog: Catalog, functions: string | undefined): Promise<StoredDefinition> {
+  const { model, document } = await loadedSchema(catalog.schema);
   if (model.functions !== undefined && functions === undefined)
     throw new CommandError("the stored schema has custom functions: name their module with --functions FILE");
   const { loadCodec } = await import("../../codegen/load-codec.ts");
@@ -33,7 +39,11 @@ export async function storedDefinition(catalog: Catalog, functions: string | und
   const layouts = catalog.layouts.map(({ kind, values, ...layout }): Layout => {
     return { ...layout, kind: kind as Layout["kind"], values: values.map(({ path, form }) => [path, form]) };
   });
+  const { VersionGaps } = await import("../../codegen/emit/typescript/service/version-gaps.ts");
+  const gaps = document.shortForm && new VersionGaps(model, document);
   return {
+    ...(gaps && { convertedIn: gaps.convertedIn(), removedFields: gaps.ofDefinition("service") }),
+    computedSince: computedFields(document),
     name: model.protocol,
     versions: model.versions.map(({ number }) => number),
     codecs: Object.fromEntries(codecs),
@@ -47,6 +57,17 @@ export async function storedDefinition(catalog: Catalog, functions: string | und
     systemTablesSince: model.systemTablesSince ?? 1,
     catalog: { schema: catalog.schema, json: catalog.json, layouts },
   };
+}
+
+function computedFields({ shortForm, tables = {} }: SchemaDocument): StoredDefinition["computedSince"] {
+  const computed = new Map<string, number>();
+  const conversions = Object.values(shortForm?.conversions ?? {}).toSorted((a, b) => a.since - b.since);
+  for (const [name, { row }] of Object.entries(tables))
+    for (const { since, sites = [] } of conversions) {
+      const fields = sites.flatMap(({ owner, to }) => (owner === row ? to : []));
+      for (const field of fields) computed.set(`${name}.${field}`, since);
+    }
+  return computed;
 }
 
 /** Reads as the running service does, so that an export is the same from both. */
@@ -67,9 +88,17 @@ function withoutRemovedFields({ encode, decode }: FamilyCodec, shapes: JsonShape
 }
 
 function tablesOf(model: Model): readonly TableDefinition[] {
-  return Object.entries(model.tables ?? {}).map(([name, { tag, row, message, since, key, indexes }]) => {
+  return Object.entries(model.tables ?? {}).map(([name, { tag, row, message, since, removed, key, indexes }]) => {
     const fields = (names: readonly string[]) => keyFieldsOf(row, model.all, names);
     const indexFields = Object.entries(indexes).map(([index, names]) => [index, fields(names)]);
-    return { name, tag, message, since, key: fields(key), indexes: Object.fromEntries(indexFields) };
+    return {
+      name,
+      tag,
+      message,
+      since,
+      ...(removed !== undefined && { removed }),
+      key: fields(key),
+      indexes: Object.fromEntries(indexFields),
+    };
   });
 }

@@ -6,17 +6,18 @@ import { CommandError } from "../command.ts";
 
 /** The model of the schema that a store keeps. Throws a CommandError if the generator's packages are missing. */
 export async function storedModel({ schema }: Pick<Catalog, "schema">): Promise<Model> {
-  return (await load(schema)).model;
+  return (await loadedSchema(schema)).model;
 }
 
 /** Annotated shapes, for a catalog that has none. Throws like `storedModel`. */
 export async function storedShapes({ schema }: Pick<Catalog, "schema">): Promise<JsonShapes> {
   const { annotatedShapes } = await import("../../codegen/json/annotated-shapes.ts");
-  const { model, document } = await load(schema);
+  const { model, document } = await loadedSchema(schema);
   return annotatedShapes(model, document);
 }
 
-async function load(schema: string): Promise<{ model: Model; document: SchemaDocument }> {
+/** Throws like `storedModel`. */
+export async function loadedSchema(schema: string): Promise<{ model: Model; document: SchemaDocument }> {
   const { loadStoredSchema } = await import("../../codegen/schema/stored-schema.ts");
   const { lowerSchema } = await import("../../codegen/model/lower.ts");
   const loaded = loadStoredSchema(schema);

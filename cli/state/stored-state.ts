@@ -11,11 +11,10 @@ import {
 } from "../../runtime/engine/inspection/index.ts";
 import type { Inspection } from "../../runtime/protocol/replicated/system-port.ts";
 import { readBackup } from "../../runtime/server/backup/backup-file.ts";
-import { ServiceInspection } from "../../runtime/service/service-inspection.ts";
-import { ServiceMessages } from "../../runtime/service/service-messages.ts";
 import { restored } from "../../runtime/service/table-snapshots.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { storedDefinition } from "./stored-definition.ts";
+import { StoredInspection } from "./stored-inspection.ts";
 
 export interface StoredState {
   readonly inspection: Inspection;
@@ -87,6 +86,7 @@ async function inspectionOf(
   }
   const definition = await storedDefinition(catalogIn(chunks, path), functions);
   const database = await restored(definition, taken(chunks), undefined);
+  database.activeVersion = version;
   const migration = database.system?.migration.first();
   if (migration !== undefined)
     output.printError(
@@ -97,7 +97,7 @@ async function inspectionOf(
     timers: () => timers.values(),
     work: () => work,
   };
-  return { inspection: new ServiceInspection(database, new ServiceMessages(definition), scheduled), version };
+  return { inspection: new StoredInspection(database, definition, scheduled), version };
 }
 
 /** Frees each chunk that was read. */

@@ -31,11 +31,18 @@ export function stateList(name: ListName, inspection: Inspection, parameters: UR
     const text = parameters.get(bound);
     return text === null ? undefined : json.readKey(table, index, text);
   });
-  const rows = inspection.rows(table, { index, prefix, from, to, reverse, [reverse ? "before" : "after"]: after });
+  const rows = inspection.exportedRows(table, {
+    index,
+    prefix,
+    from,
+    to,
+    reverse,
+    [reverse ? "before" : "after"]: after,
+  });
   const hasIsoTimes = parameters.has("iso-times");
-  const items = mapped(rows, (row) => ({
-    text: json.rowText(table, row, { hasIsoTimes }),
-    key: () => json.keyText(table, index, row),
+  const items = mapped(rows, ({ row, release, current }) => ({
+    text: json.rowText(table, row, { hasIsoTimes, release }),
+    key: () => json.keyText(table, index, current()),
   }));
   return { limit, items };
 }

@@ -1,6 +1,6 @@
 /** Reads the annotations that codegen/json/annotated-shapes.ts adds to a catalog's shapes, and converts JSON by them. */
 import { RoundedNumber } from "../wire/json/parse-json.ts";
-import type { JsonRecordShape, JsonShape, JsonShapes } from "../wire/json/shapes.ts";
+import type { JsonField, JsonRecordShape, JsonShape, JsonShapes } from "../wire/json/shapes.ts";
 import { isRecord } from "../wire/values.ts";
 import { isoTimeOf, type TimeUnit } from "./iso-times.ts";
 
@@ -10,6 +10,11 @@ export type AnnotatedShape = JsonShape & {
   /** For the family of rows: the row type of each table. */
   readonly tableRows?: Readonly<Record<string, string>>;
 };
+
+export interface AnnotatedField extends JsonField {
+  /** For an optional field of the short form: the releases that require it. */
+  readonly requiredIn?: readonly number[];
+}
 
 export interface TimeAnnotation {
   readonly unit: TimeUnit;
@@ -56,7 +61,7 @@ export function rewritten(root: unknown, rootShape: JsonShape, shapes: JsonShape
     if (shape.kind === "map") for (const key of Object.keys(object)) visitProperty(key, shape.item);
     else if (shape.kind === "record") {
       rewrite.record?.(object, shape, path);
-      for (const field of shape.fields) visitProperty(field.name, field.shape);
+      for (const field of shape.fields) visitProperty(formerNameIn(object, field, shape) ?? field.name, field.shape);
     } else if (shape.kind === "union") {
       const [, name] = Object.entries(shape.cases).find(([type]) => type === object["type"]) ?? [];
       if (name !== undefined) visit(object, { kind: "named", name }, path);
@@ -64,6 +69,17 @@ export function rewritten(root: unknown, rootShape: JsonShape, shapes: JsonShape
     return object;
   };
   return visit(root, rootShape, "");
+}
+
+/** The former name under which an object has a field, unless it has the current one. */
+export function formerNameIn(
+  object: object,
+  { name, versions }: JsonField,
+  { fields }: JsonRecordShape,
+): string | undefined {
+  const former = versions?.formerNames?.find((earlier) => Object.hasOwn(object, earlier.name))?.name;
+  if (former === undefined || Object.hasOwn(object, name)) return undefined;
+  return fields.some((field) => field.name === former) ? undefined : former;
 }
 
 /** The JSON of a stored row, with its times in ISO 8601. */

@@ -2,6 +2,7 @@ import type { SnapshotRecord } from "../../generated/log/messages.ts";
 import type { JobEnd, SessionEvents } from "../../generated/tables/messages.ts";
 import { REWRITE_TIMER } from "../protocol/replicated/migrator.ts";
 import type {
+  ExportedRow,
   Inspection,
   JobSummary,
   RowSelection,
@@ -11,10 +12,13 @@ import type {
   TimerSummary,
 } from "../protocol/replicated/system-port.ts";
 import { saysLockedTable } from "../protocol/shared/old-protocols/error-texts.ts";
+import { ReleaseRows } from "./conversions/release-rows.ts";
 import type { Database } from "./database.ts";
+import { existsIn } from "./definition.ts";
 import { unknownName } from "./findings.ts";
 import { JOB_STATES } from "./job-state.ts";
-import type { RowText } from "./row-text.ts";
+import { isShortForm } from "./layouts.ts";
+import { bytesOf, type RowText } from "./row-text.ts";
 import type { ServiceMessages } from "./service-messages.ts";
 import { stateJsonOf } from "./state-json.ts";
 import type { Row, StoredTable } from "./stored-table.ts";
@@ -37,7 +41,6 @@ export class ServiceInspection implements Inspection {
   }
 
   tables(): readonly TableSummary[] {
-    const closed = this.#database.system?.migration.first()?.closed ?? [];
     return this.#database.stored.map(({ definition, rows, indexes, bytes }) => ({
       name: definition.name,
       rows: rows.tree.size,
@@ -46,15 +49,26 @@ export class ServiceInspection implements Inspection {
       indexes: Object.fromEntries(
         [...indexes].map(([index, { keys }]) => [index, keys.fields.map(({ name }) => name)]),
       ),
-      isClosed: closed.includes(definition.tag),
+      isClosed: this.isMixed(this.#database.table(definition.name)),
     }));
   }
 
-  rows(name: string, { index, ...range }: RowSelection = {}): Iterable<Row> {
+  rows(name: string, selection: RowSelection = {}): Iterable<Row> {
     const table = this.#database.table(name);
-    const order = index === undefined ? table.rows : table.indexes.get(index);
-    if (order === undefined) throw unknownName(`${name} has no index`, index, [...table.indexes.keys()]);
-    return decoded(table, order.walk(range));
+    return mapped(selected(table, selection), (text) => table.decode(text));
+  }
+
+  exportedRows(name: string, selection: RowSelection): Iterable<ExportedRow> {
+    const { definition, activeVersion: release } = this.#database;
+    const table = this.#database.table(name);
+    if (!isShortForm(this.json().schema) || this.isMixed(table) || !existsIn(release, table.definition))
+      return mapped(this.rows(name, selection), (row) => ({ row, current: () => row }));
+    const rows = new ReleaseRows(definition, table.definition);
+    return mapped(selected(table, selection), (text) => ({
+      row: rows.exported(bytesOf(text), release),
+      release,
+      current: () => table.decode(text),
+    }));
   }
 
   read<Value>(run: (tables: object) => Value): Value {
@@ -83,13 +97,21 @@ export class ServiceInspection implements Inspection {
     return stateJsonOf(this.#database.definition);
   }
 
+  /** Whether some rows of a table may lack their values in the active version. */
+  protected isMixed({ definition }: StoredTable): boolean {
+    return this.#database.system?.migration.first()?.closed.includes(definition.tag) === true;
+  }
+
+  /** An operator must also see the value that a conversion refuses. */
+  #messageIn(family: "work" | "workResult", frame: Uint8Array): JobSummary["piece"] {
+    return (this.#messages.tryDecode(family, frame) ?? this.#messages.asWritten(family, frame))?.message;
+  }
+
   *#jobs(tables: SystemTables | undefined, records: Iterable<SnapshotRecord> | undefined): Generator<JobSummary> {
-    const pieceOf = (frame: Uint8Array) => this.#messages.tryDecode("work", frame)?.message;
+    const pieceOf = (frame: Uint8Array) => this.#messageIn("work", frame);
     const lineOf = (workId: number) => tables?.heads.firstInIndex(workId)?.line;
     const outcomeOf = (end: JobEnd) =>
-      end.type === "Done"
-        ? { result: this.#messages.tryDecode("workResult", end.result)?.message }
-        : { problem: end.problem };
+      end.type === "Done" ? { result: this.#messageIn("workResult", end.result) } : { problem: end.problem };
     for (const { workId, piece, attempts, end, failedAt, throws } of tables?.failedJobs.all() ?? []) {
       const job = { workId, state: "failed", piece: pieceOf(piece), line: lineOf(workId), attempts } as const;
       const name = jobTimer(workId);
@@ -181,8 +203,14 @@ function isRetriedForMigration(tables: SystemTables | undefined, name: string): 
   return migration !== undefined && !migration.isOrdered && saysLockedTable(tables?.problems.get(name)?.text ?? "");
 }
 
-function* decoded(table: StoredTable, texts: Iterable<RowText>): Generator<Row> {
-  for (const text of texts) yield table.decode(text);
+function selected({ definition, rows, indexes }: StoredTable, { index, ...range }: RowSelection): Iterable<RowText> {
+  const order = index === undefined ? rows : indexes.get(index);
+  if (order === undefined) throw unknownName(`${definition.name} has no index`, index, [...indexes.keys()]);
+  return order.walk(range);
+}
+
+function* mapped<Item, Result>(items: Iterable<Item>, map: (item: Item) => Result): Generator<Result> {
+  for (const item of items) yield map(item);
 }
 
 const WAITS = { state: "waiting", waitsForMigration: true } as const;

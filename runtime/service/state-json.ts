@@ -9,10 +9,11 @@ import {
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { isBytes, type JsonCodec, jsonCodec, WireError } from "../wire/index.ts";
 import { converted } from "../wire/json/converted-values.ts";
+import { JsonReader } from "../wire/json/json-reader.ts";
 import { parseJson, RoundedNumber, shortened } from "../wire/json/parse-json.ts";
 import { hexBytes, hexText } from "../wire/json/scalar-texts.ts";
-import type { JsonShapes } from "../wire/json/shapes.ts";
-import type { KeyField, Message, ServiceDefinition, ServiceFamily } from "./definition.ts";
+import type { JsonShapes, JsonUnionShape } from "../wire/json/shapes.ts";
+import { isConverted, type KeyField, type Message, type ServiceDefinition, type ServiceFamily } from "./definition.ts";
 import { tableNamed, unknownName } from "./findings.ts";
 import { NANOSECONDS_IN, parseIsoTime } from "./iso-times.ts";
 import { checkPart } from "./keys.ts";
@@ -59,9 +60,10 @@ class CatalogJson implements StateJson {
     this.#results = codecOf("workResult", "WorkResultMessage");
   }
 
-  rowText(table: string, row: object, { hasIsoTimes = false } = {}): string {
+  rowText(table: string, row: object, { hasIsoTimes, release }: Parameters<StateJson["rowText"]>[2] = {}): string {
     const message = { type: tableNamed(this.#definition, table).message, row };
-    const text = this.#rows.toJson(message).slice(`{"type":"${message.type}","row":`.length, -1);
+    const json = this.#rows.toJson(message, { view: release === undefined ? undefined : { version: release } });
+    const text = json.slice(json.indexOf("{", 1), -1);
     const shape = hasIsoTimes ? rowShapeOf(this.shapes, table) : undefined;
     return shape === undefined ? text : withIsoTimes(text, shape, this.shapes);
   }
@@ -71,7 +73,7 @@ class CatalogJson implements StateJson {
     try {
       const json = parseJson(text);
       const version = takeVersion(json);
-      const message = withoutRemovedDefaults(this.#rows.fromJsonValue({ type, row: json }), this.#definition);
+      const message = withoutRemovedDefaults(this.#rowMessage(type, json), this.#definition);
       return { row: Reflect.get(message, "row"), version };
     } catch (cause) {
       if (!(cause instanceof WireError)) throw cause;
@@ -114,7 +116,7 @@ class CatalogJson implements StateJson {
     const codec = this.#definition.codecs[family];
     if (codec === undefined) throw new InvalidArgumentError(`the schema has no messages of the family ${family}`);
     try {
-      return plainJson(codec.decode(frame).message);
+      return plainJson((codec.unconverted ?? codec).decode(frame).message);
     } catch (cause) {
       throw cause instanceof WireError ? new InvalidArgumentError(cause.message, { cause }) : cause;
     }
@@ -122,6 +124,15 @@ class CatalogJson implements StateJson {
 
   timerText(timer: TimerSummary): string {
     return plainJson(timer);
+  }
+
+  #rowMessage(type: string, row: unknown): Message {
+    // With this list the reader accepts former names, which an export of an older release has.
+    const versioned = this.#definition.shortForm && [];
+    if (!isConverted(this.#definition, "row", type, 0)) return this.#rows.fromJsonValue({ type, row }, { versioned });
+    // The import finds the release of such a row, and then checks it with that release's encoder.
+    const reader = new JsonReader(this.shapes, false, false, undefined, versioned);
+    return reader.message({ row }, this.shapes["RowMessage"] as JsonUnionShape, type) as Message;
   }
 
   /** The digits of a time, if a part of a key is one in ISO 8601. */

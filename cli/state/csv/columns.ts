@@ -1,6 +1,6 @@
 import type { Scaling } from "../../../codegen/model/model.ts";
-import { type AnnotatedShape, resolved } from "../../../runtime/service/row-shapes.ts";
-import type { JsonField, JsonShape } from "../../../runtime/wire/json/shapes.ts";
+import { type AnnotatedField, type AnnotatedShape, resolved } from "../../../runtime/service/row-shapes.ts";
+import type { JsonShape } from "../../../runtime/wire/json/shapes.ts";
 import { isInVersion } from "../../../runtime/wire/json/versions.ts";
 import type { TableShape } from "../table-shape.ts";
 
@@ -14,6 +14,8 @@ export interface Column {
   readonly empty: "text" | "absent" | "conditional" | "null" | "refused";
   /** Whether a file may lack the column. */
   readonly mayBeLeftOut: boolean;
+  /** The releases in which an empty cell does not mean that the field is absent, although `empty` says so. */
+  readonly requiredIn: readonly number[];
   readonly isRemoved: boolean;
   /** The shape of a value other than null. */
   readonly shape: AnnotatedShape;
@@ -26,7 +28,7 @@ export function columnsOf(table: TableShape, version: number): readonly Column[]
   return table.row.fields.map((field) => columnOf(field, table, version));
 }
 
-export function columnOf(field: JsonField, table: TableShape, version = 1): Column {
+export function columnOf(field: AnnotatedField, table: TableShape, version = 1): Column {
   const { name, isOptional = false, versions = { since: 1 } } = field;
   const outer: AnnotatedShape & { readonly scaling?: Scaling } = resolved(field.shape, table.shapes);
   const isNullable = outer.kind === "nullable";
@@ -46,11 +48,19 @@ export function columnOf(field: JsonField, table: TableShape, version = 1): Colu
     kind: isNullable && isOptional ? "json" : KINDS[shape.kind],
     empty: emptyMeaning(),
     mayBeLeftOut: isOptional || isNullable || field.default !== undefined,
+    requiredIn: field.requiredIn ?? [],
     isRemoved: (versions.removed ?? Infinity) <= version,
     shape,
     scaling: outer.scaling,
     table,
   };
+}
+
+/** The column for an empty cell in a row of this release. */
+export function columnIn(release: number | undefined, column: Column): Column {
+  if (release === undefined || !column.requiredIn.includes(release)) return column;
+  const { kind } = column.shape;
+  return { ...column, empty: kind === "text" || kind === "bytes" ? "text" : "refused" };
 }
 
 const KINDS: Readonly<Record<JsonShape["kind"], Column["kind"]>> = {

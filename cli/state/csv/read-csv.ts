@@ -4,7 +4,7 @@ import type { TimeOptions } from "../import-times.ts";
 import { LineError, type TextLine } from "../text-lines.ts";
 import { shown, ValueError } from "../value-error.ts";
 import { type CellRules, EMPTY_CELL, isBeyondSpreadsheets, isNumeric, jsonOfCell, jsonOfEscaped } from "./cells.ts";
-import type { Column } from "./columns.ts";
+import { type Column, columnIn } from "./columns.ts";
 import { type CsvOptions, type Layout, layoutOf } from "./dialect.ts";
 import { DialectCheck, mayBeFromDatabase } from "./dialect-check.ts";
 import { namesOf, type Place, placesOf } from "./header.ts";
@@ -15,6 +15,8 @@ import { ESCAPED_COLUMN } from "./spreadsheet-text.ts";
 
 export interface ReadOptions extends CsvOptions {
   readonly times?: TimeOptions | undefined;
+  /** The version of a row, given the one in its own cell. */
+  readonly versionOf?: (marked: number | undefined) => number;
   readonly warn: (text: string) => void;
 }
 
@@ -52,7 +54,7 @@ export function* readCsv(
   const rowOf = (record: CsvRecord): TextLine => {
     if (!rules.isRaw && header.cells.every((cell, at) => cell === record.cells[at]))
       throw new LineError(record.line, "the line repeats the names of the columns: remove it");
-    const text = `{${[...propertiesOf(record, places, rules), ...nulls]}}`;
+    const text = `{${[...propertiesOf(record, places, rules, options), ...nulls]}}`;
     const filled = conditional.find((column) => getsDefault(column, JSON.parse(text)));
     if (filled) throw new LineError(record.line, EMPTY_CELL, `${places.indexOf(filled) + 1} (${filled.name})`);
     return { number: record.line, text };
@@ -119,10 +121,17 @@ class Survey {
   }
 }
 
-function propertiesOf({ line, cells }: CsvRecord, places: readonly Place[], rules: CellRules): string[] {
+function propertiesOf(
+  { line, cells }: CsvRecord,
+  places: readonly Place[],
+  rules: CellRules,
+  { versionOf }: ReadOptions,
+): string[] {
   if (cells.length < places.length)
     throw new LineError(line, `the row ends after ${cells.length} of ${places.length} cells`, String(cells.length + 1));
   const escaped = places.includes(ESCAPED_COLUMN) ? cells[places.indexOf(ESCAPED_COLUMN)]?.split(/[\s']/) : undefined;
+  const [, marked] = VERSION_CELL.exec(cells[places.indexOf(VERSION_PROPERTY)]?.trim() ?? "") ?? [];
+  const version = versionOf?.(marked === undefined ? undefined : Number(marked));
   const properties: string[] = [];
   for (const [at, cell] of cells.entries()) {
     const place = places[at] ?? "unnamed";
@@ -134,7 +143,9 @@ function propertiesOf({ line, cells }: CsvRecord, places: readonly Place[], rule
       if (place === VERSION_PROPERTY && cell?.trim()) properties.push(`"${place}":${versionJson(cell.trim())}`);
       if (typeof place === "string") continue;
       const isEscaped = cell !== undefined && escaped?.some((name) => namesOf(place).includes(name));
-      const json = isEscaped ? jsonOfEscaped(cell) : jsonOfCell(place, cell, rules);
+      const json = isEscaped
+        ? jsonOfEscaped(cell)
+        : jsonOfCell(cell?.trim() ? place : columnIn(version, place), cell, rules);
       if (json !== undefined) properties.push(`"${place.name}":${json}`);
     } catch (error) {
       throw error instanceof ValueError
@@ -147,7 +158,7 @@ function propertiesOf({ line, cells }: CsvRecord, places: readonly Place[], rule
 
 function versionJson(cell: string): string {
   if (cell === MIXED_VERSION) return JSON.stringify(cell);
-  const [, digits] = /^'?\+?0*(\d{1,10})(?:[.,]0+)?$/.exec(cell) ?? [];
+  const [, digits] = VERSION_CELL.exec(cell) ?? [];
   if (digits === undefined) throw new ValueError(`${shown(cell)} is not a version`);
   return digits;
 }
@@ -161,3 +172,5 @@ function getsDefault({ name, table }: Column, row: Readonly<Record<string, unkno
   }
   return false;
 }
+
+const VERSION_CELL = /^'?\+?0*(\d{1,10})(?:[.,]0+)?$/;

@@ -129,7 +129,9 @@ interface Page {
 }
 
 function tableOf(rows: RowsAnswer["rows"], key: readonly string[]): HTMLElement {
-  const columns = [...new Set([...key, ...rows.flatMap((row) => Object.keys(row))])];
+  const fields = rows.flatMap((row) => Object.keys(row));
+  // Until the upgrade, rows have the former name of a renamed key.
+  const columns = [...new Set([...key.filter((name) => fields.includes(name)), ...fields])];
   const heads = columns.map((name) => element("th", { scope: "col" }, name));
   const lines = rows.map((row) => {
     const cells = columns.map((name) => element("td", {}, valueView(Object.hasOwn(row, name) ? row[name] : undefined)));

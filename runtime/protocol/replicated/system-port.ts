@@ -97,7 +97,7 @@ export interface EncodedAdminCommand {
 
 export interface CheckedRows {
   readonly rows: readonly RowFacts[];
-  /** The migration steps that have converted rows of the table. Rows from before these steps would be wrong in the table. */
+  /** The migration steps and conversions of the table that these rows may predate, and would then be wrong without. */
   readonly earlierSteps: readonly string[];
 }
 
@@ -180,6 +180,8 @@ export interface Inspection {
   tables(): readonly TableSummary[];
   /** Throws `InvalidArgumentError` for an unknown table or index, and `TypeError` for a bound that does not fit its key. */
   rows(table: string, selection?: RowSelection): Iterable<Readonly<Record<string, unknown>>>;
+  /** Like `rows`. In the short form, it gives the values of the active release unless the table is half migrated. */
+  exportedRows(table: string, selection: RowSelection): Iterable<ExportedRow>;
   /** Passes the tables to `run` as a query sees them, except that no migration locks them. */
   read<Value>(run: (tables: object) => Value): Value;
   /** The names of the job types in all versions of the schema. */
@@ -192,6 +194,14 @@ export interface Inspection {
   json(): StateJson;
 }
 
+export interface ExportedRow {
+  readonly row: object;
+  /** The release whose fields and names the JSON has. Without one, it has those of all versions. */
+  readonly release?: number;
+  /** The row as handlers see it, which has the fields of all indexes. */
+  current(): object;
+}
+
 /** The JSON of a service's state, as in its HTTP API. Wrong names and wrong JSON throw `InvalidArgumentError`. */
 export interface StateJson {
   /** The schema, as a store keeps it. */
@@ -201,7 +211,11 @@ export interface StateJson {
   readonly isStrict?: boolean;
   /** Throws `InvalidArgumentError` if this code cannot read the frame. */
   frameText(family: "command" | "work" | "workResult", frame: Uint8Array): string;
-  rowText(table: string, row: object, options?: { readonly hasIsoTimes: boolean }): string;
+  rowText(
+    table: string,
+    row: object,
+    options?: { readonly hasIsoTimes?: boolean; readonly release?: number | undefined },
+  ): string;
   /** `version` is the value of `VERSION_PROPERTY`, if the text has it. */
   readRow(table: string, text: string): { readonly row: object; readonly version: RowPut["version"] };
   /** The parts of a row's key in the table or in an index, as an array. */

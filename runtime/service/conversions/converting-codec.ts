@@ -84,6 +84,11 @@ export class ConvertingCodec implements FamilyCodec {
     }
   };
 
+  decodeUpTo(frame: Uint8Array, release: number): Decoded {
+    const decoded = this.unconverted.decode(frame);
+    return { version: decoded.version, message: this.#raised(decoded, "up", release) };
+  }
+
   rounding(frame: Uint8Array): string | undefined {
     try {
       this.#raised(this.unconverted.decode(frame), "upExactly");
@@ -94,13 +99,14 @@ export class ConvertingCodec implements FamilyCodec {
     }
   }
 
-  #raised({ version, message }: Decoded, direction: Direction): Message {
+  #raised({ version, message }: Decoded, direction: Direction, last: number = this.#newest): Message {
     const route = this.#routes.get(message.type);
     if (route === undefined) return message;
     const plain = this.unconverted;
     let raised = message;
     try {
       for (const { release, callsFunctions, apply } of this.#steps(route, version, direction)) {
+        if (release > last) break;
         raised = apply(callsFunctions ? plain.withValuesOf(raised, release - 1) : raised);
         // The release has no encoder for a removed call, whose handler may have stayed.
         if (callsFunctions && release < route.removed)

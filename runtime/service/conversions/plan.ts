@@ -1,5 +1,5 @@
+import type { RemovedFields } from "../../protocol/shared/removed-fields.ts";
 import type { JsonShapes } from "../../wire/json/shapes.ts";
-import type { ServiceDefinition } from "../definition.ts";
 
 /** For generated code: the fields that a short-form service has converted or removed in the releases that it serves. */
 export interface ConversionPlan {
@@ -8,7 +8,7 @@ export interface ConversionPlan {
   /** The release that has removed each call or table, by the name of its record. */
   readonly removedMessages: Readonly<Record<string, number>>;
   /** Replaces that of the definition, which holds for code without the author's functions. */
-  readonly removedFields: NonNullable<ServiceDefinition["removedFields"]>;
+  readonly removedFields: Readonly<Record<string, Readonly<Record<string, RemovedFields>>>>;
   /** The shapes through which each family reaches the sites, with the lifetimes of their fields. */
   readonly shapes: JsonShapes;
   /** The complete shapes of the converted records, in the releases before and after each conversion. */

@@ -43,7 +43,7 @@ function serviceFor(mode: UpgradeMode, generated: ServiceDefinition, shortForm: 
   const functions = new ConversionFunctions(plan?.converted ?? [], conversions);
   const definition = {
     ...generated,
-    ...(plan && { removedFields: plan.removedFields, conversions: functions }),
+    ...(plan && { removedFields: plan.removedFields, conversions: functions, conversionPlan: plan }),
     codecs: currentCodecs(generated, shortForm, functions),
     removals,
     needsOwnService: false,

@@ -23,7 +23,7 @@ import { keyPartsOf, type Row, rowIn, type StoredTable } from "../stored-table.t
 import { keyInJson, keyOfJson } from "../timer-names.ts";
 import type { Transactions } from "../transactions.ts";
 import { DuplicateError } from "../unique-index.ts";
-import { holderOf, idsIn, RowImport } from "./row-imports.ts";
+import { type ConvertedPut, holderOf, idsIn, RowImport } from "./row-imports.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /** See `SystemPort.encode`. */
@@ -46,12 +46,13 @@ export function checkRows(
   absent: readonly string[],
 ): CheckedRows {
   return refusing(undefined, () => {
-    const { changes, rows, rowImport } = changesOf(calls, order, version);
+    const { changes, rows, puts, rowImport } = changesOf(calls, order, version);
     payloadOf({ type: "ChangeRows", changes, onlyNew: order.onlyNew });
     const json = stateJsonOf(calls.code.definition);
-    const factsOf = (row: Row) => rowImport.factsOf(row, order.onlyNew ? [] : absent, json);
+    const factsOf = (row: Row, { absentFields }: ConvertedPut) =>
+      rowImport.factsOf(row, order.onlyNew ? [] : absentFields(absent), json);
     return {
-      rows: rows.map((row, position) => refusing(position, () => factsOf(row))),
+      rows: rows.map((row, position) => refusing(position, () => factsOf(row, puts[position] as ConvertedPut))),
       earlierSteps: rowImport.earlierSteps,
     };
   });
@@ -103,12 +104,14 @@ function changesOf(calls: Transactions, order: RowsCommand, version: number) {
     return { type: "Delete", table: table.definition.tag, key: keyInJson(table.rows.keys, key) };
   };
   const rows: Row[] = [];
+  const puts: ConvertedPut[] = [];
   const changeOf = (change: RowOrder): RowChange => {
     if (!("put" in change)) return deletion(change.delete);
-    rowImport.checkVersion(change);
-    const row = encode(change.put);
+    const converted = rowImport.converted(change);
+    const row = encode(converted.put);
+    puts.push(converted);
     rows.push(table.decodeBytes(row));
-    return { type: "Put", row, was: change.was && encode(change.was) };
+    return { type: "Put", row, was: converted.was && encode(converted.was) };
   };
   const own = order.changes.map((change, position) => refusing(position, () => changeOf(change)));
   const replacesAll = !order.onlyNew && own.every((change) => change.type === "Put" && change.was === undefined);
@@ -121,7 +124,7 @@ function changesOf(calls: Transactions, order: RowsCommand, version: number) {
     return change.type === "Put" && stored !== undefined ? { ...change, was: bytesOf(stored) } : change;
   };
   const changes = replacesAll && table.isClosed && added.length === 0 ? own.map(pinned) : [...added, ...own];
-  return { table, rowImport, rows, changes, addedCount: added.length };
+  return { table, rowImport, rows, puts, changes, addedCount: added.length };
 }
 
 /**
@@ -182,7 +185,9 @@ function changeRow(calls: Transactions, system: SystemRules, change: RowChange, 
   const key = table.keyOf(row);
   const old = table.rows.tree.get(key);
   const stored = old === undefined ? undefined : table.decode(old);
-  if ((onlyNew && stored !== undefined) || isDeepStrictEqual(stored, row)) return false;
+  // A row that a conversion rounds reads like its repair, but stops the upgrade until it is replaced.
+  const isRounded = old !== undefined && code.definition.codecs.row?.rounding?.(bytesOf(old)) !== undefined;
+  if ((onlyNew && stored !== undefined) || (isDeepStrictEqual(stored, row) && !isRounded)) return false;
   if (change.was !== undefined && !isDeepStrictEqual(stored, table.decodeBytes(change.was)))
     throw new Error(`${rowName(table, row)} has changed meanwhile`);
   if (!existsIn(schemaVersion, table.definition) && !system.migrations.isAhead(table, key))

@@ -4,6 +4,7 @@ import { MIXED_VERSION, type RowFacts, type RowPut, type StateJson } from "../..
 import { IMPORTED_ID_MAX } from "../../protocol/shared/imported-ids.ts";
 import { lockedTableError } from "../../protocol/shared/locked-tables.ts";
 import { saysStepFailed } from "../../protocol/shared/old-protocols/error-texts.ts";
+import { ReleaseRows } from "../conversions/release-rows.ts";
 import { existsIn } from "../definition.ts";
 import { rowName } from "../row-fit.ts";
 import type { Row, StoredTable } from "../stored-table.ts";
@@ -11,6 +12,13 @@ import type { Transactions } from "../transactions.ts";
 import type { UniqueIndex } from "../unique-index.ts";
 import { migrationStepsOf } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
+
+export interface ConvertedPut {
+  readonly put: Row;
+  readonly was: Row | undefined;
+  /** The fields of `put` that have no value from the file, if the file lacks these columns. */
+  absentFields(columns: readonly string[]): readonly string[];
+}
 
 /**
  * The leader's checks of rows for one table, before the rows get into the log. None of this may move to where admin commands
@@ -22,6 +30,8 @@ export class RowImport {
   readonly #table: StoredTable;
   readonly #version: number;
   readonly #uniques: readonly UniqueIndex[];
+  readonly #releaseRows: ReleaseRows;
+  readonly #undetectable = new Set<string>();
 
   /** `version`: the active version of the service. */
   constructor(calls: Transactions, table: StoredTable, version: number) {
@@ -29,16 +39,35 @@ export class RowImport {
     this.#system = calls.system as SystemRules;
     this.#table = table;
     this.#version = version;
+    this.#releaseRows = new ReleaseRows(calls.code.definition, table.definition);
     this.#uniques = table.uniques.filter((unique) => unique.holdsIn(calls.code.schemaVersionOf(version)));
   }
 
-  /** The migration steps of this code that have converted the table's rows since version 1. */
+  /** The migration steps of the table since version 1, and the conversions that the rows so far may predate. */
   get earlierSteps(): readonly string[] {
-    return this.#steps(1, this.#version);
+    return [...this.#steps(1, this.#version), ...this.#undetectable];
   }
 
-  /** Throws unless the row's values have the version that the table has at its key. */
-  checkVersion({ put, was, version }: RowPut): void {
+  /** Returns the rows of a put as handlers see them. Throws unless the table can take their values. */
+  converted(change: RowPut): ConvertedPut {
+    this.#checkVersion(change);
+    const rows = this.#releaseRows;
+    const put = change.put as Row;
+    const was = change.was as Row | undefined;
+    const needed = this.#versionAt(put);
+    // The test kit and an export during a migration give rows as handlers see them.
+    const newest = this.#calls.code.definition.versions.at(-1) ?? 1;
+    const release = rows.releaseOf(put, typeof change.version === "number" ? [change.version] : [needed, newest]);
+    for (const name of rows.undetectable(put, release)) this.#undetectable.add(name);
+    return {
+      put: rows.imported(put, release, needed),
+      was: was && rows.imported(was, rows.releaseOf(was, [needed, release, newest]), needed, { mayRound: true }),
+      absentFields: (columns) => rows.absentFields(columns, release, needed),
+    };
+  }
+
+  /** Throws unless the row's values have the version that the table has at its key, or only conversions lie between. */
+  #checkVersion({ put, was, version }: RowPut): void {
     if (version === undefined) return;
     const [table, row] = [this.#table, put as Row];
     const { migrations, isStalled, tables } = this.#system;
@@ -56,7 +85,10 @@ export class RowImport {
     if (version === MIXED_VERSION) throw new Error(`the row was exported during a migration, and ${need}. ${cure}`);
     if (version !== "unknown") {
       const between = this.#steps(version, needed);
-      const why = between.length > 0 ? `an import does not run ${between.join(" and ")}` : "an import converts nothing";
+      // A rollback has no steps for a migration without `down`, so the steps of the upgrade count in both directions.
+      const upgrade = this.#steps(Math.min(version, needed), Math.max(version, needed));
+      if (upgrade.length === 0 && this.#releaseRows.converts(version, needed)) return;
+      const why = between.length > 0 ? `an import does not run ${between.join(" and ")}` : "no conversion leads there";
       throw new Error(`the row has version ${version}, but ${need}, and ${why}. ${cure}`);
     }
     // A removed table has rows of one version only, and the row at which the migration has stopped is known to be unconverted.
