@@ -172,7 +172,7 @@ interface Line<Event> {
   readonly isFrequent?: true;
   /** Set if a frequent event is about one timer or job, which raises its rate limit. */
   readonly subject?: (event: Event) => Subject | undefined;
-  /** The name in the schema that a frequent event comes from. Each name has its own rate limit. */
+  /** The place in the schema or the code that a frequent event comes from. Each place has its own rate limit. */
   readonly source?: (event: Event) => string | undefined;
 }
 
@@ -291,7 +291,7 @@ const serverLines: Lines<ServerReport> = {
     },
     isFrequent: true,
     subject: (report) => (hasCaller(report) ? undefined : report.isKept ? "kept" : "lost"),
-    source: ({ request }) => request,
+    source: ({ request, error }) => `${request} ${placeOf(error).at}`,
   },
   diverged: {
     level: "error",

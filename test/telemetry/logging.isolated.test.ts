@@ -82,6 +82,17 @@ describe("a server's log", () => {
     expect(lines.map(({ request, leftOut }) => leftOut ?? request)).toEqual(["Buy", "Sell", 1]);
   });
 
+  test("lets no bug hide one in another line of the same handler", () => {
+    const { logger, lines } = keeping();
+    const log = serverLog({ logger, fields: {}, logSessionIds: false, now: () => 0 });
+    const first = new TypeError("no");
+    const second = new TypeError("no");
+    for (const error of [first, first, second])
+      log({ type: "stateMachineError", call: "apply", request: "Buy", index: 7, sessionId: "s1", error });
+    log.flush();
+    expect(lines.map(({ request, leftOut }) => leftOut ?? request)).toEqual(["Buy", "Buy", 1]);
+  });
+
   test("has the level, the words and the fields of what happens", () => {
     const { logger, lines } = keeping();
     const log = serving(logger);
