@@ -335,6 +335,15 @@ types:
       id: { type: u53, example: 17, doc: "The id of the state machine's call." }
       epoch: Epoch
 
+  QueryDigest:
+    type: "bytes[16]"
+
+    since: 4
+
+    example: sixteen of bytes
+
+    doc: The first half of the SHA-256 of a query's bytes.
+
   SkippedInput:
     since: 4
     doc: What a skipped call was about. It has the fields that apply to its command or event.
@@ -799,3 +808,33 @@ messages:
           type: bool?
           since: 4
           doc: True if the member's code cannot run beside the code of the version before.
+
+    StuckCalls:
+      tag: 10
+      since: 4
+      doc: The calls of the log that a single server's next process must skip.
+      fields:
+        inode:
+          type: u64
+          example: 7
+          doc: That of the file with this record. It differs in a copy, whose original may have answered a call since.
+        stuck:
+          type: "list<u16, CallPosition>"
+          doc: These calls were running, and nobody had got an answer from their entries or from later ones.
+        skipped:
+          type: "list<u16, CallPosition>"
+          doc: A server has served without these calls, so every replay must skip them too.
+
+    QueryNote:
+      tag: 11
+      since: 4
+      doc: Tells the other members, and a member's next process, which query may have stopped this process.
+      fields:
+        slow: { type: QueryDigest?, doc: "This query has been running for a while." }
+        stuck: { type: QueryDigest?, doc: "This query is running, and is to blame if the process never goes on." }
+        waiting: { type: "list<u16, QueryDigest>", doc: "A new leader is about to run these for the first time." }
+        refused: { type: "list<u16, QueryDigest>", doc: "These have stopped an earlier process of this member." }
+        stuckHandler:
+          type: string<u16>?
+          example: jobs.Mail.priority
+          doc: This handler is stuck in a call that belongs to neither an entry nor a query.

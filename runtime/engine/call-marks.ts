@@ -1,75 +1,94 @@
-import { closeSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { decodeStoreMessage, encodeStoreMessage } from "../../generated/log/codec.ts";
+import type { Marks } from "../protocol/member/skip-plan.ts";
+import { WireError } from "../wire/index.ts";
+import { EngineError } from "./consensus.ts";
 
 /**
- * - `stuck`: a call of an entry was running, and nobody had got an answer from that entry or a later one.
- * - `skipped`: a server has served without this call, so every replay must skip it too.
- * - `suspect`: a handler was stuck outside of the log.
- */
-export type MarkKind = "stuck" | "skipped" | "suspect";
-
-export interface CallMark {
-  readonly kind: MarkKind;
-  /** The name of a call or handler. */
-  readonly subject: string;
-  readonly file: string;
-  /** The original of a copied mark may have been withdrawn since. */
-  readonly isCopy: boolean;
-}
-
-/**
- * What a single server tells its next process about stuck handlers. Like the home mark, a mark is an empty file that is named
- * after its own inode: it fits on a full disk, is never half written, and shows whether it was copied. The methods are
- * synchronous, because the event loop does not turn while a handler is stuck.
+ * The file in which a single server tells its next process which calls to skip. The methods are synchronous, because the
+ * event loop does not turn while a handler is stuck.
  */
 export class CallMarks {
   readonly #directory: string;
+  readonly #path: string;
 
   constructor(directory: string) {
     this.#directory = directory;
+    this.#path = join(directory, FILE);
   }
 
-  read(): readonly CallMark[] {
-    return readdirSync(this.#directory).flatMap((file) => {
-      const [, kind, inode, subject] = FILE_NAME.exec(file) ?? [];
-      if (subject === undefined) return [];
-      return { kind: kind as MarkKind, subject, file, isCopy: inode !== this.#inodeOf(file) };
-    });
-  }
-
-  /** Throws only if there is no mark afterwards. `flush` makes the mark survive a loss of power. */
-  add(kind: MarkKind, subject: string, replaced?: CallMark): CallMark {
-    const source = replaced?.file ?? DRAFT;
-    if (replaced === undefined) writeFileSync(join(this.#directory, DRAFT), "");
-    const file = `call-${kind}-${this.#inodeOf(source)}-${subject}`;
-    renameSync(join(this.#directory, source), join(this.#directory, file));
-    return { kind, subject, file, isCopy: false };
-  }
-
-  remove({ file }: CallMark): void {
-    rmSync(join(this.#directory, file), { force: true });
-    this.flush();
-  }
-
-  flush(): void {
-    // Windows cannot flush a directory.
-    if (process.platform === "win32") return;
-    const descriptor = openSync(this.#directory, "r");
+  read(): Marks | undefined {
+    if (!existsSync(this.#path)) return undefined;
     try {
-      fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
+      const { message } = decodeStoreMessage(readFileSync(this.#path));
+      if (message.type === "StuckCalls") {
+        const isCopy = message.inode !== statSync(this.#path, { bigint: true }).ino;
+        return { stuck: isCopy ? [] : message.stuck, skipped: message.skipped };
+      }
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error;
+    }
+    const advice = "delete it, and start with the same code as before, which names any call that must be skipped";
+    throw new EngineError("ERR_STORE_CORRUPT", `${this.#path} is damaged: ${advice}`);
+  }
+
+  /** Replaces the marks, so that they survive a loss of power. */
+  store(marks: Marks): void {
+    // A start that changes nothing must also work on a full disk.
+    if (marks.skipped.length > 0 && isDeepStrictEqual(marks, this.read())) return;
+    if (marks.stuck.length + marks.skipped.length > 0) this.#replace(marks);
+    else if (existsSync(this.#path)) rmSync(this.#path);
+    else return;
+    // Windows cannot flush a directory.
+    if (process.platform !== "win32") withFile(this.#directory, "r", fsyncSync);
+  }
+
+  /** Returns false if the former marks remain, as on a full disk. A loss of power may bring them back too. */
+  tryToStore(marks: Marks): boolean {
+    try {
+      this.#replace(marks);
+      return true;
+    } catch {
+      return false;
     }
   }
 
-  #inodeOf(file: string): string {
-    return String(statSync(join(this.#directory, file), { bigint: true }).ino);
+  #replace(marks: Marks): void {
+    const draft = join(this.#directory, DRAFT);
+    withFile(draft, "w", (descriptor) => {
+      const inode = fstatSync(descriptor, { bigint: true }).ino;
+      writeFileSync(descriptor, encodeStoreMessage({ type: "StuckCalls", inode, ...marks }, 4));
+      fsyncSync(descriptor);
+    });
+    renameSync(draft, this.#path);
   }
 }
 
 export function isCallMark(name: string): boolean {
-  return FILE_NAME.test(name);
+  return name === FILE || name === DRAFT;
 }
 
-const FILE_NAME = /^call-(stuck|skipped|suspect)-(\d+)-(.+)$/;
-const DRAFT = "call-new";
+function withFile(path: string, flags: string, use: (descriptor: number) => void): void {
+  const descriptor = openSync(path, flags);
+  try {
+    use(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+const FILE = "call-marks";
+const DRAFT = "call-marks.new";

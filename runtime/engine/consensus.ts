@@ -1,5 +1,6 @@
 import type { Member, MemberId } from "../protocol/index.ts";
 import type { EngineReport } from "../protocol/server/engine-report.ts";
+import type { QueryNoteStore } from "./query-notes.ts";
 
 export * from "../protocol/member/engine-errors.ts";
 
@@ -119,6 +120,8 @@ export interface ConsensusEngine {
    * cluster without notes refuses upgrades. An engine of one member leaves the property out.
    */
   readonly notes?: MemberNotes | undefined;
+  /** @internal Lets the members of a cluster warn each other of a query that has stopped one of them. */
+  readonly queryNotes?: QueryNoteStore | undefined;
   /** Settles outstanding proposals, resigns, and releases every resource. You may call it twice. */
   stop(): Promise<void>;
 }

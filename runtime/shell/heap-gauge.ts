@@ -1,6 +1,7 @@
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { resourceLimits } from "node:worker_threads";
+import { inMicrotask } from "./next-turn.ts";
 
 /** The result of a full garbage collection. Each collection creates a new object. */
 export interface Collection {
@@ -32,12 +33,26 @@ export function heapUsedBytes(): number {
   return getHeapStatistics().used_heap_size;
 }
 
-/** Collects the garbage of the young generation, or all of it. The second blocks for about a second for each GiB. */
+/** Collects the garbage of the young generation, or all of it. A full collection blocks while it visits every object. */
 export function collectGarbage(type: "minor" | "major"): void {
   collect ??= (globalThis.gc as Collect | undefined) ?? exposedCollector();
   // The V8 of Node 20 takes any argument as a request for a minor collection.
   if (type === "minor") collect({ type });
   else collect();
+}
+
+/**
+ * Lets the running code use all of the heap. V8 otherwise aborts the process if several collections in a row leave the heap
+ * more than 80 % full, and when that happens depends on their timing.
+ */
+export function tolerateFullHeap(): void {
+  if (isTolerant || nodeFlags().includes(`--no-${EARLY_ABORT}`)) return;
+  isTolerant = true;
+  setFlagsFromString(`--no-${EARLY_ABORT}`);
+  inMicrotask(() => {
+    isTolerant = false;
+    setFlagsFromString(`--${EARLY_ABORT}`);
+  });
 }
 
 type Collect = (options?: { readonly type: "minor" }) => void;
@@ -81,15 +96,20 @@ function awaitCollection(given: FinalizationRegistry<void>): FinalizationRegistr
 
 /** The command line comes after `NODE_OPTIONS`, and the last value counts. 0 stands for the default. */
 function flagValue(name: string): number | undefined {
-  const flags = `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`.replaceAll("_", "-");
-  return Number([...flags.matchAll(new RegExp(`--${name}[= ](\\d+)`, "g"))].at(-1)?.[1]) || undefined;
+  return Number([...nodeFlags().matchAll(new RegExp(`--${name}[= ](\\d+)`, "g"))].at(-1)?.[1]) || undefined;
 }
 
+function nodeFlags(): string {
+  return `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`.replaceAll("_", "-");
+}
+
+let isTolerant = false;
 let registry: FinalizationRegistry<void> | undefined;
 let collect: Collect | undefined;
 let limitBytes: number | undefined;
 let last: Collection | undefined;
 
+const EARLY_ABORT = "detect-ineffective-gcs-near-heap-limit";
 const MiB = 2 ** 20;
 /** The largest default in any version of Node. */
 const YOUNG_BYTES_MAX = 192 * MiB;

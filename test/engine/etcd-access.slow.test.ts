@@ -1,6 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { EtcdEngineOptions, EtcdEngineReport } from "../../runtime/engine/etcd/index.ts";
+import type { QueryNoteStore } from "../../runtime/engine/query-notes.ts";
+import { watchdogThread } from "../../runtime/server/watchdog/watchdog-thread.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
 import { checkRules, leaderOf, leading, type StartedMember, startMember, startMembers } from "./etcd-members.ts";
@@ -22,6 +24,7 @@ describeWithEtcd("an etcd that does not trust everybody", () => {
     await leader.engine.propose(Buffer.from("x"));
     await Promise.all(members.map(({ application }) => application.until(() => application.payloads.includes("x"))));
     checkRules(members);
+    await checkQueryNotes(leader);
   });
 
   test("a user of the prefix alone, whose tokens expire: everything works, snapshots and all", async () => {
@@ -51,10 +54,25 @@ describeWithEtcd("an etcd that does not trust everybody", () => {
     await leading(other);
     await commitAndSave(other, "round 4");
     expect(other.application.payloads).toEqual(["round 1", "round 2", "round 3", "round 4"]);
+    await checkQueryNotes(other);
     const elsewhere = rejectionOf(startMember({ ...options, memberId: "c", prefix: "elsewhere/" }));
     expect(await elsewhere).toMatchObject({ code: "ERR_STORE_DENIED" });
   });
 });
+
+/** The watchdog's thread has its own connection, which needs the credentials too. */
+async function checkQueryNotes({ engine }: StartedMember): Promise<void> {
+  const store = engine.queryNotes as QueryNoteStore;
+  const thread = watchdogThread();
+  const author = thread.newAuthor();
+  const note = Buffer.from("note");
+  thread.setTemplates(author, { placeholder: note, slow: store.prepare(note), stuck: store.prepare(note) });
+  await thread.write(author, store.prepare(note));
+  await expect.poll(async () => [...(await store.read()).values()].map((value) => Buffer.from(value))).toEqual([note]);
+  await thread.write(author, store.prepare(undefined));
+  await expect.poll(async () => (await store.read()).size).toBe(0);
+  thread.setTemplates(author, undefined);
+}
 
 async function commitAndSave({ engine, application }: StartedMember, payload: string): Promise<void> {
   const { index } = await engine.propose(Buffer.from(payload));

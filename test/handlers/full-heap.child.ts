@@ -2,6 +2,7 @@
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
+import { collectGarbage, heapLimitBytes, heapUsedBytes } from "../../runtime/shell/heap-gauge.ts";
 import { built, Probe, type Untyped } from "./probe.ts";
 
 const probe = new Probe(undefined);
@@ -14,15 +15,30 @@ const fullness = ({ bytes = 0, bytesMax = 1 } = {}) => bytes / bytesMax;
 for (let from = 0; fullness(server.serviceStatus().heap) < 0.85; from += 500)
   await client.submit({ type: "Fill", from, count: 500, text: "x".repeat(100) });
 
+// The leader refuses rows before they fill this much, so the program's own objects take the rest.
+collectGarbage("major");
+const missingBytes = Number(process.argv[3]) * heapLimitBytes() - heapUsedBytes();
+Reflect.set(
+  globalThis,
+  "ballast",
+  Array.from({ length: missingBytes / 8_000 }, () => new Array(1_000).fill(0)),
+);
+
 const queries: Record<string, (items: Untyped) => unknown> = {
   range: (items) => Array.from({ length: 9 }, () => items.range()).length,
-  get: (items) => Array.from({ length: 9 * items.size }, (_, number) => items.get(number % items.size)).length,
+  get(items) {
+    const rows: unknown[] = [];
+    while (rows.length < 9 * items.size) rows.push(items.get(rows.length % items.size));
+    return rows.length;
+  },
   spread: (items) => Array.from({ length: 9 }, () => [...items.iterate()]).length,
   iterate(items) {
     let length = 0;
     for (let round = 0; round < 9; round++) for (const { text } of items.iterate()) length += text.length;
     return length === 900 * items.size;
   },
+  // These rows take about a twentieth of the heap.
+  fitting: (items) => items.range({ limit: Math.floor(heapLimitBytes() / 3_500) }).length > 0,
   small: (items) => items.range({ limit: 5_000 }).length,
 };
 const outcomes: Record<string, unknown> = {};

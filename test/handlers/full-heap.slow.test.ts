@@ -6,14 +6,18 @@ import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
 
-test.each([128, 256])(
-  "in a heap of %i MiB, a query fails alone if it holds too many rows",
-  async (heapMiB) => {
+test.each([
+  [128, 0],
+  [256, 0],
+  [256, 0.85],
+])(
+  "in a heap of %i MiB that is filled to at least %f, a query fails alone if it holds too many rows",
+  async (heapMiB, share) => {
     const directory = mkdtempSync(join(tmpdir(), "hawser-handlers-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const flags = [...sourceFlags, `--max-old-space-size=${heapMiB}`, "--max-semi-space-size=16"];
     const program = join(import.meta.dirname, "full-heap.child.ts");
-    const { stdout } = await promisify(execFile)(process.execPath, [...flags, program, directory], {
+    const { stdout } = await promisify(execFile)(process.execPath, [...flags, program, directory, String(share)], {
       timeout: 170_000,
     });
     const refusal = expect.stringContaining("queries.Ask reads more rows than the heap can hold");
@@ -22,6 +26,7 @@ test.each([128, 256])(
       get: refusal,
       spread: refusal,
       iterate: "true",
+      fitting: "true",
       small: "5000",
     });
   },

@@ -12,6 +12,7 @@ import { isHomeMark } from "../lmdb/home-mark.ts";
 import { compactStore } from "../lmdb/lmdb-compaction.ts";
 import { dataFile } from "../lmdb/lmdb-data-file.ts";
 import { lockFile } from "../lmdb/lmdb-files.ts";
+import { isQueryNote } from "../query-notes.ts";
 import type { Finding } from "./findings.ts";
 import { compactSnapshots } from "./member-snapshots.ts";
 import { surveyStore } from "./survey.ts";
@@ -52,7 +53,8 @@ export async function* compactDirectory(path: string, { texts, member }: Compact
         isSnapshotFile(name) ||
         isFlag(name) ||
         isHomeMark(name) ||
-        isCallMark(name);
+        isCallMark(name) ||
+        isQueryNote(name);
       if (!isOwn) yield { type: "foreignFile", path: join(directory, name) };
     }
     if (!search.isEmpty) yield* search.inFiles(directory);

@@ -20,6 +20,7 @@ import {
 } from "../consensus.ts";
 import { checkSnapshot, payloadProblem } from "../engine-arguments.ts";
 import { EntryDelivery } from "../entry-delivery.ts";
+import type { QueryNoteStore } from "../query-notes.ts";
 import type { ClusterSnapshot } from "../stored-records.ts";
 import { EtcdClient } from "./client/etcd-client.ts";
 import { EtcdRequestError } from "./client/etcd-failure.ts";
@@ -41,7 +42,7 @@ import { StoreKeys } from "./store/store-keys.ts";
 import { goneIndexOf, StoreTransactions, viewOf } from "./store/store-transactions.ts";
 import { unavailable } from "./store/unavailable.ts";
 import { type CheckedStore, checkStore, homeOf } from "./store-check.ts";
-import { storedNotes } from "./stored-notes.ts";
+import { storedNotes, storedQueryNotes } from "./stored-notes.ts";
 
 /**
  * One member of a cluster whose log is in etcd. `EtcdCore` makes every decision; this class handles the connections, one
@@ -55,6 +56,8 @@ import { storedNotes } from "./stored-notes.ts";
  */
 export class EtcdEngine implements ConsensusEngine {
   readonly notes: MemberNotes;
+  /** @internal */
+  readonly queryNotes: QueryNoteStore;
   readonly #options: CheckedEtcdEngineOptions;
   readonly #client: EtcdClient;
   readonly #transactions: StoreTransactions;
@@ -111,7 +114,9 @@ export class EtcdEngine implements ConsensusEngine {
     this.#requests = new RetryingRequests(this.#client, this.#ending.signal);
     const { storageQuotaBytes, snapshots, memberId } = options;
     const storeId = () => this.#core?.storeId;
-    this.notes = storedNotes({ requests: this.#requests, transactions: this.#transactions, memberId, storeId });
+    const noting = { requests: this.#requests, transactions: this.#transactions, memberId, storeId };
+    this.notes = storedNotes(noting);
+    this.queryNotes = storedQueryNotes(this.#client, noting);
     const onReport = (report: EngineReport) => this.#report(report);
     this.#isInEtcd = snapshots?.inEtcd !== false;
     const client = this.#client;

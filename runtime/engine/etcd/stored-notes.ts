@@ -1,6 +1,9 @@
 import type { MemberId } from "../../protocol/index.ts";
 import { type MemberNotes, UnavailableError } from "../consensus.ts";
+import type { QueryNoteStore } from "../query-notes.ts";
+import type { EtcdClient } from "./client/etcd-client.ts";
 import { EtcdRequestError } from "./client/etcd-failure.ts";
+import { limits } from "./limits.ts";
 import type { RetryingRequests } from "./snapshots/retrying-requests.ts";
 import { pageOf, type StoreTransactions } from "./store/store-transactions.ts";
 import { unavailable } from "./store/unavailable.ts";
@@ -18,15 +21,32 @@ export interface StoredNotesOptions {
 export function storedNotes({ requests, transactions, memberId, storeId }: StoredNotesOptions): MemberNotes {
   return {
     async post(note) {
-      const id = storeId();
-      if (id === undefined) throw new UnavailableError("the engine has not opened its store");
-      await requests.transact(transactions.postNote(id, memberId, note)).catch(refuse);
+      await requests.transact(transactions.postNote(known(storeId()), memberId, note)).catch(refuse);
     },
     async read() {
       const notes = pageOf(await requests.transact(transactions.readNotes(storeId())).catch(refuse));
       return new Map(notes.map(({ key, value }) => [transactions.keys.authorOf(key), value]));
     },
   };
+}
+
+/** A read is not retried, because queries wait for it. */
+export function storedQueryNotes(
+  client: EtcdClient,
+  { transactions, memberId, storeId }: StoredNotesOptions,
+): QueryNoteStore {
+  return {
+    async read() {
+      const answer = await client.transact(transactions.readQueryNotes(known(storeId())), limits.etcdAttemptTimeoutMs);
+      return new Map(pageOf(answer).map(({ key, value }) => [transactions.keys.authorOf(key), value]));
+    },
+    prepare: (note) => client.prepare(transactions.postQueryNote(known(storeId()), memberId, note)),
+  };
+}
+
+function known(storeId: string | undefined): string {
+  if (storeId === undefined) throw new UnavailableError("the engine has not opened its store");
+  return storeId;
 }
 
 function refuse(error: unknown): never {

@@ -48,32 +48,19 @@ function reasonToInterrupt({ cpuMs, cpuMsMax, awakeMs, heapShare, electionTimeou
 }
 
 /**
- * Chooses the calls outside of the log that can be interrupted. That costs about as much as a short query, so a busy
+ * Under `strict`, chooses the calls outside of the log that can be interrupted. That costs about as much as a short query, so a busy
  * handler is left out until there is a reason to suspect it.
  */
 export class InterruptionPolicy {
   readonly #suspects = new Set<string>();
   /** The calls of each handler in this second, and whether the previous second had too many. */
   readonly #rates = new Map<string, { since: number; count: number; wasBusy: boolean }>();
-  /** Until then, clients may resend the query that has stopped the last leader. */
-  #resendsUntil = Number.NEGATIVE_INFINITY;
-  #suspectsAll = false;
-
-  /** `suspects`: the handlers that the last leader was stuck in, or `unknown` if that may have been another member. */
-  tookOver(suspects: readonly string[] | "unknown", now: number): void {
-    this.#resendsUntil = now + RESENDS_MS;
-    this.#suspectsAll = suspects === "unknown";
-    if (suspects !== "unknown") for (const handler of suspects) this.suspect(handler);
-  }
 
   suspect(handler: string): void {
     this.#suspects.add(handler);
   }
 
-  /** Without `strict` a long call may be correct, so it is interrupted only where it would repeat an outage. */
-  covers(handler: string, isStrict: boolean, now: number): boolean {
-    if (now < this.#resendsUntil && (this.#suspectsAll || this.#suspects.has(handler))) return true;
-    if (!isStrict) return false;
+  covers(handler: string, now: number): boolean {
     let rate = this.#rates.get(handler);
     if (rate === undefined || now >= rate.since + 1_000) {
       const wasBusy = rate !== undefined && rate.count > CALLS_PER_SECOND_MAX && now < rate.since + 2_000;
@@ -87,12 +74,11 @@ export class InterruptionPolicy {
 
 /** When a call is named although it hardly uses the processor. */
 export const NAMED_AFTER_MS = 5_000;
-const NAMED_AFTER_CPU_MS = 2_000;
+export const NAMED_AFTER_CPU_MS = 2_000;
 const NAMED_HEAP_SHARE = 0.25;
 /** Garbage does not reach this, because V8 collects it before half of the free heap is taken. */
 const INTERRUPTED_HEAP_SHARE = 0.6;
 /** The last heartbeat may have been sent a fifth of the timeout before the call began. */
 const ELECTION_SHARE = 0.7;
-const RESENDS_MS = 60_000;
 /** These take about a hundredth of a processor. */
 const CALLS_PER_SECOND_MAX = 200;

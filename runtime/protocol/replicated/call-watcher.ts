@@ -52,8 +52,20 @@ export interface CallWatcher {
 
 /** Makes the calls of a service's handlers, so that it can end one that does not end by itself. */
 export interface CallSupervisor {
+  readonly queries: QuerySupervisor | undefined;
   run(call: SupervisedCall): unknown;
 }
+
+/** Keeps a query from stopping one process after another. */
+export interface QuerySupervisor {
+  /** Precedes the query's rules and handler. Throws `HandlerFault` or `PostponedQuery` if they must not run. */
+  begin(query: Uint8Array, name: string): void;
+  /** `isComplete`: false after a check of the rules alone. */
+  end(isComplete: boolean): void;
+}
+
+/** The query has not run, and its client should send it again. */
+export class PostponedQuery extends Error {}
 
 export interface SupervisedCall {
   readonly handler: HandlerName;

@@ -4,6 +4,7 @@ import type { ClientMessage, Member } from "../../../generated/protocol/messages
 import { AccessReviews } from "../../access/access-reviews.ts";
 import { GatedConnections } from "../../access/connections.ts";
 import { Gate } from "../../access/gate.ts";
+import { CallMarks } from "../../engine/call-marks.ts";
 import {
   type Application,
   type Entry,
@@ -12,6 +13,7 @@ import {
   UnavailableError,
 } from "../../engine/consensus.ts";
 import { checkDelivery, isEmptyEntry, readLogEntry } from "../../engine/log-reading.ts";
+import { queryNoteFile } from "../../engine/query-notes.ts";
 import { untransferable } from "../../engine/untransferable.ts";
 import { MemberCore } from "../../protocol/member/member-core.ts";
 import type {
@@ -24,6 +26,7 @@ import type {
 } from "../../protocol/member/member-events.ts";
 import { readNotes, wantedIndex } from "../../protocol/member/member-notes.ts";
 import type { Outcome } from "../../protocol/member/procedures.ts";
+import { SkipPlan } from "../../protocol/member/skip-plan.ts";
 import { encodeEntry } from "../../protocol/replicated/entry-format.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import { accountKey } from "../../protocol/server/client-accounts.ts";
@@ -56,7 +59,7 @@ import type { CheckedServerOptions } from "../options.ts";
 import { restoreSnapshot } from "../snapshots/snapshot.ts";
 import { SnapshotReader, type Store } from "../snapshots/snapshot-reader.ts";
 import { HandlerWatchdog } from "../watchdog/handler-watchdog.ts";
-import { SkipPlan } from "../watchdog/skip-plan.ts";
+import { QueryWatchdog } from "../watchdog/query-watchdog.ts";
 import { newSeed } from "./entry-seeds.ts";
 import { FrameEncoder } from "./frame-encoder.ts";
 import { GatewayAccess } from "./gateway-listener.ts";
@@ -104,7 +107,9 @@ export class MemberShell {
   readonly #copies = new Map<number, Store>();
   readonly #gated: GatedConnections;
   readonly #sendBacklogs: SendBacklogs;
-  readonly #skipPlan: SkipPlan;
+  readonly #marks: CallMarks | undefined;
+  readonly #queries: QueryWatchdog | undefined;
+  #skipPlan: SkipPlan | undefined;
   /** Whether the notes of the other members, with the calls that they have skipped, have yet to be read. */
   #lacksSkips: boolean;
   #entryEpoch: number | undefined;
@@ -155,7 +160,9 @@ export class MemberShell {
     this.#heap = new HeapMonitor(replicated, stateMachine, options.limits.endpoint, options.onReport);
     this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, options.onReport);
     const service = migratorOf(stateMachine);
-    this.#skipPlan = new SkipPlan(options.skips, service && options.engine.home?.directory);
+    const directory = options.engine.home?.directory;
+    this.#marks = service === undefined || directory === undefined ? undefined : new CallMarks(directory);
+    this.#queries = service && this.#newQueryWatchdog(directory);
     this.#lacksSkips = service !== undefined && options.engine.notes !== undefined;
     this.watchdog = this.#newWatchdog();
     this.capacity = new CapacityMonitor(replicated, service, this.#heap.budget);
@@ -183,12 +190,28 @@ export class MemberShell {
     this.#alarm = new Alarm((asOf) => this.step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
   }
 
+  #newQueryWatchdog(directory: string | undefined): QueryWatchdog | undefined {
+    const { engine, memberId } = this.#options;
+    const store = directory === undefined ? engine.queryNotes : queryNoteFile(directory, memberId);
+    return (
+      store && new QueryWatchdog({ memberId, store, isCluster: directory === undefined, members: () => this.members })
+    );
+  }
+
+  /** The marks are read late, because until the engine has locked the directory they may belong to a running server. */
+  #plan(): SkipPlan {
+    this.#skipPlan ??= new SkipPlan(this.#options.skips, this.#marks?.read());
+    return this.#skipPlan;
+  }
+
   #newWatchdog(): HandlerWatchdog | undefined {
     const service = migratorOf(this.#state.stateMachine);
     if (service === undefined) return undefined;
     return new HandlerWatchdog(service, {
       options: this.#options,
-      plan: this.#skipPlan,
+      marks: this.#marks,
+      queries: this.#queries,
+      plan: () => this.#plan(),
       isReplaying: () => this.core.phase === "starting",
       epoch: () => this.#entryEpoch,
     });
@@ -423,6 +446,7 @@ export class MemberShell {
       const { version, message } = decodeClientMessage(frame);
       // The state machine receives queries as parts of their frames. Commands reach it as parts of log entries.
       if (holdsQuery(message)) untransferable(frame);
+      if (this.#queries?.evidence.isActive) this.#queries.received(message);
       event = { type: "received", connectionId, version, message, byteLength: frame.length };
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
@@ -445,7 +469,8 @@ export class MemberShell {
       onEntry: (entry) => this.#apply(entry),
       onSnapshot: (snapshot) => this.#restore(snapshot),
       onLeadership: (role) => {
-        if (role.role === "leader") this.#tookOver();
+        if (role.role === "leader") this.#settleSkips();
+        this.#queries?.roleChanged(role.role === "leader" && this.#state.replicated.appliedIndex > 0);
         this.commitProblems.clear();
         this.step({ type: "role", role });
         this.#updateShipper();
@@ -471,16 +496,17 @@ export class MemberShell {
     };
   }
 
-  #tookOver(): void {
-    if (this.#options.engine.isSingleMember) this.watchdog?.tookOver(this.#skipPlan.settle());
-    else if (this.#state.replicated.appliedIndex > 0) this.watchdog?.tookOver("unknown");
+  #settleSkips(): void {
+    if (this.#marks === undefined) return;
+    this.#plan().settle();
+    this.#marks.store(this.#plan().marks);
   }
 
   /** Without the notes a member gets stuck where the others have skipped, and says so. That is no reason to refuse each start. */
   async #learnSkips(): Promise<void> {
     this.#lacksSkips = false;
     const notes = await this.#options.engine.notes?.read().catch(() => undefined);
-    if (notes !== undefined) this.#skipPlan.learn(readNotes(notes));
+    if (notes !== undefined) this.#plan().learn(readNotes(notes));
   }
 
   /** If this returns a promise, the next entry waits for it. */
@@ -494,7 +520,7 @@ export class MemberShell {
       return;
     }
     const { indexBase } = this.core;
-    const amended = this.#skipPlan.amend(stored, indexBase + stored.index);
+    const amended = this.#plan().amend(stored, indexBase + stored.index);
     const ship = this.shipper?.applying(amended.payload);
     const entry = readLogEntry(amended, indexBase);
     this.#entryEpoch = entry.epoch;
@@ -548,12 +574,14 @@ export class MemberShell {
           this.workers.proposed(effect.record, now);
         tracing?.performed(effect);
         return;
-      case "read":
-        engine.readBarrier().then(
+      case "read": {
+        const barrier = engine.readBarrier();
+        (this.#queries?.beside(barrier) ?? barrier).then(
           () => this.step({ type: "readReady", readId: effect.readId }),
           () => this.step({ type: "readFailed", readId: effect.readId }),
         );
         return;
+      }
       case "trace":
         tracing?.begin(effect);
         return;
@@ -615,7 +643,10 @@ export class MemberShell {
     if (report.type === "overloaded" && report.limit === keysLimit) this.keyRefusedAtUnixMs = Date.now();
     if (report.type === "requestRefused" && report.limit !== undefined && this.core.phase === "serving")
       this.capacity.refused(report.limit);
-    if (report.type === "diverged") this.#skipPlan.diverged(report.index);
+    if (report.type === "diverged") {
+      this.#plan().diverged(report.index);
+      this.#marks?.store(this.#plan().marks);
+    }
     if (report.type === "workUnreadable") this.workers.foundUnreadable(report.capability, report.workId);
     if (report.type === "attemptFailed") this.monitor.attemptFailed(report, Date.now());
     this.#options.onReport(report);
@@ -641,8 +672,10 @@ export class MemberShell {
           : engine.propose(encodeEntry(request.entry, request.format));
       case "readBarrier":
         return engine.readBarrier();
-      case "followerBarrier":
-        return engine.followerBarrier?.();
+      case "followerBarrier": {
+        const barrier = engine.followerBarrier?.();
+        return barrier && (this.#queries?.beside(barrier) ?? barrier);
+      }
       case "saveSnapshot":
         return this.#reader.read(
           (chunks) => engine.saveSnapshot(request.index, chunks),
@@ -689,6 +722,7 @@ export class MemberShell {
     this.loading.ended();
     const shipped = this.shipper?.stop();
     await this.#closeListener();
+    await this.#queries?.close();
     if (this.#stopsEngine) await this.#options.engine.stop();
     await shipped;
     this.#telemetry?.detach();

@@ -70,6 +70,10 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.notes;
   }
 
+  get queryNotes(): ConsensusEngine["queryNotes"] {
+    return this.#engine.queryNotes;
+  }
+
   get leaderHeardAt(): number | undefined {
     return this.#engine.leaderHeardAt;
   }

@@ -1,7 +1,7 @@
 import type { CallPosition } from "../../../generated/log/messages.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 
-/** The name of a call in `SKIP_CALLS`. It needs no quotes in a shell, and can be part of a file's name. */
+/** The name of a call in `SKIP_CALLS`. It needs no quotes in a shell. */
 export function callName({ handler, index, id, epoch }: CallPosition): string {
   return `${escaped(handler)}@${index}.${id}.${epoch}`;
 }
@@ -25,11 +25,11 @@ export function checkSkipCalls(names: readonly string[] = []): readonly CallPosi
   );
 }
 
-export function escaped(handler: string): string {
+function escaped(handler: string): string {
   return handler.replace(/[^\w.]/g, (unit) => `%${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
-export function unescaped(text: string): string {
+function unescaped(text: string): string {
   return text.replace(/%([\da-f]{4})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
 }
 

@@ -1,19 +1,24 @@
 import { writeSync } from "node:fs";
-import type { CallMark } from "../../engine/call-marks.ts";
+import type { CallMarks } from "../../engine/call-marks.ts";
+import type { SkipPlan } from "../../protocol/member/skip-plan.ts";
 import { InterruptionPolicy, type Verdict, verdictOn } from "../../protocol/member/stuck-calls.ts";
 import type { CallSupervisor, SupervisedCall, Supervision } from "../../protocol/replicated/call-watcher.ts";
-import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
+import { faultAt, type HandlerFault } from "../../protocol/replicated/handler-fault.ts";
 import type { Migrator } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { collectGarbage, heapLimitBytes, oldGenerationBytes } from "../../shell/heap-gauge.ts";
 import { placeOf } from "../../telemetry/error-location.ts";
 import type { CheckedServerOptions } from "../options.ts";
-import type { SkipPlan } from "./skip-plan.ts";
-import { type CallCheck, captureLongStack, watchdogThread } from "./watchdog-thread.ts";
+import { callName } from "./call-names.ts";
+import type { QueryWatchdog } from "./query-watchdog.ts";
+import { type CallCheck, watchdogThread } from "./watchdog-thread.ts";
 
 export interface WatchedMember {
   readonly options: CheckedServerOptions;
-  readonly plan: SkipPlan;
+  /** Only a single server has marks. */
+  readonly marks: CallMarks | undefined;
+  readonly queries: QueryWatchdog | undefined;
+  plan(): SkipPlan;
   isReplaying(): boolean;
   /** The epoch of the entry that is being applied. Format 1 of the log has none. */
   epoch(): number | undefined;
@@ -32,13 +37,15 @@ interface Findings {
   /** The most that was free during the call. Garbage may have hidden some of it at first. */
   freeHeapBytes: number;
   isNamed: boolean;
-  mark?: CallMark | undefined;
+  /** Whether the next process would skip the call. */
+  isMarked: boolean;
   fault?: HandlerFault;
 }
 
 /** Watches the handlers of one server, and carries out the decisions of `verdictOn`. */
 export class HandlerWatchdog implements CallSupervisor {
   host: WatchdogHost = { ownsProcess: false, logsAtOnce: false };
+  readonly queries: QueryWatchdog | undefined;
   readonly #member: WatchedMember;
   readonly #thread = watchdogThread();
   readonly #policy = new InterruptionPolicy();
@@ -49,13 +56,9 @@ export class HandlerWatchdog implements CallSupervisor {
 
   constructor(service: Migrator, member: WatchedMember) {
     this.#member = member;
+    this.queries = member.queries;
     this.#supervision = service.supervise(this);
     this.#numbers = this.#supervision.handlers.map(({ path }) => this.#thread.numberOf(path));
-  }
-
-  /** See `InterruptionPolicy.tookOver`. */
-  tookOver(suspects: readonly string[] | "unknown"): void {
-    this.#policy.tookOver(suspects, this.#thread.awakeMs);
   }
 
   run(call: SupervisedCall): unknown {
@@ -78,8 +81,11 @@ export class HandlerWatchdog implements CallSupervisor {
     }
   }
 
+  /** Without `strict` a long call may be correct, so its handler must have stopped a server before. */
   #mayInterrupt({ handler, isStrict, isDryRun }: SupervisedCall): boolean {
-    return isDryRun ? isStrict : this.#policy.covers(handler.path, isStrict, this.#thread.awakeMs);
+    if (isDryRun) return isStrict;
+    if (this.queries?.stuckHandlers.includes(handler.path)) return true;
+    return isStrict && this.#policy.covers(handler.path, this.#thread.awakeMs);
   }
 
   readonly #check: CallCheck = (cpuMs, awakeMs, isInterruptible) =>
@@ -89,7 +95,7 @@ export class HandlerWatchdog implements CallSupervisor {
     const call = this.#call as SupervisedCall;
     const { engine, limits } = this.#member.options;
     const freeHeapBytes = heapLimitBytes() - oldGenerationBytes();
-    this.#findings ??= { freeHeapBytes, isNamed: false };
+    this.#findings ??= { freeHeapBytes, isNamed: false, isMarked: false };
     const findings = this.#findings;
     findings.freeHeapBytes = Math.max(findings.freeHeapBytes, freeHeapBytes);
     // Without strict, a member of a cluster interrupts only what would cost it the leadership.
@@ -114,19 +120,21 @@ export class HandlerWatchdog implements CallSupervisor {
   }
 
   /** A replay that the next process would only repeat must go on, because this machine may just be slower. */
-  #mayExit({ isStrict }: SupervisedCall, { mark }: Findings): boolean {
-    return isStrict && this.host.ownsProcess && (mark !== undefined || !this.#member.isReplaying());
+  #mayExit({ isStrict }: SupervisedCall, { isMarked }: Findings): boolean {
+    return isStrict && this.host.ownsProcess && (isMarked || !this.#member.isReplaying());
   }
 
   #name(call: SupervisedCall, findings: Findings, cpuMs: number, isInterruptible: boolean): void {
-    const { options, plan } = this.#member;
+    const { options, marks } = this.#member;
     const { logged } = call;
     const handler = call.handler.path;
     const epoch = this.#member.epoch();
     const position = logged && epoch !== undefined ? { handler, index: logged.index, id: logged.id, epoch } : undefined;
     findings.isNamed = true;
-    findings.mark = logged === undefined ? plan.markSuspect(handler) : position && plan.markStuck(position);
-    const skipCalls = position && findings.mark === undefined ? plan.settingWith(position) : undefined;
+    if (logged === undefined) this.queries?.noteStuck(handler);
+    const wanted = position && this.#member.plan().marksWith(position);
+    findings.isMarked = wanted !== undefined && marks?.tryToStore(wanted) === true;
+    const skipCalls = position && !findings.isMarked ? [...options.skips, position].map(callName).join(",") : undefined;
     const advice = isInterruptible ? "The call will fail if it goes on" : this.#advice(call, findings, skipCalls);
     const { at } = placeOf(this.#faultInHandler("stuck"));
     const index = logged?.index;
@@ -140,7 +148,7 @@ export class HandlerWatchdog implements CallSupervisor {
     const exit = `The process kills itself after ${limits.member.handlerCpuMsMax} ms of processor time (HANDLER_CPU_MS_MAX)`;
     const end = this.#mayExit(call, findings) ? exit : "If it is not just slow, end the process with kill -9";
     if (call.logged === undefined) return end;
-    if (findings.mark !== undefined) return `${end}. The next start skips this call`;
+    if (findings.isMarked) return `${end}. The next start skips this call`;
     const setting = skipCalls === undefined ? `REFUSE_ENTRIES=${call.logged.index}` : `SKIP_CALLS=${skipCalls}`;
     return engine.isSingleMember
       ? `${end}. If other code has answered this call, start that code. Otherwise start once with ${setting}`
@@ -149,8 +157,7 @@ export class HandlerWatchdog implements CallSupervisor {
 
   /** An error whose stack begins where the handler is now. */
   #faultInHandler(problem: string): HandlerFault {
-    const fault = new HandlerFault(problem);
-    captureLongStack(fault, this.#thread.check);
+    const fault = faultAt(problem, this.#thread.check);
     // The first frame is the inspector's expression.
     fault.stack = String(fault.stack).replace(/\n\s+at .*/, "");
     return fault;
@@ -158,14 +165,14 @@ export class HandlerWatchdog implements CallSupervisor {
 
   /** The call has ended after all, and is about to be answered. No later process may skip it. */
   #forgetFindings(): void {
-    const mark = this.#findings?.mark;
+    const findings = this.#findings;
     this.#findings = undefined;
+    if (findings?.isNamed && this.#call?.logged === undefined) this.queries?.withdrawStuck();
     try {
-      if (mark !== undefined) this.#member.plan.withdraw(mark);
+      if (findings?.isMarked) this.#member.marks?.store(this.#member.plan().marks);
     } catch (error) {
-      if (mark?.kind !== "stuck") return;
       // An error from here would count as the handler's, and the entry would be answered.
-      warnAtOnce(`the process aborts, because it cannot remove ${mark.file} from its store: ${textOfThrown(error)}`);
+      warnAtOnce(`the process aborts, because it cannot remove a call's mark from its store: ${textOfThrown(error)}`);
       process.abort();
     }
   }

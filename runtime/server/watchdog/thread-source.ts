@@ -1,3 +1,5 @@
+import { NOTING_SOURCE } from "./noting-source.ts";
+
 /** The positions in the memory that the main thread shares with the watching one. */
 export const SLOT = {
   /** Another number for each call; 0 between calls. */
@@ -24,9 +26,10 @@ const handlers = [];
 let watched = { call: 0 };
 let session;
 let terminated;
-
+${NOTING_SOURCE}
 parentPort.on("message", (message) => {
   if (message.type === "handler") return handlers.push(message.handler);
+  if (message.type !== "terminate") return noting[message.type](message);
   terminated = post("Runtime.terminateExecution", {});
   Atomics.store(message.isPosted, 0, 1);
 });
@@ -34,6 +37,7 @@ setInterval(tick, TICK_MS);
 
 function tick() {
   slots[${SLOT.awakeMs}] += TICK_MS;
+  watchQuery();
   const call = slots[${SLOT.call}];
   if (call === 0) return;
   const { user, system } = process.cpuUsage();
@@ -59,7 +63,7 @@ async function ask({ call, cpuMs, awakeMs }) {
   let action;
   do action = (await post("Runtime.evaluate", { expression }))?.result.value;
   while (action === "again");
-  if (action !== undefined) watched.silentMs = 0;
+  if (action !== undefined) watched.silentMs = query.silentMs = 0;
   await terminated;
   if (action === "exit") {
     process.kill(process.pid, "SIGKILL");

@@ -1,14 +1,27 @@
+/// <reference lib="es2024.sharedmemory" />
 import type { Session } from "node:inspector";
 import { createRequire } from "node:module";
 import { runInThisContext } from "node:vm";
 import { isMainThread, Worker } from "node:worker_threads";
+import type { PreparedWrite } from "../../engine/query-notes.ts";
 import { NAMED_AFTER_MS, type Verdict } from "../../protocol/member/stuck-calls.ts";
+import { faultAt } from "../../protocol/replicated/handler-fault.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { warn } from "../../shell/call-safely.ts";
+import { heapLimitBytes } from "../../shell/heap-gauge.ts";
+import { withTimeout } from "../../shell/with-timeout.ts";
+import { QUERY_SLOT, WRITE_TIMEOUT_MS } from "./noting-source.ts";
 import { SLOT, THREAD_SOURCE } from "./thread-source.ts";
 
 /** Runs on the main thread in the middle of a call that lasts, on top of the handler's stack. */
 export type CallCheck = (cpuMs: number, awakeMs: number, isInterruptible: boolean) => Verdict["type"];
+
+/** The writes that note a running query, once the thread has replaced `placeholder` in them by the query's digest. */
+export interface NoteTemplates {
+  readonly placeholder: Uint8Array;
+  readonly slow: PreparedWrite;
+  readonly stuck: PreparedWrite;
+}
 
 /** The one thread of this process, which the first call starts. */
 export function watchdogThread(): WatchdogThread {
@@ -30,6 +43,10 @@ export class WatchdogThread {
   isWatching = false;
   readonly #slots = new Float64Array(new SharedArrayBuffer(8 * Object.keys(SLOT).length));
   readonly #flags = new Int32Array(new SharedArrayBuffer(8));
+  readonly #querySlots = new Int32Array(new SharedArrayBuffer(4 * Object.keys(QUERY_SLOT).length));
+  #queryBytes = new Uint8Array(new SharedArrayBuffer(0));
+  #queryCount = 0;
+  #authorCount = 0;
   readonly #numbers = new Map<string, number>();
   readonly #inspector = loadInspector();
   #worker: Worker | undefined;
@@ -40,7 +57,13 @@ export class WatchdogThread {
   #interruptible: (() => void) | undefined;
 
   constructor() {
-    const workerData = { slots: this.#slots, main: this.#inspector && MAIN, namedAfterMs: NAMED_AFTER_MS };
+    const workerData = {
+      slots: this.#slots,
+      querySlots: this.#querySlots,
+      heapLimitBytes: heapLimitBytes(),
+      main: this.#inspector && MAIN,
+      namedAfterMs: NAMED_AFTER_MS,
+    };
     const failed = (error: unknown) => {
       this.#worker = undefined;
       warn(`handlers that do not end will go unnoticed, because their watchdog has failed: ${textOfThrown(error)}`);
@@ -58,6 +81,10 @@ export class WatchdogThread {
   /** A coarse monotonic clock that costs nothing to read. */
   get awakeMs(): number {
     return this.#slots[SLOT.awakeMs] as number;
+  }
+
+  get isDebugged(): boolean {
+    return this.#inspector?.url() !== undefined;
   }
 
   /** The number by which the thread knows a handler. */
@@ -84,6 +111,62 @@ export class WatchdogThread {
     this.#check = undefined;
     this.isWatching = false;
     return Atomics.exchange(this.#flags, WAS_CHECKED, 0) === 1;
+  }
+
+  /** A number for a server that writes notes. Its writes are done in order. */
+  newAuthor(): number {
+    this.#authorCount += 1;
+    return this.#authorCount;
+  }
+
+  /** Without templates, the thread forgets the author. */
+  setTemplates(author: number, templates: NoteTemplates | undefined): void {
+    this.#worker?.postMessage({ type: "templates", author, templates });
+  }
+
+  /** Resolves when the write is done, has failed, or takes too long. */
+  async write(author: number, write: PreparedWrite): Promise<void> {
+    const { value } = Atomics.waitAsync(this.#send(author, write), 0, 0);
+    await withTimeout(Promise.resolve(value), WRITE_TIMEOUT_MS);
+  }
+
+  /** Like `write`, but blocks. Returns false if the write takes too long. */
+  writeNow(author: number, write: PreparedWrite): boolean {
+    return Atomics.wait(this.#send(author, write), 0, 0, WRITE_TIMEOUT_MS / 4) !== "timed-out";
+  }
+
+  /** Notes the running query as stuck, if there is one, and blocks until the author's writes are over. */
+  noteStuck(author: number): void {
+    const isOver = new Int32Array(new SharedArrayBuffer(4));
+    this.#worker?.postMessage({ type: "stuck", author, isOver });
+    const endsAt = performance.now() + WRITE_TIMEOUT_MS;
+    // The handler may be within `Atomics.wait`, which cannot be nested.
+    while (Atomics.load(isOver, 0) === 0 && performance.now() < endsAt);
+  }
+
+  #send(author: number, write: PreparedWrite): Int32Array {
+    const isOver = new Int32Array(new SharedArrayBuffer(4));
+    if (this.#worker === undefined) return isOver.fill(1);
+    this.#worker.postMessage({ type: "write", author, write, isOver });
+    return isOver;
+  }
+
+  /** Shows the thread a query. A copy is cheaper than a digest, which only a query that lasts needs. */
+  beginQuery(author: number, query: Uint8Array): void {
+    if (query.length > this.#queryBytes.length) {
+      this.#queryBytes = new Uint8Array(new SharedArrayBuffer(2 * query.length));
+      this.#worker?.postMessage({ type: "queryBytes", bytes: this.#queryBytes });
+    }
+    this.#queryBytes.set(query);
+    this.#querySlots[QUERY_SLOT.byteLength] = query.length;
+    this.#querySlots[QUERY_SLOT.author] = author;
+    this.#queryCount = (this.#queryCount % 2 ** 30) + 1;
+    Atomics.store(this.#querySlots, QUERY_SLOT.run, this.#queryCount);
+  }
+
+  /** Returns whether the thread has noted the query. */
+  endQuery(): boolean {
+    return Atomics.exchange(this.#querySlots, QUERY_SLOT.run, 0) < 0;
   }
 
   /**
@@ -121,8 +204,7 @@ export class WatchdogThread {
 
   /** Called through the inspector, by the thread. */
   check(call: number, cpuMs: number, awakeMs: number): Verdict["type"] | "again" {
-    const isDebugged = this.#inspector?.url() !== undefined;
-    if (call !== this.#slots[SLOT.call] || this.#check === undefined || isDebugged) return "wait";
+    if (call !== this.#slots[SLOT.call] || this.#check === undefined || this.isDebugged) return "wait";
     const isInterruptible = Atomics.load(this.#flags, STAGE) === INSIDE;
     // The call is just entering or leaving its evaluation.
     if (!isInterruptible && this.#interruptible !== undefined) return "wait";
@@ -145,18 +227,9 @@ export class WatchdogThread {
   }
 }
 
-/** Gives an error the stack below the call of `top`, long enough to pass through a library to the handler. */
-export function captureLongStack(error: Error, top: CallableFunction): void {
-  const { stackTraceLimit } = Error;
-  Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
-  Error.captureStackTrace(error, top);
-  Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
-}
-
 /** Whether the interruptible call is within one of Node's modules. Otherwise the nearest of them is the one that made the call. */
 function isWithinNode(): boolean {
-  const error = new Error("here");
-  captureLongStack(error, isWithinNode);
+  const error = faultAt("here", isWithinNode);
   const nearest = /[( ]node:(\w+)/.exec(String(error.stack))?.[1];
   return nearest !== undefined && nearest !== "inspector";
 }
@@ -169,11 +242,10 @@ function loadInspector(): typeof import("node:inspector") | undefined {
 }
 
 /** Copies of hawser share the thread, so a change to the methods of the class needs another number here. */
-const KEY = "hawser.watchdog.1";
+const KEY = "hawser.watchdog.2";
 const MAIN = `globalThis[Symbol.for("${KEY}")]`;
 const ENTER = { expression: `${MAIN}.enter()` };
 
-const FRAMES_MAX = 50;
 /** The loop itself may be in a callback of one of Node's modules. */
 const POSTPONEMENTS_MAX = 1_000;
 

@@ -1,5 +1,5 @@
 import type { HandlerWarning, TableUse } from "../../protocol/replicated/call-watcher.ts";
-import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
+import { faultAt, type HandlerFault } from "../../protocol/replicated/handler-fault.ts";
 import { RAISE_HEAP } from "../../protocol/replicated/limits.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { isCalledByLibrary, type PlatformObserver, QUERY_CLOCK_PROBLEM, type Wrapper } from "../../shell/platform.ts";
@@ -119,7 +119,7 @@ export class RunningCall implements TableUse, PlatformObserver {
   #checkHeap(): void {
     this.#bytesUntilHeapCheck = HEAP_CHECK_BYTES;
     this.#heap ??= new HeapGuard();
-    if (this.#heap.isExhausted())
+    if (this.#heap.isExhausted(this.rowsRead))
       this.#fail(`${this.handler.path} reads more rows than the heap can hold: ${READ_LESS}, or ${RAISE_HEAP}`);
   }
 
@@ -139,23 +139,10 @@ function throwFault(fault: HandlerFault): never {
   throw fault;
 }
 
-/** An error whose stack begins at the caller of `wrapper`, and is long enough to pass through a library to the handler. */
-function faultAt(problem: string, wrapper: Wrapper): HandlerFault {
-  const fault = new HandlerFault(problem);
-  const { stackTraceLimit } = Error;
-  Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
-  Error.captureStackTrace(fault, wrapper);
-  Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
-  // Until its stack is read, an error keeps the functions of its frames, and with them the rows that they have collected.
-  void fault.stack;
-  return fault;
-}
-
 const DIFFERS = "which gives another value on each member and after each restart";
 const POOL_WARNING = "Do so even if later calls succeed: a library may draw from a pool, which spoils the log";
 const CLOCK_ADVICE = "use context.atUnixMs, or add strict to the schema, which makes Date give that time";
 /** Each needs a stack, and a loop may read `Date` for every row. */
 const DATE_READS_MAX = 20;
-const FRAMES_MAX = 30;
 const HEAP_CHECK_BYTES = 32 * 1_024;
 const ROW_OVERHEAD_BYTES = 32;

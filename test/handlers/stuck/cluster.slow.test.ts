@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { freePort } from "../../support/child-server.ts";
 import { startLoneEtcd } from "../../support/lone-etcd.ts";
 import { describeWithEtcd } from "../../support/real-etcd.ts";
 import { eventually } from "../../support/until.ts";
@@ -8,17 +7,7 @@ import { COMMAND, type Member, QUERY, refusalIn, Stage } from "./stage.ts";
 async function startCluster(isStrict: boolean, hasOwnSnapshots: boolean): Promise<Stage> {
   const etcd = await startLoneEtcd(undefined);
   const stage = new Stage();
-  for (const member of ["a", "b", "c"]) {
-    const snapshotsAddress = `http://127.0.0.1:${await freePort()}`;
-    const own = { snapshots: stage.path(member), snapshotsAddress, snapshotsInEtcd: "false" };
-    const settings = { etcd, member, electionTimeoutMs: 3_000, ...(hasOwnSnapshots && own) };
-    await stage.addMember({ isStrict, settings });
-  }
-  const members = stage.members.map(({ settings }) => `${settings["member"]}=${settings["address"]}`).join();
-  for (const member of stage.members) {
-    member.settings["members"] = members;
-    await member.start();
-  }
+  await stage.startCluster(etcd, { isStrict, settings: { electionTimeoutMs: 3_000 } }, hasOwnSnapshots);
   return stage;
 }
 

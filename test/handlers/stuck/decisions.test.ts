@@ -1,15 +1,16 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Writable } from "node:stream";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { CallMarks } from "../../../runtime/engine/call-marks.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
+import { SkipPlan } from "../../../runtime/protocol/member/skip-plan.ts";
 import { type CallFacts, InterruptionPolicy, verdictOn } from "../../../runtime/protocol/member/stuck-calls.ts";
 import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { SkippedCalls } from "../../../runtime/protocol/replicated/skipped-calls.ts";
 import { callName, checkSkipCalls, parseCallName } from "../../../runtime/server/watchdog/call-names.ts";
-import { SkipPlan } from "../../../runtime/server/watchdog/skip-plan.ts";
 import { watchdogThread } from "../../../runtime/server/watchdog/watchdog-thread.ts";
 
 const call = { handler: "commands.Pay", index: 5, id: 9, epoch: 77 };
@@ -33,18 +34,14 @@ test.each<[Partial<CallFacts>, string]>([
   expect(verdictOn({ ...usual, ...facts }).type).toBe(type);
 });
 
-test("a busy query is left out until it is suspected, and without strict only resends are covered", () => {
+test("a busy query is left out until it is suspected", () => {
   const policy = new InterruptionPolicy();
-  const covered = (handler: string, isStrict: boolean, now: number) =>
-    Array.from({ length: 600 }).filter(() => policy.covers(handler, isStrict, now)).length;
-  expect([covered("a", true, 0), covered("b", true, 0), covered("a", true, 1_000)]).toEqual([200, 200, 0]);
-  expect(covered("b", true, 2_000)).toBe(200);
-  expect(covered("a", false, 0)).toBe(0);
-  policy.tookOver(["a"], 0);
-  expect([covered("a", false, 1), covered("b", false, 1), covered("a", false, 60_000)]).toEqual([600, 0, 0]);
-  expect(covered("a", true, 60_000)).toBe(600);
-  policy.tookOver("unknown", 60_000);
-  expect(covered("b", false, 60_001)).toBe(600);
+  const covered = (handler: string, now: number) =>
+    Array.from({ length: 600 }).filter(() => policy.covers(handler, now)).length;
+  expect([covered("a", 0), covered("b", 0), covered("a", 1_000)]).toEqual([200, 200, 0]);
+  expect(covered("b", 2_000)).toBe(200);
+  policy.suspect("a");
+  expect(covered("a", 2_000)).toBe(600);
 });
 
 test("an interruption hits only its call, even if that ends at the last moment", () => {
@@ -85,57 +82,78 @@ test("a stream still works after a loop that writes to it was interrupted", () =
 });
 
 describe("the processes of a single server", () => {
-  function newStore() {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-marks-"));
-    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-    const start = () => new SkipPlan([], directory);
-    const first = start();
+  function afterStuckCall(stuck: typeof call): SkipPlan {
+    const first = new SkipPlan([]);
     first.settle();
-    return { directory, start, first };
+    return new SkipPlan([], first.marksWith(stuck));
   }
 
   test("may mark a call in a replay only behind one that is known to be unanswered", () => {
-    const { start, first } = newStore();
     const later = { ...call, index: 6 };
-    first.markStuck(call);
-    const second = start();
+    const second = afterStuckCall(call);
     expect(skipsOf(second, 4)).toBeUndefined();
-    expect(second.markStuck({ ...call, index: 4 })).toBeUndefined();
+    expect(second.marksWith({ ...call, index: 4 })).toBeUndefined();
     expect(skipsOf(second, 5)).toEqual([call]);
-    second.markStuck(later);
 
-    const third = start();
+    const third = new SkipPlan([{ ...call }], second.marksWith(later));
     expect([skipsOf(third, 5), skipsOf(third, 6)]).toEqual([[call], [later]]);
     third.settle();
 
     // The third has served, but could store no snapshot.
-    const fourth = start();
+    const fourth = new SkipPlan([], third.marks);
     expect([skipsOf(fourth, 5), skipsOf(fourth, 6)]).toEqual([[call], [later]]);
-    expect(fourth.markStuck({ ...call, index: 7 })).toBeUndefined();
+    expect(fourth.marksWith({ ...call, index: 7 })).toBeUndefined();
   });
 
   test("drop a mark of another history", () => {
-    const { directory, start, first } = newStore();
-    first.markStuck({ ...call, epoch: 78 });
-    const second = start();
+    const second = afterStuckCall({ ...call, epoch: 78 });
     expect(skipsOf(second, 5)).toBeUndefined();
     second.settle();
-    expect(readdirSync(directory)).toEqual([]);
+    expect(second.marks).toEqual({ stuck: [], skipped: [] });
   });
 
   test("drop a mark that the log contradicts", () => {
-    const { start, first } = newStore();
-    first.markStuck(call);
-    const second = start();
+    const second = afterStuckCall(call);
     skipsOf(second, 5);
     second.diverged(5);
-    expect(skipsOf(start(), 5)).toBeUndefined();
+    expect(skipsOf(new SkipPlan([], second.marks), 5)).toBeUndefined();
+  });
+});
+
+describe("the file of marks", () => {
+  const marks = { stuck: [call], skipped: [{ ...call, handler: "é/".repeat(300) }] };
+
+  function newFile() {
+    const directory = mkdtempSync(join(tmpdir(), "hawser-marks-"));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const file = new CallMarks(directory);
+    file.store(marks);
+    return { directory, file };
+  }
+
+  test("is read back, and goes away with its last mark", () => {
+    const { directory, file } = newFile();
+    expect(file.read()).toEqual(marks);
+    file.store({ stuck: [], skipped: [] });
+    expect(readdirSync(directory)).toEqual([]);
   });
 
-  test("promise no skip if the mark cannot be written", () => {
-    const { directory, first } = newStore();
+  test("proves no stuck call once it was copied", () => {
+    const copy = newFile();
+    cpSync(newFile().directory, copy.directory, { recursive: true });
+    expect(copy.file.read()).toEqual({ ...marks, stuck: [] });
+  });
+
+  test("is refused if it is damaged", () => {
+    const { directory, file } = newFile();
+    truncateSync(join(directory, "call-marks"), 20);
+    expect(() => file.read()).toThrow(expect.objectContaining({ code: "ERR_STORE_CORRUPT" }));
+  });
+
+  test("promises no skip if it cannot be written", () => {
+    const { directory, file } = newFile();
     rmSync(directory, { recursive: true });
-    expect(first.markStuck(call)).toBeUndefined();
+    expect(file.tryToStore(marks)).toBe(false);
   });
 });
 

@@ -22,6 +22,8 @@ const behaviours = {
   growsOneArray() {
     for (const numbers = []; ; ) numbers.push(1);
   },
+  fillsOneArray: () => new Array(200_000_000).fill(0).length,
+  crashes: () => process.kill(process.pid, "SIGKILL"),
   lasts() {
     console.log("began");
     while (readFault().path !== undefined);

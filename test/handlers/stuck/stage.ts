@@ -14,7 +14,16 @@ import { built, type Untyped } from "../probe.ts";
 export interface Fault {
   readonly path: string;
   readonly isLogged: boolean;
-  readonly behaviour?: "loops" | "backtracks" | "allocates" | "growsOneArray" | "lasts" | "sleeps" | "waitsNatively";
+  readonly behaviour?:
+    | "loops"
+    | "backtracks"
+    | "allocates"
+    | "growsOneArray"
+    | "fillsOneArray"
+    | "crashes"
+    | "lasts"
+    | "sleeps"
+    | "waitsNatively";
 }
 
 export interface ChildOptions {
@@ -74,6 +83,22 @@ export class Stage {
     const member = await this.addMember({ ...options, settings: { data: this.path("data"), ...options.settings } });
     await member.start();
     return member;
+  }
+
+  async startCluster(etcd: string, options: Partial<ChildOptions> = {}, hasOwnSnapshots = false): Promise<void> {
+    for (const member of ["a", "b", "c"]) {
+      const snapshotsAddress = `http://127.0.0.1:${await freePort()}`;
+      const own = { snapshots: this.path(member), snapshotsAddress, snapshotsInEtcd: "false" };
+      await this.addMember({
+        ...options,
+        settings: { etcd, member, ...options.settings, ...(hasOwnSnapshots && own) },
+      });
+    }
+    const members = this.members.map(({ settings }) => `${settings["member"]}=${settings["address"]}`).join();
+    for (const member of this.members) {
+      member.settings["members"] = members;
+      await member.start();
+    }
   }
 
   async connect(options: object = {}): Promise<Client<Untyped>> {
@@ -150,6 +175,10 @@ export class Member {
   async stop(): Promise<void> {
     this.child.process.kill("SIGTERM");
     expect(await this.child.ended()).toMatchObject({ code: 0 });
+  }
+
+  get hasEnded(): boolean {
+    return this.child.process.exitCode !== null || this.child.process.signalCode !== null;
   }
 
   events(name: string): Untyped[] {

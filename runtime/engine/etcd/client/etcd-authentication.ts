@@ -22,6 +22,10 @@ export class EtcdAuthentication {
     this.#password = password;
   }
 
+  get lastToken(): string | undefined {
+    return this.#token || undefined;
+  }
+
   /** Returns a token. Requests one over `connection` if there is none. */
   async token(connection: EtcdConnection, timeoutMs: number): Promise<string | undefined> {
     if (this.#token !== undefined) return this.#token === "" ? undefined : this.#token;

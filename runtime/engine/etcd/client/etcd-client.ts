@@ -1,6 +1,8 @@
 import { checkServerIdentity } from "node:tls";
 import type { ChannelCredentials, VerifyOptions } from "@grpc/grpc-js";
+import { encodeFrameMessage } from "../../../../generated/grpc-frame/codec.ts";
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import type { PreparedWrite } from "../../query-notes.ts";
 import type { Transaction, TransactionResult } from "./etcd-api.ts";
 import { EtcdAuthentication } from "./etcd-authentication.ts";
 import { EtcdConnection, ipAddressOf } from "./etcd-connection.ts";
@@ -60,11 +62,13 @@ export class EtcdClient {
   readonly cluster: KnownCluster;
   readonly #connections: readonly EtcdConnection[];
   readonly #authentication: EtcdAuthentication | undefined;
+  readonly #tls: EtcdTls;
   readonly #current: { calls: number; watches: number } = { calls: 0, watches: 0 };
 
   /** Throws `InvalidArgumentError` for invalid certificates. */
   constructor({ endpoints, tls, user }: EtcdClientOptions, observer?: ClusterObserver) {
     this.cluster = new KnownCluster(endpoints, observer);
+    this.#tls = tls;
     this.#connections = endpoints.map(
       (endpoint) => new EtcdConnection(endpoint, credentialsFor(endpoint, tls), this.cluster),
     );
@@ -98,6 +102,17 @@ export class EtcdClient {
   async transact(transaction: Transaction, timeoutMs: number): Promise<TransactionResult> {
     const response = await this.#call(this.#connectionFor("calls"), methods.txn, txnRequestOf(transaction), timeoutMs);
     return transactionResultOf(transaction, response);
+  }
+
+  /** The request of `transact`, for a thread that has no gRPC library. */
+  prepare(transaction: Transaction): PreparedWrite {
+    const { endpoint } = this.#connectionFor("calls");
+    const token = this.#authentication?.lastToken;
+    const headers = { ...GRPC_HEADERS, ":path": methods.txn.path, ...(token && { token }) };
+    const message = methods.txn.serialize(txnRequestOf(transaction));
+    const bytes = new Uint8Array(encodeFrameMessage({ type: "Uncompressed", message }));
+    const { ca, cert, key } = this.#tls;
+    return { type: "http2", endpoint, tls: { ca, cert, key }, headers, bytes };
   }
 
   /** Makes etcd delete the history of keys before `revision`. */
@@ -221,6 +236,8 @@ function pem(name: string, value: string | Uint8Array | undefined): Buffer | nul
   if (bytes.includes("-----BEGIN ")) return bytes;
   throw new InvalidArgumentError(`tls.${name} is not in PEM: give the contents of the file, not its name`);
 }
+
+const GRPC_HEADERS = { ":method": "POST", "content-type": "application/grpc", te: "trailers", hasleader: "true" };
 
 /**
  * Time limit for the token of a watch. This is longer than for a call, because a watch has no time limit of its own.

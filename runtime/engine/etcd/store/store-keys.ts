@@ -14,6 +14,7 @@
  * - `leader`: the current leader. Only claims and resignations write it, so its revision is the term.
  * - `log/<index>`: the entries.
  * - `member/<member>`: the note of a member for the others.
+ * - `query/<member>`: the queries that may have stopped a member.
  * - `snapshot`: identifies the chunks that form the current snapshot, or says that the members have the snapshots.
  * - `snapshots/<member>`: the snapshot on a member's disk.
  * - `snapshots/<member>/displaced`: a lost snapshot of that member that is newer than the one on its disk.
@@ -44,6 +45,7 @@ export class StoreKeys {
   readonly #cluster: string;
   readonly #copy: string;
   readonly #note: string;
+  readonly #queryNote: string;
 
   constructor(prefix: string) {
     this.head = `${prefix}head`;
@@ -61,6 +63,7 @@ export class StoreKeys {
     this.#cluster = `${prefix}cluster/`;
     this.#copy = `${prefix}snapshots/`;
     this.#note = `${prefix}member/`;
+    this.#queryNote = `${prefix}query/`;
     this.watchedFrom = this.heartbeat;
     this.watchedEnd = `${prefix}log0`;
     this.first = this.#chunk;
@@ -104,14 +107,22 @@ export class StoreKeys {
     return `${this.#note}${encodeURIComponent(memberId.toWellFormed())}`;
   }
 
-  /** The member to which a key of `notes` belongs. */
+  /** The member to which a key of `notes` or `queryNotes` belongs. */
   authorOf(key: string): string {
-    return decodeURIComponent(key.slice(this.#note.length));
+    return decodeURIComponent(key.slice(key.lastIndexOf("/") + 1));
   }
 
   /** The range of all members' notes. */
   get notes(): { readonly key: string; readonly rangeEnd: string } {
     return { key: this.#note, rangeEnd: `${this.#note.slice(0, -1)}0` };
+  }
+
+  queryNote(memberId: string): string {
+    return `${this.#queryNote}${encodeURIComponent(memberId.toWellFormed())}`;
+  }
+
+  get queryNotes(): { readonly key: string; readonly rangeEnd: string } {
+    return { key: this.#queryNote, rangeEnd: `${this.#queryNote.slice(0, -1)}0` };
   }
 
   /** The key of the record about a member's own snapshot. */

@@ -272,6 +272,18 @@ export class StoreTransactions {
     return { compare, success: [{ type: "range", ...this.keys.notes }], failure: [] };
   }
 
+  /** Replaces or deletes a member's note about queries. */
+  postQueryNote(storeId: string, memberId: string, value: Uint8Array | undefined): Transaction {
+    const key = this.keys.queryNote(memberId);
+    const write: Operation = value === undefined ? { type: "delete", key } : { type: "put", key, value };
+    return { compare: [this.#isStore(storeId)], success: [write], failure: [] };
+  }
+
+  /** `pageOf` reads the answer. */
+  readQueryNotes(storeId: string): Transaction {
+    return { compare: [this.#isStore(storeId)], success: [{ type: "range", ...this.keys.queryNotes }], failure: [] };
+  }
+
   /** Reads the keys that name the store's cluster of etcd; `pageOf` reads the answer. */
   readHome(): Transaction {
     return { compare: [], success: [{ type: "range", ...this.keys.clusters }], failure: [] };

@@ -1,0 +1,66 @@
+import { decodeLogMessage } from "../../../generated/log/codec.ts";
+import type { CallPosition, StuckCalls } from "../../../generated/log/messages.ts";
+import { encodeEntry } from "../replicated/entry-format.ts";
+import type { Notes } from "./member-notes.ts";
+
+export type Marks = Pick<StuckCalls, "stuck" | "skipped">;
+
+/**
+ * Knows which calls this process skips: those that the operator names, those that the last process of a single server was
+ * stuck in, and those that other members have skipped. It adds them to their entries, so the replicated state and the archive
+ * need nothing but the entry.
+ */
+export class SkipPlan {
+  /** The marks that a single server must store for its next process. */
+  marks: Marks;
+  readonly #wanted: CallPosition[];
+  /** The calls that were added to their entries. */
+  readonly #applied: CallPosition[] = [];
+  /** Whether nobody can have got an answer from the entry that is being applied. Only a single server knows that. */
+  #isUnanswered = false;
+
+  constructor(given: readonly CallPosition[], marks: Marks = { stuck: [], skipped: [] }) {
+    this.marks = marks;
+    this.#wanted = [...given, ...marks.stuck, ...marks.skipped];
+  }
+
+  learn(notes: Notes): void {
+    for (const note of notes.values()) this.#wanted.push(...(note.skips ?? []));
+  }
+
+  /** Returns the entry with the calls that it must skip. `index`: its index as the replicated state counts. */
+  amend<Entry extends { readonly payload: Uint8Array }>(entry: Entry, index: number): Entry {
+    if (this.#wanted.length === 0 || !this.#wanted.some((call) => call.index === index)) return entry;
+    const { message } = decodeLogMessage(entry.payload);
+    // After a restore, another entry can have the same index.
+    const calls = this.#wanted.filter((call) => call.index === index && call.epoch === message.epoch);
+    if (calls.length === 0) return entry;
+    this.#applied.push(...distinct(calls));
+    this.#isUnanswered ||= this.marks.stuck.some((call) => calls.includes(call));
+    const skips = distinct([...(message.skips ?? []), ...calls]);
+    return { ...entry, payload: encodeEntry({ ...message, skips }, 4) };
+  }
+
+  /** Call this when a single server has replayed its log, and before it answers. The skips are final from then on. */
+  settle(): void {
+    this.marks = { stuck: [], skipped: [...this.#applied] };
+    this.#isUnanswered = true;
+  }
+
+  /** The log shows that clients got other outcomes from this entry, so a mark must not skip its calls again. */
+  diverged(index: number): void {
+    this.marks = { ...this.marks, stuck: this.marks.stuck.filter((call) => call.index !== index) };
+  }
+
+  /** The marks that make the next process skip a running call too; `undefined` if that is not safe. */
+  marksWith(call: CallPosition): Marks | undefined {
+    return this.#isUnanswered ? { ...this.marks, stuck: [...this.marks.stuck, call] } : undefined;
+  }
+}
+
+/** The calls must belong to one entry. */
+function distinct(calls: readonly CallPosition[]): readonly CallPosition[] {
+  return calls.filter(
+    (call, position) => calls.findIndex(({ id, handler }) => id === call.id && handler === call.handler) === position,
+  );
+}
