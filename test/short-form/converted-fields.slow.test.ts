@@ -1,3 +1,4 @@
+import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
 import { Project, type Untyped } from "./project.ts";
 
@@ -14,6 +15,7 @@ jobs: { Send: { args: { row: Thing } } }
 ${more.trim()}`;
 }
 
+const HANDLERS = { commands: { Put() {} }, queries: { Get() {} }, jobs: { Send: {} } };
 const TYPES = { command: "Put", result: "PutResult", queryResult: "GetResult", work: "Send", row: "ThingsRow" };
 
 /** Releases each state. Frames are written and read by the generated code of their own release. */
@@ -26,8 +28,7 @@ async function history(states: readonly string[], conversions: object = {}) {
     notes = await project.release();
     builds.push(await project.build());
   }
-  const handlers = { conversions, commands: { Put() {} }, queries: { Get() {} }, jobs: { Send: {} } };
-  const { codecs, tables } = builds.at(-1).service(handlers).definition;
+  const { codecs, tables } = builds.at(-1).service({ ...HANDLERS, conversions }).definition;
   const plain = (release: number, family: string) => builds[release - 1].api.definition.codecs[family];
   const message = (family: keyof typeof TYPES, fields: object) => ({
     type: family === "row" ? tables[0].message : TYPES[family],
@@ -182,4 +183,25 @@ test.each([
     exitCode: 1,
     printed: expect.stringContaining(problem),
   });
+});
+
+test("a store can skip from a conversion to a migration, but not the other way round", async () => {
+  const half = { up: (value: number) => Math.floor(value / 2), down: (value: number) => value * 2 };
+  const upgraded = async (states: readonly string[]) => {
+    const project = new Project("");
+    for (const state of ["a: int", ...states]) {
+      project.rewrite(schemaWith(state));
+      await project.release();
+    }
+    const { service } = await project.build();
+    const migrations = { more: (row: Untyped) => ({ ...row, b: row.b + 1 }) };
+    const make = () => service({ ...HANDLERS, conversions: { half }, migrations });
+    return (a: number): Promise<Untyped> => testService(make, { version: 1, rows: { things: [{ id: 1, a }] } });
+  };
+  const field = "b: { type: int, from: a, via: half }";
+  const more = "|| migrations: { more: things }";
+  const startWith = await upgraded([field, field + more]);
+  expect((await startWith(4)).tables.things.get(1)).toEqual({ id: 1, b: 3 });
+  await expect(startWith(5)).rejects.toThrow("conversions.half rounds it");
+  await expect((await upgraded([`a: int ${more}`, field + more]))(4)).rejects.toThrow("deploy release 2 first");
 });

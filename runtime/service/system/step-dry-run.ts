@@ -9,7 +9,7 @@ import { Findings, lineOfFault } from "../findings.ts";
 import type { TreeKey } from "../keys.ts";
 import { findStranded } from "../row-dry-run.ts";
 import { ACCEPT_LOSS, fitOf, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
-import type { RowText } from "../row-text.ts";
+import { bytesOf, type RowText } from "../row-text.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
 import type { StoredTable } from "../stored-table.ts";
 import { Transactions } from "../transactions.ts";
@@ -241,6 +241,7 @@ export class StepDryRun {
       if (field) throw new Error(`it writes ${rowName(table, given)}, whose ${field} would be lost; ${ACCEPT_LOSS}`);
     };
     try {
+      this.#checkRounding(migrationStep, key);
       const context =
         this.#usedByHandler.size === 0 ? own : watched(own, (name) => this.#checkOrder(migrationStep, name));
       runStep(this.#tried, migrationStep, key, context, check);
@@ -249,6 +250,16 @@ export class StepDryRun {
       if ((error as Error).cause instanceof HandlerFault) throw error;
       this.#findings.add(migrationStep.name, () => (error as Error).message);
     }
+  }
+
+  /** A step may get a row through the conversion of a skipped release. Afterwards the old values are gone. */
+  #checkRounding({ table: { name } }: StepDefinition, key: TreeKey): void {
+    const { codec, acceptsLoss } = this.#target;
+    if (acceptsLoss || codec.rounding === undefined) return;
+    const table = this.#tried.database.table(name);
+    const text = table.rows.tree.get(key);
+    const rounding = text && codec.rounding(bytesOf(text));
+    if (text && rounding) throw new Error(`${rowName(table, table.decode(text))} would lose a value: ${rounding}`);
   }
 
   #checkFit(table: StoredTable, key: TreeKey): void {
