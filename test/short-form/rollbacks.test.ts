@@ -47,6 +47,22 @@ test.each(["old", "new"])(
   },
 );
 
+test("a job waits for a newer worker if each older result has a removed value", async () => {
+  const schema = tracker.replace("status: Status } }", "status: Status }, returns: { ok: boolean, points: u8 } }");
+  const { deployment, first, deploy, connect, next } = await deployed(schema);
+  const second = await next(", points: u8 }", " }");
+  const Remind = ({ id }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Mail", id, status: "Open" });
+  await deploy(second, { commands: { ...handlers.commands, Remind } });
+  const runs: string[] = [];
+  const old = await connect(first, { jobs: { Mail: () => ({ ok: true, points: runs.push("old") }) } });
+  await old.remind({ id: 1 });
+  await expect
+    .poll(() => deployment.reports)
+    .toContainEqual(expect.objectContaining({ type: "workUnreadable", versions: [2] }));
+  await connect(second, { jobs: { Mail: () => ({ ok: runs.push("new") > 0 }) } });
+  await expect.poll(() => runs).toEqual(["new"]);
+});
+
 test("a rollback is refused while a timer's key has a new enum value", async () => {
   const { deployment, deploy, connect, next } = await deployed(tracker.replace("reminder: id", "reminder: Status"));
   const second = await next("Doing, Closed]", "Doing, Closed, Blocked: { fallback: Open }]");

@@ -1,4 +1,5 @@
 /** Finds the older versions of a service to which a message must not be lowered, and those that a client cannot read. */
+
 import { jsonShapes, type Shape } from "../../../json/json-shapes.ts";
 import { recordsOf } from "../../../json/records.ts";
 import { namesIn, shapesIn } from "../../../json/shape-search.ts";
@@ -6,7 +7,8 @@ import type { Model } from "../../../model/model.ts";
 import { callsOf, familyNamed } from "../../../model/service-model.ts";
 import { propertiesOf } from "../../../plan/fields.ts";
 import type { SchemaDocument } from "../../../schema/document.ts";
-import { sitesOf } from "./conversion-sites.ts";
+import { formIn } from "../../../schema/earlier-forms.ts";
+import { type RemovalSite, sitesOf } from "./conversion-sites.ts";
 
 /** A sender of the version `end` or later cannot use the versions from `since` up to `end`. */
 type Gap = readonly [since: number, end: number];
@@ -29,6 +31,7 @@ export class VersionGaps {
   readonly #model: Model;
   readonly #isShortForm: boolean;
   readonly #shapes: Readonly<Record<string, Shape>>;
+  readonly #removed: readonly RemovalSite[];
   readonly #changes: readonly Change[];
   /** The record, name and release of each field that a conversion reads or computes. */
   readonly #convertedFields: ReadonlySet<string>;
@@ -36,6 +39,7 @@ export class VersionGaps {
   constructor(model: Model, document: SchemaDocument | undefined) {
     const { converted, removed } = sitesOf(model, document);
     this.#model = model;
+    this.#removed = removed;
     this.#isShortForm = document?.shortForm !== undefined;
     this.#shapes = jsonShapes(model);
     this.#convertedFields = new Set(
@@ -91,6 +95,17 @@ export class VersionGaps {
   usableSince(family: string): ByMessage<number> {
     const changes = this.#byMessage(family, (type) => this.#changesIn([type]).map(({ since }) => since));
     return Object.fromEntries(Object.entries(changes).map(([message, all]) => [message, Math.max(...all)]));
+  }
+
+  /** The versions in which each of these messages requires a field that is removed without `dropped`. */
+  versionsWithLostValues(types: readonly string[]): readonly number[] {
+    const losesValue = (type: string, version: number) =>
+      this.#removed.some(({ record, field, since: removed }) => {
+        const isSent = (field.since ?? 1) <= version && version < removed && !formIn(field, version).type.endsWith("?");
+        return record.typeName === type && field.dropped === undefined && isSent;
+      });
+    const versions = this.#model.versions.map(({ number }) => number);
+    return versions.filter((version) => types.length > 0 && types.every((type) => losesValue(type, version)));
   }
 
   #fieldsWithoutFallback(): readonly Change[] {

@@ -21,7 +21,11 @@ type Transcodable = Pick<Job, "workId" | "capability" | "payload">;
 interface Schema {
   readonly definition: {
     readonly versions: readonly number[];
-    readonly flows: readonly { readonly ask: string; readonly answersSince?: number }[];
+    readonly flows: readonly {
+      readonly ask: string;
+      readonly answersSince?: number;
+      readonly unanswerableIn?: readonly number[];
+    }[];
     readonly codecs: {
       readonly workResult?: {
         decode(frame: Uint8Array): { readonly version: number; readonly message: { readonly type: string } };
@@ -121,9 +125,9 @@ export class JobTranscoder {
     return this.#namedBy(sessionId) !== undefined;
   }
 
-  /** The versions up to the active one that can represent a job without loss. */
-  versionsOf({ payload }: Transcodable): readonly number[] {
-    return this.#activeVersions.filter((version) => this.#canRepresent(payload, version));
+  /** The versions up to the active one that can represent a job and its result without loss. */
+  versionsOf({ payload, capability }: Transcodable): readonly number[] {
+    return this.#answerable(capability, this.#activeVersions).filter((version) => this.#canRepresent(payload, version));
   }
 
   /**
@@ -256,13 +260,19 @@ export class JobTranscoder {
   }
 
   #first(attempt: Transcodable, versions: readonly number[]): TranscodedJob | undefined {
-    for (const version of versions) {
+    for (const version of this.#answerable(attempt.capability, versions)) {
       if (this.#tried.get(attempt.payload)?.[version] === false) continue;
       const payload = this.#schema?.transcoded("work", attempt.payload, version);
       if (payload !== undefined) return { payload, version };
     }
     // No worker would ever get a job that the service itself cannot read, so its attempts must count.
-    return this.versionsOf(attempt).length === 0 ? { payload: attempt.payload, version: undefined } : undefined;
+    const isReadable = this.#activeVersions.some((version) => this.#canRepresent(attempt.payload, version));
+    return isReadable ? undefined : { payload: attempt.payload, version: undefined };
+  }
+
+  #answerable(capability: string, versions: readonly number[]): readonly number[] {
+    const { unanswerableIn } = this.#schema?.definition.flows.find(({ ask }) => ask === capability) ?? {};
+    return unanswerableIn === undefined ? versions : versions.filter((version) => !unanswerableIn.includes(version));
   }
 }
 
