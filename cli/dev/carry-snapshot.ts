@@ -1,4 +1,5 @@
 import { type SnapshotRecord, systemRowIn } from "../../runtime/engine/inspection/index.ts";
+import { JobNames } from "../../runtime/protocol/shared/job-names.ts";
 import { checkRowLength, Database } from "../../runtime/service/database.ts";
 import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { rowName } from "../../runtime/service/row-fit.ts";
@@ -50,6 +51,7 @@ class Carry {
   readonly #old: Database;
   readonly #oldMessages: ServiceMessages;
   readonly #new: Database;
+  readonly #jobNames: JobNames;
   readonly #schemaVersion: number;
   readonly #frames: FrameCarrier;
   readonly #changes = new Tally();
@@ -66,6 +68,7 @@ class Carry {
     this.#old = old;
     this.#oldMessages = new ServiceMessages(old.definition);
     this.#new = new Database(to);
+    this.#jobNames = new JobNames(to.flows);
     this.#schemaVersion = schemaVersion;
     this.#frames = new FrameCarrier(old.definition, to, (text) => this.#changes.add(text));
     const commands = changedMessages(old.definition, to).filter(({ family }) => family === "command");
@@ -120,7 +123,9 @@ class Carry {
 
   #work(record: SnapshotRecord & { readonly type: "Work" }): readonly SnapshotRecord[] {
     const job = this.#job(record.workId, record.payload);
-    return job === undefined ? [] : [{ ...record, capability: job.name, payload: job.frame }];
+    return job === undefined
+      ? []
+      : [{ ...record, capability: this.#jobNames.capability(job.name), payload: job.frame }];
   }
 
   #job(workId: number, frame: Uint8Array): { readonly name: string; readonly frame: Uint8Array } | undefined {

@@ -297,6 +297,7 @@ function formText(form: Member["definition"]): string {
 const RENAMED: Readonly<Record<string, string>> = {
   table: "It keeps its rows.",
   timer: "Its waiting timers stay.",
+  job: "Its jobs stay, and old workers keep the old name, also over HTTP.",
   type: "Only the generated types change.",
   field: "Stored values stay, and old clients keep the old name, also in JSON.",
   command: "Old clients keep the old name, also over HTTP.",
@@ -308,5 +309,5 @@ const REMOVED = {
   timer: "Its waiting timers are DROPPED when they are due, unless you keep its handler.",
   command: "Calls of old clients FAIL, unless you keep its handler.",
   query: "Calls of old clients FAIL, unless you keep its handler.",
-  job: "Its waiting jobs need a worker of an older release. They FAIL unless you keep its handler.",
+  job: "The upgrade FAILS while such jobs are unfinished, unless you keep its handler and any access rule. They also need a worker.",
 } as const;

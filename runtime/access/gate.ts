@@ -12,6 +12,8 @@ export interface GateParts {
   /** The service's rules, if its schema has `caller`. */
   readonly guard: Guard | undefined;
   readonly jobTypes: readonly string[];
+  /** Whether nobody gets jobs of this type. An old worker may then announce it beside its other types. */
+  readonly withholds?: (capability: string) => boolean;
   /** The server's option of this name. */
   readonly claims: ((client: ClientIdentity) => unknown) | undefined;
   /** The server's option of this name. */
@@ -214,7 +216,8 @@ export class Gate {
 
   #byRules({ caller }: IdentifiedClient, capabilities: readonly string[], reader?: RuleReader): Denial | undefined {
     try {
-      const reason = this.#parts.guard?.refusal(parseCallerContext(caller), capabilities, reader);
+      const served = capabilities.filter((name) => !this.#parts.withholds?.(name));
+      const reason = this.#parts.guard?.refusal(parseCallerContext(caller), served, reader);
       return reason === undefined ? undefined : { type: "forbidden", reason };
     } catch (error) {
       return { type: "undecided", error, isOfRule: true };

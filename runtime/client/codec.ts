@@ -30,6 +30,8 @@ export interface ClientCodec {
   readonly work?:
     | (PayloadDecoder<unknown> & {
         readonly versions?: readonly number[] | undefined;
+        /** The first name of each renamed job type. Workers announce that name, which servers of all releases know. */
+        readonly storedAs?: Readonly<Record<string, string>> | undefined;
         /**
          * Transcodes a result to the version of its job, if that is older. `readBack` is `frame` converted back to the
          * result's version, so it differs from the result if fields were dropped. Throws if the job's version cannot

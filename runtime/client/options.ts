@@ -213,7 +213,8 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
     throw wrongOption("onOutdated", `is ${describe(onOutdated)}, it must be a function`);
   const codec = checkCodec(options.codec);
   const workVersions = workMax === undefined ? undefined : codec.work?.versions;
-  const announced = { ...Object.fromEntries([...handlers.keys()].map((name) => [name, 1])), ...options.capabilities };
+  const jobTypes = [...handlers.keys()].map((name) => [codec.work?.storedAs?.[name] ?? name, 1]);
+  const announced = { ...Object.fromEntries(jobTypes), ...options.capabilities };
   return {
     members: members(options.members, transport),
     capabilities: capabilities(announced, { protocolVersionMax, sessionTimeoutMs, workMax, workVersions }),

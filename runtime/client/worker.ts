@@ -1,6 +1,7 @@
 import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
 import type { ClientEvent } from "../protocol/client/client-events.ts";
 import { checkedExtensionMs, EXTEND, type Extensible, extensionOf } from "../protocol/client/extension-calls.ts";
+import { jobTypeIn } from "../protocol/client/schema-fit.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { keysOf } from "../protocol/shared/job-notices.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
@@ -244,8 +245,9 @@ export class Worker {
     const { work, workResult } = this.#codec;
     let isDecoded = false;
     try {
-      const handler = this.#handlers.get(capability);
-      if (handler === undefined) throw new Error(`the worker has no handler for ${capability}`);
+      const jobType = jobTypeIn(work, capability);
+      const handler = this.#handlers.get(jobType);
+      if (handler === undefined) throw new Error(`the worker has no handler for ${jobType}`);
       const bytes = copyOut(payload);
       const given: WorkAttempt & Extensible = {
         workId,
@@ -263,7 +265,7 @@ export class Worker {
       isDecoded = work !== undefined;
       const result = await handler(job, given);
       const isEmpty = workResult === undefined && result === undefined;
-      return { type: "Done", result: isEmpty ? new Uint8Array(0) : encodedResult(this.#codec, capability, result) };
+      return { type: "Done", result: isEmpty ? new Uint8Array(0) : encodedResult(this.#codec, jobType, result) };
     } catch (error) {
       const lacksVersion =
         !isDecoded && (error as { readonly code?: unknown } | undefined)?.code === "ERR_WIRE_UNSUPPORTED_VERSION";

@@ -1,4 +1,5 @@
 import { RecentMap } from "../protocol/collections/recent-map.ts";
+import { capabilityOf } from "../protocol/shared/job-names.ts";
 import { type FlowDefinition, namesOf } from "../service/definition.ts";
 import { shortened } from "../wire/json/parse-json.ts";
 import type { ActiveVersion } from "./active-version.ts";
@@ -82,10 +83,10 @@ export class Batches {
     });
   }
 
-  begin({ ask }: FlowDefinition, batch: Batch): Promise<Reply> {
+  begin(flow: FlowDefinition, batch: Batch): Promise<Reply> {
     const { reservation, workIds } = beginningOf(batch.body);
-    const begin = this.#parts.work.beginningIn(ask, reservation);
-    const route = `/work/${ask}`;
+    const begin = this.#parts.work.beginningIn(capabilityOf(flow), reservation);
+    const route = `/work/${flow.ask}`;
     return this.#answer(batch, workIds, (json) => ({ route, answer: () => begin(workIdOf(json)) }));
   }
 

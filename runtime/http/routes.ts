@@ -46,7 +46,8 @@ export class Routes {
       // The name of a message begins with a capital, so no message's route collides with this path.
       if (flow.kind === "command" && hasBatches) this.#fixed.set("/commands/batch", { type: "batch" });
       if (flow.kind === "work")
-        for (const type of BATCH_VERBS) this.#fixed.set(`/work/${flow.ask}/${type}`, { type, flow });
+        for (const name of namesOf(flow))
+          for (const type of BATCH_VERBS) this.#fixed.set(`/work/${name}/${type}`, { type, flow });
     }
   }
 

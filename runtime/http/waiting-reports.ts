@@ -1,3 +1,4 @@
+import { capabilityOf } from "../protocol/shared/job-names.ts";
 import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import { itemsOf, reportItemOf } from "./batch-bodies.ts";
 import type { ClusterLink } from "./cluster-link.ts";
@@ -33,7 +34,7 @@ export class WaitingReports {
       this.#extended.clear();
       this.#periodBeganAt = now;
     }
-    await Promise.allSettled(attempts.map((attempt) => this.#extend(attempt, route.flow.ask)));
+    await Promise.allSettled(attempts.map((attempt) => this.#extend(attempt, capabilityOf(route.flow))));
   }
 
   async #extend(attempt: Attempt, kind: string): Promise<void> {

@@ -5,6 +5,7 @@ import type { TakenJob } from "../client/gateway.ts";
 import { attemptOver } from "../protocol/client/extension-calls.ts";
 import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { isRequestError } from "../protocol/shared/errors.ts";
+import { capabilityOf } from "../protocol/shared/job-names.ts";
 import type { FlowDefinition, ServiceDefinition } from "../service/definition.ts";
 import { ServiceMessages } from "../service/service-messages.ts";
 import { Alarm } from "../shell/alarm.ts";
@@ -181,7 +182,7 @@ export class WorkerRoutes {
   ): Promise<Reply> {
     const { kinds, receipts, version, allowances } = this.#parts;
     if (report.receipt !== undefined) await receipts.check(report.receipt);
-    await kinds.check(attempt.workId, flow.ask);
+    await kinds.check(attempt.workId, capabilityOf(flow));
     if ("problem" in report) {
       const cause = this.#named.get(attempt.workId) === attempt.attempt ? "Handler" : undefined;
       return this.#finish(flow, attempt, { type: "Failed", problem: report.problem, cause }, caller);
@@ -211,13 +212,13 @@ export class WorkerRoutes {
   }
 
   async extend(
-    { ask }: FlowDefinition,
+    flow: FlowDefinition,
     attempt: Attempt,
     { target }: Incoming,
     { caller, signal }: Caller,
   ): Promise<Reply> {
     const { kinds, link } = this.#parts;
-    await kinds.check(attempt.workId, ask);
+    await kinds.check(attempt.workId, capabilityOf(flow));
     const timeoutMs = timeoutOfExtension(target);
     const gateway = await link.gateway();
     const leftMs = await gateway.extendWork(attempt, timeoutMs, { caller, timeoutMs: link.timeoutMs, signal });
@@ -273,7 +274,7 @@ export class WorkerRoutes {
   }
 
   async #finish(
-    { ask }: FlowDefinition,
+    flow: FlowDefinition,
     attempt: Attempt,
     outcome: WorkOutcome,
     { caller, signal }: Caller,
@@ -282,7 +283,7 @@ export class WorkerRoutes {
     const gateway = link.connected ?? (await link.gateway());
     if (!(await gateway.finishWork(attempt, outcome, { caller, timeoutMs: link.timeoutMs, signal })))
       throw attemptOver();
-    this.#queues.get(ask)?.reservations.reported(attempt);
+    this.#queues.get(capabilityOf(flow))?.reservations.reported(attempt);
     return NO_CONTENT;
   }
 

@@ -2,6 +2,7 @@ import type { ServerEvent, StateMachine } from "../protocol/index.ts";
 import { guardOf } from "../protocol/replicated/migrator.ts";
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 import { type Admission, allowancesOf, defaultAllowances, type Rates, ratesProblem } from "../protocol/server/rates.ts";
+import { capabilityOf } from "../protocol/shared/job-names.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { warn } from "../shell/call-safely.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
@@ -97,5 +98,5 @@ export function askHook(
 /** The job types in the schema of a state machine that `service()` has made. */
 export function jobTypes(stateMachine: object): readonly string[] {
   const flows: unknown = Reflect.get(stateMachine, "definition")?.flows;
-  return Array.isArray(flows) ? flows.filter((flow) => flow?.kind === "work").map(({ ask }) => ask) : [];
+  return Array.isArray(flows) ? flows.filter((flow) => flow?.kind === "work").map(capabilityOf) : [];
 }

@@ -172,8 +172,9 @@ export class ServiceActions implements Actions {
       return payload;
     };
     const given = options === undefined ? usual : overridden(usual, options);
-    const workId = jobsOf(context).add(job.type, payloadOf, given);
-    if (workId === undefined) throw tooManyJobs(context, limit, job.type);
+    const capability = code.jobNames.capability(job.type);
+    const workId = jobsOf(context).add(capability, payloadOf, given);
+    if (workId === undefined) throw tooManyJobs(context, limit, capability);
     return workId;
   }
 

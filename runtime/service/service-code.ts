@@ -1,4 +1,5 @@
 import type { WorkOptions } from "../protocol/replicated/state-machine.ts";
+import type { JobNames } from "../protocol/shared/job-names.ts";
 import type { HandlerTable } from "./calls/handler-table.ts";
 import type { ServiceDefinition, ServiceTypes } from "./definition.ts";
 import type {
@@ -37,6 +38,7 @@ export interface ServiceCode {
   /** The newest version of the service. */
   readonly version: number;
   readonly messages: ServiceMessages;
+  readonly jobNames: JobNames;
   /** The handlers as they were given. Read their options here, and call them through `functions`. */
   readonly handlers: AnyHandlers;
   readonly functions: HandlerTable;

@@ -6,11 +6,15 @@ import type { Transactions } from "./transactions.ts";
 /** Gives format 3 of the log the information that it needs about a service's jobs. */
 export class ServiceJobs implements JobPort {
   readonly optionOfFormat3: string | undefined;
+  readonly names: JobPort["names"];
+  readonly unhandled: JobPort["unhandled"];
   /** A restore replaces `calls`. */
   readonly #current: { readonly calls: Transactions };
 
   constructor(present: { readonly calls: Transactions }) {
     this.#current = present;
+    this.names = present.calls.code.jobNames;
+    this.unhandled = present.calls.code.definition.unhandledJobs;
     this.optionOfFormat3 = Object.entries(present.calls.code.handlers.work ?? {}).flatMap(([capability, handler]) =>
       OPTIONS_OF_FORMAT_3.filter((name) => (ownOption(handler, name) ?? false) !== false).map(
         (name) => `work.${capability}.${name}`,
@@ -40,13 +44,14 @@ export class ServiceJobs implements JobPort {
   }
 
   schedulingOf(capability: string): JobScheduling {
-    const { handlers, functions, messages } = this.#current.calls.code;
-    const handler = Object.hasOwn(handlers.work ?? {}, capability) ? handlers.work?.[capability] : undefined;
+    const { handlers, functions, messages, jobNames } = this.#current.calls.code;
+    const type = jobNames.current(capability);
+    const handler = Object.hasOwn(handlers.work ?? {}, type) ? handlers.work?.[type] : undefined;
     const priority = ownOption(handler, "priority");
     const priorityOf = (payload: Uint8Array) => {
       // Decoders return views, and the function must not change the stored job.
       const job = messages.codec("work").decode(payload.slice()).message;
-      return this.#current.calls.runner.call(functions.priority.get(capability), undefined, [job]) as number;
+      return this.#current.calls.runner.call(functions.priority.get(type), undefined, [job]) as number;
     };
     return {
       priority: typeof priority === "function" ? priorityOf : priority,

@@ -143,7 +143,7 @@ export class ServiceMigrator implements Migrator {
           ...ofPasses,
           ...ofRows,
           ...left,
-          ...storedMessageProblems(code, kept, own, { context, rollback, acceptsLoss }),
+          ...storedMessageProblems(code, kept, own, { context, rollback, acceptsLoss, isUpgrade: to > from }),
         ];
       },
     };

@@ -37,17 +37,19 @@ export interface StoredMessagesDryRun {
   readonly rollback: Rollback | undefined;
   /** Whether the operator accepts that a conversion rounds a value. */
   readonly acceptsLoss?: boolean;
+  readonly isUpgrade?: boolean;
 }
 
 /**
  * Lists the stored jobs, timers and idempotency keys that would be lost because the code that runs next cannot read them.
  */
 export function storedMessageProblems(
-  { definition, messages, handlers }: ServiceCode,
+  code: ServiceCode,
   kept: StoredMessages,
   { system, storedCatalog }: StoredByService,
   dryRun?: StoredMessagesDryRun,
 ): readonly string[] {
+  const { definition, messages, handlers, jobNames } = code;
   const findings = new Findings();
   const checksRounding = dryRun !== undefined && dryRun.rollback === undefined && !dryRun.acceptsLoss;
   const check = (family: JobFamily, workId: WorkId, frame: Uint8Array, capability?: string, isReported = false) => {
@@ -62,7 +64,8 @@ export function storedMessageProblems(
     const subject = `${PARTS[family]}job ${workId}${name ? ` of the type ${name}` : ""}`;
     findings.add(`${family} ${name}`, () => `${subject} ${problem}`);
   };
-  for (const { workId, capability, payload } of kept.work()) check("work", workId, payload, capability);
+  for (const { workId, capability, payload } of kept.work())
+    check("work", workId, payload, jobNames.current(capability));
   for (const { workId, piece } of system?.queued.all() ?? []) check("work", workId, piece);
   // An operator can only act on the combined job.
   for (const { line, workId, piece } of system?.jobParts.all() ?? [])
@@ -89,7 +92,35 @@ export function storedMessageProblems(
     if (problem === undefined || (!waitingNames.has(name) && dryRun?.context.timers.cancel(name) === false)) continue;
     findings.add(`timer ${kind}`, () => `the timer ${name} ${problem}`);
   }
-  return [...findings.texts, ...keyProblems(definition, messages, kept, dryRun?.rollback)];
+  const stranded = dryRun?.isUpgrade ? strandedJobs(code, kept, system, dryRun.context) : [];
+  return [...findings.texts, ...stranded, ...keyProblems(definition, messages, kept, dryRun?.rollback)];
+}
+
+/**
+ * Lists the unfinished jobs of removed types that have no handler. They stop only an upgrade: a store whose active release
+ * has stranded them must start, so that an operator can cancel them.
+ */
+function strandedJobs(
+  { definition: { unhandledJobs }, messages, jobNames }: ServiceCode,
+  kept: StoredMessages,
+  system: SystemTables | undefined,
+  context: ApplyContext,
+): readonly string[] {
+  if (!unhandledJobs?.size) return [];
+  const findings = new Findings();
+  const add = (workId: WorkId, capability: string) => {
+    const type = jobNames.current(capability);
+    const missing = unhandledJobs.get(capability)?.lacksRule ? `jobs.${type} and allow.${type}` : `jobs.${type}`;
+    const advice = `keep ${missing} ${UNTIL_ENDED}, or cancel them with hawser jobs under the former code`;
+    findings.add(type, () => `job ${workId} of the removed type ${type} could never end: ${advice}`);
+  };
+  for (const { workId, capability } of kept.work())
+    if (unhandledJobs.has(capability) && context.work.cancel(workId)) add(workId, capability);
+  for (const { workId, piece } of system?.queued.all() ?? []) {
+    const capability = jobNames.capability(messages.asWritten("work", piece)?.message.type ?? "");
+    if (unhandledJobs.has(capability)) add(workId, capability);
+  }
+  return findings.texts;
 }
 
 function* concat<First, Second>(first: Iterable<First>, second: Iterable<Second>): Generator<First | Second> {
@@ -97,7 +128,7 @@ function* concat<First, Second>(first: Iterable<First>, second: Iterable<Second>
   yield* second;
 }
 
-/** `capability`: the name under which the replicated state stores the job, if the job is stored there. */
+/** `capability`: the current name of the type under which the replicated state stores the job, if it is stored there. */
 function unreadableJob(
   messages: ServiceMessages,
   catalog: StoredCatalog | undefined,

@@ -157,7 +157,6 @@ describe("refuses any other change, with the way to make it", () => {
     ],
     [["    indexes:", "    key: title\n    indexes:"], /H004 .*released with the key id.*add a table with a new name/s],
     [["reminder: id", "reminder: string"], /schema.yaml:21:\d+ H004 .*released as id/],
-    [["  Mail: {", "  Send: { was: Mail,"], /H004 .*a job cannot be renamed.*keep the handler of Mail/s],
     [["refuses: Locked", "returns: [PutResult, Locked]"], /H004 .*Locked has moved between returns and refuses/],
     [
       ["{ id: id } }", "{ id: id }, returns: Done }"],

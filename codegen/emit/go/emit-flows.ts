@@ -1,7 +1,7 @@
 import { sequencesOf } from "../../model/measure.ts";
 import type { Model } from "../../model/model.ts";
 import { pascalCase } from "../../model/naming.ts";
-import { answeringFamilies, type Call, callsOf } from "../../model/service-model.ts";
+import { answeringFamilies, type Call, callsOf, storedJobName } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { GoWriter } from "./go-text.ts";
 import { goName, type PackageNames } from "./names.ts";
@@ -22,6 +22,7 @@ class FlowFile {
   readonly #names: PackageNames;
   readonly #calls: readonly Call[];
   readonly #isVersioned: boolean;
+  readonly #model: Model;
   readonly #versions: readonly number[];
   readonly #taken: Set<string>;
 
@@ -29,6 +30,7 @@ class FlowFile {
     this.#names = names;
     this.#calls = calls;
     this.#isVersioned = isVersioned(model);
+    this.#model = model;
     this.#versions = model.versions.map(({ number }) => number);
     this.#taken = new Set(declaredNames(model, names));
   }
@@ -128,7 +130,9 @@ class FlowFile {
     writer.line("");
     writer.doc(`${kinds} returns the capabilities of a worker that handles every job type.`);
     writer.block(`func ${kinds}() []string`, () => {
-      writer.line(`return []string{${calls.map(([{ ask }]) => `"${ask.name}"`).join(", ")}}`);
+      writer.line(
+        `return []string{${calls.map(([{ ask }]) => `"${storedJobName(this.#model, ask.name)}"`).join(", ")}}`,
+      );
     });
     writer.line("");
     const versions = this.#declare("WorkVersions");

@@ -1,6 +1,6 @@
 import type { Model, SequenceType } from "../../model/model.ts";
 import { pascalCase, snakeCase } from "../../model/naming.ts";
-import { answeringFamilies, type Call, callsOf } from "../../model/service-model.ts";
+import { answeringFamilies, type Call, callsOf, storedJobName } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { className, checksumName as functionName } from "./names.ts";
 import { docstring, PythonWriter } from "./python-text.ts";
@@ -146,7 +146,7 @@ function writeOverloads(
 function writeWorker(writer: PythonWriter, model: Model, calls: readonly Call[]): void {
   const methodOf = ({ ask }: Call) => functionName(ask.name);
   writer.raw(["", "", "# The capabilities of a worker that handles every job type."]);
-  writer.line(`WORK: tuple[str, ...] = (${calls.map(({ ask }) => `"${ask.name}",`).join(" ")})`);
+  writer.line(`WORK: tuple[str, ...] = (${calls.map(({ ask }) => `"${storedJobName(model, ask.name)}",`).join(" ")})`);
   writer.raw(["# The versions of the schema in which such a worker reads its jobs."]);
   writer.line(`WORK_VERSIONS: tuple[int, ...] = (${model.versions.map(({ number }) => `${number},`).join(" ")})`);
   writer.raw(["", ""]);

@@ -1,7 +1,7 @@
 import { commentText } from "../../model/documentation.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
-import { answeringFamilies, type Call, callsOf, serviceOf } from "../../model/service-model.ts";
+import { answeringFamilies, type Call, callsOf, serviceOf, storedJobName } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import type { SchemaDocument } from "../../schema/document.ts";
 import { layoutDigests } from "./service/layout-digests.ts";
@@ -160,7 +160,15 @@ function workMembers(family: Family, model: Model, gaps: VersionGaps | undefined
   // A worker names its versions once for all job types, and has no conversions.
   const oldest = Math.max(1, ...["work", "workResult"].flatMap((name) => Object.values(gaps?.usableSince(name) ?? {})));
   const value = `[${model.versions.flatMap(({ number }) => (number < oldest ? [] : number)).join(", ")}]`;
-  return [{ name: "versions", type: "readonly number[]", value }, ...(reword === undefined ? [] : [reword])];
+  const renamed = Object.keys(model.formerNames?.["work"] ?? {}).map(
+    (name) => `${name}: "${storedJobName(model, name)}"`,
+  );
+  const storedAs = { name: "storedAs", type: "Readonly<Record<string, string>>", value: `{ ${renamed.join(", ")} }` };
+  return [
+    { name: "versions", type: "readonly number[]", value },
+    ...(reword === undefined ? [] : [reword]),
+    ...(renamed.length === 0 ? [] : [storedAs]),
+  ];
 }
 
 /**

@@ -42,7 +42,11 @@ export function withCurrentNames(history: SchemaDocument, today: Declarations, n
   }, history);
 }
 
-function ownerGroups({ tables, timers, messages }: SchemaDocument, today: Declarations): readonly Group[] {
+function ownerGroups(
+  { tables, timers, messages }: SchemaDocument,
+  today: Declarations,
+  next: NextRelease,
+): readonly Group[] {
   const never = () => false;
   return [
     {
@@ -57,7 +61,10 @@ function ownerGroups({ tables, timers, messages }: SchemaDocument, today: Declar
         owner: kind,
         today: today.calls.filter((call) => call.kind === kind),
         released: messages[kind],
-        ...(kind === "work" && { isAlike: never, refusal: renamedJob }),
+        ...(kind === "work" && {
+          isAlike: () => next.asksAll,
+          loss: ", and keep the old handler until its jobs have ended",
+        }),
       },
       {
         owner: answeringFamilies[kind],
@@ -196,8 +203,8 @@ function nameProblem(
   { owner, today, released = {} }: Group,
   { shortForm }: SchemaDocument,
 ): readonly [string, string] | undefined {
-  const free = (release: number | string) =>
-    owner === "timers" ? "choose another name" : `choose another name. This one is free again with oldest: ${release}`;
+  const free = (release: number | string, isStored = owner === "timers") =>
+    isStored ? "choose another name" : `choose another name. This one is free again with oldest: ${release}`;
   const removed = own(released, name)?.removed;
   if (removed !== undefined) return [`${name} was removed in release ${removed}`, free(removed)];
   const isLive = (one: string) => Object.hasOwn(released, one) && released[one]?.removed === undefined;
@@ -220,16 +227,13 @@ function nameProblem(
       Object.entries(names).findLast(([, former]) => former === name) ??
       Object.entries(forms).findLast(([, form]) => form.name === name) ??
       [];
-    if (before !== undefined) return [`${name} was the name of ${other} before release ${before}`, free(before)];
+    if (before !== undefined)
+      return [
+        `${name} was the name of ${other} before release ${before}`,
+        free(before, owner === "timers" || owner === "work"),
+      ];
   }
   return undefined;
-}
-
-function renamedJob(was: string, name: string): readonly [string, string] {
-  return [
-    "a job cannot be renamed, because workers and waiting jobs refer to it by name",
-    `add ${name} without was, and keep the handler of ${was} until its jobs have ended`,
-  ];
 }
 
 /** Names that the schema lacks are skipped in a token's list of roles, so a caller would silently lose a restriction. */

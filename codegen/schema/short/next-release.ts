@@ -34,7 +34,7 @@ export class NextRelease {
   readonly renames: Map<string, Map<string, string>> = new Map();
   /** Whether the long form needs a new version. */
   isChanged: boolean;
-  /** Whether a removed field and a new one of another type need an answer too. */
+  /** Whether a removed job and a new one, or a removed field and a new one of another type, need an answer too. */
   readonly asksAll: boolean;
 
   constructor(file: ShortFile, history: SchemaDocument, asksAll: boolean) {

@@ -41,7 +41,12 @@ export function withoutRetired(document: SchemaDocument, oldest: number, importe
   const types = mapped(document.types, (one, name) => (Object.hasOwn(imported, name) ? one : type(one)));
   const flows = mapped(document.flows ?? {}, (flow) => (isServed(flow.ask) ? flow : undefined));
   const { formerNames = {}, conversions, ...shortForm } = document.shortForm ?? { format: 1 };
-  const names = mapped(formerNames, (all, owner) => (owner === "timers" ? all : nonEmpty(mapped(all, later))));
+  const names = mapped(formerNames, (all, owner) => {
+    // Timers and jobs are stored under their first names.
+    if (owner === "timers") return all;
+    if (owner === "work") return nonEmpty(mapped(all, (former, job) => own(messages["work"], job) && former));
+    return nonEmpty(mapped(all, later));
+  });
   const kept = conversions && mapped(conversions, (one) => (one.since > oldest ? one : { since: one.since }));
   return withUsedTypes({
     ...document,

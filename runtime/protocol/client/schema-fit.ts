@@ -12,6 +12,14 @@ export interface VersionedPart {
   /** Transcodes the message of a frame to another version, which may drop fields or throw. */
   readonly reword?: ((frame: Uint8Array, version: number) => Uint8Array) | undefined;
   readonly removedFields?: ((frame: Uint8Array) => RemovedFields | undefined) | undefined;
+  /** The capability of each renamed job type. */
+  readonly storedAs?: Readonly<Record<string, string>> | undefined;
+}
+
+/** The name that a client's release has for the job type with this capability. */
+export function jobTypeIn(work: Pick<VersionedPart, "storedAs"> | undefined, capability: string): string {
+  for (const name in work?.storedAs) if (work.storedAs[name] === capability) return name;
+  return capability;
 }
 
 export type VersionedParts = { readonly [Part in Kind | "work" | "serverRequest"]?: VersionedPart | undefined };
@@ -58,7 +66,7 @@ export class SchemaFit {
   mismatchOfIncoming(capabilities: object): string | undefined {
     const requests = Object.keys(this.#parts.serverRequest?.layouts ?? {});
     return [
-      ...Object.keys(capabilities).map((name) => this.mismatch("work", name)),
+      ...Object.keys(capabilities).map((name) => this.mismatch("work", jobTypeIn(this.#parts.work, name))),
       ...requests.map((name) => this.mismatch("serverRequest", name)),
     ].find(Boolean);
   }

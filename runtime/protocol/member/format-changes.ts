@@ -78,7 +78,7 @@ function skipProblem({ replicated }: MemberContext, format: LogFormat): string |
 
 function pauseProblem({ replicated }: MemberContext, format: LogFormat): string | undefined {
   if (format > 3 || replicated.service.format <= 3) return undefined;
-  const paused = [...replicated.work.paused].join(", ");
+  const paused = Array.from(replicated.work.paused, (name) => replicated.jobTypeOf(name)).join(", ");
   if (paused === "") return undefined;
   return `job types are paused (${paused}): run hawser jobs URL --resume --type TYPE while the service runs without LOG_FORMAT_MAX`;
 }

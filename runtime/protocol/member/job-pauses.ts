@@ -8,7 +8,7 @@ import type { Procedure } from "./procedures.ts";
 export function* changePauses(
   member: MemberContext,
   commits: GroupCommit,
-  { type, capabilities }: JobTypesCommand,
+  { type, capabilities: names }: JobTypesCommand,
   operator: string,
 ): Procedure<AdminCommandDone> {
   member.assertLeader();
@@ -16,11 +16,14 @@ export function* changePauses(
   if (member.replicated.appliedIndex === 0) yield* commits.commit();
   yield* member.ask({ type: "readBarrier" });
   member.assertLeader();
-  const { service, work, scheduled } = member.replicated;
+  const { service, work, scheduled, jobPort } = member.replicated;
+  const capabilities = names.map((name) => jobPort?.names?.capability(name) ?? name);
   if (service.isRetired) throw new AdminCommandError("the service has moved to another store");
   const known = migratorOf(member.options.stateMachine)?.inspect(scheduled).jobTypes() ?? [];
   // A type that the code has lost since its pause can still be resumed.
-  const position = capabilities.findIndex((name) => !known.includes(name) && !work.paused.has(name));
+  const position = capabilities.findIndex(
+    (name) => !known.includes(member.replicated.jobTypeOf(name)) && !work.paused.has(name),
+  );
   if (position >= 0)
     throw new AdminCommandError(`the service has no such job type. It has ${known.join(", ") || "none"}`, position);
   const changed = [...new Set(capabilities)].filter((name) => work.paused.has(name) === (type === "ResumeJobs"));

@@ -356,6 +356,19 @@ export class ReplicatedState {
     return this.#work.get(workId)?.capability;
   }
 
+  /** The current name of a job type, for operators. */
+  jobTypeOf(capability: string): string {
+    return this.jobPort?.names?.current(capability) ?? capability;
+  }
+
+  /**
+   * Whether the leader gives the jobs of a type to nobody, because no rule says who may see them. Before format 3 the leader
+   * does not choose the workers.
+   */
+  withholds(capability: string): boolean {
+    return this.jobPort?.unhandled?.get(capability)?.lacksRule === true && this.service.format >= 3;
+  }
+
   /** Number of jobs that a session holds. */
   workHeldBy({ sessionId }: Pick<SessionInfo, "sessionId">): number {
     const load = this.#work.routes.loadOf(sessionId);

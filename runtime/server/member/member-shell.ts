@@ -142,6 +142,7 @@ export class MemberShell {
     this.gate = new Gate({
       guard: replicated.guard,
       jobTypes: jobTypes(stateMachine),
+      withholds: (capability) => replicated.withholds(capability),
       claims: options.claims,
       workers: options.workers,
       hasAuthorize: options.authorize !== undefined,

@@ -223,6 +223,8 @@ const STRANDED: Readonly<Record<StrandedJobs["cause"], string>> = {
   noWorker: "no worker takes that type: start one",
   unreadable:
     "no worker can read them: start one of the release that the event workUnreadable in the server's log names",
+  noHandler:
+    "a release has removed that type: put its handler and any access rule back, or cancel them with hawser jobs",
   unknownType: "the service has no such type any more: cancel them with hawser jobs",
 };
 

@@ -89,8 +89,9 @@ export class ServiceMonitor {
     { type, isKept, ...failure }: ServerReport & { readonly type: "attemptFailed" },
     atUnixMs: number,
   ): void {
+    const capability = this.#replicated.jobTypeOf(failure.capability);
     let alike = 0;
-    this.#failures = [{ ...failure, atUnixMs }, ...this.#failures].filter(({ isLast }) => {
+    this.#failures = [{ ...failure, capability, atUnixMs }, ...this.#failures].filter(({ isLast }) => {
       if (isLast === failure.isLast) alike += 1;
       return isLast !== failure.isLast || alike <= limits.failedAttemptsShownMax;
     });
@@ -99,7 +100,7 @@ export class ServiceMonitor {
   status(watches: WatchLoad): ServiceStatus {
     const { figures, nextDeadlineUnixMs } = this.#replicated;
     const work = Array.from(figures.work, ([capability, { delayed, waiting, running }]) => {
-      return { capability, delayed, waiting, running };
+      return { capability: this.#replicated.jobTypeOf(capability), delayed, waiting, running };
     });
     const memory = typeof this.#machine.tableMemory === "function" ? this.#machine.tableMemory() : undefined;
     const tables = memory && { ...memory, bytesMax: this.#replicated.limits.own.tablesBytesMax };

@@ -4,7 +4,7 @@ import type { ReplicatedState } from "../../protocol/replicated/replicated-state
 /** A job type with waiting jobs that nothing can run. */
 export interface StrandedJobs {
   readonly jobType: string;
-  readonly cause: "noWorker" | "unreadable" | "unknownType";
+  readonly cause: "noWorker" | "unreadable" | "unknownType" | "noHandler";
 }
 
 /** Finds the jobs that nothing can run. Only the leader knows all workers. `now` is monotonic milliseconds. */
@@ -37,6 +37,10 @@ export class WorkerMonitor {
     const stranded: StrandedJobs[] = [];
     for (const [jobType, { waiting, running }] of this.#replicated.work.counts) {
       if (stranded.length === TYPES_SHOWN_MAX) break;
+      if (this.#replicated.jobPort?.unhandled?.has(jobType)) {
+        stranded.push({ jobType, cause: "noHandler" });
+        continue;
+      }
       if (waiting === 0 || running > 0 || this.#replicated.work.paused.has(jobType)) continue;
       const polledAt = this.#polledAt.get(jobType) ?? Number.NEGATIVE_INFINITY;
       if (!hasWorker(jobType) && now - polledAt >= POLL_PAUSE_MAX_MS) {
@@ -44,7 +48,7 @@ export class WorkerMonitor {
         stranded.push({ jobType, cause: isUnknown ? "unknownType" : "noWorker" });
       } else if (this.#hasUnreadable(jobType)) stranded.push({ jobType, cause: "unreadable" });
     }
-    return stranded;
+    return stranded.map(({ jobType, cause }) => ({ jobType: this.#replicated.jobTypeOf(jobType), cause }));
   }
 
   #hasUnreadable(jobType: string): boolean {

@@ -1,7 +1,9 @@
 /** Completes the handlers of a short-form service with what its history needs, and makes an ordinary service of them. */
 
+import type { UnhandledJobs } from "../../protocol/replicated/jobs/job-port.ts";
 import { FOR_ROLLBACK } from "../../protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { capabilityOf } from "../../protocol/shared/job-names.ts";
 import { withSoleAnswer } from "../../protocol/shared/payload-codec.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import { plainHandlers } from "../check-service.ts";
@@ -58,7 +60,8 @@ function serviceFor(mode: UpgradeMode, generated: ServiceDefinition, shortForm: 
     migrations: migrationsOf(definition, shortForm, migrations),
   };
   const migrationPlans = migrationPlansOf(definition, shortForm, { migrations, changed: given["changed"] }, mode);
-  return service({ ...definition, migrationPlans }, all as never, { oldestVersion });
+  const unhandledJobs = unhandledJobsOf({ ...given, jobs }, definition);
+  return service({ ...definition, migrationPlans, unhandledJobs }, all as never, { oldestVersion });
 }
 
 function oldestVersionOf(
@@ -110,6 +113,13 @@ function withRemoved(given: Sections, definition: ServiceDefinition, shortForm: 
   for (const { name, removed = Infinity } of definition.timers)
     if (removed <= oldest) add("timers", name, (key: unknown, { timers }: Context) => timers[name]?.cancel(key));
   return sections;
+}
+
+/** The job types that get stand-ins from `withRemoved`. `service` refuses any other type without a handler. */
+function unhandledJobsOf({ jobs, allow }: Sections, { flows, callerSince }: ServiceDefinition): UnhandledJobs {
+  const unhandled = flows.filter(({ kind, ask }) => kind === "work" && jobs?.[ask] === undefined);
+  const lacksRule = (type: string) => callerSince !== undefined && allow?.[type] === undefined;
+  return new Map(unhandled.map((flow) => [capabilityOf(flow), { lacksRule: lacksRule(flow.ask) }]));
 }
 
 const SECTIONS = { command: "commands", query: "queries" } as const;

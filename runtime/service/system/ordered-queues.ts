@@ -118,7 +118,7 @@ export class OrderedQueues {
       capability,
       payload,
       begun: 0,
-      ...planOf(code.workOptions.get(capability) ?? {}),
+      ...planOf(code.workOptions.get(code.jobNames.current(capability)) ?? {}),
     });
   }
 
@@ -128,7 +128,7 @@ export class OrderedQueues {
     const codec = code.messages.codec("work");
     const payload = code.messages.nearest("work", first.piece, schemaVersion);
     const piece = codec.decode(payload.slice()).message;
-    const alone = { capability: piece.type, payload, parts: [first] };
+    const alone = { capability: code.jobNames.capability(piece.type), payload, parts: [first] };
     const handler = code.handlers.work?.[piece.type];
     const { queued, jobDetails } = this.#tables;
     if (handler?.combine === undefined || jobDetails.get(workId)?.isSplit === true) return alone;
@@ -151,11 +151,11 @@ export class OrderedQueues {
     try {
       const combined = this.#calls.call(code.functions.combine.get(piece.type), pieces) as Message;
       const bytes = copyOfPayload(codec.encode(combined, schemaVersion), "the combined job");
-      return { capability: combined.type, payload: bytes, parts };
+      return { capability: code.jobNames.capability(combined.type), payload: bytes, parts };
     } catch (cause) {
       // The queue continues without combining, only more slowly.
       const error = new Error(`work.${piece.type}.combine has failed, so job ${workId} runs alone`, { cause });
-      systemCallsOf(context).report({ event: "workDone", workId, capability: piece.type, isKept: true }, error);
+      systemCallsOf(context).report({ event: "workDone", workId, capability: alone.capability, isKept: true }, error);
       return alone;
     }
   }

@@ -26,7 +26,7 @@ export class SystemJobs {
   readonly #tables: SystemTables;
   readonly #failures: Failures;
   readonly #queues: OrderedQueues;
-  /** The type of the job whose handler `done` or `failed` is running. */
+  /** The capability of the job whose handler `done` or `failed` is running. */
   #endingType: string | undefined;
 
   constructor(calls: Transactor, tables: SystemTables, failures: Failures) {
@@ -46,9 +46,10 @@ export class SystemJobs {
     const { code, schemaVersion } = this.#calls;
     const payload = copyOfPayload(code.messages.codec("work").encode(piece, schemaVersion), "the payload of the work");
     this.checkFailures(piece.type, payload.length);
-    return this.#queues.add(line, piece.type, payload, () => {
+    const capability = code.jobNames.capability(piece.type);
+    return this.#queues.add(line, capability, payload, () => {
       // A queue whose jobs add their own successors could never drain at its quota.
-      if (piece.type !== this.#endingType) checkQueued(this.#calls, this.#tables, piece.type, payload.length);
+      if (capability !== this.#endingType) checkQueued(this.#calls, this.#tables, piece.type, payload.length);
     });
   }
 
@@ -177,7 +178,8 @@ export class SystemJobs {
    * start the next attempt itself.
    */
   #tellLate(job: EndedJob, context: ApplyContext): void {
-    const capability = this.#calls.code.messages.tryDecode("work", job.piece)?.message.type ?? "";
+    const { jobNames, messages } = this.#calls.code;
+    const capability = jobNames.capability(messages.tryDecode("work", job.piece)?.message.type ?? "");
     try {
       this.#tell(job, capability, context);
     } catch (error) {
@@ -272,7 +274,7 @@ export class SystemJobs {
   #resume({ workId, piece, policy, attempts }: EndedJob, delayMs: number): void {
     const { code, schemaVersion, context } = this.#calls;
     const payload = code.messages.nearest("work", piece, schemaVersion);
-    const capability = code.messages.codec("work").decode(payload).message.type;
+    const capability = code.jobNames.capability(code.messages.codec("work").decode(payload).message.type);
     this.#checkCapacity(payload.length, capability);
     this.#forget(workId);
     systemCallsOf(context).resume({

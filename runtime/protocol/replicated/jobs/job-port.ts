@@ -1,4 +1,5 @@
 import type { JobPart } from "../../../../generated/protocol/messages.ts";
+import type { JobNames } from "../../shared/job-names.ts";
 import type { ApplyContext, StateMachine, WorkId } from "../state-machine.ts";
 
 /** How the leader schedules the jobs of one type. No outcome depends on these options, so any release may change them. */
@@ -24,8 +25,14 @@ export function hasCustomKey(keys: JobKeys | undefined): boolean {
   return keys !== undefined && (keys.key !== undefined || keys.parts?.some(({ key }) => key !== undefined) === true);
 }
 
+/** The removed job types for which the code has no handler, by capability. `lacksRule`: it has no access rule either. */
+export type UnhandledJobs = ReadonlyMap<string, { readonly lacksRule: boolean }>;
+
 /** The information about a service's jobs that format 3 of the log needs. */
 export interface JobPort {
+  /** A service from an earlier copy of hawser has none. */
+  readonly names: JobNames | undefined;
+  readonly unhandled: UnhandledJobs | undefined;
   /** The path of an option that needs format 3, such as `work.Charge.priority`, if the code has one. */
   readonly optionOfFormat3: string | undefined;
   /** Whether an unfinished job has a custom idempotency key. The getter scans all jobs with such a key or with parts. */

@@ -2,6 +2,7 @@ import type { FinishWork, SessionId, WorkId } from "../../../../generated/protoc
 import type { Job } from "../../replicated/jobs/job.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import type { StateMachine } from "../../replicated/state-machine.ts";
+import { capabilityOf, type NamedFlow } from "../../shared/job-names.ts";
 import type { PollVersions } from "../../shared/job-notices.ts";
 import { askedWorkVersions } from "../../shared/negotiation.ts";
 import { unknownFieldIn, wrongVersionIn } from "../../shared/old-protocols/error-texts.ts";
@@ -21,11 +22,10 @@ type Transcodable = Pick<Job, "workId" | "capability" | "payload">;
 interface Schema {
   readonly definition: {
     readonly versions: readonly number[];
-    readonly flows: readonly {
-      readonly ask: string;
+    readonly flows: readonly (NamedFlow & {
       readonly answersSince?: number;
       readonly unanswerableIn?: readonly number[];
-    }[];
+    })[];
     readonly codecs: {
       readonly workResult?: {
         decode(frame: Uint8Array): { readonly version: number; readonly message: { readonly type: string } };
@@ -35,7 +35,7 @@ interface Schema {
     readonly removedFields?: { readonly workResult?: Readonly<Record<string, RemovedFields>> };
   };
   schemaVersionOf(version: number): number;
-  isVersionedField(capability: string, field: string): boolean;
+  isVersionedField(jobType: string, field: string): boolean;
   transcoded(family: "work" | "workResult", frame: Uint8Array, version: number): Uint8Array | undefined;
 }
 
@@ -98,7 +98,7 @@ export class JobTranscoder {
     if (hasNamed) return this.#first(attempt, named);
     // Workers over HTTP answer in the version of their job. A newer worker must not get a version that lacks a part of its
     // answer.
-    const flow = this.#schema.definition.flows.find(({ ask }) => ask === attempt.capability);
+    const flow = this.#flowOf(attempt.capability);
     const since = Math.min(flow?.answersSince ?? Number.POSITIVE_INFINITY, active.at(-1) ?? 1);
     const read = active.filter((version) => unnamedRead?.includes(version) ?? true);
     const older = read.filter((version) => version < since).reverse();
@@ -158,7 +158,9 @@ export class JobTranscoder {
   /** Whether a worker over HTTP has refused a field of this job's JSON that the worker's release may lack. */
   refusesJson(problem: string, capability: string): boolean {
     const unknown = unknownFieldIn(problem);
-    return unknown?.type === capability && this.#schema?.isVersionedField(capability, unknown.field) === true;
+    const jobType = this.#replicated.jobTypeOf(capability);
+    if (unknown === undefined || this.#replicated.jobTypeOf(unknown.type) !== jobType) return false;
+    return this.#schema?.isVersionedField(jobType, unknown.field) === true;
   }
 
   /**
@@ -226,7 +228,7 @@ export class JobTranscoder {
   }
 
   declare(sessionId: SessionId, capability: string, versions: PollVersions): void {
-    if (this.#schema?.definition.flows.some(({ ask }) => ask === capability) !== true) return;
+    if (this.#flowOf(capability) === undefined) return;
     this.#polls.set(sessionId, (this.#polls.get(sessionId) ?? new Map()).set(capability, versions));
   }
 
@@ -271,8 +273,12 @@ export class JobTranscoder {
   }
 
   #answerable(capability: string, versions: readonly number[]): readonly number[] {
-    const { unanswerableIn } = this.#schema?.definition.flows.find(({ ask }) => ask === capability) ?? {};
+    const { unanswerableIn } = this.#flowOf(capability) ?? {};
     return unanswerableIn === undefined ? versions : versions.filter((version) => !unanswerableIn.includes(version));
+  }
+
+  #flowOf(capability: string): Schema["definition"]["flows"][number] | undefined {
+    return this.#schema?.definition.flows.find((flow) => flow.kind === "work" && capabilityOf(flow) === capability);
   }
 }
 

@@ -271,6 +271,7 @@ export class Scheduler {
   /** Whether a job of this type waits, and neither a pause nor its limits prevent another attempt. */
   #mayBegin(type: JobType, now: number): boolean {
     if (type.waiting.size === 0 || this.#parts.replicated.work.paused.has(type.name)) return false;
+    if (this.#parts.replicated.withholds(type.name)) return false;
     if (type.limits === undefined) return true;
     const { replicated, entryUnixMs } = this.#parts;
     const { counts, rates } = replicated.work;
@@ -290,6 +291,7 @@ export class Scheduler {
     for (const [type, until] of this.#offeredUntil) {
       if (until < now) this.#offeredUntil.delete(type);
       const { turns, waiting, name } = type;
+      if (this.#parts.replicated.withholds(name)) continue;
       for (let left = waiting.size === 0 ? turns.size : 0; left > 0; left--) {
         const candidate = turns.first as TypeSlots;
         candidate.hasTurn = freeSlotsOf(candidate.slots) > 0;
