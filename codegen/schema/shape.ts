@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import type { ErrorObject } from "ajv/dist/2020.js";
 import { shapeChecker } from "../json-shape.ts";
+import { pascalCase } from "../model/naming.ts";
 import type { DiagnosticSink } from "./diagnostics.ts";
 import type { SchemaDocument, SchemaValue } from "./document.ts";
 import { child, type SchemaSource } from "./schema-source.ts";
@@ -42,13 +43,30 @@ export function checkShape(source: SchemaSource, sink: DiagnosticSink): ShapeRes
 /** Checks a file in the short form, and reports every difference. */
 export function hasShortShape(source: SchemaSource, sink: DiagnosticSink): boolean {
   const errors = shapeErrors(source.data, "shortForm");
-  for (const { rule, span, message, hint } of describeShapeErrors(errors, source, shortAdvice))
+  const recordKeys = new Set(errors.filter(isRecordAsTimerKey).map(({ instancePath }) => instancePath));
+  for (const pointer of recordKeys) {
+    const [, , timer = ""] = pointer.split("/");
+    const type = `${pascalCase(timer)}Key`;
+    const hint = `declare a record under types, as ${type}: { fields: { … } }, and write ${timer}: ${type}`;
+    sink.report("S010", source.value(pointer), `the key of ${timer} must be the name of a type`, hint);
+  }
+  const others = errors.filter(({ instancePath }) => !recordKeys.has(instancePath));
+  for (const { rule, span, message, hint } of describeShapeErrors(others, source, shortAdvice))
     sink.report(rule, span, message, hint);
   return errors.length === 0;
 }
 
+/** Whether a timer has fields in place of the type of its key. */
+function isRecordAsTimerKey({ instancePath, keyword, data }: ErrorObject): boolean {
+  const isTimer = keyword === "required" && /^\/timers\/\w+$/.test(instancePath);
+  if (!isTimer && !/^\/timers\/\w+\/key$/.test(instancePath)) return false;
+  return typeof data === "object" && Object.keys(data ?? {}).some((name) => name !== "was");
+}
+
 /** Advice for what people bring from the long form and from other tools. */
-function shortAdvice({ keyword, params, data, parentSchema }: ErrorObject): string | undefined {
+function shortAdvice({ keyword, params, data, parentSchema, instancePath }: ErrorObject): string | undefined {
+  if (keyword === "pattern" && /^\/tables\/\w+\/(key|indexes\/)/.test(instancePath) && /\w\.\w/.test(String(data)))
+    return "a key or an index cannot use a nested field. Give the row a field of its own with that value";
   if (keyword === "type" && Array.isArray(data) && parentSchema?.["title"] === "field")
     return data.length === 1 ? `write list<${data[0]}>` : `under types, write Name: { enum: [${data.join(", ")}] }`;
   const key = String(params["additionalProperty"]);

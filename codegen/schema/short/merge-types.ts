@@ -187,7 +187,8 @@ export class TypeMerger {
     const formerName = this.#next.renames.get(owner)?.get(now.name);
     if (old.since !== undefined && now.fallback !== undefined && !isDeepStrictEqual(now.fallback, old.default)) {
       const hint = "remove fallback: stored rows have that value already. A migration can change them";
-      this.#next.refuse(now.at, `${label} was released with the fallback ${valueText(old.default)}`, hint);
+      if (!this.#refusesFormerName(now.at, old.type, now.fallback, old.default))
+        this.#next.refuse(now.at, `${label} was released with the fallback ${valueText(old.default)}`, hint);
     }
     const form = this.#releasedForm(label, now, old, formerName);
     const becomesRequired = this.#conversions.computes(owner, now.name);
@@ -267,6 +268,16 @@ export class TypeMerger {
     );
   }
 
+  /** Reports a fallback that is the released value of the enum `type`, under a name that this value no longer has. */
+  #refusesFormerName(at: string, type: string, written: unknown, released: unknown): boolean {
+    if (typeof written !== "string" || typeof released !== "string") return false;
+    const earlier = own(own(this.#history.shortForm?.formerNames, type), released) ?? {};
+    if (![this.#next.renames.get(type)?.get(released), ...Object.values(earlier)].includes(written)) return false;
+    const hint = `write fallback: ${released}, or remove fallback, because the history has it`;
+    this.#next.refuse(at, `the fallback ${written} was renamed to ${released}`, hint);
+    return true;
+  }
+
   #ownerUse(owner: string): Use {
     return this.#useOf(useKeyOf(owner));
   }
@@ -292,7 +303,8 @@ export class TypeMerger {
       if (
         (before.since ?? 1) > this.#oldest &&
         now.fallback !== undefined &&
-        (now.fallback ?? undefined) !== before.olderAs
+        (now.fallback ?? undefined) !== before.olderAs &&
+        !this.#refusesFormerName(now.at, name, now.fallback, before.olderAs)
       ) {
         const message = `${now.name} was released with the fallback ${before.olderAs ?? "null"}`;
         this.#next.refuse(now.at, message, "remove fallback, because old clients rely on that one");
