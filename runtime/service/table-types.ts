@@ -1,9 +1,12 @@
-import type { IfStrict } from "./calls/strict-types.ts";
+import type { IfStrict, StrictOf } from "./calls/strict-types.ts";
 import type { ServiceTypes, TableTypes } from "./definition.ts";
 import type { WithSystemTables } from "./system-types.ts";
 
 export type Tables<Types extends ServiceTypes> = {
-  readonly [Name in keyof Types["tables"]]: Table<Types["tables"][Name]["row"], Types["tables"][Name]["key"]> &
+  readonly [Name in keyof Types["tables"]]: {
+    readonly with: StrictTable<Types["tables"][Name]["row"], Types["tables"][Name]["key"]>;
+    readonly without: Table<Types["tables"][Name]["row"], Types["tables"][Name]["key"]>;
+  }[StrictOf<Types>] &
     Indexes<Types["tables"][Name]> &
     UniqueIndexes<Types["tables"][Name]> &
     WithSystemTables<Types, Counters<Types["tables"][Name]>> &
@@ -28,6 +31,12 @@ export interface Table<Row, Key extends readonly unknown[]> extends ReadTable<Ro
   put(row: Row): void;
   /** Returns false if there is no such row. */
   delete(...key: Key): boolean;
+}
+
+/** A table of a service with `strict`. */
+export interface StrictTable<Row, Key extends readonly unknown[]> extends Table<Row, Key> {
+  /** Adds the row, or replaces the one with its key. A field that the table lacks does not compile, even in a spread. */
+  put<Given extends PropertyKey = never>(row: Row & NoOtherFields<Row, Given>): void;
 }
 
 export interface ReadTable<Row, Key extends readonly unknown[]> extends Index<Row, Key> {
@@ -171,7 +180,10 @@ export interface Page<Row> {
  * The methods `insert` and `patch` of each table. They are not part of `Tables`, because tests may build those by hand.
  */
 export type EditableTables<Types extends ServiceTypes> = {
-  readonly [Name in keyof Types["tables"]]: Edits<Types["tables"][Name]["row"], Types["tables"][Name]["key"]>;
+  readonly [Name in keyof Types["tables"]]: {
+    readonly with: StrictEdits<Types["tables"][Name]["row"], Types["tables"][Name]["key"]>;
+    readonly without: Edits<Types["tables"][Name]["row"], Types["tables"][Name]["key"]>;
+  }[StrictOf<Types>];
 };
 
 export interface Edits<Row, Key extends readonly unknown[]> {
@@ -183,6 +195,21 @@ export interface Edits<Row, Key extends readonly unknown[]> {
    */
   patch<Given extends Changes<Row>>(...keyAndChanges: [...Key, Given & OnlyFieldsOf<Row, Given>]): Row;
 }
+
+export interface StrictEdits<Row, Key extends readonly unknown[]> extends Edits<Row, Key> {
+  /** Adds a row like `put`, but throws `DuplicateError` with an empty `index` if there is a row with its key. */
+  insert<Given extends PropertyKey = never>(
+    row: { readonly [Name in keyof Row as Name & string]: Row[Name] } & NoOtherFields<Row, Given>,
+  ): void;
+}
+
+/**
+ * Refuses the names among `Given` that a row would drop, except a command's own `type`. Only the names are inferred, so that
+ * TypeScript still finds unknown fields in nested literals.
+ */
+export type NoOtherFields<Row, Given extends PropertyKey> = {
+  readonly [Name in Given]?: Name extends keyof Row | "type" | symbol ? unknown : { readonly tableLacksField: Name };
+};
 
 export type Changes<Row> = {
   readonly [Name in keyof Row as Name & string]?: Row[Name] | undefined | (undefined extends Row[Name] ? null : never);

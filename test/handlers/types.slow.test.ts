@@ -39,8 +39,59 @@ service({ ...handlers, budgets: { "queries.Add": {} } });
 (await testService(() => service(handlers))).tables.entries.iterate();
 `;
 
+const NOTES = `
+service: notes
+types: { Place: { fields: { city: string, zip: string? } }, Kind: { enum: [Memo, Task] } }
+tables:
+  notes: { fields: { id: id, comment: string?, place: Place?, kind: Kind? } }
+commands:
+  Add: { args: { comment: string? } }
+  AddNote: { args: { note: string? } }
+  Pin: { args: { id: id, isPinned: boolean } }
+`;
+
+const SPREADS = `
+import type { Table } from "hawser/service";
+import { service } from "./server.ts";
+
+const putInto = <Row>(table: Table<Row, [number]>, row: Row) => table.put(row);
+service({
+  commands: {
+    Add(args, { id, tables: { notes } }) {
+      notes.insert({ ...args, id, kind: "Memo" });
+      for (const row of notes.range()) notes.put({ ...row, comment: "seen" });
+      for (const row of notes.range()) putInto(notes, row);
+      notes.range().forEach(notes.put);
+      notes.put(JSON.parse("{}"));
+      // @ts-expect-error
+      notes.put({ ...args, id });
+      // @ts-expect-error
+      notes.put({ id, place: { city: "Oslo", zipp: "1" } });
+      // @ts-expect-error
+      notes.insert({ id, coment: "" });
+      // @ts-expect-error
+      notes.insert({ ...args });
+    },
+    AddNote: (args, { id, tables }) => tables.notes.insert({ ...args, id }),
+    Pin: (args, { tables }) => tables.notes.put({ ...args }),
+  },
+});
+`;
+
 test("a strict schema has types for random, iterate and budgets", () => {
-  const folder = writeService(SCHEMA);
+  expect(compilerErrors(SCHEMA, PROGRAM)).toBe("");
+});
+
+test("a spread that drops a field compiles only without strict", () => {
+  expect(compilerErrors(NOTES, SPREADS)).toBe("");
+  expect(compilerErrors(`${NOTES}strict: true`, SPREADS).split(/\n(?=\S)/)).toEqual([
+    expect.stringContaining('tableLacksField: "note"'),
+    expect.stringContaining('tableLacksField: "isPinned"'),
+  ]);
+});
+
+function compilerErrors(schema: string, program: string): string {
+  const folder = writeService(schema);
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const config = {
     extends: "../../tsconfig.json",
@@ -48,8 +99,8 @@ test("a strict schema has types for random, iterate and budgets", () => {
     include: ["."],
     exclude: [],
   };
-  writeFileSync(join(folder, "program.ts"), PROGRAM);
+  writeFileSync(join(folder, "program.ts"), program);
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
   const tsc = join(root, "node_modules/typescript/bin/tsc");
-  expect(spawnSync(process.execPath, [tsc, "-p", folder], { encoding: "utf8" }).stdout).toBe("");
-});
+  return spawnSync(process.execPath, [tsc, "-p", folder], { encoding: "utf8" }).stdout;
+}
