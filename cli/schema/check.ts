@@ -104,6 +104,15 @@ export async function checkLoaded(
     permissions,
     lock,
   );
+  if (loaded.short?.history !== undefined && lock !== undefined) {
+    const { mergedHistoryProblem } = await import("./merged-history.ts");
+    const comparesBytes = settled.some(({ verdict }) => verdict === "refused");
+    const problem = mergedHistoryProblem(schema, loaded.short.history, lock, { comparesBytes });
+    if (problem !== undefined) {
+      output.printError(problem);
+      return 1;
+    }
+  }
   const { schemaWarnings } = await import("../../codegen/schema-warnings.ts");
   const { rowWarnings } = await import("../../codegen/evolution/release-report.ts");
   // A short file gets no row warnings: `hawser release` has listed the rows that old clients cannot read, and the author

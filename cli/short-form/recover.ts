@@ -70,6 +70,12 @@ async function fitsLock(file: string, history: string, output: CommandOutput): P
   const loaded = await loadSchemaText(await readTextFile(history), history, output);
   const state = loaded && (await readLockOf({ ...loaded, file }, { ...output, printError() {} }));
   if (loaded === undefined || state?.kind !== "present") return true;
+  const { mergedHistoryProblem } = await import("../schema/merged-history.ts");
+  const problem = mergedHistoryProblem(file, loaded.document, state.lock, { comparesBytes: false });
+  if (problem !== undefined) {
+    output.printError(problem);
+    return false;
+  }
   if ((await printFindings(forShortForm(compareSchemas(lockBaseline(state.lock), loaded)), loaded, output)) === 0)
     return true;
   output.printError("The history differs from the lock. Take both from version control, or name a deployed source.");

@@ -7,12 +7,15 @@ const tagType: object = { type: "string", pattern: "^[ui][1-9][0-9]?(le|be)?$" }
 /** The shape of a lock file, as a JSON Schema. Digests and references to types are checked afterwards. */
 export const lockShape: object = {
   $schema: "https://json-schema.org/draft/2020-12/schema",
-  ...objectOf({
-    lock: { enum: [1, 2] },
-    protocol: { type: "string" },
-    versions: { ...mapOf({ $ref: "#/$defs/version" }), propertyNames: { pattern: "^[1-9][0-9]*$" } },
-    taken: objectOf({ messages: mapOf({ $ref: "#/$defs/taken" }), types: mapOf({ $ref: "#/$defs/taken" }) }),
-  }),
+  ...objectOf(
+    {
+      lock: { enum: [1, 2, 3] },
+      protocol: { type: "string" },
+      versions: { ...mapOf({ $ref: "#/$defs/version" }), propertyNames: { pattern: "^[1-9][0-9]*$" } },
+      taken: objectOf({ messages: mapOf({ $ref: "#/$defs/taken" }), types: mapOf({ $ref: "#/$defs/taken" }) }),
+    },
+    { changes: mapOf(names) },
+  ),
   $defs: {
     digest: { type: "string", pattern: "^sha256:[0-9a-f]{64}$" },
     tag: { type: ["integer", "string", "array"], minItems: 2, items: { type: ["integer", "string"] } },

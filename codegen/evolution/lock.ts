@@ -21,11 +21,13 @@ import { digestsOf, type VersionDigests } from "./views.ts";
  */
 export interface Lock {
   /** Format of the file. It is 1 where that suffices, so that earlier releases can read it. */
-  readonly lock: 1 | 2;
+  readonly lock: 1 | 2 | 3;
   readonly protocol: string;
   readonly versions: Readonly<Record<string, LockedVersion>>;
   /** Used tags and names. They stay even if their versions and definitions are removed. */
   readonly taken: Taken;
+  /** Format 3, for the short form: the migrations, conversions and dropped fields of each release but the first. */
+  readonly changes?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** The digests show whether a version has changed. The projection explains how. */
@@ -98,12 +100,12 @@ function checkedVersion(
 }
 
 /** The text of the lock file. Equal locks give the same text. */
-export function lockText({ lock, protocol, versions, taken }: Lock): string {
+export function lockText({ lock, protocol, versions, taken, changes }: Lock): string {
   const entries = Object.entries(versions).map(([number, locked]) => {
     const { wire, accept, source, allowed, examples, units, firstTags, projection } = locked;
     return [number, withoutUndefined({ wire, accept, source, allowed, examples, units, firstTags, projection })];
   });
-  return `${jsonLines({ lock, protocol, versions: Object.fromEntries(entries), taken }, 160)}\n`;
+  return `${jsonLines({ lock, protocol, versions: Object.fromEntries(entries), taken, ...(changes && { changes }) }, 160)}\n`;
 }
 
 /** Adds a version of the schema to the lock, or replaces its entry. */
@@ -123,9 +125,11 @@ export function withVersion(
     ...Object.fromEntries(ofFormat2),
   };
   const nothing: Taken = { messages: {}, types: {} };
+  const needsFormat2 = ofFormat2.length > 0 || state.projection.otherTags !== undefined || wasMisread(resolved);
+  const format = lock?.lock ?? 1;
   return {
-    lock:
-      ofFormat2.length > 0 || state.projection.otherTags !== undefined || wasMisread(resolved) ? 2 : (lock?.lock ?? 1),
+    ...lock,
+    lock: format === 1 && needsFormat2 ? 2 : format,
     protocol: document.protocol,
     versions: { ...lock?.versions, [String(number)]: version },
     taken: joinTaken(lock?.taken ?? nothing, takenIn(document, [number])),
@@ -172,7 +176,7 @@ function parseShape(text: string): Lock {
     throw new LockError(`it is not valid JSON (${reason}); ${recoveryHint("N")}`, { cause: error });
   }
   const format: unknown = Object(data).lock;
-  if (Number.isInteger(format) && Number(format) > 2)
+  if (Number.isInteger(format) && Number(format) > 3)
     throw new LockError(`it has format ${format}, which a later hawser wrote; upgrade hawser`);
   const [error] = shapeErrors(data);
   if (error !== undefined) {
@@ -217,7 +221,7 @@ function checkTakenHas(taken: Taken, number: string, { messages, types }: Versio
 
 /** Explains how to merge two locks. Without the lock, removed names and tags could be used again. */
 const mergeHint =
-  "take the entire lock from one side (git checkout --ours or --theirs), merge the schema, and run hawser check to see what differs";
+  "take the entire lock from one side (git checkout --ours or --theirs), with its history if it has one, merge the schema, and run hawser check to see what differs";
 
 function recoveryHint(number: string): string {
   return `restore the file from version control, or delete it and lock every frozen version again: hawser freeze ${number}`;

@@ -1,3 +1,5 @@
+import type { History } from "./short-form/release-changes.ts";
+
 /** The description of its schema that a store saves. `hawser generate` writes it to `catalog.ts`. */
 export interface ServiceCatalog {
   /** The whole schema in the schema language, with its imports and without its docs. */
@@ -16,7 +18,12 @@ export type Renames = readonly (readonly [former: string, name: string])[];
 
 /** Whether the `schema` of a catalog comes from the short form. */
 export function isShortForm(schema: string): boolean {
-  return JSON.parse(schema).shortForm !== undefined;
+  return historyIn(schema).shortForm !== undefined;
+}
+
+/** The `schema` of a catalog is JSON, except that it writes NaN and infinities as YAML does. No caller needs those values. */
+export function historyIn(schema: string): History {
+  return JSON.parse(schema.replace(/("(?:[^"\\]|\\.)*")|-?\.inf|\.nan/g, (_, text) => text ?? "null"));
 }
 
 /** How a row, a job, a job's result or the key of a timer is stored. */

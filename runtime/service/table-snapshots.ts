@@ -10,8 +10,10 @@ import { optionsForNewSchema } from "./check-service.ts";
 import { ConversionError } from "./conversions/conversion-error.ts";
 import { Database } from "./database.ts";
 import type { FamilyCodec, ServiceDefinition, TableDefinition } from "./definition.ts";
+import { historyIn } from "./layouts.ts";
 import { rowName, visitRows } from "./row-fit.ts";
 import { bytesOf, type RowText, textOf } from "./row-text.ts";
+import { historyDifferences } from "./short-form/release-changes.ts";
 import { type Row, rowIn, type StoredTable } from "./stored-table.ts";
 import { catalogChunk, StoredCatalog } from "./system/stored-catalog.ts";
 import { systemCodec } from "./system/system-tables.ts";
@@ -124,6 +126,16 @@ function checkSchemaVersion(
   );
 }
 
+/** A store runs each release once, so it would skip a migration that the release has gained since. */
+function checkHistory(stored: string, own: string, { schema }: ActiveVersion): void {
+  const differences = historyDifferences(historyIn(stored), historyIn(own), schema);
+  if (differences.length === 0) return;
+  throw new UnreadableTablesError(
+    `${differences.join(", and ")} since this store has run it, as happens in a merge of two branches that have both released. ` +
+      "Take the store's history with hawser recover --discard-later, and release again",
+  );
+}
+
 /** Decodes chunks, and refuses rows that this code would misread. */
 class ChunkReader {
   hasCatalog = false;
@@ -154,6 +166,8 @@ class ChunkReader {
       this.hasCatalog = true;
       if (this.#version !== undefined) checkSchemaVersion(definition, this.#version, message.schemaVersion);
       this.isOwn = Buffer.compare(chunk, catalogChunk(definition.catalog, message.schemaVersion)) === 0;
+      if (!this.isOwn && this.#version !== undefined)
+        checkHistory(message.schema, definition.catalog.schema, this.#version);
       if (!this.isOwn) database.storedCatalog = new StoredCatalog(message, definition.catalog);
       database.commandLayouts = database.storedCatalog?.commands ?? "stored";
     } else if (message.type === "SystemRows") {

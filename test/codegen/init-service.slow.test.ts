@@ -75,6 +75,7 @@ test("init says what it has written, and what comes next", () => {
   expect(made.stdout).toContain(`\n  cd '${service}' && npm install && npm run dev\n`);
   expect(readdirSync(service).sort()).toEqual([
     ".dockerignore",
+    ".gitattributes",
     ".gitignore",
     "Dockerfile",
     "README.md",
