@@ -1,7 +1,7 @@
 /** The project of `hawser init --react`, installed from the packed package and used in Chromium. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
@@ -23,6 +23,11 @@ describeWithBrowser("a new project with a page", () => {
       cwd: join(folder, "clone"),
     });
     execFileSync("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline"], { cwd: project, stdio: "pipe" });
+    // The tests run on what a fresh clone has after its installation.
+    execFileSync("git", ["init", "--quiet"], { cwd: project });
+    execFileSync("git", ["add", "."], { cwd: project });
+    execFileSync("git", ["clean", "-dfx", "--exclude", "node_modules"], { cwd: project });
+    expect(existsSync(join(project, "src/generated"))).toBe(false);
     browser = await launchBrowser();
   });
   afterAll(async () => {
