@@ -140,7 +140,7 @@ test("workers of both releases take a renamed job before, during and after its r
       expect(await office.post(`${attempt}/extend?timeoutMs=60000`)).toMatchObject({ status: 204 });
       await office.done(attempt);
       await office.add(++id);
-      const { reservation, jobs } = (await office.post(`${route}/reserve`)).body as Untyped;
+      const { reservation, jobs } = (await office.post(`${route}/reserve?count=1`)).body as Untyped;
       const begun = await office.post(`${route}/begin`, { reservation, workIds: [jobs[0].workId] });
       expect(JSON.stringify(begun.body)).toContain('"status":200');
       await office.done(`${route}/${jobs[0].workId}/1`);
@@ -170,7 +170,7 @@ test("a job keeps its first name through two renames and their retirement", asyn
   await office.worker(third, { Post() {} });
   await expect.poll(office.sent).toEqual([1]);
   await project.run("generate", "--out", project.path("python"), "--emit", "python");
-  expect(project.read("python/service.py")).toContain('("Charge", "Mail",)');
+  expect(project.read("python/office/service.py")).toContain('("Charge", "Mail",)');
   const { stderr } = await project.edit("  Charge:", "  Mail: {}\n  Charge:").run("check");
   expect(stderr).toContain("Mail was the name of Post");
   expect(stderr).not.toContain("free again");
