@@ -2,12 +2,21 @@ import type { KeyField, KeyType, Message, ServiceDefinition, ServiceFamily } fro
 import { type Layout, misreading } from "../../runtime/service/layouts.ts";
 import { timerName, timerNamed } from "../../runtime/service/timer-names.ts";
 import { type JsonShape, type JsonShapes, type JsonUnionShape, jsonCodec } from "../../runtime/wire/index.ts";
+import { JsonReader } from "../../runtime/wire/json/json-reader.ts";
+import type { CarriedFrame, DraftFields } from "./draft-fields.ts";
 import { type FitField, fitted } from "./fit-json.ts";
 import { fitShapes, shortFormWords } from "./schema-changes.ts";
 import type { ShortFormWords } from "./short-form-words.ts";
 
 /** The families whose layouts and JSON a catalog has. */
 export type StoredFamily = "row" | "work" | "workResult";
+
+export interface FramePlace {
+  /** Identifies a row or a job in every save. */
+  readonly id?: string;
+  /** The newest release in which to write the frame. */
+  readonly versionMax?: number | undefined;
+}
 
 /**
  * Converts data that one revision of a schema has stored to the format of another revision. Its methods throw if that
@@ -19,12 +28,19 @@ export class FrameCarrier {
   readonly #to: ServiceDefinition;
   readonly #shapes: readonly [from: JsonShapes, to: JsonShapes];
   readonly #note: (text: string) => void;
+  readonly #draft: DraftFields | undefined;
   readonly #renames = new Map<Layout, readonly string[] | undefined>();
   /** The new fields whose constraints refuse the empty value. */
   #exampleFields: ReadonlySet<FitField> = new Set();
 
-  /** `note` gets each change of a value, once for each frame. */
-  constructor(from: ServiceDefinition, to: ServiceDefinition, note: (text: string) => void) {
+  /** `note` gets each change of a value, once for each frame. Only the short form has a `draft`. */
+  constructor(
+    from: ServiceDefinition,
+    to: ServiceDefinition,
+    draft: DraftFields | undefined,
+    note: (text: string) => void,
+  ) {
+    this.#draft = draft;
     this.words = shortFormWords(from, to);
     this.#from = from;
     this.#to = to;
@@ -54,37 +70,49 @@ export class FrameCarrier {
   }
 
   /** Converts a frame of the table or message `name` to its successor. */
-  stored(family: StoredFamily, frame: Uint8Array, name: string, successor: string): Uint8Array {
-    const { message, version } = this.#decoded(family, frame);
+  stored(family: StoredFamily, frame: Uint8Array, name: string, successor: string, place: FramePlace = {}): Uint8Array {
+    const { message, carried } = this.#decoded(family, frame, place);
+    const { version, storedVersion, notes } = carried;
     const type = family === "row" ? this.#to.tables.find((table) => table.name === successor)?.message : successor;
     const subject = `${SUBJECTS[family]} of ${name}`;
     const layout = (definition: ServiceDefinition, own: string) =>
       layoutsOf(definition, family).find((one) => one.name === own && one.version === version);
     const renames = this.#renamesBetween(layout(this.#from, name), layout(this.#to, successor));
     // In the short form only `was` makes a rename.
-    const isSame = renames !== undefined && !(this.words && renames.length > 0) && this.#readsAs(family, frame, type);
-    const notes = isSame ? [...renames] : [];
-    const carried = isSame ? frame : this.#rewritten(family, message, type ?? successor, version, notes);
+    const hasSameLayout = version === storedVersion && renames !== undefined && !(this.words && renames.length > 0);
+    const isSame = hasSameLayout && !this.#draft?.changesConversionsOf(version) && this.#readsAs(family, frame, type);
+    if (isSame) {
+      notes.push(...renames);
+      this.#draft?.remember(message, carried);
+    }
+    const bytes = isSame ? frame : this.#rewritten(family, message, type ?? successor, carried);
     if (successor !== name) notes.push(`now belong to ${successor}`);
     for (const note of new Set(notes)) this.#note(`${subject} ${note}`);
-    return carried;
+    return bytes;
   }
 
   /**
    * Converts a frame of a family that the catalog does not describe, so a new field must be optional or have a default.
    */
   plain(family: ServiceFamily, frame: Uint8Array): Uint8Array {
-    const { message, version } = this.#decoded(family, frame);
-    return codecOf(this.#to, family).encode(message, version);
+    const { message, carried } = this.#decoded(family, frame, {});
+    const bytes = codecOf(this.#to, family).encode(
+      this.#draft?.converted(message, carried) ?? message,
+      carried.version,
+    );
+    for (const note of new Set(carried.notes)) this.#note(`stored messages ${message.type} ${note}`);
+    return bytes;
   }
 
   /**
    * Decodes a frame, and caps its version. Reverting the last change of a short-form draft removes the draft, so its frames
    * move to the previous release.
    */
-  #decoded(family: ServiceFamily, frame: Uint8Array): { readonly message: Message; readonly version: number } {
-    const { message, version } = codecOf(this.#from, family).decode(frame);
-    return { message, version: this.words ? Math.min(version, this.#to.versions.at(-1) ?? 1) : version };
+  #decoded(family: ServiceFamily, frame: Uint8Array, { id, versionMax = this.#to.versions.at(-1) ?? 1 }: FramePlace) {
+    const { message, version: storedVersion } = codecOf(this.#from, family).decode(frame);
+    const version = this.words ? Math.min(storedVersion, versionMax) : storedVersion;
+    const carried: CarriedFrame = { family, id, storedVersion, version, notes: [] };
+    return { message: this.#draft?.withFormerValues(message, carried) ?? message, carried };
   }
 
   /** The new name of one of the schema's timers; `undefined` if its type is removed. */
@@ -118,7 +146,9 @@ export class FrameCarrier {
     }
   }
 
-  #rewritten(family: StoredFamily, message: Message, type: string, version: number, notes: string[]): Uint8Array {
+  #rewritten(family: StoredFamily, message: Message, type: string, carried: CarriedFrame): Uint8Array {
+    const { version, notes } = carried;
+    const earlierNotes = notes.length;
     const [before, after] = this.#shapes;
     const union = UNIONS[family];
     const { type: _, ...fields } = JSON.parse(jsonCodec<Message>(before, union, () => []).toJson(message));
@@ -131,7 +161,7 @@ export class FrameCarrier {
     };
     const filled = new Set<FitField>();
     return this.#withExamples(filled, (exampleFields) => {
-      notes.length = 0;
+      notes.length = earlierNotes;
       const json = fitted(fields, shape, after, {
         dropped: (path) => notes.push(`lose the field ${field(path)}`),
         renamed: (former, path) => notes.push(`keep the values of ${field(former)} as ${field(path)}`),
@@ -142,7 +172,12 @@ export class FrameCarrier {
         },
         needsExample: (own) => exampleFields.has(own),
       });
-      return check.encode(jsonCodec<Message>(after, union, () => [check]).fromJsonValue({ type, ...(json as object) }));
+      const given = { type, ...(json as object) };
+      if (this.#draft === undefined)
+        return check.encode(jsonCodec<Message>(after, union, () => [check]).fromJsonValue(given));
+      // The encoder cannot check the message before its conversions.
+      const read = new JsonReader(after, false, false).message(given, after[union] as JsonUnionShape, type);
+      return check.encode(this.#draft.converted(read as Message, carried));
     });
   }
 
@@ -193,7 +228,7 @@ function layoutsOf({ catalog }: ServiceDefinition, family: StoredFamily): readon
 function codecOf({ codecs }: ServiceDefinition, family: ServiceFamily) {
   const codec = codecs[family];
   if (codec === undefined) throw new Error(`the schema has no family ${family}`);
-  return codec;
+  return codec.unconverted ?? codec;
 }
 
 const UNIONS = { row: "RowMessage", work: "WorkMessage", workResult: "WorkResultMessage" } as const;

@@ -1,5 +1,8 @@
 import { type SnapshotRecord, systemRowIn } from "../../runtime/engine/inspection/index.ts";
 import { JobNames } from "../../runtime/protocol/shared/job-names.ts";
+import { textOfThrown } from "../../runtime/protocol/shared/thrown-text.ts";
+import { ConversionError } from "../../runtime/service/conversions/conversion-error.ts";
+import { Obstacle } from "../../runtime/service/conversions/obstacle.ts";
 import { checkRowLength, Database } from "../../runtime/service/database.ts";
 import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { rowName } from "../../runtime/service/row-fit.ts";
@@ -8,6 +11,9 @@ import { ServiceMessages } from "../../runtime/service/service-messages.ts";
 import type { StoredTable } from "../../runtime/service/stored-table.ts";
 import { restored, viewOf } from "../../runtime/service/table-snapshots.ts";
 import { FrameCarrier } from "./carry-frames.ts";
+import { DraftFields } from "./draft-fields.ts";
+import { type LateMigrations, lateMigrations } from "./late-migrations.ts";
+import type { RemovedValues } from "./removed-values.ts";
 import { changedMessages } from "./schema-changes.ts";
 import { OpenQuestion } from "./short-form-words.ts";
 import { jobOfTimer, versionIn } from "./snapshot-facts.ts";
@@ -19,6 +25,7 @@ export interface Carried {
   readonly changes: readonly string[];
   /** Data that the new schema still describes, but cannot hold. The records leave it out. */
   readonly misfits: readonly string[];
+  readonly removedValues: RemovedValues;
 }
 
 /** The new revision of the schema. */
@@ -30,19 +37,22 @@ export interface CarryTarget {
 
 /**
  * Converts a snapshot of the schema `from` to another revision of that schema. Sessions, ids and indexes stay as they
- * are.
+ * are. Undoing a conversion needs its functions, so `from` must then be the definition of the former service.
  */
 export async function carrySnapshot(
   records: readonly SnapshotRecord[],
   from: ServiceDefinition,
   to: CarryTarget,
+  removedValues: RemovedValues = new Map(),
 ): Promise<Carried> {
   async function* chunks() {
     for (const record of records) if (record.type === "State") yield record.chunk;
   }
   const old = await restored(from, chunks(), undefined);
-  const version = Math.min(versionIn(records), to.version);
-  return new Carry(old, to.definition, to.schemaVersionOf(version)).run(records, version);
+  const active = Math.min(versionIn(records), to.version);
+  const late = lateMigrations(from, to.definition, active);
+  const version = late.rewoundTables.length > 0 ? active - 1 : active;
+  return new Carry(old, to.definition, to.schemaVersionOf(version), removedValues).run(records, version, late);
 }
 
 type SystemMessage = NonNullable<ReturnType<typeof systemRowIn>>;
@@ -54,6 +64,7 @@ class Carry {
   readonly #jobNames: JobNames;
   readonly #schemaVersion: number;
   readonly #frames: FrameCarrier;
+  readonly #draft: DraftFields | undefined;
   readonly #changes = new Tally();
   readonly #misfits = new Tally();
   readonly #droppedJobs = new Set<number>();
@@ -64,13 +75,14 @@ class Carry {
   /** The answers of the commands whose bytes have another meaning now. */
   readonly #doubtfulAnswers: ReadonlySet<string>;
 
-  constructor(old: Database, to: ServiceDefinition, schemaVersion: number) {
+  constructor(old: Database, to: ServiceDefinition, schemaVersion: number, removedValues: RemovedValues) {
     this.#old = old;
     this.#oldMessages = new ServiceMessages(old.definition);
     this.#new = new Database(to);
     this.#jobNames = new JobNames(to.flows);
     this.#schemaVersion = schemaVersion;
-    this.#frames = new FrameCarrier(old.definition, to, (text) => this.#changes.add(text));
+    this.#draft = to.shortForm && new DraftFields(old.definition, to, removedValues);
+    this.#frames = new FrameCarrier(old.definition, to, this.#draft, (text) => this.#changes.add(text));
     const commands = changedMessages(old.definition, to).filter(({ family }) => family === "command");
     const flows = old.definition.flows.filter(
       ({ kind, ask }) => kind === "command" && commands.some(({ name }) => name === ask),
@@ -78,12 +90,11 @@ class Carry {
     this.#doubtfulAnswers = new Set(flows.flatMap(({ answers, refusals }) => [...answers, ...refusals]));
   }
 
-  run(records: readonly SnapshotRecord[], version: number): Carried {
+  run(records: readonly SnapshotRecord[], version: number, late: LateMigrations): Carried {
     if (this.#old.rewrittenUpTo !== undefined || this.#old.system?.migration.size)
       this.#misfits.add("a migration is in progress, and cannot continue with another schema");
-    for (const name of this.#frames.words?.missedMigrations(version) ?? [])
-      this.#changes.add(`the migration ${name} does not run, because the store has its release already: use --reset`);
-    for (const table of this.#old.stored) if (table.rows.tree.size > 0) this.#carryTable(table);
+    if (late.problem !== undefined) this.#misfits.add(late.problem);
+    for (const table of this.#old.stored) if (table.rows.tree.size > 0) this.#carryTable(table, late);
     // Jobs come first, because their timers and errors are dropped with them.
     const withJobs = records.flatMap((record) => (record.type === "Work" ? this.#work(record) : record));
     for (const table of this.#old.system?.stored ?? []) this.#carrySystemTable(table);
@@ -94,20 +105,27 @@ class Carry {
     );
     const body = [...others, ...state];
     const end: SnapshotRecord = { type: "End", recordCount: body.length - 1 };
-    return { records: [...body, end], changes: this.#changes.texts, misfits: this.#misfits.texts };
+    return {
+      records: [...body, end],
+      changes: this.#changes.texts,
+      misfits: this.#misfits.texts,
+      removedValues: this.#draft?.remembered ?? new Map(),
+    };
   }
 
-  #carryTable(old: StoredTable): void {
+  #carryTable(old: StoredTable, { rewoundTables }: LateMigrations): void {
     const { name } = old.definition;
-    const successor = this.#frames.successorOf("row", name);
+    const successor = rewoundTables.includes(name) ? name : this.#frames.successorOf("row", name);
+    const versionMax = rewoundTables.includes(successor ?? "") ? this.#schemaVersion : undefined;
     const table = this.#new.stored.find(({ definition }) => definition.name === successor);
-    for (const text of old.rows.tree.values()) {
+    for (const [key, text] of old.rows.tree.entries()) {
+      const place = { id: `row ${old.definition.tag} ${key}`, versionMax };
       if (table === undefined) this.#changes.add(`rows of ${name} are dropped with their table`);
       else
         this.#tried(
           `rows of ${name} do not fit`,
           () => rowName(old, old.decode(text)),
-          () => this.#insert(table, this.#frames.stored("row", bytesOf(text), name, table.definition.name)),
+          () => this.#insert(table, this.#frames.stored("row", bytesOf(text), name, table.definition.name, place)),
         );
     }
   }
@@ -132,7 +150,10 @@ class Carry {
     const name = this.#frames.nameIn("work", frame);
     const successor = this.#frames.successorOf("work", name);
     if (successor === undefined) this.#changes.add(`jobs of ${name} are dropped with their message`);
-    const carry = (to: string) => ({ name: to, frame: this.#frames.stored("work", frame, name, to) });
+    const carry = (to: string) => ({
+      name: to,
+      frame: this.#frames.stored("work", frame, name, to, { id: `job ${workId}` }),
+    });
     const job =
       successor &&
       this.#tried(
@@ -276,15 +297,17 @@ class Carry {
    */
   #key(key: SnapshotRecord & { readonly type: "Key" }): SnapshotRecord & { readonly type: "Key" } {
     if (this.#doubtfulAnswers.size === 0 || key.fingerprint === NO_COMMAND) return key;
-    const answer = key.result && this.#oldMessages.tryDecode("result", key.result)?.message.type;
-    if (answer !== undefined && !this.#doubtfulAnswers.has(answer)) return key;
+    const answer = key.result && this.#oldMessages.asWritten("result", key.result);
+    if (answer !== undefined && !this.#doubtfulAnswers.has(answer.message.type)) return key;
+    // An answer has the release of its command, and only the newest release can have changed.
+    if (this.#draft && answer && answer.version < (this.#old.definition.versions.at(-1) ?? 1)) return key;
     this.#changes.add("idempotency keys may be those of a changed command, so a retry gets an error");
     return { ...key, fingerprint: NO_COMMAND };
   }
 
   #plain(family: "result" | "serverRequest", frame: Uint8Array, change: string): Uint8Array | undefined {
     // The answer to a worker's report is hawser's own, and not a message of the schema.
-    if (this.#oldMessages.tryDecode(family, frame) === undefined) return frame;
+    if (this.#oldMessages.asWritten(family, frame) === undefined) return frame;
     try {
       return this.#frames.plain(family, frame);
     } catch {
@@ -298,11 +321,16 @@ class Carry {
       return carry();
     } catch (error) {
       if (error instanceof OpenQuestion) throw error;
-      const problem = error instanceof Error ? error.message.replace(/^\w+\.row\./, "") : String(error);
-      this.#misfits.add(misfit, () => `${subject()}: ${problem}`);
+      this.#misfits.add(misfit, () => `${subject()}: ${problemOf(error)}`);
       return undefined;
     }
   }
+}
+
+function problemOf(error: unknown): string {
+  if (error instanceof ConversionError) return error.reason;
+  if (error instanceof Obstacle && error.cause !== undefined) return `${error.message} (${textOfThrown(error.cause)})`;
+  return error instanceof Error ? error.message.replace(/^\w+\.row\./, "") : String(error);
 }
 
 /** Counts equal findings. Each keeps its first case as an example. */

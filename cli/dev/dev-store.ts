@@ -15,10 +15,11 @@ import { formatOfSnapshot } from "../../runtime/protocol/replicated/log-formats.
 import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { type Carried, type CarryTarget, carrySnapshot } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
-import { loaderOf } from "./load-program.ts";
+import { loaderOf, serviceDefinitionOf } from "./load-program.ts";
 import { keepAsPrevious, type Previous } from "./previous-stores.ts";
 import { type Program, storedProgram, storeProgram } from "./program.ts";
-import { type ChangedMessage, changedMessages } from "./schema-changes.ts";
+import { removedValuesIn, storeRemovedValues } from "./removed-values.ts";
+import { type ChangedMessage, changedMessages, conversionsOnlyIn } from "./schema-changes.ts";
 import { OpenQuestion } from "./short-form-words.ts";
 import { type Stalled, stalledIn, versionIn } from "./snapshot-facts.ts";
 
@@ -61,23 +62,28 @@ export async function prepareStore(
     type: "ready",
     changedMessages: from && service ? changedMessages(from, service.definition) : [],
   } as const;
-  if (from === undefined || service === undefined || !stored?.records.length) {
+  if (former === undefined || from === undefined || service === undefined || !stored?.records.length) {
     mkdirSync(data, { recursive: true });
     if (!isDeepStrictEqual(former, program)) storeProgram(data, program);
     return { ...ready, changes: [], misfits: [], stalled: stalledIn(stored?.records ?? []) };
   }
-  const carried = await carrySnapshot(stored.records, from, service).catch((error: unknown) => {
-    if (error instanceof OpenQuestion) return error;
-    throw error;
-  });
+  const undoesConversion = conversionsOnlyIn(from, service.definition).some(({ since }) => since === version);
+  const source = undoesConversion ? await serviceDefinitionOf(former) : from;
+  const carried = await carrySnapshot(stored.records, source, service, removedValuesIn(data)).catch(
+    (error: unknown) => {
+      if (error instanceof OpenQuestion) return error;
+      throw error;
+    },
+  );
   if (carried instanceof OpenQuestion) return { type: "question", text: carried.message };
   const { records, misfits } = carried;
   // The upgrade may delete values, so the store from before it stays too.
-  const isUpgrade = service.definition.shortForm !== undefined && version < service.version;
+  const isUpgrade = service.definition.shortForm !== undefined && versionIn(records) < service.version;
   const changes = [...carried.changes, ...(isUpgrade ? [`the store is upgraded to release ${service.version}`] : [])];
   if (misfits.length > 0 && !acceptsLoss) return { type: "refused", misfits };
   await writeStore(copy, records, stored.tail);
   storeProgram(copy, program);
+  storeRemovedValues(copy, carried.removedValues);
   renameSync(data, uncarried);
   renameSync(copy, data);
   return { ...ready, changes, misfits, stalled: stalledIn(records) };

@@ -1,6 +1,8 @@
 import { register } from "node:module";
 import { extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { development } from "../../runtime/run/development.ts";
+import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { devFolder } from "./dev-folder.ts";
 import type { HookData } from "./module-hooks.ts";
 import type { Program } from "./program.ts";
@@ -18,6 +20,18 @@ export function loaderOf(
   const imports = new Map(Object.entries(program.imports).map(([path, own]) => [urlOf(path), targets(own)]));
   register<HookData>(siblingModule("module-hooks") + search, { data: { modules, imports } });
   return (path) => import(urlOf(path));
+}
+
+/** Runs a program up to its call of `run`, which never returns. The definition there has the functions of its conversions. */
+export function serviceDefinitionOf(program: Program): Promise<ServiceDefinition> {
+  const { current } = development;
+  return new Promise<ServiceDefinition>((found, failed) => {
+    development.current = {
+      prepare: ({ stateMachine }) => new Promise(() => found(Reflect.get(stateMachine, "definition"))),
+      serves() {},
+    };
+    loaderOf(program, "former-service")(program.entry).catch(failed);
+  }).finally(() => Object.assign(development, { current }));
 }
 
 /** The URL of a module in this folder, whether hawser runs from its sources or is compiled. */

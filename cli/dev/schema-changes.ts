@@ -1,5 +1,7 @@
+import { type ConversionSite, sitesOf } from "../../codegen/emit/typescript/service/conversion-sites.ts";
 import { frameLayoutsOf } from "../../codegen/emit/typescript/service/layouts.ts";
 import { ExampleValues } from "../../codegen/interpret/example-values.ts";
+import { annotatedShapes } from "../../codegen/json/annotated-shapes.ts";
 import { valueText } from "../../codegen/json/defaults.ts";
 import { type JsonRecord, recordsOf } from "../../codegen/json/records.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
@@ -54,22 +56,51 @@ export function fitShapes(from: ServiceDefinition, to: ServiceDefinition): JsonS
       if (shape.kind === "enum" && words) return [name, { ...shape, successors: words.successorsIn(name) }];
       if (shape.kind !== "record" || own === undefined) return [name, shape];
       const parts = propertiesOf(own.step);
-      const formerNames =
-        words?.formerNamesIn(name) ?? renamesBetween(old === undefined ? [] : propertiesOf(old.step), parts);
+      const oldParts = old === undefined ? [] : propertiesOf(old.step);
+      const formerNames = words?.formerNamesIn(name) ?? renamesBetween(oldParts, parts);
+      // A field that a draft renames and then removes or converts has its released name again.
+      const draftNameOf = (field: string) =>
+        words && oldParts.find(({ earlier }) => earlier?.some((form) => form.name === field))?.name;
+      // A released field stays in both schemas, and the generator has asked about it already.
+      const isInBoth = (field: string) => [oldParts, parts].every((all) => all.some((part) => part.name === field));
       const fields = shape.fields.map((field): FitField => {
         const part = parts.find((one) => one.name === field.name);
         const fallback = words?.fallbackOf(name, field.name);
         return {
           ...field,
-          formerName: formerNames.get(field.name),
+          formerName: formerNames.get(field.name) ?? draftNameOf(field.name),
           example: () => part && exampleOf(part, own),
           fallback: part && fallback !== undefined ? exampleOf({ ...part, example: fallback }, own) : undefined,
-          question: (gone) => words?.questionAbout(name, gone, field.name),
+          question: (gone) =>
+            isInBoth(gone) || isInBoth(field.name) || part?.isAbsentElsewhere
+              ? undefined
+              : words?.questionAbout(name, gone, field.name),
         };
       });
       return [name, { ...shape, fields }];
     }),
   );
+}
+
+/** The shapes of all messages, whereas a catalog has only those of rows and jobs. */
+export function allShapesOf(definition: ServiceDefinition): JsonShapes {
+  return annotatedShapes(modelOf(definition), documentOf(definition));
+}
+
+/** The conversions that the other schema lacks, or has with other fields or types. */
+export function conversionsOnlyIn(definition: ServiceDefinition, other: ServiceDefinition): readonly ConversionSite[] {
+  const sitesIn = (owner: ServiceDefinition) => sitesOf(modelOf(owner), documentOf(owner)).converted;
+  const identityOf = ({ record, since, via, from, to }: ConversionSite) => {
+    const types = propertiesOf(record.step).flatMap((part) => (to.includes(part.name ?? "") ? typeOf(part) : []));
+    return JSON.stringify([record.typeName, since, via, from, to, types]);
+  };
+  // A released conversion stays the same, even if a later release renames or widens its fields.
+  const isSettled = ({ since }: ConversionSite) =>
+    [definition, other].every(
+      ({ versions, shortForm }) => since + (shortForm?.isReleased ? 0 : 1) <= (versions.at(-1) ?? 1),
+    );
+  const shared = sitesIn(other).map(identityOf);
+  return sitesIn(definition).filter((site) => !isSettled(site) && !shared.includes(identityOf(site)));
 }
 
 /** `undefined` unless the new schema is in the short form. */
@@ -108,7 +139,7 @@ function modelOf(definition: ServiceDefinition): Model {
   return loaded(definition).model;
 }
 
-function documentOf(definition: ServiceDefinition): SchemaDocument {
+export function documentOf(definition: ServiceDefinition): SchemaDocument {
   return loaded(definition).document;
 }
 

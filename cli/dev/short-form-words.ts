@@ -7,13 +7,11 @@ export class OpenQuestion extends Error {}
 
 /** What `was`, `fallback` and `replaces` say about two revisions of a short file. Nothing else makes a rename. */
 export class ShortFormWords {
-  readonly #from: SchemaDocument;
   readonly #to: SchemaDocument;
   readonly #membersOf: (owner: string) => Matched;
 
   constructor(from: SchemaDocument, to: SchemaDocument) {
     const [membersOf, known] = [matchMembers(outlineOf(from), outlineOf(to)), new Map<string, Matched>()];
-    this.#from = from;
     this.#to = to;
     this.#membersOf = (owner) => known.get(owner) ?? (known.set(owner, membersOf(owner)).get(owner) as Matched);
   }
@@ -55,13 +53,5 @@ export class ShortFormWords {
 
   fallbackOf(owner: string, field: string): SchemaValue | undefined {
     return own(own(this.#to.shortForm?.fallbacks, owner), field);
-  }
-
-  /** The migrations that are new in a release which the store has run already. */
-  missedMigrations(version: number): readonly string[] {
-    const all = Object.entries(this.#to.shortForm?.migrations ?? {});
-    return all.flatMap(([name, { since }]) =>
-      since <= version && !own(this.#from.shortForm?.migrations, name) ? name : [],
-    );
   }
 }

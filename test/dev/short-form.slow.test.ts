@@ -93,3 +93,27 @@ test("strict can be added after a release, and taken back until the next one", a
   await dev.prints(READY);
   expect(await rows()).toMatchObject(row);
 });
+
+test("a conversion is saved after the removal of its source and before its function, and is taken back", async () => {
+  const { project, dev, row, rows } = await started();
+  expect((await runHawser(["release", project.path("schema.yaml")])).exitCode).toBe(0);
+  await dev.prints(READY);
+  const released = project.read("schema.yaml");
+  const handlers = project.read(HANDLERS);
+  project.edit("schema.yaml", "place: string?, ", "");
+  await dev.prints(READY);
+  project.edit("schema.yaml", SHELF, `${SHELF}, aisle: { type: int?, from: place, via: toAisle }`);
+  await dev.prints("The last good server keeps running.");
+  const functions = '{ up: (place) => Number(place.slice(1)), down: (aisle) => "A" + aisle }';
+  project.edit(HANDLERS, "return service({", `return service({ conversions: { toAisle: ${functions} },`);
+  expect(await dev.prints(READY)).toContain("rows of shelves get aisle from place via toAisle");
+  expect(await rows()).toEqual({ ...row, aisle: 1, grade: "Fair" });
+
+  project.save("edit.jsonl", JSON.stringify({ ...row, aisle: 2 }));
+  const token = ["--token-file", project.path(".hawser/operator-token")];
+  await runHawser(["rows", project.settings.ADMIN_ADDRESS, "shelves", "--put", project.path("edit.jsonl"), ...token]);
+  project.save("schema.yaml", released);
+  project.save(HANDLERS, handlers);
+  await dev.prints(READY);
+  expect(await rows()).toEqual({ ...row, place: "A2" });
+});

@@ -72,6 +72,8 @@ test("before a manual upgrade an export has the stored values, and a row that up
   expect(await rows()).toBe(order(0.13));
   expect(await put('{"id":1,"buyer":{"name":"Ann van Lee"},"cents":5,"$version":2}')).toMatchObject(DONE);
   expect(await rows()).toBe(order(0.05));
+  const log = await runHawser(["log", shop.directory, "--snapshot"]);
+  expect(log.printed).toMatch(/euros\W+0.125/);
 });
 
 test("renamed, removed, optional and computed columns", async () => {

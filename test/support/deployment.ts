@@ -11,14 +11,14 @@ export class Deployment {
   server!: Server;
   url = "";
   readonly reports: ServerReport[] = [];
-  readonly #directory = mkdtempSync(join(tmpdir(), "hawser-versions-"));
+  readonly directory: string = mkdtempSync(join(tmpdir(), "hawser-versions-"));
   #http: HttpApi | undefined;
   #address = "tcp://127.0.0.1:0";
 
   constructor() {
     onTestFinished(async () => {
       await this.#stop();
-      rmSync(this.#directory, { recursive: true });
+      rmSync(this.directory, { recursive: true });
     });
   }
 
@@ -28,7 +28,7 @@ export class Deployment {
 
   async deploy(stateMachine: StateMachine, options: Omit<HttpApiOptions, "server">): Promise<void> {
     await this.#stop();
-    const engine = lmdbEngine({ directory: this.#directory });
+    const engine = lmdbEngine({ directory: this.directory });
     const onReport = (report: ServerReport) => this.reports.push(report);
     this.server = await startServer({ memberId: "a", address: this.#address, engine, stateMachine, onReport });
     this.#address = this.server.address;
