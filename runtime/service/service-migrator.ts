@@ -188,13 +188,15 @@ export class ServiceMigrator implements Migrator {
   }
 
   snapshotOf(rows: Readonly<Record<string, readonly object[]>>, serviceVersion: number): Iterable<Uint8Array> {
-    const database = new Database(this.#code.definition);
+    const { definition } = this.#code;
+    // Only the restore converts the rows, so that it fails as the start of a server would.
+    const plain = definition.codecs.row?.unconverted;
+    const database = new Database(plain ? { ...definition, codecs: { ...definition.codecs, row: plain } } : definition);
     const version = this.#code.schemaVersionOf(serviceVersion);
     for (const [name, given] of Object.entries(rows)) {
       const table = database.table(name);
       for (const row of given) {
-        const message = { type: table.definition.message, row };
-        const bytes = (this.#rowCodec.unconverted ?? this.#rowCodec).encode(message, version);
+        const bytes = table.encode(row, version);
         const key = table.keyOf(table.decodeBytes(bytes));
         table.replace(key, table.rows.tree.get(key), textOf(bytes));
       }

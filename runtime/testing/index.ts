@@ -21,9 +21,16 @@ export { type EngineCase, engineConformance } from "./engine/conformance.ts";
 export type { EngineCluster, EngineConformanceOptions, EngineFeature } from "./engine/options.ts";
 export { StateMachineFault } from "./fault.ts";
 export { type Replay, type Replayed, type ReplayOptions, replay } from "./replay.ts";
-export { type TestMachine, type TestMachineOptions, type TestSessionOptions, testMachine } from "./test-machine.ts";
+export {
+  type TestMachine,
+  type TestMachineOptions,
+  type TestSessionOptions,
+  testMachine,
+  testSession,
+} from "./test-machine.ts";
 export {
   type JobOrTimer,
+  type OlderRows,
   replayService,
   type TestJob,
   type TestOperator,

@@ -93,8 +93,8 @@ export class TestJobs {
   }
 
   /** Lets a session take a job in each entry, as a gateway does, until the returned function is called. */
-  ask(sessionId: SessionId, capability: string): () => void {
-    const slotGroup = { sessionId, isGateway: true, room: 1, accepts: () => true, acceptsNew: () => false };
+  ask(sessionId: SessionId, capability: string, accepts: SlotGroup["accepts"] = () => true): () => void {
+    const slotGroup = { sessionId, isGateway: true, room: 1, accepts, acceptsNew: () => false };
     this.#scheduler.join(slotGroup, [capability]);
     return () => {
       slotGroup.room = 0;

@@ -168,9 +168,13 @@ export class TestLog {
   }
 
   /** In format 3: gives a session the next job of a type, if one may begin. */
-  takeJob(sessionId: SessionId, capability: string): Promise<RunningAttempt | undefined> {
+  takeJob(
+    sessionId: SessionId,
+    capability: string,
+    accepts: Parameters<TestJobs["ask"]>[2],
+  ): Promise<RunningAttempt | undefined> {
     return this.#step(async () => {
-      const withdraw = this.#jobs?.ask(sessionId, capability);
+      const withdraw = this.#jobs?.ask(sessionId, capability, accepts);
       const effects = this.#jobs?.hasChoice ? await this.#commit([]) : [];
       withdraw?.();
       return effects.flatMap((one) => (one.type === "assigned" && one.sessionId === sessionId ? one.attempt : []))[0];

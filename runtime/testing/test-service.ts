@@ -24,6 +24,9 @@ export interface TestServiceOptions<Types extends ServiceTypes, Codec extends Cl
     | undefined;
 }
 
+/** The row types of a short-form service in its earlier releases, by release and table. */
+export type OlderRows<Types> = Types extends { readonly olderRows?: infer Rows } ? NonNullable<Rows> : never;
+
 /** A service under test: a state machine whose rows, jobs and timers the test can see and change. */
 export interface TestService<Types extends ServiceTypes, Codec extends ClientCodec = BytesCodec>
   extends TestMachine<Codec> {
@@ -94,6 +97,19 @@ export interface TestOperator<Types extends ServiceTypes> {
 export async function testService<Types extends ShortTypes & { readonly codec: ClientCodec }>(
   make: () => ShortService<Types>,
   options?: Omit<TestServiceOptions<NoInfer<Types>>, "codec"> & { readonly codec?: undefined },
+): Promise<TestService<Types, Types["codec"]>>;
+/** With rows of an earlier release, which have that release's types. */
+export async function testService<
+  Types extends ShortTypes & { readonly codec: ClientCodec },
+  Version extends keyof OlderRows<Types> & number,
+>(
+  make: () => ShortService<Types>,
+  options: Omit<TestMachineOptions, "codec" | "rows" | "version"> & {
+    readonly version: Version;
+    readonly rows: NoInfer<{
+      readonly [Name in keyof OlderRows<Types>[Version]]?: readonly OlderRows<Types>[Version][Name][];
+    }>;
+  },
 ): Promise<TestService<Types, Types["codec"]>>;
 /** For a service in the long form, or with another `codec` than its own. */
 export async function testService<Types extends ServiceTypes, const Codec extends ClientCodec = BytesCodec>(

@@ -90,7 +90,7 @@ export class Project {
 
   async build(): Promise<Build> {
     const folder = await this.generate();
-    const names = ["server.ts", "client.ts", "http.ts"].filter((name) => existsSync(join(folder, name)));
+    const names = ["codec.ts", "server.ts", "client.ts", "http.ts"].filter((name) => existsSync(join(folder, name)));
     return Object.assign({ folder }, ...(await Promise.all(names.map((name) => import(join(folder, name))))));
   }
 }

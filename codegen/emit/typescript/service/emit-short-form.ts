@@ -26,7 +26,7 @@ export function emitShortForm(
   const file = (name: string, lines: readonly string[]) => ({ name, text: printSourceFile(lines, options) });
   return [
     file("types.ts", releaseTypes(document, service.release)),
-    ...service.migratedReleases.map((one) => file(`rows-of-release-${one}.ts`, releaseTypes(document, one, true))),
+    ...service.rowReleases.map((one) => file(`rows-of-release-${one}.ts`, releaseTypes(document, one, true))),
     ...service.plan.releases.map((one) => file(`types-of-release-${one}.ts`, releaseTypes(document, one))),
     file("server.ts", service.server()),
     file("client.ts", service.client()),
@@ -84,10 +84,12 @@ class ShortService {
       .filter(({ since }) => since > (model.versions[0]?.number ?? 1));
   }
 
-  /** The releases before and after each migration that the code has. */
-  get migratedReleases(): readonly number[] {
+  /** The earlier releases that have tables, and those before and after each migration that the code has. */
+  get rowReleases(): readonly number[] {
     const kept = this.#migrations.filter(({ isDropped }) => !isDropped);
-    return [...new Set(kept.flatMap(({ since }) => [since - 1, since]))].toSorted((a, b) => a - b);
+    return [...new Set([...this.#olderRows().keys(), ...kept.flatMap(({ since }) => [since - 1, since])])].toSorted(
+      (a, b) => a - b,
+    );
   }
 
   server(): readonly string[] {
@@ -98,7 +100,7 @@ class ShortService {
       'import * as hawser from "hawser/service";',
       `import { type Codec, codec } ${from("client")}`,
       `import { api } ${from("http")}`,
-      ...this.migratedReleases.flatMap((one) =>
+      ...this.rowReleases.flatMap((one) =>
         types.includes(`release${one}.`) ? `import type * as release${one} ${from(`rows-of-release-${one}`)}` : [],
       ),
       `import { definition } ${from("service")}`,
@@ -146,6 +148,7 @@ class ShortService {
       );
     const live = Object.entries(tables).filter(([, { removed }]) => removed === undefined);
     const names = (all: readonly string[]) => all.map(literal).join(" | ") || "never";
+    const olderRows = [...this.#olderRows()].map(([release, rows]) => `${release}: ${block(rows)};`);
     const removedTimers = Object.keys(timers).filter((name) => timers[name]?.removed);
     const migrations = this.#migrations.filter(({ isDropped }) => !isDropped);
     return block([
@@ -158,12 +161,25 @@ class ShortService {
       ...(removedTimers.length === 0 ? [] : [`removedTimers: ${names(removedTimers)};`]),
       `migrations: ${typeBlock(migrations.map((one) => `${one.name}: ${this.#migrationType(one.table, one.since)};`))};`,
       ...(this.plan.releases.length > 0 ? [`conversions: ${block(this.plan.types())};`] : []),
+      ...(olderRows.length > 0 ? [`olderRows?: ${block(olderRows)};`] : []),
       "serverRequest: never;",
       "systemTables: true;",
       ...(strictSince === undefined ? [] : ["strict: true;"]),
       ...(caller ? [`caller: types.${caller.type};`] : []),
       "codec: Codec;",
     ]);
+  }
+
+  /** The row type of each table in each earlier release, for tests. */
+  #olderRows(): ReadonlyMap<number, readonly string[]> {
+    const { tables = {}, versions } = this.#model;
+    const all = versions.slice(0, -1).map(({ number }) => {
+      const live = Object.entries(tables).filter(
+        ([, { since, removed = Infinity }]) => since <= number && number < removed,
+      );
+      return [number, live.map(([name, { row }]) => `${name}: release${number}.${row};`)] as const;
+    });
+    return new Map(all.filter(([, rows]) => rows.length > 0));
   }
 
   /** The type of a table. An index that is no longer unique remains only for old releases, or as a plain index. */

@@ -105,6 +105,12 @@ export class JobTranscoder {
     return this.#first(attempt, [...read.filter((version) => version >= since), ...older, ...named]);
   }
 
+  /** Like `for`, for a worker of the test kit, which names these versions and has no connection. */
+  forVersions(known: readonly number[], attempt: Transcodable): TranscodedJob | undefined {
+    const named = this.#activeVersions.filter((version) => known.includes(version)).reverse();
+    return this.#first(attempt, named.length > 0 ? named : known);
+  }
+
   /** The versions in which a worker reads a job, or that the polls of a gateway have named; `undefined` if nothing is known. */
   knownVersions(
     { sessionId, isGateway }: LiveSession,
