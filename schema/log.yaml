@@ -337,11 +337,8 @@ types:
 
   QueryDigest:
     type: "bytes[16]"
-
     since: 4
-
     example: sixteen of bytes
-
     doc: The first half of the SHA-256 of a query's bytes.
 
   SkippedInput:
