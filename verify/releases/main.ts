@@ -60,6 +60,7 @@ function fail(plan: Plan, args: string, error: Error, trace: readonly string[] =
   for (const line of trace) console.log(line.length > TRACE_LINE_MAX ? `${line.slice(0, TRACE_LINE_MAX)}…` : line);
   for (const { release, kind, slot, by } of plan.edits)
     console.log(`release ${release}: ${kind} ${slot}${by ? ` by ${by}` : ""}`);
+  if (plan.jobRenamedIn !== undefined) console.log(`release ${plan.jobRenamedIn}: rename the job`);
   console.log(`FAILED ${args} --seeds 1: ${error instanceof Violation ? error.message : error.stack}\n`);
   process.exitCode = 1;
 }

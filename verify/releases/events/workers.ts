@@ -13,7 +13,9 @@ import { randomFacts } from "./random-facts.ts";
 export async function workByJson(world: World, release: number): Promise<void> {
   if (world.reference.charges.size === 0) return;
   const post = (path: string, body?: Fields) =>
-    world.callers.post(`work/v${release}/Charge${path}`, STAFF, body, { timeoutMs: 2 * PATIENCE_MS });
+    world.callers.post(`work/v${release}/${world.history.recordName("Charge", release)}${path}`, STAFF, body, {
+      timeoutMs: 2 * PATIENCE_MS,
+    });
   const isOwed = release <= world.deployment.code.release && isJobOwed(world, release);
   const response = await post(`?waitMs=${isOwed ? PATIENCE_MS : GLANCE_MS}`);
   const taken = await outcomeOfResponse(response);
@@ -59,7 +61,9 @@ export async function workByFrames(world: World, release: number): Promise<void>
     return isJobOwed(world, release) ? `a worker by frames v${release} gets no job` : undefined;
   };
   world.log(`a worker by frames v${release} connects`);
-  const client = await world.callers.connect(release, STAFF, { jobs: { Charge } });
+  const client = await world.callers.connect(release, STAFF, {
+    jobs: { [world.history.recordName("Charge", release)]: Charge },
+  });
   try {
     await eventually("confirmed refusals", checkTaken);
     if (world.reference.charges.size > 0) await delay(GLANCE_MS);

@@ -6,6 +6,8 @@ import { records, rowOf, slotNamed, slotsWithin, type Table } from "./records.ts
 export interface Plan {
   readonly isStrict: boolean;
   readonly edits: readonly Edit[];
+  /** The release that renames the job `Charge`. */
+  readonly jobRenamedIn?: number;
 }
 
 /** The shapes of all releases of the shop, and the views between them. */
@@ -45,6 +47,11 @@ export class History {
   tableName(table: Table, release: number): string {
     const move = this.editsBetween(rowOf[table], 1, release).findLast(({ kind }) => kind === "move");
     return `${table}${move?.release ?? ""}`;
+  }
+
+  /** The name of a record in the schema of a release. The job's result follows a rename of the job. */
+  recordName(record: string, release: number): string {
+    return release < (this.plan.jobRenamedIn ?? Infinity) ? record : record.replace(/^Charge/, "Collect");
   }
 
   isMigrated(table: Table, release: number): boolean {

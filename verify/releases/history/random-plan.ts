@@ -27,7 +27,8 @@ export function randomPlan(seed: number, hasConversions: boolean): Plan {
       if (edit !== undefined) edits.push(edit);
     }
   }
-  return { isStrict, edits };
+  const renamesJob = hasConversions && random.oneIn(2);
+  return { isStrict, edits, ...(renamesJob && { jobRenamedIn: random.wholeBetween(2, newest) }) };
 }
 
 function isPossible(edit: Edit, history: History): boolean {

@@ -23,7 +23,7 @@ export function handlersOf(history: History, release: number): object {
   return {
     commands: mapHandlers(commands, call),
     queries: mapHandlers(queries, call),
-    allow: { ...mapHandlers({ ...commands, ...queries }, rule), Charge: () => true },
+    allow: { ...mapHandlers({ ...commands, ...queries }, rule), [history.recordName("Charge", release)]: () => true },
     caller: (proven: unknown, context: Context) => (isAdmitted(store(context), context.user) ? proven : undefined),
     changed: {
       orders: ({ before, after }: { before?: Fields; after?: Fields }, context: Context) =>
@@ -31,7 +31,7 @@ export function handlersOf(history: History, release: number): object {
     },
     timers: { reminder: (ticket: string, context: Context) => receipt(ticket, [], context) },
     jobs: {
-      Charge: {
+      [history.recordName("Charge", release)]: {
         attemptsMax: 1,
         done: (job: Fields, result: Fields, context: Context) =>
           receipt(job["ticket"], [read("Charge", job), read("ChargeResult", result)], context),

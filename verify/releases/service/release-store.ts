@@ -45,7 +45,8 @@ export function releaseStore(history: History, release: number, context: Context
       return orders.range().filter((row) => Number(tipsForm.read(row)) >= tipsMin).length;
     },
     listOrders: (filter) => real("orders").page(request, { filter: (row: Fields) => filter(readOrder(row)) }),
-    addCharge: (job) => context.jobs.add({ type: "Charge", ...history.write("Charge", job, release) }),
+    addCharge: (job) =>
+      context.jobs.add({ type: history.recordName("Charge", release), ...history.write("Charge", job, release) }),
     setReminder: (ticket, afterMs) => context.timers.reminder.set(ticket, context.atUnixMs + afterMs),
   };
 }

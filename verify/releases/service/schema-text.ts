@@ -39,7 +39,12 @@ export function schemaText(history: History, release: number): string {
     timers: { reminder: "string" },
     commands: section(Object.keys(commands).map((name) => [name, call(name)])),
     queries: section(Object.keys(queries).map((name) => [name, call(name)])),
-    jobs: { Charge: call("Charge") },
+    jobs: {
+      [history.recordName("Charge", release)]: {
+        ...call("Charge"),
+        was: release === history.plan.jobRenamedIn ? "Charge" : undefined,
+      },
+    },
     migrations: section(migrationsUpTo(history, release).map(({ name, table }) => [name, table])),
     dropped: section(droppedIn(history, release)),
   };
@@ -105,6 +110,6 @@ function droppedIn(history: History, release: number): Entry[] {
     const [field] = history.endsOf(edit).sources;
     const shown = history.form(edit.slot, release).read({}) ?? null;
     const owners = Object.keys(records).filter((record) => records[record]?.slots?.includes(edit.slot));
-    return owners.map((record): Entry => [`${record}.${field}`, shown]);
+    return owners.map((record): Entry => [`${history.recordName(record, release)}.${field}`, shown]);
   });
 }
