@@ -90,8 +90,6 @@ export interface GenerateTask extends Omit<GenerateOptions, "sourceName" | "func
   readonly isForCargo?: boolean | undefined;
   /** The lints are known already, so they are not printed. */
   readonly isChecked?: boolean | undefined;
-  /** Versions for which nothing is generated, as if the schema had retired them. */
-  readonly withoutVersions?: readonly number[] | undefined;
   /** Replaces the schema's byte order, for a format that exists in both orders. */
   readonly byteOrder?: "big" | "little" | undefined;
   /** Output files that are not needed there. */
@@ -140,7 +138,7 @@ export async function generateInMemory(
   const inputs = new BuildInputs(task.schema);
   const loaded = await loadSchemaFile(task.schema, output, (path) => inputs.add(path));
   if (loaded === undefined) return undefined;
-  const document = retired(inByteOrder(loaded, task.byteOrder), task.withoutVersions ?? []);
+  const document = inByteOrder(loaded, task.byteOrder);
   const { generate } = await import("../../codegen/generate.ts");
   const { emit, wireImport, importExtension } = task;
   const hasExamples = emit.includes("vectors") || emit.includes("manual");
@@ -216,14 +214,6 @@ async function withoutTaken(
 
 function inByteOrder(document: SchemaDocument, byteOrder: GenerateTask["byteOrder"]): SchemaDocument {
   return byteOrder === undefined ? document : { ...document, frame: { ...document.frame, byteOrder } };
-}
-
-/** The schema as it would be if it had retired these versions. */
-function retired(document: SchemaDocument, numbers: readonly number[]): SchemaDocument {
-  const versions = Object.entries(document.versions).map(([number, version]) =>
-    numbers.includes(Number(number)) ? [number, { ...version, status: "retired" }] : [number, version],
-  );
-  return { ...document, versions: Object.fromEntries(versions) };
 }
 
 /** Two schemas with one output directory replace each other's files, which should not go unnoticed. */

@@ -6,7 +6,7 @@ import { endWithThisProcess } from "../../examples/cluster/etcd-process.ts";
 
 /** The settings of a process of the nemesis. */
 export interface ChildProcessOptions<Message> {
-  /** The program, by its name in this folder. */
+  /** The program, by its path in this folder. */
   readonly script: string;
   /** The program's only argument, as JSON. */
   readonly settings: object;
@@ -69,7 +69,7 @@ export class NemesisChild<Message, Order extends object> {
 /** A bundle starts several times faster than the sources, so a run spends its time on events. */
 function bundleOf(script: string): string {
   // The bundle must lie within the package, to find its manifest and its dependencies.
-  const outfile = join(import.meta.dirname, "generated", `${process.pid}-${script}.mjs`);
+  const outfile = join(import.meta.dirname, "generated", `${process.pid}-${script.replaceAll("/", "-")}.mjs`);
   if (bundles.has(outfile)) return outfile;
   const require = createRequire(import.meta.url);
   const { dependencies, peerDependencies, devDependencies } = require("hawser/package.json");

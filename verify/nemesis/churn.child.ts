@@ -1,12 +1,15 @@
 /** Clients that come and go, and use their sessions up to the limits and beyond: `churn.child.ts SETTINGS`. */
 import { setTimeout as delay } from "node:timers/promises";
-import { type CallOptions, connect, limits } from "hawser/client";
+import { type CallOptions, type Client, connect, limits } from "hawser/client";
 import { Random } from "../shared/random.ts";
 import type { ChurnCommand, ChurnMessage, ChurnSettings } from "./features/sessions.ts";
-import { clientCodec } from "./generated/new/codec.ts";
+import { noticeMessageCodec } from "./generated/notices/codec.ts";
+import { clientCodec } from "./generated/world/codec.ts";
 import { now } from "./history.ts";
 import { memoryUse } from "./memory-use.ts";
-import { failureOf, type WorldClient } from "./world.ts";
+import { failureOf } from "./world.ts";
+
+const codec = { ...clientCodec(1), serverRequest: noticeMessageCodec(1) };
 
 const { members, seed, slots, isSoak, leaseMs, patienceMs }: ChurnSettings = JSON.parse(process.argv[2] ?? "");
 const random = new Random(seed);
@@ -16,7 +19,7 @@ let isStopped = false;
 
 /** One session. Its tally counts its commands, so every answer can be checked. */
 class ChurnSession {
-  client!: WorldClient;
+  client!: Client<typeof codec>;
   isOver = false;
   isReading = true;
   #token: Uint8Array | undefined;
@@ -37,7 +40,7 @@ class ChurnSession {
   async connect(): Promise<void> {
     this.client = await connect({
       members,
-      codec: clientCodec(1),
+      codec,
       capabilities: { churn: 1 },
       sessionTimeoutMs: leaseMs,
       connectTimeoutMs: patienceMs,
@@ -103,7 +106,7 @@ class ChurnSession {
     [this.#wrongAnswers, this.#wrongNotices, this.#errors, this.#verdict] = [0, 0, [], ""];
   }
 
-  async #read(client: WorldClient): Promise<void> {
+  async #read(client: Client<typeof codec>): Promise<void> {
     let last: number | undefined;
     try {
       for await (const { payload } of client.serverRequests) {

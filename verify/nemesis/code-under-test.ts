@@ -1,19 +1,20 @@
 /** Says which features the service of a run can use. The servers inherit the choice through their environment. */
 import { readFileSync } from "node:fs";
 
-export function chooseCode(changesFormat: boolean): void {
+export function chooseCode(changesFormat: boolean, converts: boolean): void {
   const { version } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"));
-  process.env[CODE] = version === "0.2.0" ? version : changesFormat ? "any format" : "format 3";
-  process.env[FORMAT] = { "0.2.0": "2", "0.3.0": "3" }[version as string] ?? "4";
+  process.env[CODE] = changesFormat ? "any format" : "format 3";
+  process.env[FORMAT] = version === "0.3.0" ? "3" : "4";
+  process.env[CONVERTS] = String(converts && version !== "0.3.0");
 }
 
 export function newestFormat(): number {
   return Number(process.env[FORMAT] ?? 4);
 }
 
-/** `--commit` can run the code of 0.2.0, which has neither tenants nor format 3 of the log. */
-export function isRelease020(): boolean {
-  return process.env[CODE] === "0.2.0";
+/** Whether release 2 also converts the registers. */
+export function hasConversion(): boolean {
+  return process.env[CONVERTS] === "true";
 }
 
 /** Whether jobs have limits, priorities and own keys. Otherwise the log can change to format 2 and back. */
@@ -27,4 +28,5 @@ export function isStrict(): boolean {
 }
 
 const CODE = "NEMESIS_CODE";
+const CONVERTS = "NEMESIS_CONVERTS";
 const FORMAT = "NEMESIS_FORMAT";

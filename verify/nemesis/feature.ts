@@ -1,8 +1,9 @@
-import type { Handlers, ServiceContext } from "hawser/service";
+import type { ShortContext, ShortHandlers } from "hawser/service";
 import type { Event } from "./events.ts";
 import type { Example } from "./example.ts";
-import type { Done } from "./generated/new/messages.ts";
-import type { Types } from "./generated/new/service.ts";
+import type { Notice } from "./generated/notices/messages.ts";
+import type { Account, Done, Memo } from "./generated/world/messages.ts";
+import type { Types as FirstTypes } from "./generated/world/server.ts";
 import type { Finding, History } from "./history.ts";
 import type { World } from "./world.ts";
 
@@ -37,9 +38,20 @@ export type SomeHandlers = {
     ? All[Section]
     : Partial<All[Section]>;
 };
-type All = Handlers<Types>;
+type All = ShortHandlers<Types>;
 
-export type Context = ServiceContext<Types> & {
+/** Both releases share their handlers, so these have the types of release 1 with the additions of release 2. */
+type Types = Omit<FirstTypes, "migrations" | "serverRequest"> & {
+  tables: { notes: FirstTypes["tables"]["memos"] };
+  migrations: { toHundredths: Migration<Account> } & Record<
+    "moveMemos" | "moveDrafts" | "returnNotes",
+    Migration<Memo>
+  >;
+  serverRequest: Notice;
+};
+type Migration<Row> = { before: Row; after: Row; removedTables: Record<never, never> };
+
+export type Context = ShortContext<Types> & {
   readonly session?: { readonly user?: string | undefined } | undefined;
   readonly caller?: { readonly role: string };
 };

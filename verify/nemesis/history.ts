@@ -1,4 +1,4 @@
-import type { CommandMessage, Done, Entry, Refused } from "./generated/new/messages.ts";
+import type { CommandMessage, Done, Entry, Refused } from "./generated/world/messages.ts";
 
 /**
  * The record of a run that all features share. Times of the nemesis come from `now`; `atUnixMs` is the service's time.

@@ -1,7 +1,7 @@
 /** The part of `page-client.ts` that runs in the page: one client, whose calls have numbers. */
 import { connect } from "hawser/client";
 import { webSocket } from "hawser/transport/websocket";
-import { clientCodec } from "./generated/new/codec.ts";
+import { clientCodec } from "./generated/world/codec.ts";
 import type { PageAnswer, PageCall } from "./page-client.ts";
 import type { WorldClient } from "./world.ts";
 

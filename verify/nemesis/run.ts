@@ -7,6 +7,7 @@ import { commonEvents } from "./events.ts";
 import { features } from "./features/index.ts";
 import { emptyHistory, type Finding, type History, now } from "./history.ts";
 import { Nemesis } from "./nemesis.ts";
+import { makeReleases } from "./releases.ts";
 import { Testbed } from "./testbed.ts";
 import { type Profile, World } from "./world.ts";
 
@@ -23,7 +24,9 @@ export interface RunOptions extends Profile {
 export async function run(engine: "lmdb" | "etcd", directory: string, options: RunOptions): Promise<readonly string[]> {
   const { seed, only, patienceMs } = options;
   mkdirSync(directory);
-  chooseCode(only?.includes("change-format") ?? seed % 3 === 2);
+  // A conversion rules out rolling deploys, so most runs on a cluster have none.
+  chooseCode(only?.includes("change-format") ?? seed % 3 === 2, engine === "lmdb" || seed % 4 === 2);
+  const releases = await makeReleases();
   const start = now();
   const clock = (at: number) => `${((at - start) / 1_000).toFixed(1).padStart(7)} s`;
   const say = (line: string) => console.log(`${clock(now())}  ${line}`);
@@ -43,7 +46,14 @@ export async function run(engine: "lmdb" | "etcd", directory: string, options: R
   {
     await using etcd =
       engine === "etcd" ? await EtcdCluster.start(["a", "b", "c"], join(directory, "etcd")) : undefined;
-    await using testbed = await Testbed.start({ directory, etcd, keepsSnapshots: seed % 2 === 0, patienceMs, trouble });
+    await using testbed = await Testbed.start({
+      directory,
+      releases,
+      etcd,
+      keepsSnapshots: seed % 2 === 0,
+      patienceMs,
+      trouble,
+    });
     const world = new World(testbed, history, options, new Random(seed + 1));
     try {
       await testbed.recover();

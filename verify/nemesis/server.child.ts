@@ -1,12 +1,13 @@
-/** One server of the nemesis: `server.child.ts SETTINGS`. It is started like a user's, by `runService`. */
+/** One server of the nemesis, with its settings as its argument. It is started like a user's, by `run`. */
 
-import { runService, service } from "hawser";
-import type { Handlers } from "hawser/service";
-import { isStrict } from "./code-under-test.ts";
+import type { ServiceDefinition } from "hawser/service";
+import { hasConversion } from "./code-under-test.ts";
 import { PLANNED_FAULT } from "./features/faulty-handlers.ts";
 import { features } from "./features/index.ts";
-import type { Types } from "./generated/new/service.ts";
+import { decodeNoticeMessage, noticeMessageCodec } from "./generated/notices/codec.ts";
+import type { Handlers } from "./generated/world/server.ts";
 import { memoryUse } from "./memory-use.ts";
+import { convertRegisters } from "./register-rows.ts";
 import type { ServerMessage, ServerOrder, ServerSettings } from "./server.ts";
 
 const { release, variables, snapshotEntries }: ServerSettings = JSON.parse(process.argv[2] ?? "");
@@ -30,25 +31,27 @@ for (const [name, part] of features.flatMap(({ handlers }) => Object.entries(han
   if (part === undefined || (name === "migrations" && release === "old")) continue;
   sections[name] = typeof part === "function" ? part : { ...sections[name], ...part };
 }
-const { definition }: typeof import("./generated/new/service.ts") = await import(`./generated/${release}/service.ts`);
-const { api }: typeof import("./generated/new/http.ts") = await import(`./generated/${release}/http.ts`);
 
-await runService({
+/** Runs the generated code of a release. */
+export async function serve(
+  { run, service }: typeof import("./generated/world/server.ts"),
+  { codecs }: ServiceDefinition,
+): Promise<void> {
+  // The short form cannot declare server requests, so their codec comes from a second schema.
+  Object.assign(codecs, {
+    serverRequest: { encode: noticeMessageCodec(1).encode, decode: decodeNoticeMessage },
+  });
+  if (release === "new" && hasConversion()) sections["conversions"] = convertRegisters();
   // `service` refuses the start if a handler is missing.
-  stateMachine: service(
-    { ...definition, ...(isStrict() && { strictSince: 1 }) },
-    sections as unknown as Handlers<Types>,
-    { oldestVersion: 1 },
-  ),
-  api,
-  webSocket: true,
-  snapshotEntries,
-  args: [],
-  onReport(report) {
-    if (report.type === "diverged") tell({ type: "trouble", text: JSON.stringify(report) });
-    if (report.type !== "stateMachineError" || String(report.error).includes("on purpose")) return;
-    if (PLANNED_FAULT.test(String(report.error))) return;
-    tell({ type: "trouble", text: `a handler has thrown ${report.error}` });
-  },
-});
-tell({ type: "serving" });
+  await run(service(sections as unknown as Handlers, { upgrade: "manual" }), {
+    snapshotEntries,
+    args: [],
+    onReport(report) {
+      if (report.type === "diverged") tell({ type: "trouble", text: JSON.stringify(report) });
+      if (report.type !== "stateMachineError" || String(report.error).includes("on purpose")) return;
+      if (PLANNED_FAULT.test(String(report.error))) return;
+      tell({ type: "trouble", text: `a handler has thrown ${report.error}` });
+    },
+  });
+  tell({ type: "serving" });
+}

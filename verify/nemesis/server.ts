@@ -2,6 +2,7 @@ import { freePorts } from "../../examples/free-ports.ts";
 import { TcpProxy } from "../../test/support/proxy.ts";
 import { NemesisChild } from "./child-process.ts";
 import type { MemoryUse } from "./memory-use.ts";
+import type { Releases } from "./releases.ts";
 
 export interface ServerSettings {
   /** The old code has only version 1 of the schema, and the new code has both. */
@@ -29,6 +30,7 @@ export interface ServerLinks {
 
 export interface ServerOwner {
   readonly directory: string;
+  readonly releases: Releases;
   settingsOf(server: Server): ServerSettings;
   trouble(text: string): void;
 }
@@ -82,7 +84,7 @@ export class Server {
     this.#isEnding = false;
     this.mayFailWith = undefined;
     const child: NemesisChild<ServerMessage, ServerOrder> = new NemesisChild({
-      script: "server.child.ts",
+      script: this.#owner.releases[this.release].script,
       settings: this.#owner.settingsOf(this),
       log: `${this.#owner.directory}/server-${this.name}.log`,
       environment,
@@ -111,7 +113,7 @@ export class Server {
     const apart = { ADDRESS: "tcp://127.0.0.1:0", HTTP_ADDRESS: "http://127.0.0.1:0", ADMIN_ADDRESS: "off" };
     return new Promise((resolve) => {
       const rival: NemesisChild<ServerMessage, ServerOrder> = new NemesisChild({
-        script: "server.child.ts",
+        script: this.#owner.releases[this.release].script,
         settings: { ...settings, variables: { ...settings.variables, ...apart, BACKUP_TO: "off", MUST_EXIST: "" } },
         log: `${this.#owner.directory}/rival.log`,
         received({ type }) {

@@ -1,13 +1,15 @@
 import { execFile } from "node:child_process";
-import { appendFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { sourceFlags } from "../../test/support/node-flags.ts";
 import type { EtcdCluster } from "./etcd-cluster.ts";
+import type { Releases } from "./releases.ts";
 import { Server, type ServerOwner, type ServerSettings } from "./server.ts";
 
 export interface TestbedOptions {
   readonly directory: string;
+  readonly releases: Releases;
   /** `undefined` for one server on LMDB. */
   readonly etcd: EtcdCluster | undefined;
   /** Whether the members of a cluster keep their snapshots on their own disks, and not in etcd. */
@@ -41,6 +43,7 @@ export function tokenOf(user: User | "operator"): string {
 /** The servers of a run, with the tools of their operator. */
 export class Testbed implements ServerOwner, AsyncDisposable {
   readonly directory: string;
+  readonly releases: Releases;
   readonly etcd: EtcdCluster | undefined;
   readonly servers: Server[] = [];
   readonly archive: string;
@@ -64,6 +67,7 @@ export class Testbed implements ServerOwner, AsyncDisposable {
   private constructor(options: TestbedOptions) {
     this.#options = options;
     this.directory = options.directory;
+    this.releases = options.releases;
     this.etcd = options.etcd;
     this.archive = join(options.directory, "archive");
     this.trouble = options.trouble;
@@ -100,6 +104,15 @@ export class Testbed implements ServerOwner, AsyncDisposable {
 
   async leader(): Promise<Server> {
     return (await this.until("a server leads", () => this.findLeader())).server;
+  }
+
+  /** The paths of the snapshots within the archive, newest first. */
+  archivedSnapshots(): readonly string[] {
+    const paths = readdirSync(this.archive, { recursive: true, encoding: "utf8" });
+    return paths
+      .filter((path) => path.includes("/snapshot-"))
+      .sort()
+      .reverse();
   }
 
   async version(): Promise<number> {

@@ -1,7 +1,7 @@
 /** Workers of every kind: hawser's client, single polls over HTTP, and reservations. They record each run of a job. */
 import { setTimeout as delay } from "node:timers/promises";
 import { extendAttempt, type WorkAttempt } from "hawser/client";
-import type { WorkMessage } from "./generated/new/messages.ts";
+import type { WorkMessage } from "./generated/world/messages.ts";
 import { now } from "./history.ts";
 import { meansTryAgain, type World } from "./world.ts";
 

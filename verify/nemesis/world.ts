@@ -9,9 +9,8 @@ import {
   type WorkerOptions,
 } from "hawser/client";
 import type { Random } from "../shared/random.ts";
-import { isRelease020 } from "./code-under-test.ts";
-import { clientCodec } from "./generated/new/codec.ts";
-import type { Done, Refused } from "./generated/new/messages.ts";
+import type { clientCodec } from "./generated/world/codec.ts";
+import type { Done, Refused } from "./generated/world/messages.ts";
 import { type Call, type Command, type Failure, type History, type NewCommand, now } from "./history.ts";
 import type { MemoryUse } from "./memory-use.ts";
 import type { Server } from "./server.ts";
@@ -115,7 +114,7 @@ export class World {
     const { patienceMs } = this.profile;
     const client = await connect({
       members: this.testbed.members(this.#clients++),
-      codec: clientCodec(this.#clients % 2 === 0 && !isRelease020() ? 2 : 1),
+      codec: this.testbed.releases[this.#clients % 2 === 0 ? "new" : "old"].codec,
       renewSession: true,
       connectTimeoutMs: patienceMs,
       requestTimeoutMs: patienceMs,

@@ -1,6 +1,6 @@
 /** Claims, and a rule that reads rows: a user is banned and admitted in turn, and calls every server after each change. */
 import { type Feature, record } from "../feature.ts";
-import { definition } from "../generated/new/service.ts";
+import { definition } from "../generated/world/service.ts";
 import { callOf, finding, now } from "../history.ts";
 
 interface Seen {

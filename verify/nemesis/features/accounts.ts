@@ -4,11 +4,12 @@
  * was converted twice or never stands out.
  */
 
+import { hasConversion } from "../code-under-test.ts";
 import type { EventContext } from "../events.ts";
 import { type Context, type Feature, record } from "../feature.ts";
-import type { Account, Memo, Named } from "../generated/new/messages.ts";
+import type { Account, Memo, Named } from "../generated/world/messages.ts";
 import { applied, type Finding, finding, now, pairs, survives } from "../history.ts";
-import { jsonLines } from "../testbed.ts";
+import { jsonLines, type Testbed } from "../testbed.ts";
 
 interface Seen {
   /** The tables at the end. */
@@ -32,6 +33,9 @@ const ROWS = 3_000;
 export const BUSY: readonly number[] = [0, 1, 2, 3, ROWS - 4, ROWS - 3, ROWS - 2, ROWS - 1];
 const BUSY_UNITS = 1_000;
 const IDLE_UNITS = 7;
+const MEMO_SLOTS = 200;
+/** No handler uses the drafts, because a rolling upgrade cannot remove a table that is in use. */
+const DRAFTS: readonly Memo[] = Array.from({ length: 50 }, (_, op) => ({ slot: MEMO_SLOTS + op, op }));
 
 /** The sums of the busy accounts before and after a migration. */
 export const WHOLE_SUMS: readonly number[] = [1, 2].map((version) => BUSY.length * BUSY_UNITS * unitOf(version));
@@ -71,23 +75,34 @@ export const accounts: Feature<Seen> = {
       },
     },
     changed: {
-      accounts({ before, after, row }, { tables: { totals }, work, session }) {
+      accounts({ before, after, row }, { tables: { totals }, jobs, session }) {
         totals.put({ name: "sum", n: (totals.get("sum")?.n ?? 0) + (after?.amount ?? 0) - (before?.amount ?? 0) });
         if (!BUSY.includes(row.id)) return;
         // The changes of a migration get no number, because aborting the migration would undo the count but not the
         // jobs.
         const n = session === undefined ? 0 : (totals.get("changes")?.n ?? 0) + 1;
         if (n > 0) totals.put({ name: "changes", n });
-        work.inOrder("export", { type: "Export", changes: [n] });
+        jobs.inOrder("export", { type: "Export", changes: [n] });
       },
     },
     versionChanged: (from, { tables }) => tables.totals.put({ name: "former version", n: from }),
     migrations: {
-      2: {
-        up: { accounts: (row, context) => convert(row, 2, context), memos: (row, { tables }) => tables.notes.put(row) },
-        down: {
-          accounts: (row, context) => convert(row, 1, context),
-          notes: (row, { tables }) => tables.memos.put(row),
+      toHundredths: {
+        up: (row, context) => convert(row, 2, context),
+        down: (row, context) => convert(row, 1, context),
+      },
+      moveMemos: {
+        up(row, { tables }) {
+          tables.notes.put(row);
+          tables.memos.delete(row.slot);
+        },
+        down() {},
+      },
+      moveDrafts: { up: (row, { tables }) => tables.notes.put(row), down() {} },
+      returnNotes: {
+        down(row, { tables }) {
+          tables[row.slot < MEMO_SLOTS ? "memos" : "drafts"].put(row);
+          tables.notes.delete(row.slot);
         },
       },
     },
@@ -104,13 +119,14 @@ export const accounts: Feature<Seen> = {
 
   async start({ testbed, random, workload }, seen) {
     await testbed.hawserUntilOk(["rows", testbed.urls, "accounts", "--put"], toLines(firstAccounts()));
+    await testbed.hawserUntilOk(["rows", testbed.urls, "drafts", "--put"], toLines(DRAFTS));
     const transfer = () => {
       const payer = random.pick(BUSY);
       const payee = random.pick(BUSY.filter((id) => id !== payer));
       return { type: "Transfer", payer, payee, units: random.wholeBetween(1, 400) } as const;
     };
     const rename = () => ({ type: "Rename", account: random.pick(BUSY), mail: `mail ${random.below(12)}` }) as const;
-    const remember = () => ({ type: "Remember", slot: random.below(200) }) as const;
+    const remember = () => ({ type: "Remember", slot: random.below(MEMO_SLOTS) }) as const;
     for (const make of [transfer, transfer, rename, remember])
       workload.push(() => (seen.isSpared ? { type: "Note" } : make()));
   },
@@ -139,7 +155,7 @@ export const accounts: Feature<Seen> = {
       version,
       sum,
       accounts: await rows("accounts"),
-      memos: await rows(version === 1 ? "memos" : "notes"),
+      memos: [...(await rows<Memo>("memos")), ...(await rows<Memo>(version === 1 ? "drafts" : "notes"))],
     };
   },
 
@@ -162,6 +178,7 @@ export const accounts: Feature<Seen> = {
           if (row?.mail !== mail || row.amount !== wanted.amount) yield finding(now(), "", row, wanted);
         }
         const memos = new Map(applied(history, "Remember").map(({ command }) => [command.slot, command.op]));
+        for (const { slot, op } of DRAFTS) memos.set(slot, op);
         if (final.memos.length !== memos.size || final.memos.some(({ slot, op }) => memos.get(slot) !== op))
           yield finding(now(), "the memos differ");
       },
@@ -230,7 +247,7 @@ export const accounts: Feature<Seen> = {
     accounts.splice(0, 2, { id: 0, mail: "one", amount: 995 }, { id: 1, mail: "two", amount: 1_005 });
     accounts[9]!.mail = "imported 9";
     const sum = accounts.reduce((total, { amount }) => total + amount, 0);
-    seen.final = { version: 1, accounts, memos: [{ slot: 3, op: 4 }], sum };
+    seen.final = { version: 1, accounts, memos: [{ slot: 3, op: 4 }, ...DRAFTS], sum };
     seen.imports.push({ at: 0, ids: [9], isOk: true });
     seen.stalls.push({ at: 0, isShown: true, wasCalledOff: true });
     seen.exports.push({ at: 0, amounts: [7] });
@@ -313,12 +330,41 @@ function isRefusedDryRun(errors: string): boolean {
   );
 }
 
+/** Deploys to one server at a time, unless a conversion keeps the two releases from running side by side. */
 async function deploy({ testbed }: EventContext, release: "old" | "new"): Promise<void> {
-  for (const server of testbed.servers.filter((server) => server.release !== release)) {
+  const servers = testbed.servers.filter((server) => server.release !== release);
+  if (hasConversion() && servers.length > 0) return stopAndDeploy(testbed, release);
+  for (const server of servers) {
     server.release = release;
     await server.end("SIGTERM");
     await testbed.recover();
   }
+}
+
+async function stopAndDeploy(testbed: Testbed, release: "old" | "new"): Promise<void> {
+  const leader = await testbed.leader();
+  const followers = testbed.servers.filter((server) => server !== leader);
+  for (const server of [...followers, leader]) await server.end("SIGTERM");
+  const [formerSnapshot] = testbed.archivedSnapshots();
+  for (const server of testbed.servers) {
+    server.release = release;
+    server.start();
+  }
+  // A follower's own snapshot is older than the leader's last entries, so it fetches one at its second start.
+  for (const server of followers) server.mayFailWith = "ERR_STATE_MACHINE_VERSION";
+  await testbed.recover();
+  for (const server of followers) server.mayFailWith = undefined;
+
+  // No code replays the entries of both releases, so a restore past a damaged snapshot needs two from after the deploy.
+  const snapshotAfter = (former: string | undefined) =>
+    testbed.until("the archive has a new snapshot", () => {
+      const [newest] = testbed.archivedSnapshots();
+      return newest === former ? undefined : newest;
+    });
+  const firstSnapshot = await snapshotAfter(formerSnapshot);
+  await (await testbed.leader()).end("SIGTERM");
+  await testbed.recover();
+  await snapshotAfter(firstSnapshot);
 }
 
 /**

@@ -4,8 +4,9 @@ import type { Random } from "hawser/service";
 import { isStrict } from "../code-under-test.ts";
 import type { Event, EventContext } from "../events.ts";
 import type { Context, Feature } from "../feature.ts";
-import type { Said } from "../generated/new/messages.ts";
+import type { Said } from "../generated/world/messages.ts";
 import { finding, now } from "../history.ts";
+import { registerRow } from "../register-rows.ts";
 import { jsonLines, type Testbed } from "../testbed.ts";
 import { failureOf, meansTryAgain, type World } from "../world.ts";
 
@@ -58,7 +59,7 @@ export const faultyHandlers: Feature<Seen> = {
   handlers: {
     commands: {
       Misbehave({ mistake, key }, context) {
-        context.tables.registers.put({ name: key, n: 1 });
+        context.tables.registers.put(registerRow(key, 1));
         return { type: "Said", text: mistakes[mistake as Mistake](context, key) };
       },
     },

@@ -3,11 +3,11 @@
  * `context.id` of the call that added it, so it is unique even across restores.
  */
 
-import { hasJobOptions, isRelease020, newestFormat } from "../code-under-test.ts";
+import { hasJobOptions, newestFormat } from "../code-under-test.ts";
 import type { Event } from "../events.ts";
 import { swapEntries } from "../example.ts";
 import { type Context, type Feature, record } from "../feature.ts";
-import type { Charge, Named, Ok, Task } from "../generated/new/messages.ts";
+import type { Charge, Named, Ok, Task } from "../generated/world/messages.ts";
 import {
   applied,
   callOf,
@@ -93,12 +93,12 @@ export const jobs: Feature<Seen> = {
       Add({ op, plan, line, isCharge, readsAccounts }, context) {
         const job = { type: isCharge ? "Charge" : "Task", name: context.id, plan, readsAccounts } as const;
         const options = hasJobOptions() && isCharge ? { key: ownKey(job.name) } : {};
-        const { work } = context;
-        return record(context, "Add", op, line === 0 ? work.add(job, options) : work.inOrder(`${line}`, job, options));
+        const { jobs } = context;
+        return record(context, "Add", op, line === 0 ? jobs.add(job, options) : jobs.inOrder(`${line}`, job, options));
       },
       Cancel({ op, workId }, context) {
         const unlessStarted = hasJobOptions() && cancelsUnlessStarted(workId);
-        return record(context, "Cancel", op, Number(context.work.cancel(workId, { unlessStarted })));
+        return record(context, "Cancel", op, Number(context.jobs.cancel(workId, { unlessStarted })));
       },
       Bill({ op, isOn }, context) {
         if (isOn) context.timers.billing.repeat("all", { everyMs: 1_500 });
@@ -109,10 +109,10 @@ export const jobs: Feature<Seen> = {
     timers: {
       billing(_, context) {
         const job = { type: "Charge", name: context.id, plan: "succeeds", readsAccounts: false } as const;
-        record(context, "Billed", 0, context.work.add(job, hasJobOptions() ? { key: ownKey(job.name) } : {}));
+        record(context, "Billed", 0, context.jobs.add(job, hasJobOptions() ? { key: ownKey(job.name) } : {}));
       },
     },
-    work: {
+    jobs: {
       Task: { ...jobHandler, ...(hasJobOptions() && { concurrency: CONCURRENCY, priority: ({ name }) => name % 3 }) },
       Charge: { ...jobHandler, ...(hasJobOptions() && { attemptsPerSecond: 30 }) },
       Export: {
@@ -151,7 +151,7 @@ export const jobs: Feature<Seen> = {
 
   events: (seen) => [
     ...(newestFormat() > 3 ? [pauseTasks(seen)] : []),
-    ...(seen.concurrency === undefined && !isRelease020() ? [changeFormat] : []),
+    ...(seen.concurrency === undefined ? [changeFormat] : []),
     {
       name: "misleading-failure",
       kind: "operation",

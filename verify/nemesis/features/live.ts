@@ -3,10 +3,9 @@
  * journal.
  */
 import * as hawser from "hawser/client";
-import type { PagedTables } from "hawser/service";
-import { isRelease020 } from "../code-under-test.ts";
+
 import type { Feature } from "../feature.ts";
-import type { Types } from "../generated/new/service.ts";
+
 import { finding, now } from "../history.ts";
 import { failureOf } from "../world.ts";
 
@@ -24,16 +23,12 @@ interface Observation {
 export const live: Feature<{ readonly observations: Observation[] }> = {
   handlers: {
     queries: {
-      Latest(request, { tables }) {
-        const { journal } = tables as typeof tables & PagedTables<Types>;
-        return { type: "Listed", ...journal.page(request, { reverse: true }) };
-      },
+      Latest: (request, { tables }) => tables.journal.page(request, { reverse: true }),
     },
   },
   nothingSeen: () => ({ observations: [] }),
 
   async start(world, { observations }) {
-    if (isRelease020()) return;
     const client = await world.connect({ consistentWatches: true });
     const watches = (["Head", "Sum"] as const).map((type) => client.subscribe({ type }, () => {}));
     const list = hawser.subscribePages(client, { type: "Latest", limit: 10 }, () => {});

@@ -1,7 +1,7 @@
 /** Queries and watches, by hawser's client and over HTTP at each server. They read the end of the journal, and accounts. */
 
 import type { Feature } from "../feature.ts";
-import type { Seen as Answer } from "../generated/new/messages.ts";
+import type { Seen as Answer } from "../generated/world/messages.ts";
 import { type Finding, finding, now } from "../history.ts";
 import type { Server } from "../server.ts";
 import { local, tokenOf } from "../testbed.ts";

@@ -2,10 +2,11 @@
 import type { CallOptions } from "hawser/client";
 import type { Feature } from "../feature.ts";
 import { gapTable } from "../gaps.ts";
-import type { Holds } from "../generated/new/messages.ts";
+import type { Holds } from "../generated/world/messages.ts";
 import { finding, now } from "../history.ts";
 import type { RegistersClient } from "../page-client.ts";
 import { notLinearizable, type Operation } from "../porcupine.ts";
+import { registerRow, valueIn } from "../register-rows.ts";
 import { failureOf, type World } from "../world.ts";
 
 interface Seen {
@@ -17,16 +18,16 @@ export const registers: Feature<Seen> = {
   handlers: {
     commands: {
       Write({ key, value }, { tables }) {
-        tables.registers.put({ name: key, n: value });
+        tables.registers.put(registerRow(key, value));
         return { type: "Written", isDone: true };
       },
       Swap({ key, expected, value }, { tables }) {
-        const isDone = (tables.registers.get(key)?.n ?? 0) === expected;
-        if (isDone) tables.registers.put({ name: key, n: value });
+        const isDone = valueIn(tables.registers.get(key)) === expected;
+        if (isDone) tables.registers.put(registerRow(key, value));
         return { type: "Written", isDone };
       },
     },
-    queries: { Read: ({ key }, { tables }) => ({ type: "Holds", value: tables.registers.get(key)?.n ?? 0 }) },
+    queries: { Read: ({ key }, { tables }) => ({ type: "Holds", value: valueIn(tables.registers.get(key)) }) },
   },
   nothingSeen: () => ({ operations: [] }),
 

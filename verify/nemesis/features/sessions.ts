@@ -6,7 +6,7 @@ import { zmtp } from "hawser/transport/zmtp";
 import { NemesisChild } from "../child-process.ts";
 import type { EventContext } from "../events.ts";
 import { type Feature, record } from "../feature.ts";
-import { clientCodec } from "../generated/new/codec.ts";
+import { clientCodec } from "../generated/world/codec.ts";
 import { epochAt, type Finding, finding, groupBy, now } from "../history.ts";
 import type { MemoryUse } from "../memory-use.ts";
 import type { World } from "../world.ts";

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { hasConversion } from "../code-under-test.ts";
 import type { EventContext } from "../events.ts";
 import type { Feature } from "../feature.ts";
 import { allCalls, finding, lostIn, now } from "../history.ts";
@@ -81,7 +82,7 @@ async function restore(context: EventContext, signal: "SIGKILL" | "SIGTERM", isD
   const { world, testbed } = context;
   const { history } = world;
   const stopMs = await stopAll(testbed, signal);
-  const repair = isDamaged ? damageNewestSnapshot(testbed.archive) : undefined;
+  const repair = isDamaged ? damageNewestSnapshot(testbed) : undefined;
   const index = reachedIndex(await testbed.restore(testbed.archive));
   repair?.();
   const kept = allCalls(history).filter(({ answers }) =>
@@ -96,9 +97,10 @@ async function restore(context: EventContext, signal: "SIGKILL" | "SIGTERM", isD
 }
 
 /** Damages the newest snapshot, if an older one can replace it. Returns a function that repairs the file. */
-function damageNewestSnapshot(archive: string): (() => void) | undefined {
+function damageNewestSnapshot(testbed: Testbed): (() => void) | undefined {
+  const { archive } = testbed;
   const paths = readdirSync(archive, { recursive: true, encoding: "utf8" }).sort();
-  const [newest, older] = paths.filter((path) => path.includes("/snapshot-")).reverse();
+  const [newest, older] = testbed.archivedSnapshots();
   const part = older && paths.findLast((path) => path.startsWith(`${dirname(newest!)}/part-`));
   if (!part) return undefined;
   const bytes = readFileSync(join(archive, part));
@@ -140,8 +142,9 @@ async function stopAll(testbed: Testbed, signal: "SIGKILL" | "SIGTERM"): Promise
 }
 
 async function startAll(testbed: Testbed): Promise<void> {
-  // All servers get the new code, because the archive may end before the last rollback.
-  for (const server of testbed.servers) server.release = "new";
+  // All servers get the new code, because the archive may end before the last rollback. With a conversion it
+  // ends after the last deploy, and only the deployed code can replay it.
+  if (!hasConversion()) for (const server of testbed.servers) server.release = "new";
   // The first server may be the only one that has the snapshot.
   await testbed.recover(testbed.servers.slice(0, 1));
   await testbed.recover();

@@ -1,8 +1,7 @@
 /** One user belongs to two tenants, and sends the same commands with the same keys in both. A token's role names its tenant. */
 import { createHmac } from "node:crypto";
-import { isRelease020 } from "../code-under-test.ts";
 import type { Feature } from "../feature.ts";
-import type { Done } from "../generated/new/messages.ts";
+import type { Done } from "../generated/world/messages.ts";
 import { finding, now } from "../history.ts";
 import { JWT } from "../testbed.ts";
 
@@ -23,7 +22,7 @@ interface Seen {
 
 export const tenants: Feature<Seen> = {
   handlers: {
-    ...(!isRelease020() && { tenantOf: ({ role }) => (TENANTS.includes(role) ? role : undefined) }),
+    tenantOf: ({ role }) => (TENANTS.includes(role) ? role : undefined),
     commands: {
       Whose: (_, { caller, id, index }) => ({ type: "Done", seq: id, index, n: TENANTS.indexOf(caller.role) }),
     },
