@@ -145,3 +145,22 @@ test("service() checks the functions", async () => {
   expect(() => service(shopHandlers(2, { toCents: { ...toCents, down: 1 } }))).toThrow("must be a function");
   expect(() => service(shopHandlers(3))).toThrow("conversions.splitName is not in the generated code");
 });
+
+test("a watch over HTTP whose first answer cannot cross gets the status of its query", async () => {
+  const shop = await Shop.open();
+  await shop.run(2, { toCents: { up: toCents.up } });
+  const response = await fetch(`${shop.url}/watch/v1/List`);
+  expect([response.status, await response.json()]).toMatchObject([410, { code: "ERR_VERSION_TOO_OLD" }]);
+  const headers = { accept: "text/event-stream", "sec-fetch-dest": "empty", "cache-control": "no-cache" };
+  expect(await (await fetch(`${shop.url}/watch/v1/List`, { headers })).text()).toContain("event: problem");
+});
+
+test("a retry that the server cannot compare with its key's command says that the client is ahead", async () => {
+  const shop = await Shop.open();
+  const key = { idempotencyKey: "tip" };
+  const old = await shop.client(1);
+  await old.tip({ id: 1, euros: 1 }, key);
+  await expect(old.tip({ id: 1, euros: 2 }, key)).rejects.not.toMatchObject(ahead);
+  const retry = (await shop.client(2)).tip({ id: 1, cents: 100 }, key);
+  await expect(retry).rejects.toMatchObject({ code: "ERR_IDEMPOTENCY_KEY_REUSED", cause: "Ahead" });
+});

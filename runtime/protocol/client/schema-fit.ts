@@ -80,7 +80,10 @@ export class SchemaFit {
   explained(error: RequestError, kind: Kind, payload: Uint8Array): RequestError {
     const { server } = this;
     const version = this.#parts[kind]?.version;
-    if (error.code !== "ERR_INVALID_REQUEST" || server === undefined || version === undefined) return error;
+    if (server === undefined || version === undefined) return error;
+    if (error.code === "ERR_IDEMPOTENCY_KEY_REUSED" && this.#upTo(server.newest, kind, payload) === undefined)
+      return versionError(error, "Ahead", `the server lacks version ${version}, so it may be the same command`);
+    if (error.code !== "ERR_INVALID_REQUEST") return error;
     if (version < server.oldest) return versionError(error, "Outdated", `version ${version} of the schema is retired`);
     const served = kind === "command" ? server.active : server.newest;
     const isAboutAnswer = error.cause === "Outdated";
