@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { guarantees } from "./guarantees.ts";
 import { features } from "./nemesis/features/index.ts";
-import { readHints } from "./shared/mutated-copy.ts";
+import { plantedBugs } from "./releases/planted-bugs.ts";
+import { editsFit, readHints } from "./shared/mutated-copy.ts";
 import { mutations } from "./simulator/mutations.ts";
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, path), "utf8");
@@ -32,8 +33,8 @@ test("each sentence of guarantees.md has an entry in guarantees.ts, and each ent
 
 test("each promise has a check", () => {
   const bare = entries.filter(
-    ([, { nemesis = [], simulator = [], isNotAGuarantee }]) =>
-      !isNotAGuarantee && nemesis.length + simulator.length === 0,
+    ([, { nemesis = [], simulator = [], releases = [], isNotAGuarantee }]) =>
+      !isNotAGuarantee && nemesis.length + simulator.length + releases.length === 0,
   );
   expect(bare).toEqual([]);
 });
@@ -42,6 +43,15 @@ test("each check of the nemesis exists, and so has its control in checks.slow.te
   const names = features.flatMap(({ checks }) => Object.keys(checks));
   expect(new Set(names).size).toBe(names.length);
   expect(entries.flatMap(([, { nemesis = [] }]) => nemesis).filter((name) => !names.includes(name))).toEqual([]);
+});
+
+test("each check of the oracle for releases has a planted bug that fits the sources", () => {
+  expect(
+    editsFit(
+      ".",
+      Object.entries(plantedBugs).map(([name, bug]) => ({ ...bug, name })),
+    ),
+  ).toBe(true);
 });
 
 test("a planted bug breaks each check of the simulator", () => {

@@ -1,3 +1,4 @@
+import type { Check } from "./releases/world/violation.ts";
 import type { GuaranteeName } from "./simulator/violation.ts";
 
 /** The checks of one sentence of docs/explanations/guarantees.md. */
@@ -6,6 +7,8 @@ export interface Evidence {
   readonly nemesis?: readonly string[];
   /** Names of the simulator's checks. simulator/mutation-hints.json must have a planted bug that breaks each of them. */
   readonly simulator?: readonly GuaranteeName[];
+  /** Names of the checks of the oracle for releases. releases/planted-bugs.ts has a bug for each. */
+  readonly releases?: readonly Check[];
   /** The sentence promises nothing: it names a limit of a guarantee, or points to another page. */
   readonly isNotAGuarantee?: true;
 }
@@ -144,6 +147,9 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "a flipped bit": { nemesis: [refusedStart] },
   "a second process": { nemesis: [kept, "a displaced server answers nothing"] },
 
+  "A value crosses a release": { releases: ["right answers", "right access", "right jobs", "right events"] },
+  "Otherwise the call or the upgrade": { releases: ["confirmed refusals", "right rows"] },
+  "Removals that hawser 0.3.0": notAGuarantee,
   "An answered command keeps its outcome": { nemesis: [kept], simulator: ["divergence found"] },
   "The log has a digest": { simulator: ["divergence found", "equal outcomes pass"] },
   "Every follower and every restart": {

@@ -1,9 +1,12 @@
 /** 0.3.0 lets the fallback of a migrated field pass as data. The oracle must find each form of that in the released code. */
 import { expect, test } from "vitest";
+import { events } from "../../verify/releases/events/index.ts";
 import { expectViolation } from "../../verify/releases/expect-violation.ts";
 import type { Edit } from "../../verify/releases/history/edits.ts";
+import type { Plan } from "../../verify/releases/history/history.ts";
 import { randomPlan } from "../../verify/releases/history/random-plan.ts";
 import { runWorlds } from "../../verify/releases/run.ts";
+import { root } from "../support/run-program.ts";
 import { commit04a4acd8, describeWithReleasedSources } from "./released-code.ts";
 
 interface Bug {
@@ -53,14 +56,28 @@ const bugs: readonly Bug[] = [
   },
 ];
 
+/** That release lacks `--roll-back`, and before a manual upgrade its exports have the newer names. */
+const EVENTS_OF_0_3_0 = Object.keys(events).filter((name) => name !== "roll-back" && name !== "export");
+
+function planOf({ edit }: Bug): Plan {
+  return { edits: [{ ...edit, release: 2, by: "migration" }] };
+}
+
+test.each(bugs)("with today's code it is no longer true that $name", async (bug) => {
+  const options = { sources: root, plan: planOf(bug), only: bug.only, seed: 1, worlds: [1, 2], steps: 40 };
+  for await (const { error, trace } of runWorlds(options)) expect(error, trace.join("\n")).toBeUndefined();
+});
+
 describeWithReleasedSources(commit04a4acd8, "the oracle on 0.3.0", (sources) => {
-  test.each(bugs)("finds that $name", async ({ edit, only, violation }) => {
-    const plan = { isStrict: false, edits: [{ ...edit, release: 2, by: "migration" } as const] };
-    await expectViolation({ sources: sources(), plan, only, steps: 40 }, violation);
+  test.each(bugs)("finds that $name", async (bug) => {
+    await expectViolation({ sources: sources(), plan: planOf(bug), only: bug.only, steps: 40 }, bug.violation);
   });
 
   test("finds a wrong value in a random history, with all events", async () => {
-    await expectViolation({ sources: sources(), plan: randomPlan(1, false), steps: 120 }, /^right /);
+    await expectViolation(
+      { sources: sources(), plan: randomPlan(1, false), only: EVENTS_OF_0_3_0, steps: 120 },
+      /^right /,
+    );
   });
 
   test("accepts renamed and added fields, which that release handles correctly", async () => {
@@ -70,8 +87,15 @@ describeWithReleasedSources(commit04a4acd8, "the oracle on 0.3.0", (sources) => 
       { release: 3, kind: "add", slot: "age" },
       { release: 3, kind: "rename", slot: "tips" },
     ];
-    const plan = { isStrict: false, edits };
-    for await (const { error, trace } of runWorlds({ sources: sources(), plan, seed: 1, worlds: [1, 2], steps: 120 }))
+    const only = EVENTS_OF_0_3_0;
+    for await (const { error, trace } of runWorlds({
+      sources: sources(),
+      plan: { edits },
+      only,
+      seed: 1,
+      worlds: [1, 2],
+      steps: 120,
+    }))
       expect(error, trace.join("\n")).toBeUndefined();
   });
 });

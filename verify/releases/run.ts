@@ -95,6 +95,8 @@ async function closeShop(world: World): Promise<void> {
   await world.page?.client.$client.close();
   for (let release = deployment.active; release <= world.history.newest; release++) {
     if (deployment.code.release !== release) await deploy(world, { release, upgrade: "at-start" });
+    // No job is left, so only a migration without a choice for `changed` can have been refused.
+    if (deployment.active < release) break;
     await finishRewrite(world);
     await workByFrames(world, release);
     await eventually("right events", async () => {

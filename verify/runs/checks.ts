@@ -13,6 +13,7 @@ export interface Check {
 const simulator = [...services, "verify/simulator"];
 const etcdSimulator = [...core, ...etcd, "verify/etcd-simulation"];
 const nemesis = [...servers, "verify/nemesis"];
+const releases = [...servers, "verify/releases"];
 const benchPackages = "npm run bench -- packages";
 const sitePackages = "npm ci --prefix site --loglevel error";
 
@@ -31,6 +32,7 @@ export const gateCommands: readonly Check[] = [
   verify("protocol", "everything"),
   verify("conformance --only rust,c --schema schema/messages.yaml", conformance),
   verify("simulate-etcd --seed 1 --seeds 100", etcdSimulator),
+  verify("releases --seed 8 --seeds 1 --worlds 1 --steps 60", releases),
 ];
 
 const fullCommands: readonly Check[] = [
@@ -46,6 +48,7 @@ const fullCommands: readonly Check[] = [
   verify("simulate-mutations", ["runtime/protocol", "runtime/service", "verify/simulator"]),
   verify("simulate-etcd --seed 101 --seeds 100", etcdSimulator),
   verify("simulate-etcd --mutations --seeds 1500", [...etcd, "verify/etcd-simulation"]),
+  verify("releases --seed 1 --seeds 12 --worlds 2", releases),
   // With an odd seed etcd keeps the snapshots, and with an even one the servers do.
   verify("nemesis --seed 1", nemesis),
   verify("nemesis --seed 2 --engine etcd --seconds 120", nemesis),

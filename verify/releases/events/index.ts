@@ -2,7 +2,7 @@ import { tables } from "../history/records.ts";
 import type { World } from "../world/world.ts";
 import { randomCall, retryWithKey, tipWithKey, visit } from "./calls.ts";
 import { lookAtPage } from "./open-page.ts";
-import { kill, randomDeploy, switchVersion } from "./operator.ts";
+import { kill, killAndDeploy, randomDeploy, rollBack, switchVersion } from "./operator.ts";
 import { exportRows, importRows } from "./rows.ts";
 import { workByFrames, workByJson } from "./workers.ts";
 
@@ -39,5 +39,7 @@ export const events: Readonly<Record<string, Event>> = {
   deploy: { weight: 4, run: (world) => randomDeploy(world, "at-start") },
   "deploy-manual": { weight: 7, run: (world) => randomDeploy(world, "manual") },
   switch: { weight: 12, run: switchVersion },
-  kill: { weight: 1, weightAfterChange: 20, run: kill },
+  "roll-back": { weight: 3, run: rollBack },
+  "kill-and-deploy": { weight: 1, run: killAndDeploy },
+  kill: { weight: 1, weightAfterChange: 30, run: kill },
 };

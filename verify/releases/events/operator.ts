@@ -1,4 +1,4 @@
-import { rollbackObstacle, upgradeObstacle } from "../world/reasons.ts";
+import { needsStop, rollbackObstacle, upgradeObstacle } from "../world/reasons.ts";
 import type { Code, Reply } from "../world/server-process.ts";
 import { Violation } from "../world/violation.ts";
 import { eventually, type World } from "../world/world.ts";
@@ -40,6 +40,39 @@ export async function switchVersion(world: World): Promise<void> {
   checkActive(world, error === undefined ? version : active);
 }
 
+/** Undoes a deploy by `--roll-back`, and starts the previous release. */
+export async function rollBack(world: World): Promise<void> {
+  const { deployment } = world;
+  const release = deployment.active - 1;
+  if (release === 0 || deployment.code.release !== deployment.active) return;
+  await prepareChange(world);
+  const obstacle = rollbackObstacle(world, release);
+  await stop(world);
+  const error = await deployment.rollBack();
+  world.log("--roll-back");
+  judgeChange(world, "rollbacks by --roll-back", error, obstacle);
+  if (error === undefined) {
+    deployment.code = { release, upgrade: "at-start" };
+    deployment.active = release;
+  }
+  await restart(world);
+}
+
+/** Kills the server, and starts the next release on its log. That code must replay the log exactly, or refuse it. */
+export async function killAndDeploy(world: World): Promise<void> {
+  const { deployment } = world;
+  const release = deployment.active + 1;
+  if (release > world.history.newest) return;
+  await prepareChange(world);
+  await deployment.kill();
+  const code: Code = { release, upgrade: world.random.oneOf("manual", "manual", "at-start") };
+  const error = await deployment.start(code);
+  world.log(`kill -9, and deploy release ${release}, upgrade ${code.upgrade}`);
+  const mayRefuseLog = code.upgrade === "at-start" || needsStop(world.history, release);
+  judgeChange(world, "deploys after a kill", error, mayRefuseLog ? "the log has calls of other code" : undefined);
+  if (error !== undefined) await restart(world);
+}
+
 export async function kill(world: World): Promise<void> {
   world.log("kill -9");
   world.checked.push(world.deployment.rewritingFrom === undefined ? "kills" : "kills during a rewrite");
@@ -52,7 +85,7 @@ export async function restart(world: World): Promise<void> {
   const { code, active } = world.deployment;
   const error = await world.deployment.start(code);
   if (error !== undefined)
-    throw new Violation("confirmed refusals", `the same code does not start again: ${error.text}`);
+    throw new Violation("confirmed refusals", `release ${code.release} does not start again: ${error.text}`);
   checkActive(world, active);
 }
 

@@ -25,7 +25,8 @@ export async function workByJson(world: World, release: number): Promise<void> {
     return;
   }
   const job = checkJob(world, taken, release);
-  const attempt = `/${response.headers.get("work-id")}/${response.headers.get("work-attempt")}`;
+  const workId = String(response.headers.get("work-id"));
+  const attempt = `/${workId}/${response.headers.get("work-attempt")}`;
   const report = async (kind: string, body: Fields, refusals: readonly string[]) => {
     const outcome = await outcomeOfResponse(await post(`${attempt}/${kind}`, body));
     world.log(`it reports ${kind} ${JSON.stringify(body)} -> ${describe(outcome)}`);
@@ -38,7 +39,19 @@ export async function workByJson(world: World, release: number): Promise<void> {
   const isDone =
     !world.random.oneIn(4) && (await report("done", world.history.write("ChargeResult", result, release), refusals));
   if (!isDone) await report("failed", { problem: "declined" }, []);
-  endJob(world, job, isDone ? [result] : []);
+  const code = world.deployment.code.release;
+  if (isDone && hasGap(world.history, "ChargeResult", release, code)) await dropStoredResult(world, job, workId);
+  else endJob(world, job, isDone ? [result] : []);
+}
+
+/** A result that cannot reach `done` must be stored as a failure, and leave no receipt. */
+async function dropStoredResult({ deployment, reference, checked }: World, job: Fields, workId: string): Promise<void> {
+  const failed = await deployment.hawser("jobs", "--failed");
+  if (typeof failed === "string" || !failed.some((listed) => String(listed["workId"]) === workId))
+    throw new Violation("right jobs", `job ${workId} is not listed as failed: ${JSON.stringify(failed)}`);
+  await deployment.hawser("jobs", "--drop", workId);
+  reference.charges.delete(job["ticket"]);
+  checked.push("stored results");
 }
 
 /** The generated client runs all jobs that it gets. */
@@ -76,7 +89,8 @@ export async function workByFrames(world: World, release: number): Promise<void>
 /** Whether a job waits that a worker of the release must get. */
 function isJobOwed(world: World, release: number): boolean {
   const jobs = [...world.reference.charges.values()];
-  return canCross(world, "Charge", release) && jobs.some((job) => !isTooRich(world.history, "Charge", job, release));
+  const canWork = canCross(world, "Charge", release) && canCross(world, "ChargeResult", release);
+  return canWork && jobs.some((job) => !isTooRich(world.history, "Charge", job, release));
 }
 
 /** Whether a record has a way between a worker, the store and the handlers. */

@@ -4,7 +4,9 @@ import { records, rowOf, slotNamed, slotsWithin, type Table } from "./records.ts
 
 /** A history as plain data. Its edits are in the order of their releases. */
 export interface Plan {
-  readonly isStrict: boolean;
+  readonly isStrict?: boolean;
+  /** Whether migrations say that `changed` is not called for them. A project of 0.3.0 cannot say that. */
+  readonly skipsChanged?: boolean;
   readonly edits: readonly Edit[];
   /** The release that renames the job `Charge`. */
   readonly jobRenamedIn?: number;

@@ -18,7 +18,7 @@ export function randomPlan(seed: number, hasConversions: boolean): Plan {
       const kind = random.pick<Edit["kind"]>([...kinds, "scale", "scale"]);
       const by = kind !== "move" && random.happens(conversionShare) ? "conversion" : "migration";
       const needsCode = kind === "move" || computedKinds.some((computed) => computed === kind);
-      const history = new History({ isStrict, edits });
+      const history = new History({ edits });
       const possible = Object.keys(slots)
         .map((slot): Edit => ({ release, kind, slot, ...(needsCode && { by }) }))
         .filter((edit) => isPossible(edit, history));
@@ -28,7 +28,12 @@ export function randomPlan(seed: number, hasConversions: boolean): Plan {
     }
   }
   const renamesJob = hasConversions && random.oneIn(2);
-  return { isStrict, edits, ...(renamesJob && { jobRenamedIn: random.wholeBetween(2, newest) }) };
+  return {
+    isStrict,
+    skipsChanged: hasConversions,
+    edits,
+    ...(renamesJob && { jobRenamedIn: random.wholeBetween(2, newest) }),
+  };
 }
 
 function isPossible(edit: Edit, history: History): boolean {

@@ -16,7 +16,7 @@ export interface RecordShape {
   readonly nested?: Readonly<Record<string, readonly [how: "one" | "list" | "map" | "case", record: string]>>;
 }
 
-export const NO_NOTE = "no note";
+const NO_NOTE = "no note";
 export const EXTRA_FALLBACK = 5;
 export const DROPPED_REMARK = "dropped";
 

@@ -5,7 +5,7 @@ import { migrationsUpTo } from "./migrations.ts";
 import { type Context, releaseStore } from "./release-store.ts";
 import { commands, GUEST, type Handler, isAdmitted, isAllowed, orderChanged, queries, receiptWorth } from "./shop.ts";
 
-/** The handlers of a release. Like a team's, they know only that release's shape, and never check a version. */
+/** The handlers of a release. Like a team's, they know only that release's shape. */
 export function handlersOf(history: History, release: number): object {
   const store = (context: Context, request?: Fields) => releaseStore(history, release, context, request);
   const read = (record: string, value: Fields) => history.read(record, value, release);

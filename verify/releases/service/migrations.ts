@@ -8,7 +8,7 @@ type Step = (row: Fields, context: Context) => unknown;
 export interface Migration {
   readonly name: string;
   readonly table: string;
-  readonly steps: { readonly up?: Step; readonly down: Step };
+  readonly steps: { readonly up?: Step; readonly down: Step; readonly changed?: object };
 }
 
 /** The migrations in the code of a release, including those of earlier releases. */
@@ -35,7 +35,8 @@ function migrationsOf(history: History, table: Table, release: number, code: num
   const source = history.tableName(table, release - 1);
   const target = history.tableName(table, release);
   const name = `${table}In${release}`;
-  if (source === target) return [{ name, table: source, steps: { up, down } }];
+  const choice = table === "orders" && history.plan.skipsChanged && { changed: { orders: "skip" } };
+  if (source === target) return [{ name, table: source, steps: { up, down, ...choice } }];
 
   const move: Step = (row, context) => void context.tables[target]?.put(up(row));
   const moveBack: Step = (row, context) => {

@@ -9,6 +9,8 @@ export interface Context {
   readonly jobs: { add(job: Fields): unknown };
   readonly timers: { readonly reminder: { set(key: string, atUnixMs: number): void } };
   readonly atUnixMs: number;
+  /** The active version. Rules and queries lack it. */
+  readonly version?: number;
   readonly session: { readonly user: string };
   /** Rules have this in place of `session`. */
   readonly user: string;
@@ -33,7 +35,12 @@ export function releaseStore(history: History, release: number, context: Context
     get(table, key) {
       const hasMoved = history.tableName(table, release) !== table;
       const row = hasMoved ? real(table).get(BAN_SCOPE, key) : real(table).get(key);
-      return row && history.read(rowOf[table], row, release);
+      // A release that only adds data runs beside its predecessor, so its commands and events must check the version.
+      const pending = history.editsBetween(rowOf[table], context.version ?? release, release);
+      const awaitsBackfill = pending.some(
+        (edit) => edit.kind === "backfill" && edit.by === "migration" && edit.release === release,
+      );
+      return row && history.read(rowOf[table], row, awaitsBackfill ? release - 1 : release);
     },
     put: (table, row) => real(table).put(history.write(rowOf[table], row, release)),
     deleteOrder: (id) => real("orders").delete(id),

@@ -4,7 +4,6 @@ import type { History } from "../history/history.ts";
 import {
   EXTRA_FALLBACK,
   keyOf,
-  NO_NOTE,
   records,
   rowOf,
   slotNamed,
@@ -99,8 +98,9 @@ function originOf(history: History, edit: Edit, field: string): object {
     const from = sources.length === 1 ? sources[0] : sources;
     return { from: from === field ? undefined : from, via: conversionName(edit) };
   }
-  // An old call without a note loses nothing, so it rightly gets this fallback.
-  const fact = edit.kind === "require" ? NO_NOTE : standIns[slotNamed(edit.slot).kind];
+  // An old call can lack a note or an extra. It then loses nothing and rightly gets the fallback, which must be true.
+  const { kind, form } = slotNamed(edit.slot);
+  const fact = kind === "note" || kind === "extra" ? form.read({}) : standIns[kind];
   return { was: null, fallback: history.form(edit.slot, edit.release).write(fact)[field] };
 }
 

@@ -135,7 +135,7 @@ export function outcomeOfMessage({ type, ...fields }: Fields): Outcome {
 
 export function outcomeOfError({ cause, code, name, message }: ClientError): Outcome {
   const kind = typeof code === "string" ? code : name;
-  return { answer: REFUSALS[kind] ?? (typeof cause === "string" ? cause : kind), detail: message };
+  return { answer: typeof cause === "string" ? cause : (REFUSALS[kind] ?? kind), detail: message };
 }
 
 const PAGE_ROWS = 7;
@@ -147,6 +147,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
   ERR_UNAUTHORIZED: "Forbidden",
   ERR_IDEMPOTENCY_KEY_REUSED: "KeyReused",
   ERR_INVALID_RESULT: "Unreadable",
+  ERR_RESPONSE_EVICTED: "Unreadable",
   ERR_CONNECT_TIMEOUT: "Waiting",
   ERR_TIMEOUT: "Waiting",
   TimeoutError: "Waiting",

@@ -3,7 +3,14 @@ import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import type { Fields } from "../history/forms.ts";
 import type { Project } from "../service/project.ts";
-import type { Code, Order, Reply, ServerProcess } from "./server-process.ts";
+import {
+  type Code,
+  type Order,
+  type Reply,
+  runRollBack,
+  type ServerProcess,
+  type StartOrder,
+} from "./server-process.ts";
 
 /** One store on LMDB and its addresses, on which releases take turns. */
 export class Deployment {
@@ -29,10 +36,7 @@ export class Deployment {
   }
 
   async start(code: Code): Promise<Reply["error"]> {
-    const { sources, folder, history } = this.#project;
-    const addresses = { address: "tcp://127.0.0.1:0", httpAddress: this.url, adminAddress: this.#adminUrl };
-    const settings = { ...addresses, data: this.#data, operatorToken };
-    const error = await this.send({ type: "start", sources, folder, plan: history.plan, code, settings });
+    const error = await this.send(this.#startOrder(code));
     if (error !== undefined) return error;
     this.code = code;
     this.newestDeployed = Math.max(this.newestDeployed, code.release);
@@ -49,16 +53,27 @@ export class Deployment {
     return error;
   }
 
+  rollBack(): Promise<Reply["error"]> {
+    return runRollBack(this.#startOrder(this.code));
+  }
+
   kill(): Promise<void> {
     return this.#server.kill();
   }
 
-  /** Runs `hawser rows`, and returns its error or the rows that it has printed. */
-  async rows(table: string, ...flags: readonly string[]): Promise<Fields[] | string> {
+  /** Runs a command of operators, and returns its error or the JSON lines that it has printed. */
+  async hawser(command: "rows" | "jobs", ...args: readonly string[]): Promise<Fields[] | string> {
     process.env["HAWSER_OPERATOR_TOKEN"] = operatorToken;
-    const { exitCode, stdout, stderr } = await this.#project.hawser(["rows", this.#adminUrl, table, ...flags]);
+    const { exitCode, stdout, stderr } = await this.#project.hawser([command, this.#adminUrl, ...args]);
     if (exitCode !== 0) return stderr.trim();
     return stdout.split("\n").flatMap((line) => (line.startsWith("{") ? [JSON.parse(line)] : []));
+  }
+
+  #startOrder(code: Code): StartOrder {
+    const { sources, folder, history } = this.#project;
+    const addresses = { address: "tcp://127.0.0.1:0", httpAddress: this.url, adminAddress: this.#adminUrl };
+    const settings = { ...addresses, data: this.#data, operatorToken };
+    return { type: "start", sources, folder, plan: history.plan, code, settings };
   }
 }
 

@@ -2,7 +2,7 @@
 import type { Edit } from "../history/edits.ts";
 import type { Fields } from "../history/forms.ts";
 import type { History } from "../history/history.ts";
-import { rowOf, slotNamed, type Table, tables } from "../history/records.ts";
+import { records, rowOf, slotNamed, type Table, tables } from "../history/records.ts";
 import { commands } from "../service/shop.ts";
 import type { Caller } from "./callers.ts";
 import type { Answer } from "./reference.ts";
@@ -30,12 +30,16 @@ export function isTooRich(history: History, record: string, facts: Answer, relea
 export function mayBeLocked({ history, deployment }: World, table: Table): boolean {
   const { code, active, rewritingFrom = active } = deployment;
   const needsStep = ({ kind, by }: Edit) => by === "migration" || kind === "remove" || kind === "drop";
-  const awaitsUpgrade = hasGap(history, rowOf[table], active, code.release);
+  // A migration of any table may fill an added field.
+  const gainsField = history.editsBetween(rowOf[table], active, code.release).some(({ kind }) => kind === "add");
+  const mayBeUnfilled = gainsField && tables.some((other) => history.isMigrated(other, code.release));
+  const awaitsUpgrade = mayBeUnfilled || hasGap(history, rowOf[table], active, code.release);
   return awaitsUpgrade || history.editsBetween(rowOf[table], rewritingFrom, active).some(needsStep);
 }
 
-export function mayAnyBeLocked(world: World): boolean {
-  return tables.some((table) => mayBeLocked(world, table));
+/** Whether a release may be unable to run beside its predecessor. */
+export function needsStop(history: History, release: number): boolean {
+  return Object.keys(records).some((record) => isReshaped(history, record, release - 1, release));
 }
 
 /** The refusals that the releases of a call and of its server justify. */
@@ -66,6 +70,11 @@ export function versionRefusals(
   return refusals;
 }
 
+/** Whether orders are migrated without a choice for their handler `changed`. */
+function lacksChoice(history: History, from: number, to: number): boolean {
+  return !history.plan.skipsChanged && history.editsBetween("Order", from, to).some(({ by }) => by === "migration");
+}
+
 /** Why the code of a release may refuse to upgrade the store. */
 export function upgradeObstacle(
   { history, deployment, reference, receipts }: World,
@@ -76,6 +85,7 @@ export function upgradeObstacle(
     return "a waiting job would lose a value";
   if (receipts.awaitsJob && ["Charge", "ChargeResult"].some((record) => hasGap(history, record, active, release)))
     return "a finished job would lose a value";
+  if (lacksChoice(history, active, release)) return "changed would read a stand-in";
   for (const table of tables) {
     const ways = history.editsBetween(rowOf[table], active, release).map(({ by }) => by);
     if (ways.includes("migration") && ways.indexOf("migration") < ways.lastIndexOf("conversion"))

@@ -1,7 +1,6 @@
-import { type ChildProcess, fork } from "node:child_process";
+import { type ChildProcess, execFile, fork } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
-import type { StartServiceOptions } from "hawser";
 import { sourceFlags } from "../../../test/support/node-flags.ts";
 import type { Plan } from "../history/history.ts";
 
@@ -16,7 +15,7 @@ export interface StartOrder {
   readonly folder: string;
   readonly plan: Plan;
   readonly code: Code;
-  readonly settings: StartServiceOptions["settings"];
+  readonly settings: Readonly<Record<"address" | "httpAddress" | "adminAddress" | "data" | "operatorToken", string>>;
 }
 
 export type Order =
@@ -49,6 +48,17 @@ export class ServerProcess {
     this.#child = undefined;
     if (child?.kill("SIGKILL")) await once(child, "exit");
   }
+}
+
+/** Runs `roll-back.child.ts`, and returns its error. */
+export function runRollBack(order: StartOrder): Promise<Reply["error"]> {
+  const args = [...sourceFlags, join(import.meta.dirname, "roll-back.child.ts"), JSON.stringify(order)];
+  return new Promise((resolve) => {
+    execFile(process.execPath, args, { timeout: REPLY_TIMEOUT_MS, killSignal: "SIGKILL" }, (error, stdout, stderr) => {
+      const text = stderr.trim() || (stdout.trim().split("\n").at(-1) ?? "");
+      resolve(error === null ? undefined : { code: /ERR_\w+/.exec(text)?.[0] ?? `exit code ${error.code}`, text });
+    });
+  });
 }
 
 const REPLY_TIMEOUT_MS = 60_000;

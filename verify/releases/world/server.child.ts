@@ -2,12 +2,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { inspect } from "node:util";
 import type { StartedService } from "hawser";
-import type { ApiDefinition } from "hawser/http";
-import type { Service } from "hawser/service";
-import { History } from "../history/history.ts";
-import { handlersOf } from "../service/handlers.ts";
-import { importFrom } from "../service/import-from.ts";
-import { STAFF } from "../service/shop.ts";
+import { loadHawser, programOf } from "./program.ts";
 import type { Order, Reply, StartOrder } from "./server-process.ts";
 
 let running: StartedService | undefined;
@@ -30,23 +25,12 @@ async function carryOut(order: Order): Promise<undefined> {
   }
 }
 
-async function start({ sources, folder, plan, code, settings }: StartOrder): Promise<void> {
-  type Generated = { service(handlers: object, options: object): Service };
-  const { startService } = await importFrom<typeof import("hawser")>(sources, "runtime/index.ts");
-  const { service } = await importFrom<Generated>(folder, `release-${code.release}/server.ts`);
-  const { api } = await importFrom<{ api: ApiDefinition }>(folder, `release-${code.release}/http.ts`);
-  const note = (fields: object, text: string) =>
+async function start(order: StartOrder): Promise<void> {
+  const { startService } = await loadHawser(order);
+  const error = (fields: object, text: string) =>
     void logged.push(`${text} ${inspect(fields, { breakLength: Infinity })}`);
-  running = await startService({
-    stateMachine: service(handlersOf(new History(plan), code.release), { upgrade: code.upgrade }),
-    api,
-    webSocket: true,
-    // A rewrite then lasts long enough for calls and kills to meet it.
-    limits: { rowsRewrittenPerEntryMax: 1 },
-    user: ({ token }) => ({ name: token, claims: { isStaff: token === STAFF } }),
-    logger: { debug() {}, info() {}, warn() {}, error: note },
-    settings,
-  });
+  const logger = { debug() {}, info() {}, warn() {}, error };
+  running = await startService({ ...(await programOf(order)), logger, settings: order.settings });
 }
 
 /** Returns as soon as the version is active, while its rows are still being rewritten. */

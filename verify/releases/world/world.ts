@@ -41,8 +41,8 @@ export class World {
   readonly checked: string[] = [];
   readonly receipts: Receipts = new Receipts();
   readonly keyedCalls: KeyedCall[] = [];
-  /** Earlier exports of the orders, with the release of the code that made them. */
-  readonly exports: { readonly code: number; readonly rows: readonly Fields[] }[] = [];
+  /** Earlier exports of the orders. */
+  readonly exports: Fields[][] = [];
   reference: Reference = new Reference();
   page: OpenPage | undefined;
   /** Each step gets its own generator, so the timing of one step does not change the choices of the next. */

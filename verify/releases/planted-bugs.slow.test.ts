@@ -1,0 +1,23 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { root } from "../../test/support/run-program.ts";
+import { edited } from "../shared/mutated-copy.ts";
+import { expectViolation } from "./expect-violation.ts";
+import { plantedBugs } from "./planted-bugs.ts";
+import { runWorlds } from "./run.ts";
+
+test.each(Object.entries(plantedBugs))("the check %s fails only with its planted bug", async (check, bug) => {
+  const options = { plan: bug.plan, only: bug.only, steps: 40 };
+  for await (const { error, trace } of runWorlds({ ...options, sources: root, seed: 1, worlds: [1] }))
+    expect(error, trace.join("\n")).toBeUndefined();
+
+  const sources = mkdtempSync(join(tmpdir(), "hawser-planted-"));
+  onTestFinished(() => rmSync(sources, { recursive: true }));
+  symlinkSync(join(root, "node_modules"), join(sources, "node_modules"));
+  for (const path of ["package.json", "cli", "codegen", "generated", "runtime", "schema", "test/support"])
+    cpSync(join(root, path), join(sources, path), { recursive: true });
+  writeFileSync(join(sources, bug.file), edited(readFileSync(join(root, bug.file), "utf8"), bug));
+  await expectViolation({ ...options, sources }, new RegExp(`^${check}:`));
+});
