@@ -65,7 +65,7 @@ export class VersionGaps {
   /** The `removedFields` of a service's definition. */
   ofDefinition(side: Side): Readonly<Record<string, ByMessage<readonly Gap[]>>> {
     const families = this.#isShortForm ? ["command", "workResult", "row"] : ["command"];
-    if (this.#changes.length > 0) families.push("query");
+    if (this.#changes.length > 0 || this.#removed.length > 0) families.push("query");
     return byFamily(families, (family) => this.of(family, side));
   }
 
@@ -75,10 +75,14 @@ export class VersionGaps {
     return this.#byMessage(family, (type) => {
       const { answers = [], refusals = [] } = calls.find(({ ask }) => ask.typeName === type) ?? {};
       const inCall = this.#changesIn([type]).filter(({ kind }) => kind === "converted" && side !== "service");
-      const inAnswers = this.#changesIn([...answers, ...refusals].map(({ typeName }) => typeName)).filter(
-        ({ kind }) => kind !== "unknown" || side !== "gateway",
-      );
-      const gaps = [...this.#removedFieldsIn(type), ...[...inCall, ...inAnswers].map(({ since }): Gap => [1, since])];
+      const answerTypes = [...answers, ...refusals].map(({ typeName }) => typeName);
+      const inAnswers = this.#changesIn(answerTypes).filter(({ kind }) => kind !== "unknown" || side !== "gateway");
+      // The handlers cannot give an older answer its removed field, and a query can run in its own version instead.
+      const unwritable = family === "query" && side === "gateway" ? this.#undroppedIn(answerTypes) : [];
+      const gaps = [
+        ...this.#removedFieldsIn(type),
+        ...[...inCall, ...inAnswers, ...unwritable].map(({ since }): Gap => [1, since]),
+      ];
       return [...new Map(gaps.map((gap) => [String(gap), gap])).values()];
     });
   }
@@ -131,6 +135,12 @@ export class VersionGaps {
           : [[versions.since, versions.removed]];
       });
     });
+  }
+
+  #undroppedIn(types: readonly string[]): readonly RemovalSite[] {
+    return this.#removed.filter(
+      ({ field, record, since }) => field.dropped === undefined && this.#typesIn(types, since).has(record.typeName),
+    );
   }
 
   #changesIn(types: readonly string[]): readonly Change[] {
