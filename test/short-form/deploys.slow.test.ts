@@ -9,6 +9,7 @@ import { rollBack } from "../../runtime/run/roll-back.ts";
 import { Settings } from "../../runtime/run/settings.ts";
 import { freePort } from "../support/child-server.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import { runHawser } from "../support/run-hawser.ts";
 import { Shop, type ShopServer, twoMembers } from "../support/shop-releases.ts";
 import { Project, type Untyped } from "./project.ts";
 import { handlers, issue, tracker } from "./tracker.ts";
@@ -77,6 +78,28 @@ test(
       await (await shop.serve(writer, shop.alone)).stop();
       await (await shop.serve(reader, shop.alone)).stop();
     }
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "an exclusive release starts from the archive that it has written before its upgrade",
+  async () => {
+    const shop = Shop.released();
+    const folder = new Project("");
+    const archive = folder.path("archive");
+    let server = await shop.serve("first", shop.alone);
+    await add(server, 1);
+    await server.stop();
+    server = await shop.serve("manual", [...shop.alone, "--backup-to", archive]);
+    await expect.poll(async () => (await runHawser(["restore", archive, "--check"])).exitCode, POLLING).toBe(0);
+    expect((await server.call("commands/Peek")).status).toBe(200);
+    await server.stop();
+
+    const restored = ["--data", folder.path("restored")];
+    expect(await runHawser(["restore", archive, ...restored])).toMatchObject({ exitCode: 0 });
+    server = await shop.serve("manual", [...restored, "--address", "tcp://127.0.0.1:0"]);
+    expect((await server.call("commands/Peek")).status).toBe(200);
   },
   TIMEOUT_MS,
 );

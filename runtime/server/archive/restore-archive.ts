@@ -1,10 +1,9 @@
 /** Reads the files of a plan, and fills a store with them. */
 
-import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry, SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { readLogEntry } from "../../engine/log-reading.ts";
-import { encodeChunk } from "../../protocol/replicated/entry-format.ts";
+import { encodeChunk, encodeEntry } from "../../protocol/replicated/entry-format.ts";
 import { formatOfSnapshot, laterFormat } from "../../protocol/replicated/log-formats.ts";
 import { type ClockReport, EntryClock } from "../../protocol/server/entry-clock.ts";
 import { limits } from "../../protocol/server/limits.ts";
@@ -22,6 +21,8 @@ import { DamagedFileError } from "./sealing.ts";
 export type Reached = Moment & { readonly hasFormat3: boolean };
 
 type Moment = Pick<Point, "index" | "atUnixMs">;
+
+type ArchivedEntry = Moment & Pick<LogEntry, "service" | "records" | "ahead"> & { readonly payload: Uint8Array };
 
 type Print = (line: string) => void;
 
@@ -62,7 +63,10 @@ export async function restorePlan(
       // This machine's clock may be behind.
       const gap = idGapSince(course.reached.atUnixMs, Math.max(proposedAt, plan.newestUnixMs));
       const service = [{ type: "EndSessions", idGap: (first.service?.owedGap ?? 0) + gap }] as const;
-      yield encodeLogMessage({ type: "LogEntry", proposedAt, records: [], service, epoch: newEpoch() }, 2);
+      yield encodeEntry(
+        { type: "LogEntry", proposedAt, records: [], service, epoch: newEpoch(), ahead: course.codeAhead },
+        2,
+      );
     }
     await fillStore(await target.engine(), bytes(), payloads(), target.hasData);
     return course.reached;
@@ -80,6 +84,8 @@ interface Chunk {
 /** What a snapshot and its entries say about the service's time and version, without the service's code. */
 class Course {
   reached: Reached;
+  /** Describes the code that made the last calls. The same code must apply the entry that ends the sessions. */
+  codeAhead: LogEntry["ahead"];
   readonly #version: number;
   readonly #oldestVersion: number | undefined;
   readonly #print: Print;
@@ -93,7 +99,9 @@ class Course {
     this.#print = say;
   }
 
-  add({ index, atUnixMs, service = [] }: Moment & Pick<LogEntry, "service">): void {
+  add({ index, atUnixMs, service = [], records, ahead: codeAhead }: ArchivedEntry): void {
+    const namesCode = codeAhead !== undefined || records.length > 0 || service.some(({ type }) => type === "Version");
+    if (namesCode) this.codeAhead = codeAhead;
     const change = service.findLast((record) => record.type === "Format");
     this.reached = { index, atUnixMs, hasFormat3: change ? change.format >= 3 : this.reached.hasFormat3 };
     for (const record of service) {
@@ -138,10 +146,7 @@ async function* chunksOf(archive: Archive, { snapshot }: RestorePlan): AsyncGene
   }
 }
 
-async function* entriesOf(
-  archive: Archive,
-  plan: RestorePlan,
-): AsyncGenerator<Moment & Pick<LogEntry, "service"> & { readonly payload: Uint8Array }> {
+async function* entriesOf(archive: Archive, plan: RestorePlan): AsyncGenerator<ArchivedEntry> {
   const files = ahead(plan.logs, LOGS_AHEAD, async (log) => ({
     ...log,
     ...(await archive.read(logPath(log.file), "Entries")),
@@ -151,8 +156,8 @@ async function* entriesOf(
       throw new DamagedFileError(logPath(file), "lacks entries");
     const entries = payloads.slice(from - file.firstIndex, to - file.firstIndex + 1).map((bytes, at) => {
       const entry = { index: from + at, term: 0, payload: Buffer.from(bytes) };
-      const { proposedAt, service } = readLogEntry(entry);
-      return { ...entry, atUnixMs: proposedAt, service };
+      const { proposedAt, ...content } = readLogEntry(entry);
+      return { ...content, ...entry, atUnixMs: proposedAt };
     });
     // An earlier entry can have a later time, if an operator has set the time back since.
     const isLast = file === plan.logs.at(-1)?.file;
