@@ -10,10 +10,12 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { linkedImports } from "../../cli/dev/compile.ts";
 import { FileWatch } from "../../cli/dev/file-watch.ts";
 import { keepAsPrevious } from "../../cli/dev/previous-stores.ts";
+import { removedValuesIn, storeRemovedValues } from "../../cli/dev/removed-values.ts";
 
 function newFolder(): (name?: string) => string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "hawser-dev-")));
@@ -56,4 +58,30 @@ test("a link that gets another target counts as a save, and so does the removal 
   await expect.poll(() => saveCount).toBe(1);
   rmSync(path("output.ts"));
   await expect.poll(() => saveCount).toBe(2);
+});
+
+test("removed values of every type are read as they were stored, and a damaged file is named", () => {
+  const path = newFolder();
+  const text = fc.string({ unit: "grapheme" });
+  const { record } = fc.letrec<{ value: unknown; record: Record<string, unknown> }>((tie) => ({
+    value: fc.oneof(
+      { maxDepth: 3 },
+      fc.constant(undefined),
+      fc.boolean(),
+      fc.double(),
+      fc.bigInt(-(2n ** 63n), 2n ** 64n - 1n),
+      text,
+      fc.uint8Array(),
+      fc.array(tie("value")),
+      tie("record"),
+    ),
+    record: fc.dictionary(text, tie("value"), { noNullPrototype: true }),
+  }));
+  const property = fc.property(text, record, (key, fields) => {
+    storeRemovedValues(path(), new Map([[key, fields]]));
+    expect(removedValuesIn(path())).toEqual(new Map([[key, fields]]));
+  });
+  fc.assert(property, { seed: 1 });
+  writeFileSync(path("removed-values"), readFileSync(path("removed-values")).subarray(0, -1));
+  expect(() => removedValuesIn(path())).toThrow("removed-values cannot be read");
 });

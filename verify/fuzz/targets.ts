@@ -82,6 +82,7 @@ const schemas: readonly SchemaFiles[] = [
   { schema: "schema/tables.yaml", codec: "generated/tables/codec.ts" },
   { schema: "schema/message-head.yaml", codec: "generated/message-head/codec.ts" },
   { schema: "schema/page-cursor.yaml", codec: "generated/page-cursor/codec.ts" },
+  { schema: "schema/removed-values.yaml", codec: "generated/removed-values/codec.ts" },
   { schema: "schema/work-extension.yaml", codec: "generated/work-extension/codec.ts" },
   { schema: "schema/zmtp-command.yaml", codec: "generated/zmtp-command/codec.ts" },
   { schema: "schema/zmtp-curve.yaml", codec: "generated/zmtp-curve/codec.ts" },
