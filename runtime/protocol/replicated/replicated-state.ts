@@ -356,7 +356,7 @@ export class ReplicatedState {
     return this.#work.get(workId)?.capability;
   }
 
-  /** The current name of a job type, for operators. */
+  /** @internal The current name of a job type, for operators. */
   jobTypeOf(capability: string): string {
     return this.jobPort?.names?.current(capability) ?? capability;
   }
@@ -364,6 +364,7 @@ export class ReplicatedState {
   /**
    * Whether the leader gives the jobs of a type to nobody, because no rule says who may see them. Before format 3 the leader
    * does not choose the workers.
+   * @internal
    */
   withholds(capability: string): boolean {
     return this.jobPort?.unhandled?.get(capability)?.lacksRule === true && this.service.format >= 3;
