@@ -86,7 +86,9 @@ export async function retryWithKey(world: World): Promise<void> {
   // The server cannot convert from or to a release that its code lacks.
   const isApart = Math.max(release, first.version) > deployment.code.release ? isReshaped : hasGap;
   if (isApart(history, "Tip", first.version, release)) refusals.push("KeyReused");
-  if (isApart(history, "TipResult", first.version, release) || isTooRich(history, "TipResult", stored, release))
+  // A rollback lowers stored answers to the active version.
+  const storedIn = Math.min(first.version, deployment.active);
+  if (isApart(history, "TipResult", storedIn, release) || isTooRich(history, "TipResult", stored, release))
     refusals.push("Unreadable");
   const outcome = await send(world, caller, "Tip", first.args, first.key, PATIENCE_MS);
   if (judge(world, "TipResult", outcome, stored, release, refusals)) world.checked.push("retries");
