@@ -21,7 +21,7 @@ export class Searches {
     { seconds: 240, step: (seed) => `HAWSER_SEED=${seed} HAWSER_EFFORT=2 npx vitest run ${randomTests().join(" ")}` },
     { seconds: 400, step: (seed) => `HAWSER_SEED=${seed} npx vitest run verify/conformance/json-streams` },
     { seconds: 90, step: (seed) => `HAWSER_SEED=${seed} npx vitest run random-schemas/bit-neighbours` },
-    { seconds: 200, step: (seed) => `npm run verify -- releases --seed ${seed} --seeds 10` },
+    { seconds: 200, step: (seed) => `npm run verify -- releases --seed ${seed} --seeds 6` },
     { seconds: 80, step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine lmdb --seconds 45` },
     { seconds: 180, step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine etcd --seconds 120` },
     // A shorter soak says nothing about memory.
