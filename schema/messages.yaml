@@ -190,7 +190,7 @@ types:
         type: list<u16, u32>?
         example: [2166136261]
         doc: >-
-          In development, where a version can change: a digest of each call's layout in each version. A client sends no
+          In development, and from a strict service: a digest of each call's layout in each version. A client sends no
           call whose digest is missing here.
 
   Identity:

@@ -21,12 +21,24 @@ types:
     union: u8
     cases:
       Absent: { tag: 1, doc: "An optional value that is missing." }
-      Flag: { tag: 2, doc: "A boolean.", fields: { value: { type: bool, doc: "The value." } } }
-      Real: { tag: 3, doc: "A number.", fields: { value: { type: f64, example: 1.5, doc: "The value." } } }
-      Unsigned: { tag: 4, doc: "A bigint from 0 on.", fields: { value: { type: u64, example: 7, doc: "The value." } } }
-      Signed: { tag: 5, doc: "A negative bigint.", fields: { value: { type: i64, example: -7, doc: "The value." } } }
-      Text: { tag: 6, doc: "A string.", fields: { value: { type: string<u32>, example: hi, doc: "The value." } } }
-      Octets: { tag: 7, doc: "Bytes.", fields: { value: { type: bytes<u32>, example: hi, doc: "The value." } } }
+      Flag: { tag: 2, doc: "A boolean.", fields: { value: { type: bool, doc: "As handlers saw it." } } }
+      Real: { tag: 3, doc: "A number.", fields: { value: { type: f64, example: 1.5, doc: "As handlers saw it." } } }
+      Unsigned:
+        tag: 4
+        doc: A bigint from 0 on.
+        fields: { value: { type: u64, example: 7, doc: "As handlers saw it." } }
+      Signed:
+        tag: 5
+        doc: A negative bigint.
+        fields: { value: { type: i64, example: -7, doc: "As handlers saw it." } }
+      Text:
+        tag: 6
+        doc: A string.
+        fields: { value: { type: string<u32>, example: hi, doc: "As handlers saw it." } }
+      Octets:
+        tag: 7
+        doc: Bytes.
+        fields: { value: { type: bytes<u32>, example: hi, doc: "As handlers saw it." } }
       Items:
         tag: 8
         doc: A list, whose items follow.

@@ -137,7 +137,7 @@ export interface ServiceSchema {
   /** The newest one that the leader's code reads. */
   readonly newest: SchemaVersion;
   /**
-   * In development, where a version can change: a digest of each call's layout in each version. A client sends no
+   * In development, and from a strict service: a digest of each call's layout in each version. A client sends no
    * call whose digest is missing here.
    * Wire: list<u16, u32>.
    */

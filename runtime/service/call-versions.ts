@@ -11,6 +11,9 @@ export class ServiceCallVersions implements CallVersions {
 
   constructor(code: ServiceCode) {
     this.#code = code;
+    // Two branches can give one number to different releases. Clients from before `strict` may have other digests.
+    const { shortForm, strictSince = Number.POSITIVE_INFINITY, versions } = code.definition;
+    if (shortForm !== undefined && strictSince <= (versions[0] ?? 1)) this.announceLayouts();
   }
 
   schemaIn(version: number): ServiceSchema {

@@ -29,7 +29,7 @@ export function fitOf(table: StoredTable, text: RowText, { codec, version, accep
   if (rounding !== undefined) return rounding;
   const row = rowIn(stored.message);
   try {
-    const bytes = table.encode(row, version);
+    const bytes = table.encode(rewrittenRow(codec, stored, version), version);
     checkRowLength(table, bytes);
     // In an upgrade the schema itself says that a removed field may be dropped.
     const mayLose = stored.version < version || acceptsLoss;
@@ -38,6 +38,12 @@ export function fitOf(table: StoredTable, text: RowText, { codec, version, accep
   } catch (error) {
     return error instanceof ConversionError ? error.reason : textOfThrown(error);
   }
+}
+
+/** The row that a rewrite stores in `version`. A rollback has no choice here: its dry run has asked about any loss. */
+export function rewrittenRow(codec: FamilyCodec, stored: ReturnType<FamilyCodec["decode"]>, version: number): Row {
+  const nearest = stored.version > version ? codec.nearest?.(stored.message, version) : undefined;
+  return rowIn(nearest ?? stored.message);
 }
 
 /** Describes why a row with this `fit` cannot be in the target's version; `undefined` if it can. */
@@ -105,6 +111,7 @@ function lostField(row: Row, kept: Row): string | undefined {
   return changed.find((name) => row[name] !== undefined) ?? changed[0];
 }
 
-export const ACCEPT_LOSS: string = "with code that has both versions, hawser upgrade --accept-loss proceeds anyway";
+export const ACCEPT_LOSS: string =
+  "to proceed anyway, add --accept-loss to --roll-back, or to hawser upgrade with code that has both versions";
 
 const ROWS_PER_TURN = 2_000;

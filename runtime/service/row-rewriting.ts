@@ -1,6 +1,7 @@
 import type { Database } from "./database.ts";
 import type { FamilyCodec } from "./definition.ts";
 import type { TreeKey } from "./keys.ts";
+import { rewrittenRow } from "./row-fit.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
 import { rowIn, type StoredTable } from "./stored-table.ts";
 
@@ -56,9 +57,10 @@ export function rewriteRow(
     return undefined;
   }
   const { name } = table.definition;
-  const stored = (database.definition.codecs.row as FamilyCodec).decode(bytesOf(text));
+  const codec = database.definition.codecs.row as FamilyCodec;
+  const stored = codec.decode(bytesOf(text));
   try {
-    if (stored.version !== version) database.put(table, rowIn(stored.message));
+    if (stored.version !== version) database.put(table, rewrittenRow(codec, stored, version));
     return undefined;
   } catch (cause) {
     const problem = `rows of ${name} stay in version ${stored.version} of the schema, because version ${version} cannot hold them`;

@@ -4,7 +4,7 @@ import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.
 import { DATE_MS_MAX } from "../protocol/shared/limits.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { ConversionError } from "./conversions/conversion-error.ts";
-import type { ServiceDefinition, TimerDefinition } from "./definition.ts";
+import type { FamilyCodec, ServiceDefinition, TimerDefinition } from "./definition.ts";
 import { Findings, shown } from "./findings.ts";
 import { ACCEPT_LOSS } from "./row-fit.ts";
 import type { ServiceCode } from "./service-code.ts";
@@ -56,8 +56,7 @@ export function storedMessageProblems(
     const problem =
       unreadableJob(messages, storedCatalog, family, frame, capability) ??
       (checksRounding ? roundedJob(messages, family, frame) : undefined) ??
-      (dryRun?.rollback &&
-        jobLoss(lossOf(messages, family, frame, dryRun.rollback.version), dryRun.rollback, family, isReported));
+      (dryRun?.rollback && jobLoss(messages, frame, dryRun.rollback, family, isReported));
     if (problem === undefined || (capability !== undefined && dryRun?.context.work.cancel(workId) === false)) return;
     const name =
       family === "callerClaims" ? undefined : (capability ?? messages.asWritten(family, frame)?.message.type);
@@ -159,8 +158,15 @@ function roundedJob(messages: ServiceMessages, family: JobFamily, frame: Uint8Ar
  * `isReported`: the job has ended, and its handler waits for the migration that the rollback cancels. This code then calls the
  * handler at once, and can read the newer version. Waiting would never end, and cancelling the job would lose its result.
  */
-function jobLoss(loss: Loss, rollback: Rollback, family: JobFamily, isReported: boolean): string | undefined {
+function jobLoss(
+  messages: ServiceMessages,
+  frame: Uint8Array,
+  rollback: Rollback,
+  family: JobFamily,
+  isReported: boolean,
+): string | undefined {
   const { version, acceptsLoss, isUndo } = rollback;
+  const loss = lossOf(messages, family, frame, version);
   const mayAccept = loss === "some" || isReported;
   if (loss === undefined || (mayAccept && acceptsLoss)) return undefined;
   const advice = isReported
@@ -170,7 +176,16 @@ function jobLoss(loss: Loss, rollback: Rollback, family: JobFamily, isReported: 
       : "the job has run, and cancelling it discards its result, so fix its handler done and retry it";
   return mayAccept
     ? `would lose a value in version ${version} of the schema: ${advice}; ${ACCEPT_LOSS}`
-    : `does not fit version ${version} of the schema: ${advice}`;
+    : `does not fit version ${version} of the schema${becauseOfConversion(messages.codec(family), frame, version)}: ${advice}`;
+}
+
+function becauseOfConversion(codec: FamilyCodec, frame: Uint8Array, version: number): string {
+  try {
+    codec.encode(codec.decode(frame).message, version);
+  } catch (error) {
+    if (error instanceof ConversionError) return `, because ${error.reason}`;
+  }
+  return "";
 }
 
 function misread(problem: string | undefined): string | undefined {

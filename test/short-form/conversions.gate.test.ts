@@ -108,14 +108,18 @@ test("a row that the active release cannot hold waits for the upgrade", async ()
   expect((await place())[0]).toBe(200);
 });
 
-test("a rollback names the row that cannot go back, which old clients can still read", async () => {
+test("a rollback names the row that would not come back the same, until the loss is accepted", async () => {
   const shop = await Shop.open();
   await shop.run(2);
   await shop.run(3, {}, "manual");
   await shop.server.upgrade();
   await (await shop.client(3)).place({ order: { id: 2, buyer: { first: "Mary Ann", last: "Poe" }, cents: 5 } });
   expect((await shop.http("/queries/List"))[1].orders[0].buyer).toEqual({ name: "Mary Ann Poe" });
-  await expect(shop.server.upgrade({ version: 2 })).rejects.toThrow(/the row \[ 2 \] of orders .*splitName/);
+  await expect(shop.server.upgrade({ version: 2 })).rejects.toThrow(/the row \[ 2 \] of orders .*buyer would be lost/);
+  await shop.server.upgrade({ version: 2, acceptLoss: true });
+  await expect.poll(() => shop.server.status().isRewriting).toBeFalsy();
+  await shop.run(2);
+  expect((await shop.http("/queries/List"))[1].orders[0].buyer).toEqual({ name: "Mary Ann Poe" });
 });
 
 test("the dry run names the rows and jobs that up rounds", async () => {
@@ -128,7 +132,7 @@ test("the dry run names the rows and jobs that up rounds", async () => {
 });
 
 test.each([
-  ["would be invalid", (euros: number) => euros],
+  ["would be invalid in release 2 after conversions.toCents", (euros: number) => euros],
   ["throws \\(.*no rate", () => expect.unreachable("no rate")],
   ["calls Date.now", () => Date.now()],
   ["calls Math.random", () => Math.round(Math.random())],
@@ -163,4 +167,22 @@ test("a retry that the server cannot compare with its key's command says that th
   await expect(old.tip({ id: 1, euros: 2 }, key)).rejects.not.toMatchObject(ahead);
   const retry = (await shop.client(2)).tip({ id: 1, cents: 100 }, key);
   await expect(retry).rejects.toMatchObject({ code: "ERR_IDEMPOTENCY_KEY_REUSED", cause: "Ahead" });
+});
+
+test("the dry run ignores the noise of floats, and names a wrong down even if up may round", async () => {
+  const shop = await Shop.open(19.99 * 5);
+  const wrong = { ...toCents, down: (cents: number) => cents, rounds: true };
+  await expect(shop.run(2, { toCents: wrong })).rejects.toThrow("conversions.toCents.down does not undo its up");
+  await shop.run(2);
+  expect((await shop.http("/queries/v2/Total", { id: 0 }))[1].cents).toBe(9995);
+});
+
+test("a job waits for the upgrade if its only worker is ahead of the server", async () => {
+  const shop = await Shop.open();
+  const attempts: number[] = [];
+  const Charge = ({ cents }: Untyped, { attempt }: Untyped) => attempts.push(attempt) && { cents };
+  await shop.client(2, { jobs: { Charge } });
+  await expect.poll(() => JSON.stringify(shop.reports)).toContain("workUnreadable");
+  await shop.run(2);
+  await expect.poll(() => attempts).toEqual([1]);
 });

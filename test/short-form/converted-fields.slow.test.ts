@@ -205,3 +205,21 @@ test("a store can skip from a conversion to a migration, but not the other way r
   await expect(startWith(5)).rejects.toThrow("conversions.half rounds it");
   await expect((await upgraded([`a: int ${more}`, field + more]))(4)).rejects.toThrow("deploy release 2 first");
 });
+
+test("a function that changes its argument leaves the source as it is", async () => {
+  const states = ["all: list<int>", "all: list<int>, low: { type: int, from: all, via: low }"];
+  const { up } = await history(states, { low: { up: (all: number[]) => all.sort()[0] } });
+  expect(up(1, { all: [3, 1, 2] })).toEqual({ all: [3, 1, 2], low: 1 });
+});
+
+test.each([
+  ["Eur, Usd", "Eur, Dollar: { was: Usd }", "Unit.Usd"],
+  ["unit: Unit", "kind: { type: Unit, was: unit }", "Price.unit"],
+])("names within the values of a conversion stay until it ends: %s", async (before, after, label) => {
+  const rest = "prices: list<Price> | Price: { fields: { unit: Unit } }, Unit: { enum: [Eur, Usd] }";
+  const states = [rest, `text: { type: string, from: prices, via: print }, ${rest}`];
+  const { project } = await history(states, { print: { up: JSON.stringify } });
+  const { printed } = await project.edit(before, after).run("release", "--yes");
+  expect(printed).toContain(`${label} cannot be renamed, because conversions.print`);
+  expect(await project.edit("strict: true", "strict: true\noldest: 2").release()).toContain("Release 3");
+});

@@ -7,10 +7,11 @@ import { pascalCase } from "../../model/naming.ts";
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
 import type { Lifetime, SchemaDocument, TimerDefinition } from "../document.ts";
 import { withNames } from "../renames.ts";
+import { conversionsByType } from "./converted-names.ts";
 import type { Declarations, Declared, Field } from "./declarations.ts";
 import { hasNewConversion } from "./declared-conversions.ts";
 import type { Choice, NextRelease } from "./next-release.ts";
-import { declaredRecords, labelOf } from "./records.ts";
+import { declaredRecords, labelOf, useKeyOf } from "./records.ts";
 import { listOf, listText, own } from "./short-document.ts";
 import { usesIn } from "./uses.ts";
 
@@ -175,8 +176,11 @@ function renamesIn(group: Group, history: SchemaDocument, next: NextRelease): Re
     if (problem !== undefined) next.refuse(at, ...problem);
     else if (Object.hasOwn(released, name)) continue;
     else if (typeof was !== "string" || !gone.delete(was)) added.push(member);
-    else if (group.refusal === undefined) renames.set(was, name);
-    else next.refuse(at, ...group.refusal(was, name));
+    else {
+      const refusal = group.refusal?.(was, name) ?? renamedInConversion(group, was, history);
+      if (refusal === undefined) renames.set(was, name);
+      else next.refuse(at, ...refusal);
+    }
   }
   for (const member of added.filter(({ was }) => was !== null)) {
     if (group.ask !== undefined) {
@@ -234,6 +238,20 @@ function nameProblem(
       ];
   }
   return undefined;
+}
+
+/** A released function would get the new name, and could compute another result from it without an error. */
+function renamedInConversion(
+  { owner, released }: Group,
+  was: string,
+  history: SchemaDocument,
+): readonly [string, string] | undefined {
+  const conversion = conversionsByType(history).get(useKeyOf(owner));
+  if (conversion === undefined || (own(released, was)?.since ?? 1) > conversion.since) return undefined;
+  return [
+    `${labelOf(owner, was)} cannot be renamed, because conversions.${conversion.via} takes or returns it by that name`,
+    `keep the name until you write oldest: ${conversion.since}, which ends that conversion`,
+  ];
 }
 
 /** Names that the schema lacks are skipped in a token's list of roles, so a caller would silently lose a restriction. */

@@ -52,14 +52,15 @@ export class SchemaFit {
     return (this.server && this.#upTo(this.server.newest, kind, payload)) ?? payload;
   }
 
-  /** Returns why a message must not be exchanged with a server in development, or `undefined` if the exchange is allowed. */
+  /** Returns why a message must not be exchanged with a server that announces its layouts, or `undefined` if the exchange is allowed. */
   mismatch(part: keyof VersionedParts, name: string | undefined): string | undefined {
     const { server } = this;
     if (server?.layouts === undefined || name === undefined) return undefined;
     const { version = 1, layouts } = this.#parts[part] ?? {};
     const digest = layouts?.[name];
-    if (typeof digest !== "number" || version > server.newest || server.layouts.includes(digest)) return undefined;
-    return `${name} is not the same in the server's version ${version} of the schema: reload or restart this client with the new code, or see why hawser dev keeps the old server`;
+    const isServed = server.oldest <= version && version <= server.newest;
+    if (typeof digest !== "number" || !isServed || server.layouts.includes(digest)) return undefined;
+    return `${name} is not the same in the server's version ${version} of the schema: reload or restart this client with the server's code. Under hawser dev, see why it keeps the old server`;
   }
 
   /** Like `mismatch`, for what the server sends unasked: server requests, and jobs of these types. */
@@ -88,7 +89,7 @@ export class SchemaFit {
     const served = kind === "command" ? server.active : server.newest;
     const isAboutAnswer = error.cause === "Outdated";
     if (isAboutAnswer && version <= server.active)
-      return versionError(error, "Outdated", "the answer needs a newer client");
+      return versionError(error, "Outdated", "this call needs a newer client");
     // A server that knows this version may have converted the call, and says so if it could not.
     if (!isAboutAnswer && version <= server.newest && error.refusal?.kind !== "NotInActiveVersion") return error;
     if (!isAboutAnswer && this.#upTo(served, kind, payload) !== undefined) return error;

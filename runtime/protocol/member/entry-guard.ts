@@ -128,7 +128,7 @@ export class EntryGuard {
       return new EngineError("ERR_RESTORE_UNFINISHED", `a restore into this store has not finished: ${advice}`);
     }
     const own = oldestVersion === version ? `version ${version}` : `the versions ${oldestVersion} to ${version}`;
-    const keep = `keep the former behaviour and set oldestVersion: ${objection.version} (in the short form, upgrade: "manual")`;
+    const keep = `keep the former behaviour and set oldestVersion: ${objection.version} (in the short form, upgrade: "manual", unless the release needs a stop)`;
     // A release of hawser that has only format 1 stores no snapshot at a stop, and its programs may have a `version` of
     // their own.
     const remedy =

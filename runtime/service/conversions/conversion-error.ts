@@ -14,7 +14,7 @@ export class ConversionError extends WireError {
 
   constructor(family: ServiceFamily, given: Message, [from, to]: readonly [number, number], obstacle: Obstacle) {
     // Logs before format 4 store only a refusal's text, in which these last words stand for its kind.
-    const problem = `cannot be converted: ${obstacle.message}, version ${to} has no place for it`;
+    const problem = `cannot be converted: ${obstacle.message}. As a result, version ${to} has no place for it`;
     super("ERR_WIRE_NOT_IN_VERSION", given.type, 0, problem);
     const { message, cause } = obstacle;
     this.given = given;

@@ -54,7 +54,7 @@ export class ConvertingCodec implements FamilyCodec {
     this.#routes = new Map(
       Object.entries(cases).map(([type, record]) => {
         const removed = plan.removedMessages[record] ?? Number.POSITIVE_INFINITY;
-        return [type, { record, removed, up: [], upExactly: [], down: [] }];
+        return [type, { record, removed, up: [], upExactly: [], down: [], downWithLoss: [] }];
       }),
     );
   }
@@ -65,24 +65,12 @@ export class ConvertingCodec implements FamilyCodec {
     return this.unconverted.shown({ version: decoded.version, message: this.#raised(decoded, "up") });
   };
 
-  readonly encode = (message: Message, version: number): Uint8Array => {
-    if (version === this.#newest) return this.#encodeToday(message);
-    const route = this.#routes.get(message?.type);
-    const steps = route === undefined ? [] : this.#steps(route, version, "down");
-    const callsFunctions = steps.some((step) => step.callsFunctions);
-    // A value that today's type refuses is a bug of its handler, whichever release asks.
-    if (callsFunctions && route?.removed === Number.POSITIVE_INFINITY) this.#encodeToday(message);
-    try {
-      const { substituted } = this.unconverted;
-      const converted = steps.reduceRight((newer, { apply, release }) => apply(substituted(newer, release)), message);
-      const lowered = substituted(converted, version);
-      return callsFunctions ? this.#encodeConverted(lowered, version) : this.unconverted.encode(lowered, version);
-    } catch (error) {
-      throw error instanceof Obstacle
-        ? new ConversionError(this.#family, message, [this.#newest, version], error)
-        : error;
-    }
-  };
+  readonly encode = (message: Message, version: number): Uint8Array =>
+    version === this.#newest ? this.#encodeToday(message) : this.#lowered(message, version, "down");
+
+  nearest(message: Message, version: number): Message {
+    return this.decode(this.#lowered(message, version, "downWithLoss")).message;
+  }
 
   decodeUpTo(frame: Uint8Array, release: number): Decoded {
     const decoded = this.unconverted.decode(frame);
@@ -94,8 +82,26 @@ export class ConvertingCodec implements FamilyCodec {
       this.#raised(this.unconverted.decode(frame), "upExactly");
       return undefined;
     } catch (error) {
-      if (error instanceof ConversionError) return `${error.reason}: write rounds: true beside its up to allow that`;
+      if (error instanceof ConversionError) return error.reason;
       throw error;
+    }
+  }
+
+  #lowered(message: Message, version: number, direction: Direction): Uint8Array {
+    const route = this.#routes.get(message?.type);
+    const steps = route === undefined ? [] : this.#steps(route, version, direction);
+    const last = steps.find((step) => step.conversions.length > 0);
+    // A value that today's type refuses is a bug of its handler, whichever release asks.
+    if (last !== undefined && route?.removed === Number.POSITIVE_INFINITY) this.#encodeToday(message);
+    try {
+      const { substituted } = this.unconverted;
+      const converted = steps.reduceRight((newer, { apply, release }) => apply(substituted(newer, release)), message);
+      const lowered = substituted(converted, version);
+      return last ? this.#encodeConverted(lowered, version, last) : this.unconverted.encode(lowered, version);
+    } catch (error) {
+      throw error instanceof Obstacle
+        ? new ConversionError(this.#family, message, [this.#newest, version], error)
+        : error;
     }
   }
 
@@ -105,12 +111,14 @@ export class ConvertingCodec implements FamilyCodec {
     const plain = this.unconverted;
     let raised = message;
     try {
-      for (const { release, callsFunctions, apply } of this.#steps(route, version, direction)) {
+      for (const step of this.#steps(route, version, direction)) {
+        const { release, conversions, apply } = step;
         if (release > last) break;
+        const callsFunctions = conversions.length > 0;
         raised = apply(callsFunctions ? plain.withValuesOf(raised, release - 1) : raised);
         // The release has no encoder for a removed call, whose handler may have stayed.
         if (callsFunctions && release < route.removed)
-          raised = this.#asStored(plain.withValuesOf(raised, release), release);
+          raised = this.#asStored(plain.withValuesOf(raised, release), step);
       }
       return raised;
     } catch (error) {
@@ -121,8 +129,8 @@ export class ConvertingCodec implements FamilyCodec {
   }
 
   /** Checks what `up` has returned, and gives it the form that it will have once it is rewritten, with later fallbacks. */
-  #asStored(message: Message, release: number): Message {
-    const stored = this.unconverted.decode(this.#encodeConverted(message, release)).message;
+  #asStored(message: Message, step: ReleaseStep): Message {
+    const stored = this.unconverted.decode(this.#encodeConverted(message, step.release, step)).message;
     if (this.#family !== "row") return stored;
     // A migration of another table may still read a removed field, and a patch before the upgrade keeps it.
     for (const { field } of this.#plan.removed) {
@@ -132,13 +140,13 @@ export class ConvertingCodec implements FamilyCodec {
     return stored;
   }
 
-  #encodeConverted(message: Message, release: number): Uint8Array {
+  #encodeConverted(message: Message, release: number, { conversions }: ReleaseStep): Uint8Array {
     try {
       return this.unconverted.encode(message, release);
     } catch (cause) {
-      throw cause instanceof WireError
-        ? new Obstacle(`${cause.path} would be invalid in release ${release}`, { cause })
-        : cause;
+      if (!(cause instanceof WireError)) throw cause;
+      const names = conversions.map((name) => `conversions.${name}`).join(" and ");
+      throw new Obstacle(`${cause.path} would be invalid in release ${release} after ${names}`, { cause });
     }
   }
 

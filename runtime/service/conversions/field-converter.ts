@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { JsonWriter } from "../../wire/json/json-writer.ts";
 import type { JsonRecordShape } from "../../wire/json/shapes.ts";
 import type { ConversionFunctions, Way } from "./functions.ts";
@@ -53,11 +54,9 @@ export class FieldConverter {
 
   /** Like `down`, for a value that the service will read again. */
   downAndBack(given: Fields, copy: Fields): void {
-    const { from, to, via, since } = this.#site;
+    const { to, via } = this.#site;
     this.down(given, copy);
-    const again: Fields = {};
-    this.#apply("up", from, copy, to, again);
-    if (!this.#agree(to, since, given, again))
+    if (!this.#givesBack(given, copy))
       throw new Obstacle(`conversions.${via}.up would not give the same ${to.join(" and ")} back`);
   }
 
@@ -66,16 +65,29 @@ export class FieldConverter {
     for (const field of this.#added) copy[field] = undefined;
   }
 
-  /** Like `up`, but also throws if `down` shows a loss that the author has not allowed. */
+  /** Like `up`, but also throws if `down` is wrong, or shows a loss that the author has not allowed. */
   upExactly(given: Fields, copy: Fields): void {
     const { via, since } = this.#site;
     this.up(given, copy);
-    if (this.#removed.length === 0 || !this.#functions.has(via, "down") || this.#functions.rounds(via)) return;
+    if (this.#removed.length === 0 || !this.#functions.has(via, "down")) return;
+    const older = { ...copy };
+    this.down(copy, older);
+    const [before, after] = [given, older].map((record) => this.#textOf(this.#removed, since - 1, record));
+    if (before !== undefined && after !== undefined && agreeInSignificantDigits(before, after)) return;
+    const cause = `up and down turn ${before} into ${after ?? "an invalid value"}`;
+    if (after === undefined || !this.#givesBack(copy, older))
+      throw new Obstacle(`conversions.${via}.down does not undo its up`, { cause });
+    if (this.#functions.rounds(via)) return;
+    throw new Obstacle(`conversions.${via} rounds it`, {
+      cause: `${cause}; write rounds: true beside its up to allow that`,
+    });
+  }
+
+  #givesBack(newer: Fields, older: Fields): boolean {
+    const { from, to, since } = this.#site;
     const again: Fields = {};
-    this.down(copy, again);
-    if (this.#agree(this.#removed, since - 1, given, again)) return;
-    const [before, after] = [given, again].map((record) => this.#textOf(this.#removed, since - 1, record));
-    throw new Obstacle(`conversions.${via} rounds it`, { cause: `up and down turn ${before} into ${after}` });
+    this.#apply("up", from, older, to, again);
+    return this.#agree(to, since, newer, again);
   }
 
   /** One field is passed as its value, and several as an object. */
@@ -83,8 +95,8 @@ export class FieldConverter {
     const { via, keys, skipsAbsent } = this.#site;
     const input =
       inputs.length === 1
-        ? given[inputs[0] as string]
-        : Object.fromEntries(inputs.map((field) => [keys[field], given[field]]));
+        ? deepCopy(given[inputs[0] as string])
+        : Object.fromEntries(inputs.map((field) => [keys[field], deepCopy(given[field])]));
     const output = skipsAbsent && input === undefined ? undefined : this.#functions.call(via, way, input);
     if (outputs.length === 1) {
       if (skipsAbsent && input !== undefined && output === undefined)
@@ -112,4 +124,19 @@ export class FieldConverter {
       return undefined;
     }
   }
+}
+
+/** A function may sort or change its argument, which must not affect a field that stays. */
+function deepCopy(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof Uint8Array) return new Uint8Array(value);
+  if (Array.isArray(value)) return value.map(deepCopy);
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, deepCopy(field)]));
+}
+
+/** Compares JSON texts. A float holds 15 decimal digits, so `19.99 * 5` is 99.95, although it prints otherwise. */
+function agreeInSignificantDigits(first: string, second: string): boolean {
+  const shorten = (_: string, value: unknown) =>
+    typeof value === "number" && !Number.isInteger(value) ? Number(value.toPrecision(15)) : value;
+  return first === second || isDeepStrictEqual(JSON.parse(first, shorten), JSON.parse(second, shorten));
 }

@@ -7,13 +7,13 @@ import type { ConversionFunctions } from "./functions.ts";
 import { Obstacle } from "./obstacle.ts";
 import type { ConversionPlan, ConversionSite, RemovalSite } from "./plan.ts";
 
-/** `upExactly` is for dry runs. */
-export type Direction = "up" | "upExactly" | "down";
+/** `upExactly` is for dry runs, and `downWithLoss` for the rows of a rollback. */
+export type Direction = "up" | "upExactly" | "down" | "downWithLoss";
 
 export interface ReleaseStep {
   readonly release: number;
-  /** Whether it calls the author's functions, and not only deals with removed fields. */
-  readonly callsFunctions: boolean;
+  /** The conversions that it calls. A step that deals only with removed fields has none. */
+  readonly conversions: readonly string[];
   /** Returns a changed copy. What does not fit the schema stays as it is, for the encoder to report. */
   readonly apply: (message: Message) => Message;
 }
@@ -34,7 +34,7 @@ export function releaseStep(
 ): ReleaseStep | undefined {
   const builder = new StepBuilder(context, release);
   const apply = builder.named(record, version) as ReleaseStep["apply"];
-  return builder.hasEdits ? { release, callsFunctions: builder.callsFunctions, apply } : undefined;
+  return builder.hasEdits ? { release, conversions: [...builder.conversions], apply } : undefined;
 }
 
 type Change = (value: unknown) => unknown;
@@ -46,7 +46,7 @@ type Edit = (given: Fields, copy: Fields) => void;
  */
 class StepBuilder {
   hasEdits = false;
-  callsFunctions = false;
+  readonly conversions: Set<string> = new Set();
   readonly #context: StepContext;
   readonly #release: number;
   readonly #changes = new Map<string, Change>();
@@ -117,13 +117,13 @@ class StepBuilder {
   #conversion(site: ConversionSite, version: number): Edit {
     const { plan, functions, family, direction } = this.#context;
     const converter = new FieldConverter(site, plan, functions);
-    this.callsFunctions = true;
-    if (direction !== "down") return (given, copy) => converter[direction](given, copy);
+    this.conversions.add(site.via);
+    if (direction === "up" || direction === "upExactly") return (given, copy) => converter[direction](given, copy);
     // Before the upgrade the service stores this release's values in the previous one, even those whose sources stay.
     const isStored = version === site.since - 1 && family !== "result" && family !== "queryResult";
     if (!isStored && !this.#isNeeded(site, version)) return (_, copy) => converter.leaveOut(copy);
     // An idempotency key stores the answer of a command, so only the answer of a query is never read again.
-    const method = family === "queryResult" ? "down" : "downAndBack";
+    const method = family === "queryResult" || direction === "downWithLoss" ? "down" : "downAndBack";
     return (given, copy) => converter[method](given, copy);
   }
 
@@ -133,7 +133,7 @@ class StepBuilder {
     const refuse = (): never => {
       throw new Obstacle(`release ${since} has removed ${record}.${field}, and the schema does not list it as dropped`);
     };
-    if (direction === "down") {
+    if (direction === "down" || direction === "downWithLoss") {
       // The release has said that it deletes the values of rows, so their absence is true.
       if (!isKnown || (family === "row" && isOptional && dropped === undefined)) return undefined;
       return (given, copy) => {

@@ -5,6 +5,7 @@ export function errorText(error: Error | undefined): string | undefined {
   if (error === undefined) return undefined;
   if (isRequestError(error) && error.outcome !== "not-applied")
     return "We could not confirm this. Please check the list before you try again.";
+  if (error.cause === "Outdated" || error.cause === "Ahead") return "The service has changed. Please reload this page.";
   switch ((error as { code?: string }).code) {
     case "ERR_INVALID_ARGUMENT":
     case "ERR_INVALID_REQUEST":

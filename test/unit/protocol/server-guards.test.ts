@@ -82,7 +82,7 @@ test("a barrier from before a change of leadership lets no later read join the p
 });
 
 test("the leader stores the versions of a gateway's polls only for job types of the schema", () => {
-  const service = { definition: { versions: [1, 2], flows: [{ ask: "Mail" }] }, transcoded() {} };
+  const service = { definition: { versions: [1, 2], flows: [{ kind: "work", ask: "Mail" }] }, transcoded() {} };
   const transcoder = new JobTranscoder({} as never, service as never);
   const known = ["Mail", "Other"].map((capability) => {
     transcoder.declare("s1", capability, { named: [2], hasUnnamed: false });

@@ -69,7 +69,7 @@ export class JobTranscoder {
   constructor(replicated: ReplicatedState, machine: (StateMachine & Partial<Schema>) | undefined) {
     this.#replicated = replicated;
     this.#service = typeof machine?.transcoded === "function" ? (machine as Schema) : undefined;
-    // With version 1 alone there is no choice, and no worker can be older.
+    // With version 1 alone there is no choice, and no worker can be older. A newer one may lack that version.
     this.#schema = this.#service?.definition.versions.at(-1) === 1 ? undefined : this.#service;
   }
 
@@ -83,7 +83,10 @@ export class JobTranscoder {
     attempt: Transcodable,
     unnamedRead: readonly number[] | undefined,
   ): TranscodedJob | undefined {
-    if (this.#schema === undefined) return { payload: attempt.payload, version: undefined };
+    if (this.#schema === undefined)
+      return this.readsNewJobs(session, attempt.capability)
+        ? { payload: attempt.payload, version: undefined }
+        : undefined;
     const active = this.#activeVersions;
     const known = this.knownVersions(session, attempt);
     const named = active.filter((version) => known?.includes(version)).reverse();
@@ -210,7 +213,7 @@ export class JobTranscoder {
 
   /** Whether nothing suggests that a session lacks the active version, in which handlers add jobs. */
   readsNewJobs(session: LiveSession, capability: string): boolean {
-    if (this.#schema === undefined) return true;
+    if (this.#service === undefined) return true;
     if (session.isGateway && !this.hasNamed(session, capability)) return true;
     const known = this.knownVersions(session, { workId: 0, capability });
     return known?.includes(this.#activeVersions.at(-1) ?? 1) ?? true;
@@ -246,8 +249,8 @@ export class JobTranscoder {
 
   /** The versions up to the active one, oldest first. */
   get #activeVersions(): readonly number[] {
-    const newest = this.#schema?.schemaVersionOf(this.#replicated.service.version) ?? 0;
-    return this.#schema?.definition.versions.filter((version) => version <= newest) ?? [];
+    const newest = this.#service?.schemaVersionOf(this.#replicated.service.version) ?? 0;
+    return this.#service?.definition.versions.filter((version) => version <= newest) ?? [];
   }
 
   #namedBy(sessionId: SessionId): readonly number[] | undefined {
@@ -263,14 +266,14 @@ export class JobTranscoder {
   #canRepresent(payload: Uint8Array, version: number): boolean {
     const tried = this.#tried.get(payload) ?? [];
     this.#tried.set(payload, tried);
-    tried[version] ??= this.#schema?.transcoded("work", payload, version) !== undefined;
+    tried[version] ??= this.#service?.transcoded("work", payload, version) !== undefined;
     return tried[version];
   }
 
   #first(attempt: Transcodable, versions: readonly number[]): TranscodedJob | undefined {
     for (const version of this.#answerable(attempt.capability, versions)) {
       if (this.#tried.get(attempt.payload)?.[version] === false) continue;
-      const payload = this.#schema?.transcoded("work", attempt.payload, version);
+      const payload = this.#service?.transcoded("work", attempt.payload, version);
       if (payload !== undefined) return { payload, version };
     }
     // No worker would ever get a job that the service itself cannot read, so its attempts must count.
