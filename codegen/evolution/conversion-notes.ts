@@ -1,7 +1,7 @@
 /** The release notes about converted and removed fields. */
 import type { ConvertedFields, SchemaDocument } from "../schema/document.ts";
 import { valueText } from "../schema/short/merge-types.ts";
-import { definedRecords, labelOf, type Removal, removalsIn, useKeyOf } from "../schema/short/records.ts";
+import { definedRecords, labelOf, liveField, type Removal, removalsIn, useKeyOf } from "../schema/short/records.ts";
 import { listText, own } from "../schema/short/short-document.ts";
 import { type Use, usesIn } from "../schema/short/uses.ts";
 import type { Note } from "./note.ts";
@@ -21,11 +21,21 @@ export function conversionNotes(before: SchemaDocument, after: SchemaDocument): 
   const records = definedRecords(after);
   const converted = newConversions(before, after).map(({ owner, from, to, via }) => {
     const { tables, sent, read } = useOf(useKeyOf(owner));
-    const needsDown = from.some((field) => records.get(owner)?.[field]?.removed !== undefined);
+    const removed = from.filter((field) => records.get(owner)?.[field]?.removed !== undefined);
+    const needsDown = removed.length > 0;
+    // A handler that spreads this record into another would leave an optional field there empty, without an error.
+    const others = [...records].flatMap(([other, fields]) =>
+      removed.filter((field) => liveField(fields, field)?.type.endsWith("?")).map((field) => labelOf(other, field)),
+    );
     const effects = [
       tables.size > 0 && `The rows of ${listText(tables)} are converted, without a lock.`,
       sent.size > 0 && `Old values of ${listText(sent)} are converted.`,
       read.size > 0 && needsDown && `Old clients of ${listText(read)} need its down.`,
+      tables.size > 0 &&
+        read.size > 0 &&
+        sent.size > 0 &&
+        "An old client that sends a row back stores what up computes, unless the handler looks at callVersion.",
+      others.length > 0 && `Not converted, although it has the old name: ${listText(others)}.`,
     ];
     return {
       title: `~ ${labelOf(owner, listText(to))} from ${listText(from)}, via conversions.${via}`,

@@ -97,7 +97,11 @@ describe("the history of billing", () => {
     expect(await runHawser(["recover", join(folder, "schema.yaml"), directory])).toMatchObject({ exitCode: 0 });
     // A store keeps no docs.
     const withoutDocs = (texts: readonly string[]) => texts.map((text) => text.replace(/\bdoc: .*/g, ""));
-    expect(withoutDocs(textsIn(folder))).toEqual(withoutDocs(textsIn(join(import.meta.dirname, "programs/billing"))));
+    const recovered = withoutDocs(textsIn(folder));
+    const released = withoutDocs(textsIn(join(import.meta.dirname, "programs/billing")));
+    expect(recovered.slice(0, 2)).toEqual(released.slice(0, 2));
+    const changes = { 2: ["migration addFee"] };
+    expect(JSON.parse(recovered[2] ?? "")).toEqual({ ...JSON.parse(released[2] ?? ""), lock: 3, changes });
   });
 });
 

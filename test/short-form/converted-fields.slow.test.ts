@@ -37,6 +37,7 @@ async function history(states: readonly string[], conversions: object = {}) {
   const fieldsIn = ({ message }: Untyped) => ({ ...message.row, id: undefined });
   return {
     project,
+    codecs,
     notes,
     plain,
     message,
@@ -222,4 +223,28 @@ test.each([
   const { printed } = await project.edit(before, after).run("release", "--yes");
   expect(printed).toContain(`${label} cannot be renamed, because conversions.print`);
   expect(await project.edit("strict: true", "strict: true\noldest: 2").release()).toContain("Release 3");
+});
+
+test("a function does not see the fields that later releases add", async () => {
+  const state = (own: string, added = "") => `${own} at: Place | Place: { fields: { zip: int, ${added} } }`;
+  const text = "text: { type: string, from: at, via: print },";
+  const states = [state(""), state(text), state(text, "floor: { type: int, fallback: 1 }")];
+  const { up } = await history(states, { print: { up: JSON.stringify } });
+  expect(up(1, { at: { zip: 7 } })).toEqual({ text: '{"zip":7}', at: { zip: 7, floor: 1 } });
+});
+
+test.each([
+  "first: { type: string, from: name, via: split }, last: { type: string?, from: name, via: split }",
+  "parts: { type: Name, from: name, via: split } | Name: { fields: { first: string, last: string? } }",
+])("a misspelt optional field in a result is refused: %s", async (state) => {
+  const { up } = await history(["name: string", state], { split: { up: () => ({ first: "A", lastName: "B" }) } });
+  expect(() => up(1, { name: "A B" })).toThrow("conversions.split.up returns the unknown field lastName");
+});
+
+test("a missing return counts as a loss, and release names an optional field that was left behind", async () => {
+  const other = "view: View? | View: { fields: { a: int? } }";
+  const states = [`a: int, ${other}`, `b: { type: int?, from: a, via: forget }, ${other}`];
+  const { codecs, plain, message, notes } = await history(states, { forget: { up() {} } });
+  expect(codecs.row.rounding(plain(1, "row").encode(message("row", { a: 1 }), 1))).toContain("up returns nothing");
+  expect(notes).toContain("Not converted, although it has the old name: View.a.");
 });

@@ -27,7 +27,10 @@ jobs:
 `;
 }
 
-export const toCents: Untyped = { up: (euros: number) => Math.round(euros * 100), down: (cents: number) => cents / 100 };
+export const toCents: Untyped = {
+  up: (euros: number) => Math.round(euros * 100),
+  down: (cents: number) => cents / 100,
+};
 
 export const splitName: Untyped = {
   up: (name: string) => ({ first: name.split(" ")[0], last: name.split(" ").slice(1).join(" ") }),

@@ -4,6 +4,7 @@ import type { JsonRecordShape } from "../../wire/json/shapes.ts";
 import type { ConversionFunctions, Way } from "./functions.ts";
 import { Obstacle } from "./obstacle.ts";
 import type { ConversionPlan, ConversionSite } from "./plan.ts";
+import { SiteValues } from "./site-values.ts";
 
 export type Fields = Record<string, unknown>;
 
@@ -12,6 +13,7 @@ export class FieldConverter {
   readonly #site: ConversionSite;
   readonly #plan: ConversionPlan;
   readonly #functions: ConversionFunctions;
+  readonly #values: SiteValues;
   /** The fields that only the older release has, those that only the newer one has, and those that become required. */
   readonly #removed: readonly string[];
   readonly #added: readonly string[];
@@ -24,6 +26,7 @@ export class FieldConverter {
     this.#site = site;
     this.#plan = plan;
     this.#functions = functions;
+    this.#values = new SiteValues(site, plan);
     this.#removed = replaced.filter((field) => !to.includes(field));
     this.#added = to.filter((field) => !from.includes(field));
     this.#required = to.filter((field) => from.includes(field));
@@ -65,22 +68,33 @@ export class FieldConverter {
     for (const field of this.#added) copy[field] = undefined;
   }
 
-  /** Like `up`, but also throws if `down` is wrong, or shows a loss that the author has not allowed. */
+  /** Like `up`, but also throws if `down` is wrong, or at a loss that the author has not allowed. */
   upExactly(given: Fields, copy: Fields): void {
-    const { via, since } = this.#site;
+    const { via } = this.#site;
     this.up(given, copy);
-    if (this.#removed.length === 0 || !this.#functions.has(via, "down")) return;
+    if (this.#removed.length === 0) return;
+    const loss = this.#functions.has(via, "down") ? this.#lossInRoundTrip(given, copy) : this.#totalLoss(given, copy);
+    if (loss === undefined || this.#functions.rounds(via)) return;
+    const cause = `${loss}; write rounds: true beside its up to allow that`;
+    throw new Obstacle(`conversions.${via} rounds it`, { cause });
+  }
+
+  /** The compiler accepts a function without `return` if its result is optional. */
+  #totalLoss(given: Fields, copy: Fields): string | undefined {
+    const hadValue = this.#removed.some((field) => given[field] !== undefined);
+    return hadValue && this.#site.to.every((field) => copy[field] === undefined) ? "up returns nothing" : undefined;
+  }
+
+  #lossInRoundTrip(given: Fields, copy: Fields): string | undefined {
+    const { via, since } = this.#site;
     const older = { ...copy };
     this.down(copy, older);
     const [before, after] = [given, older].map((record) => this.#textOf(this.#removed, since - 1, record));
-    if (before !== undefined && after !== undefined && agreeInSignificantDigits(before, after)) return;
+    if (before !== undefined && after !== undefined && agreeInSignificantDigits(before, after)) return undefined;
     const cause = `up and down turn ${before} into ${after ?? "an invalid value"}`;
     if (after === undefined || !this.#givesBack(copy, older))
       throw new Obstacle(`conversions.${via}.down does not undo its up`, { cause });
-    if (this.#functions.rounds(via)) return;
-    throw new Obstacle(`conversions.${via} rounds it`, {
-      cause: `${cause}; write rounds: true beside its up to allow that`,
-    });
+    return cause;
   }
 
   #givesBack(newer: Fields, older: Fields): boolean {
@@ -93,20 +107,24 @@ export class FieldConverter {
   /** One field is passed as its value, and several as an object. */
   #apply(way: Way, inputs: readonly string[], given: Fields, outputs: readonly string[], copy: Fields): void {
     const { via, keys, skipsAbsent } = this.#site;
+    const argument = (field: string) => this.#values.argument(field, given[field], way === "up");
     const input =
       inputs.length === 1
-        ? deepCopy(given[inputs[0] as string])
-        : Object.fromEntries(inputs.map((field) => [keys[field], deepCopy(given[field])]));
+        ? argument(inputs[0] as string)
+        : Object.fromEntries(inputs.map((field) => [keys[field], argument(field)]));
     const output = skipsAbsent && input === undefined ? undefined : this.#functions.call(via, way, input);
+    const returns = (what: string) => new Obstacle(`conversions.${via}.${way} returns ${what}`);
+    let unknown: string | undefined;
     if (outputs.length === 1) {
-      if (skipsAbsent && input !== undefined && output === undefined)
-        throw new Obstacle(`conversions.${via}.${way} returns nothing`);
+      if (skipsAbsent && input !== undefined && output === undefined) throw returns("nothing");
       copy[outputs[0] as string] = output;
-      return;
+    } else {
+      if (typeof output !== "object" || output === null) throw returns("no object");
+      for (const field of outputs) copy[field] = (output as Fields)[keys[field] as string];
+      unknown = Object.keys(output).find((key) => !outputs.some((field) => keys[field] === key));
     }
-    if (typeof output !== "object" || output === null)
-      throw new Obstacle(`conversions.${via}.${way} returns no object`);
-    for (const field of outputs) copy[field] = (output as Fields)[keys[field] as string];
+    for (const field of outputs) unknown ??= this.#values.unknownIn(field, copy[field], way === "down");
+    if (unknown !== undefined) throw returns(`the unknown field ${unknown}`);
   }
 
   #agree(fields: readonly string[], release: number, first: Fields, second: Fields): boolean {
@@ -124,14 +142,6 @@ export class FieldConverter {
       return undefined;
     }
   }
-}
-
-/** A function may sort or change its argument, which must not affect a field that stays. */
-function deepCopy(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  if (value instanceof Uint8Array) return new Uint8Array(value);
-  if (Array.isArray(value)) return value.map(deepCopy);
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, deepCopy(field)]));
 }
 
 /** Compares JSON texts. A float holds 15 decimal digits, so `19.99 * 5` is 99.95, although it prints otherwise. */

@@ -6,7 +6,7 @@
 # constant.yaml:25:28 S011 key: unknown key "id"
 #    |
 # 25 |         four: { type: u16, id: 3, example: 3, doc: "L." }
-#    |                            ^^ known here: type, range, not, length, count, characters, finite, pattern, check, value, when, by, cases, inline, overlong, bytesMax, encoding, trailingZeros, bytesMin, padding, terminator, fill, since, removed, deprecated, default, before, ignorable, example, scale, offset, unit, doc
+#    |                            ^^ known here: type, range, not, length, count, characters, finite, pattern, check, value, when, by, cases, inline, overlong, bytesMax, encoding, trailingZeros, bytesMin, padding, terminator, fill, since, removed, deprecated, default, before, elsewhere, dropped, ignorable, example, scale, offset, unit, doc
 protocol: s
 doc: S.
 versions:
