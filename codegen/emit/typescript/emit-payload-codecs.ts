@@ -228,7 +228,9 @@ function declaration(
     `Writes them in the given version${usual ? ", by default the newest" : ""}, and reads them in every one.`,
   );
   const body = `  return {\n${indented(values, "    ")}\n  };`;
-  return `\n${docs}\nexport function ${name}(version: ProtocolVersion${usual ? ` = ${usual}` : ""}): ${type} {\n${body}\n}`;
+  // A side that only decodes needs no version, and `noUnusedParameters` would refuse the name.
+  const parameter = /\bversion\b/.test(body) ? "version" : "_version";
+  return `\n${docs}\nexport function ${name}(${parameter}: ProtocolVersion${usual ? ` = ${usual}` : ""}): ${type} {\n${body}\n}`;
 }
 
 function indented(lines: readonly string[], indentation: string): string {
