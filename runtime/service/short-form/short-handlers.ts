@@ -91,7 +91,6 @@ export type ShortHandlers<Types extends ShortTypes> = Group<
     Types["removedCalls"]
   > &
   Group<"migrations", { readonly [Name in keyof Types["migrations"]]: Migration<Types, Types["migrations"][Name]> }> &
-  (Types extends { readonly conversions: infer Conversions } ? { readonly conversions: Conversions } : unknown) &
   TimerSection<Types, WriteExtras<Types>> &
   IfStrict<Types, WithBudgets<Types>> &
   EventHandlers<Types, WriteExtras<Types>> & {

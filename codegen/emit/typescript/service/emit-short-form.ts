@@ -112,7 +112,7 @@ class ShortService {
       "",
       `export type Types = ${types};`,
       "",
-      "export type Handlers = hawser.ShortHandlers<Types>;",
+      `export type Handlers = hawser.ShortHandlers<Types>${this.plan.releases.length > 0 ? ' & { readonly conversions: Types["conversions"] }' : ""};`,
       "export type Service = hawser.ShortService<Types>;",
       "/** What the handlers of commands, timers and jobs get. Functions that they share can take it. */",
       "export type Context = hawser.ShortContext<Types>;",
