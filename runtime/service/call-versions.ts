@@ -23,7 +23,8 @@ export class ServiceCallVersions implements CallVersions {
   }
 
   announceLayouts(): void {
-    this.#layouts = this.#code.definition.layoutDigests;
+    const { layoutDigests = [] } = this.#code.definition;
+    if (layoutDigests.length > 0 && layoutDigests.length <= LAYOUTS_MAX) this.#layouts = layoutDigests;
   }
 
   commandsIn(version: number, commands: readonly Uint8Array[]): readonly Uint8Array[] {
@@ -44,3 +45,6 @@ export class ServiceCallVersions implements CallVersions {
     return this.#code.messages.saysAnswerTooNew(detail);
   }
 }
+
+/** As many as `ServiceSchema.layouts` holds. */
+const LAYOUTS_MAX = 65_535;

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { Project, type Untyped } from "./project.ts";
+import { tracker } from "./tracker.ts";
 
 const schema = "service: prices\nstrict: true\ncommands: { Pay: { args: { euros: int } } }\n";
 
@@ -25,4 +26,11 @@ test("a client of another branch's release with the same number is refused", asy
   await expect(rival.pay({ mills: 20_000 })).rejects.toMatchObject({ cause: "Outdated", outcome: "not-applied" });
   await old.pay({ euros: 20 });
   expect(paid).toEqual([2000]);
+});
+
+test("the digests of layouts never change, because deployed clients have them", async () => {
+  const { api } = await (await Project.released(tracker)).build();
+  expect(api.definition.layoutDigests?.join(" ")).toMatchInlineSnapshot(
+    `"2935910065 3936551138 2098539840 1285159473"`,
+  );
 });

@@ -57,7 +57,8 @@ export class HandlerTable {
   readonly #budgets: Readonly<Record<string, Budget | undefined>>;
 
   /** Throws `InvalidArgumentError` for a wrong budget. */
-  constructor({ flows, timers, tables, conversions }: ServiceDefinition, handlers: object) {
+  constructor(definition: ServiceDefinition, handlers: object) {
+    const { flows, timers, tables, conversions } = definition;
     const given = handlers as Section;
     const asks = (kind: string) => flows.filter((flow) => flow.kind === kind).map(({ ask }) => ask);
     const nameOf = ({ name }: { readonly name: string }) => name;

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Fields } from "../history/forms.ts";
 import type { Project } from "../service/project.ts";
@@ -63,8 +63,10 @@ export class Deployment {
 
   /** Runs a command of operators, and returns its error or the JSON lines that it has printed. */
   async hawser(command: "rows" | "jobs", ...args: readonly string[]): Promise<Fields[] | string> {
-    process.env["HAWSER_OPERATOR_TOKEN"] = operatorToken;
-    const { exitCode, stdout, stderr } = await this.#project.hawser([command, this.#adminUrl, ...args]);
+    const tokenFile = `${this.#data}.token`;
+    writeFileSync(tokenFile, operatorToken, { mode: 0o600 });
+    const target = [this.#adminUrl, "--token-file", tokenFile];
+    const { exitCode, stdout, stderr } = await this.#project.hawser([command, ...target, ...args]);
     if (exitCode !== 0) return stderr.trim();
     return stdout.split("\n").flatMap((line) => (line.startsWith("{") ? [JSON.parse(line)] : []));
   }
