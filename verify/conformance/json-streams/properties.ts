@@ -43,7 +43,7 @@ export function checkJson(subject: Subject, frames: readonly Uint8Array[], rando
 
 /** The refusals that docs/protocols/json.md lists as beyond JSON Schema. */
 const beyondJsonSchema =
-  /has a length of|is no multiple of|its prefix can say|others need|has no place for it|would be read|does not begin with|appears twice/;
+  /has a length of|is no multiple of|its prefix can say|others need|has no place for it|this version requires it|would be read|does not begin with|appears twice/;
 
 /** JSON Schema does not check the `when` of a field that some version lacks. */
 function dependsOnVersion({ path, message }: WireError, { all }: Model): boolean {
