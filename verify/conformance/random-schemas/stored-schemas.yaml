@@ -85,7 +85,7 @@ floats are finite and texts have limits in characters, wherever they stand:
           fixed: { type: "string[8]", characters: ..2, example: ab, doc: d }
           grown: { type: string<u8>, characters: ..4, before: { 2: { characters: 0.., length: ..4 } }, example: a, doc: d }
 
-a field that only one version has and requires:
+only one version has a required field:
   versions:
     "1": { status: draft, packing: byte, doc: d }
     "2": { status: draft, packing: byte, doc: d }
@@ -98,4 +98,3 @@ a field that only one version has and requires:
         fields:
           added: { type: u8, since: 2, default: 1, example: 1, doc: d }
           required: { type: bool, since: 2, elsewhere: absent, doc: d }
-          gone: { type: string<u8>, removed: 2, elsewhere: absent, example: a, doc: d }
