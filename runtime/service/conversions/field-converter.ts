@@ -107,24 +107,25 @@ export class FieldConverter {
   /** One field is passed as its value, and several as an object. */
   #apply(way: Way, inputs: readonly string[], given: Fields, outputs: readonly string[], copy: Fields): void {
     const { via, keys, skipsAbsent } = this.#site;
-    const argument = (field: string) => this.#values.argument(field, given[field], way === "up");
+    const values = inputs.map((field) => this.#values.argument(field, given[field], way === "up"));
     const input =
-      inputs.length === 1
-        ? argument(inputs[0] as string)
-        : Object.fromEntries(inputs.map((field) => [keys[field], argument(field)]));
+      inputs.length === 1 ? values[0] : Object.fromEntries(inputs.map((field, at) => [keys[field], values[at]]));
     const output = skipsAbsent && input === undefined ? undefined : this.#functions.call(via, way, input);
-    const returns = (what: string) => new Obstacle(`conversions.${via}.${way} returns ${what}`);
     let unknown: string | undefined;
     if (outputs.length === 1) {
-      if (skipsAbsent && input !== undefined && output === undefined) throw returns("nothing");
+      if (skipsAbsent && input !== undefined && output === undefined) throw this.#wrongResult(way, "nothing");
       copy[outputs[0] as string] = output;
     } else {
-      if (typeof output !== "object" || output === null) throw returns("no object");
+      if (typeof output !== "object" || output === null) throw this.#wrongResult(way, "no object");
       for (const field of outputs) copy[field] = (output as Fields)[keys[field] as string];
       unknown = Object.keys(output).find((key) => !outputs.some((field) => keys[field] === key));
     }
     for (const field of outputs) unknown ??= this.#values.unknownIn(field, copy[field], way === "down");
-    if (unknown !== undefined) throw returns(`the unknown field ${unknown}`);
+    if (unknown !== undefined) throw this.#wrongResult(way, `the unknown field ${unknown}`);
+  }
+
+  #wrongResult(way: Way, what: string): Obstacle {
+    return new Obstacle(`conversions.${this.#site.via}.${way} returns ${what}`);
   }
 
   #agree(fields: readonly string[], release: number, first: Fields, second: Fields): boolean {
