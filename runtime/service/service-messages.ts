@@ -149,7 +149,9 @@ export class ServiceMessages {
    */
   otherFrames(family: ServiceFamily, frame: Uint8Array): readonly Uint8Array[] {
     const { versions } = this.#definition;
-    const transcoded = versions.flatMap((version) => this.transcoded(family, frame, version) ?? []);
+    const transcoded = versions.flatMap(
+      (version) => this.transcoded(family, frame, version) ?? this.#directly(family, frame, version) ?? [],
+    );
     const known = [...transcoded, ...transcoded.flatMap((other) => this.#renumbered(family, frame, other) ?? [])];
     const newest = versions.at(-1) ?? 1;
     const last = this.transcoded(family, frame, newest);
@@ -160,6 +162,15 @@ export class ServiceMessages {
       .findIndex((byte, position) => byte === newest && this.lacksVersion(family, numbered(position, newest + 1)));
     const unknown = at < 0 ? [] : Array.from({ length: NEWER_VERSIONS }, (_, step) => numbered(at, newest + 1 + step));
     return [...known, ...unknown];
+  }
+
+  /** Like `transcoded`, for a message that has no equivalent in the newest release. */
+  #directly(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
+    const codec = this.codec(family);
+    const other = attempt(() => codec.transcode?.(frame, version));
+    const own = other && this.asWritten(family, frame)?.version;
+    const back = other && own !== undefined ? attempt(() => codec.transcode?.(other, own)) : undefined;
+    return back !== undefined && Buffer.compare(back, frame) === 0 ? other : undefined;
   }
 
   /**

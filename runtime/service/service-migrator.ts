@@ -166,7 +166,7 @@ export class ServiceMigrator implements Migrator {
     { result, neededVersion, hadBytes }: FirstCommand,
   ): ReturnType<Migrator["repetition"]> {
     const messages = this.#messages;
-    const asked = messages.tryDecode("command", command);
+    const asked = messages.asWritten("command", command);
     if (asked === undefined) return undefined;
     const answer = result && messages.asWritten("result", result)?.message;
     const isComparable = neededVersion <= (this.#code.definition.versions.at(-1) ?? 1);

@@ -72,6 +72,13 @@ export class ConvertingCodec implements FamilyCodec {
     return this.decode(this.#lowered(message, version, "downWithLoss")).message;
   }
 
+  transcode(frame: Uint8Array, version: number): Uint8Array {
+    const decoded = this.unconverted.decode(frame);
+    return version < decoded.version
+      ? this.#lowered(decoded.message, version, "down", decoded.version)
+      : this.unconverted.encode(this.#raised(decoded, "up", version), version);
+  }
+
   decodeUpTo(frame: Uint8Array, release: number): Decoded {
     const decoded = this.unconverted.decode(frame);
     return { version: decoded.version, message: this.#raised(decoded, "up", release) };
@@ -87,21 +94,21 @@ export class ConvertingCodec implements FamilyCodec {
     }
   }
 
-  #lowered(message: Message, version: number, direction: Direction): Uint8Array {
+  #lowered(message: Message, version: number, direction: Direction, from: number = this.#newest): Uint8Array {
     const route = this.#routes.get(message?.type);
-    const steps = route === undefined ? [] : this.#steps(route, version, direction);
+    const all = route === undefined ? [] : this.#steps(route, version, direction);
+    const steps = all.filter(({ release }) => release <= from);
     const last = steps.find((step) => step.conversions.length > 0);
     // A value that today's type refuses is a bug of its handler, whichever release asks.
-    if (last !== undefined && route?.removed === Number.POSITIVE_INFINITY) this.#encodeToday(message);
+    if (last !== undefined && from === this.#newest && route?.removed === Number.POSITIVE_INFINITY)
+      this.#encodeToday(message);
     try {
       const { substituted } = this.unconverted;
       const converted = steps.reduceRight((newer, { apply, release }) => apply(substituted(newer, release)), message);
       const lowered = substituted(converted, version);
       return last ? this.#encodeConverted(lowered, version, last) : this.unconverted.encode(lowered, version);
     } catch (error) {
-      throw error instanceof Obstacle
-        ? new ConversionError(this.#family, message, [this.#newest, version], error)
-        : error;
+      throw error instanceof Obstacle ? new ConversionError(this.#family, message, [from, version], error) : error;
     }
   }
 
