@@ -26,7 +26,6 @@ export async function makeReleases(): Promise<Releases> {
 
 /** The accounts have a migration and no conversion, because the nemesis checks locked tables and stalls with them. */
 function changeSchema(schema: Document): void {
-  schema.deleteIn(["tables", "drafts"]);
   schema.setIn(["tables", "notes"], { row: "Memo", key: "slot", was: null });
   schema.set("migrations", {
     toHundredths: "accounts",
@@ -34,7 +33,9 @@ function changeSchema(schema: Document): void {
     moveDrafts: "drafts",
     returnNotes: "notes",
   });
+  // Each of the following changes needs a stop.
   if (!hasConversion()) return;
+  schema.deleteIn(["tables", "drafts"]);
   schema.setIn(["tables", "registers", "fields"], {
     name: "string",
     digits: { type: "string", from: "n", via: "toDigits" },

@@ -30,7 +30,7 @@ tables:
     indexes: { byMail: { unique: mail } }
   totals: { row: Named, key: name } ## The sums that `changed` derives from the accounts.
   memos: { row: Memo, key: slot } ## A migration moves these rows to the notes.
-  drafts: { row: Memo, key: slot } ## Release 2 also moves these rows to the notes, and removes the table.
+  drafts: { row: Memo, key: slot } ## Release 2 also moves these rows to the notes, and may remove the table.
   switches: { row: Named, key: name } ## Makes a migration stall.
   bans: { row: Named, key: name } ## Users who may not call.
   tickets: { fields: { id: id, owner: string } } ## Commands and imports both add these.

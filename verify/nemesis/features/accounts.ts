@@ -34,7 +34,7 @@ export const BUSY: readonly number[] = [0, 1, 2, 3, ROWS - 4, ROWS - 3, ROWS - 2
 const BUSY_UNITS = 1_000;
 const IDLE_UNITS = 7;
 const MEMO_SLOTS = 200;
-/** No handler uses the drafts, because a rolling upgrade cannot remove a table that is in use. */
+/** No handler uses the drafts, because writes to a table that release 2 removes would be refused until the upgrade. */
 const DRAFTS: readonly Memo[] = Array.from({ length: 50 }, (_, op) => ({ slot: MEMO_SLOTS + op, op }));
 
 /** The sums of the busy accounts before and after a migration. */
@@ -98,7 +98,13 @@ export const accounts: Feature<Seen> = {
         },
         down() {},
       },
-      moveDrafts: { up: (row, { tables }) => tables.notes.put(row), down() {} },
+      moveDrafts: {
+        up(row, { tables }) {
+          tables.notes.put(row);
+          if (!hasConversion()) tables.drafts.delete(row.slot);
+        },
+        down() {},
+      },
       returnNotes: {
         down(row, { tables }) {
           tables[row.slot < MEMO_SLOTS ? "memos" : "drafts"].put(row);
