@@ -104,7 +104,7 @@ test(
   TIMEOUT_MS,
 );
 
-test("a rollback needs no handler of a removed call, upgrades no older store, and names a release without a way back", async () => {
+test("a rollback needs no handler of a removed call, upgrades no older store, and names a release that it cannot undo", async () => {
   const project = await Project.released(tracker.replace("commands:\n", "commands:\n  Gone: {}\n"));
   const directory = project.path("data");
   const machine = async (own: object = handlers) => (await project.build()).service(own);

@@ -22,7 +22,7 @@ export interface ConversionSite {
   readonly via: string;
   readonly from: readonly string[];
   readonly to: readonly string[];
-  /** Those of `from` that the release removes or computes again. */
+  /** The release removes these source fields or computes them again, so `down` must return them. */
   readonly replaced: readonly string[];
   /** The name under which the functions know each field. */
   readonly keys: Readonly<Record<string, string>>;
