@@ -29,8 +29,8 @@ export const wholeByte: BitPlace = { bit: 0, order: "big", isAfterFlag: false };
  * - `whole`: it starts and ends at byte boundaries.
  * - `number`: an integer that shares a byte with others.
  * - `shifted`: whole bytes that start inside a byte of a bit-packed version, or after their own presence bit.
- * - `bitwise`: anything else that shares bytes, such as a struct or a list. It is valid only if it consists of
- *   integers.
+ * - `bitwise`: anything else that shares bytes, such as a struct or a list. It consists of integers. In a bit-packed
+ *   version it can also have floats, texts, bytes, maps and unions.
  */
 export type BitForm = "whole" | "number" | "shifted" | "bitwise";
 
@@ -84,7 +84,9 @@ export function bitAfter(step: Step, bit: number | undefined, version: VersionMo
       return common([start, bitAfter(step.step, start, version)]);
     }
     case "choice":
-      return step.by.kind === "part" ? common(stepsIn(step).map((one) => bitAfter(one, bit, version))) : bit;
+      if (step.cases.length === 0 && step.by.kind === "prefix") return bit;
+      if (step.by.kind === "prefix" && !isPackedUnion(step, version)) return bit;
+      return common(stepsIn(step).map((inner) => bitAfter(inner, bit, version)));
     case "list": {
       if (step.extent.kind !== "fixed") return common([bit, bitAfter(step.item, bit, version)]);
       // The positions repeat after eight elements.
@@ -120,7 +122,8 @@ export function takesBits(step: Step, version: VersionModel): boolean {
   if (step.kind === "named" && isRecursive(step.name, version)) return false;
   const base = baseOf(step, version);
   if (base.kind === "padding") return base.to === 1;
-  if (base.kind === "sequence" || base.kind === "number") return bitAfter(step, 0, version) !== 0;
+  if (base.kind === "sequence" || base.kind === "number" || isPackedUnion(base, version))
+    return bitAfter(step, 0, version) !== 0;
   const isTransparent =
     base.kind === "list" || base.kind === "optional" || (base.kind === "choice" && base.by.kind === "part");
   return hasPresenceBit(base) || (isTransparent && stepsIn(base).some((inner) => takesBits(inner, version)));
@@ -133,7 +136,8 @@ export function stepsWithin(step: Step, version: VersionModel, seen: Set<Step> =
   seen.add(base);
   const by = base.kind === "optional" ? base.by : base.kind === "list" ? base.extent : undefined;
   const prefix = by?.kind === "prefix" ? [by.number] : [];
-  return [base, ...prefix, ...stepsIn(base).flatMap((inner) => stepsWithin(inner, version, seen))];
+  const tag = base.kind === "choice" && base.by.kind === "prefix" && isPackedUnion(base, version) ? [base.by.tag] : [];
+  return [base, ...prefix, ...tag, ...stepsIn(base).flatMap((inner) => stepsWithin(inner, version, seen))];
 }
 
 export function integersIn(step: Step, version: VersionModel): readonly NumberStep[] {
@@ -153,4 +157,10 @@ export function isFlagBit({ bits, value, isPlainBit }: NumberStep): boolean {
 /** Whether a value is a `T?` of a bit-packed version. */
 export function hasPresenceBit(step: Step): boolean {
   return step.kind === "optional" && step.by.kind === "prefix" && step.by.number.bits === 1;
+}
+
+/** Whether a step is a union that can start and end inside a byte. A `size` rules that out, because it counts bytes. */
+export function isPackedUnion(step: Step, version: VersionModel): boolean {
+  if (version.packing !== "bit" || step.kind !== "choice") return false;
+  return step.by.kind === "prefix" && step.by.name === undefined && step.size === undefined;
 }

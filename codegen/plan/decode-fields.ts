@@ -1,10 +1,10 @@
 import { type BitPlace, bitFormOf, orderAt, placeAfter, wholeByte } from "../model/bit-layout.ts";
 import { bodyOf } from "../model/frame.ts";
 import { baseOf, fieldsOf, fixedBits, isProperty } from "../model/measure.ts";
-import type { BytesStep, FloatStep, NumberStep, Part, Step } from "../model/model.ts";
+import type { NumberStep, Part, Step } from "../model/model.ts";
 import { type BitGroup, bitGroupAt, sharesByte, shiftOf } from "./bit-groups.ts";
 import { bytesOf } from "./constants.ts";
-import { type Field, nullLength, type ValuePlanner } from "./decode-values.ts";
+import type { Field, ValuePlanner } from "./decode-values.ts";
 import {
   type Condition,
   compare,
@@ -309,7 +309,6 @@ export class FieldPlanner {
   #shifted(field: Field, bit: number): Local {
     const body = this.#body;
     const { name, path, step } = field;
-    const { at } = body;
     const base = baseOf(step, body.version);
     if (base.kind === "optional") {
       const inner = { ...field, name: `${name}Value`, step: base.step };
@@ -320,40 +319,7 @@ export class FieldPlanner {
       if (bit === 7) body.skip(1);
       return body.optional(field, isPresent, () => this.#shifted(inner, (bit + 1) % 8));
     }
-    const read = (one: NumberStep | FloatStep | BytesStep, into: Local, length?: Local) => {
-      const [from, size] = [body.at, (fixedBits(one) ?? 0) / 8];
-      body.add({
-        op: "readPacked",
-        into,
-        step: one,
-        from,
-        bit,
-        size: length ?? literal(size),
-        end: body.end,
-        path,
-        at,
-      });
-      if (length === undefined) body.moveTo(plus(from, size));
-      else body.moveTo(offsetOf(body.let(`${name}End`, "offset", { kind: "advance", from, length })));
-      return into;
-    };
-    if (base.kind === "number") return body.interpret(field, at, read);
-    if (base.kind !== "float" && base.kind !== "bytes") throw new Error(`${name} cannot begin inside a byte`);
-    if (!isSized(base)) return body.constrain(field, read(base, body.local(name, step)), at);
-    const { extent } = base;
-    const length = read(extent.number, body.local(`${name}Length`, "length"));
-    const content = (into: Local) => {
-      body.refuseNegative("lengthOutOfRange", path, at, length, extent);
-      return body.constrain(field, read(base, into, length), at, length);
-    };
-    if (extent.null === undefined) return content(body.local(name, step));
-    const present = body.local(`${name}Present`, { ...base, extent: { ...extent, null: undefined } });
-    return body.optional(
-      field,
-      compare(length, "!=", nullLength(extent.null, extent.scale)),
-      () => content(present),
-      literal(null),
-    );
+    return body.shifted(field, literal(bit));
   }
 }
 

@@ -1,12 +1,13 @@
 import { leastCounted } from "../model/accepted-values.ts";
 import type { BitOrder } from "../model/bit-layout.ts";
 import { isUtf16 } from "../model/encodings.ts";
-import { baseOf, endsAtZero } from "../model/measure.ts";
+import { baseOf, endsAtZero, fixedBits } from "../model/measure.ts";
 import type {
   BytesStep,
   Case,
   Decider,
   Extent,
+  FloatStep,
   ListStep,
   NumberStep,
   Presence,
@@ -33,7 +34,7 @@ import {
   plus,
   sizeOf,
 } from "./decoder-operations.ts";
-import { isUtf8 } from "./fields.ts";
+import { isSized, isUtf8 } from "./fields.ts";
 import { deciderName, Nesting } from "./inherited.ts";
 import { isVarint } from "./numbers.ts";
 import { planScale } from "./scales.ts";
@@ -204,6 +205,8 @@ export class ValuePlanner {
     const at = this.byte();
     if (base.kind === "number")
       return this.interpret(field, at, (raw, into) => this.number(into, raw, path, following));
+    if (this.run !== undefined && (base.kind === "float" || base.kind === "bytes"))
+      return this.#shiftedInRun(field, at);
     if (base.kind === "float") {
       const into = this.local(name, step);
       this.need({ path, size: base.bits / 8 }, following);
@@ -232,6 +235,60 @@ export class ValuePlanner {
     this.add({ op: "custom", into, next, name: base.name, path, at, end: this.end });
     this.moveTo(offsetOf(next));
     return into;
+  }
+
+  /** Plans a value of whole bytes that starts `bit` bits into the next byte. */
+  shifted(field: Field, bit: Expression): Local {
+    const { name, path, step } = field;
+    const { at } = this;
+    const base = baseOf(step, this.version);
+    const read = (one: NumberStep | FloatStep | BytesStep, into: Local, length?: Local) => {
+      const [from, size] = [this.at, (fixedBits(one) ?? 0) / 8];
+      this.add({
+        op: "readPacked",
+        into,
+        step: one,
+        from,
+        bit,
+        size: length ?? literal(size),
+        end: this.end,
+        path,
+        at,
+      });
+      if (length === undefined) this.moveTo(plus(from, size));
+      else this.moveTo(offsetOf(this.let(`${name}End`, "offset", { kind: "advance", from, length })));
+      return into;
+    };
+    if (base.kind === "number") return this.interpret(field, at, read);
+    if (base.kind !== "float" && base.kind !== "bytes") throw new Error(`${name} cannot begin inside a byte`);
+    if (!isSized(base)) return this.constrain(field, read(base, this.local(name, step)), at);
+    const { extent } = base;
+    const length = read(extent.number, this.local(`${name}Length`, "length"));
+    const content = (into: Local) => {
+      this.refuseNegative("lengthOutOfRange", path, at, length, extent);
+      return this.constrain(field, read(base, into, length), at, length);
+    };
+    if (extent.null === undefined) return content(this.local(name, step));
+    const present = this.local(`${name}Present`, { ...base, extent: { ...extent, null: undefined } });
+    return this.optional(
+      field,
+      compare(length, "!=", nullLength(extent.null, extent.scale)),
+      () => content(present),
+      literal(null),
+    );
+  }
+
+  /** Plans a float, a text or bytes in a bit run. The value starts in the byte `at`. */
+  #shiftedInRun(field: Field, at: Offset): Local {
+    const { run, at: bit } = this;
+    this.run = undefined;
+    this.moveTo(at);
+    const value = this.shifted(field, { kind: "bitInByte", bit });
+    this.run = run;
+    this.moveTo(
+      offsetOf(this.let(`${field.name}EndBit`, "offset", { kind: "advanceBits", bit, from: at, to: this.at })),
+    );
+    return value;
   }
 
   /** Plans setting the flag which records that a size field was used. */

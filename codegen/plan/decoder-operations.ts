@@ -94,6 +94,10 @@ export type Expression =
       | { kind: "longBitField"; step: NumberStep; at: Offset; bit: Expression; order: "big" | "little" }
       /** The offset of the byte that contains a bit. `bit` counts from the byte `from`. */
       | { kind: "byteOfBit"; from: Offset; bit: Offset }
+      /** How many bits of that byte come before the bit: 0 to 7. */
+      | { kind: "bitInByte"; bit: Offset }
+      /** The position `bit`, moved on by the bits of the bytes between the offsets. */
+      | { kind: "advanceBits"; bit: Offset; from: Offset; to: Offset }
       | { kind: "record"; step: Step; fields: readonly { readonly part: Part; readonly value?: Expression }[] }
       | { kind: "unknownCase"; tag: Local; bytes: Expression }
     >;
@@ -179,7 +183,7 @@ export type ReadOperation = Readonly<
       op: "readPacked";
       step: NumberStep | FloatStep | BytesStep;
       from: Offset;
-      bit: number;
+      bit: Expression;
       size: Expression;
       end: Offset;
     })

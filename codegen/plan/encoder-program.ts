@@ -183,8 +183,11 @@ export type WriteStatement = Readonly<
   | { op: "putBits"; used: Variable; bits: number; order: BitOrder; value: Term }
   /** Patches an integer into zero bits that start `used` bits into the byte `at`. */
   | { op: "setBits"; at: Term; used: Term; bits: number; order: BitOrder; value: Term }
-  /** Shifts the bytes after `from` left, so that they directly follow the `used` bits of the byte before them. */
-  | { op: "pack"; from: Term; used: number }
+  /**
+   * Shifts the bytes after `from` left, so that they directly follow the `used` bits of the byte before them. Does
+   * nothing if `used` is 0.
+   */
+  | { op: "pack"; from: Term; used: Term }
   /** A custom function of the schema writes the value, or refuses it. */
   | (Site & { op: "custom"; name: string; field: string; value: Term })
 >;

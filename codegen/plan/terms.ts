@@ -1,5 +1,5 @@
 import type { Scale } from "../model/model.ts";
-import type { Operator, Term, Unary, Variable } from "./encoder-program.ts";
+import type { Operator, Term, Unary, Variable, WritePath } from "./encoder-program.ts";
 import type { Shape } from "./shapes.ts";
 
 /** A term, or the value of a literal. */
@@ -72,4 +72,9 @@ export function unscaled(size: Term, { times, more }: Scale): Term {
 /** How many bytes `size` is short of the next multiple of `unit`. */
 export function missingTo(unit: number, size: Term): Term {
   return binary(binary(unit, "-", binary(size, "%", unit)), "%", unit);
+}
+
+/** The path of a field of the value at `of`. `path` starts with a dot, unless `of` is empty. */
+export function fieldPath(of: WritePath, path: string): WritePath {
+  return typeof of === "string" ? of + path : { kind: "field", of, path };
 }

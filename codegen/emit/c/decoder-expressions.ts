@@ -100,6 +100,10 @@ export class DecoderExpressions {
         return `${x(value.from)} + (ptrdiff_t)${x(value.length)}`;
       case "max":
         return value.of.map(x).reduce((one, other) => `${operand(one)} > ${other} ? ${one} : ${other}`);
+      case "advanceBits":
+        return `${x(value.bit)} + (${x(value.to)} - ${operand(x(value.from))}) * 8`;
+      case "bitInByte":
+        return `(int)(${operand(x(value.bit))} & 7)`;
       case "byteOfBit":
         return `${x(value.from)} + (${operand(x(value.bit))} >> 3)`;
       case "aligned":

@@ -482,16 +482,21 @@ class Printer {
 
   #packed(one: OperationOf<"readPacked">): unknown {
     const x = this.#x;
-    const { step, bit, from, end } = one;
+    const { step, from, end } = one;
+    const bit = x.text(one.bit);
+    const byAlignment = (aligned: string, shifted: string) => {
+      if (one.bit.kind !== "literal") return `${bit} == 0 ? ${aligned} : ${shifted}`;
+      return bit === "0" ? aligned : shifted;
+    };
     const [size, data] = [x.text(one.size), x.names.fresh("unpacked")];
-    const isCut = `${x.distance(from, end)} ${bit > 0 ? "<=" : "<"} ${size}`;
+    const isCut = byAlignment(`${x.distance(from, end)} < ${size}`, `${x.distance(from, end)} <= ${size}`);
     this.#failIf(isCut, this.#failure("truncatedValue", one));
     const isKept = step.kind === "bytes" && (step.form === "bytes" || step.form === "utf8");
     const room = isKept ? `wire_take_bytes(w, (size_t)${size})` : `(uint8_t[${size}]){0}`;
     const source = `data + ${x.text(from)}`;
-    const unpacked = bit === 0 ? source : `wire_unpacked(${room}, ${source}, ${bit}, (ptrdiff_t)${size})`;
+    const unpacked = byAlignment(source, `wire_unpacked(${room}, ${source}, ${bit}, (ptrdiff_t)${size})`);
     this.#writer.line(`const uint8_t *${data} = ${unpacked};`);
-    if (isKept && bit > 0) this.#requireRoom(`${data} == NULL`);
+    if (isKept && bit !== "0") this.#requireRoom(`${data} == NULL`);
     if (step.kind === "bytes") return this.#bytes(one, step, data, `(ptrdiff_t)${size}`);
     return this.#number({ ...one, step }, readText(step, data, "0"));
   }

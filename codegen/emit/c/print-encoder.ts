@@ -208,7 +208,7 @@ class Printer {
         return writer.line(`${x(one.used)} = wire_put_bits(w, ${number});`);
       }
       case "pack":
-        return writer.line(`wire_pack(w, ${x(one.from)}, ${one.used});`);
+        return writer.line(`wire_pack(w, ${x(one.from)}, ${x(one.used)});`);
       case "custom": {
         const [start, memory] = [terms.names.fresh("start"), this.#file.memoryType === undefined ? "" : ", memory"];
         writer.line(`const ptrdiff_t ${start} = ${x(one.at)};`);

@@ -128,7 +128,8 @@ class Printer {
 
   /** A switch over the pointer in an interface. It refuses other types, nil, and pointers that are nil. */
   #match(one: StatementOf<"match">): void {
-    const local = this.#terms.text(one.value);
+    const union = this.#terms.text(one.value);
+    const local = /^\w+$/.test(union) ? union : this.#terms.names.declare("union", "Case");
     const error = (shown: string) => `invalidValue(${this.#terms.site(one)}, ${shown}, ${quoted(one.expected)})`;
     const cases = one.cases.map(({ into, body }) => {
       const print = () => {
@@ -140,7 +141,7 @@ class Printer {
     });
     // Printing the value itself would move every message to the heap.
     const other = () => this.#refuse(undefined, error(`otherType(${local} == nil)`));
-    this.#writer.choose(`${local} := ${local}.(type)`, [...cases, ["default", other]]);
+    this.#writer.choose(`${local} := ${indexed(union)}.(type)`, [...cases, ["default", other]]);
   }
 
   #narrow(one: StatementOf<"narrow">): void {
@@ -229,7 +230,7 @@ class Printer {
           `${one.order}SetBits(b[${x(one.at)}:], ${x(one.used)}, ${one.bits}, ${this.#asNumber(one.value, "uint64")})`,
         );
       case "pack":
-        return writer.line(`b = packed(b, ${x(one.from)}, ${one.used})`);
+        return writer.line(`b = packed(b, ${x(one.from)}, ${x(one.used)})`);
       case "custom": {
         const [frame, refused] = ["Frame", "Refused"].map((role) => terms.names.declare(one.field, role));
         writer.line(`${frame}, ${refused} := append${pascalCase(one.name)}(b, ${x(one.value)}, memory)`);

@@ -264,7 +264,8 @@ class Printer {
     const [{ file }, values] = [this.#context, this.#values];
     if (wire?.kind === "number")
       values.chunks.push(values.numberChunk({ ...wire.step, value: "number" }, String(wire.number), value.name));
-    else if (wire?.kind === "bytes") values.chunks.push(constantChunk(wire.bytes));
+    else if (wire?.kind === "bytes")
+      values.wholeBytes(value.name, ({ chunks }) => chunks.push(constantChunk(wire.bytes)));
     else {
       const local = this.#names.declare(value.name);
       this.#writer.line(`${local}: ${file.annotation(value.step, undefined)} = ${file.value(constant, value.step)}`);

@@ -87,6 +87,8 @@ export class ValueWriter {
     const at = this.chunks.offset;
     if (base.kind === "number")
       this.chunks.push(this.numberChunk(base, this.number(value, base, local, at), value.name));
+    else if (this.#context.bitOrder !== undefined && (base.kind === "float" || base.kind === "bytes"))
+      this.wholeBytes(value.name, (aligned) => aligned.#value(value, local));
     else if (base.kind === "float") this.#float(value, base, local, at);
     else if (base.kind === "bytes" && scalarSize(base, version) !== undefined) this.#fixed(value, base, local, at);
     else if ((base.kind === "bytes" || base.kind === "scope") && hasNull(base.extent))
@@ -105,6 +107,17 @@ export class ValueWriter {
       this.#data(value, `${write}(${local}, ${value.path}, ${at}${others})`);
       if (base.kind === "list") this.#afterElements(value, base, local, at);
     }
+  }
+
+  /** Runs `write`, which emits code for whole bytes. In a bit run they are then converted to digits. */
+  wholeBytes(name: string, write: (aligned: ValueWriter) => void): void {
+    if (this.#context.bitOrder === undefined) return void write(this);
+    const context = { ...this.#context, bitOrder: undefined };
+    const aligned = new ValueWriter(this.#writer, context, this.#variables, this.chunks.offset, this.#around);
+    write(aligned);
+    const text = this.#names.declare(`${name}Digits`);
+    this.#writer.line(`${text} = wire.byte_digits(${aligned.chunks.joinText()})`);
+    this.chunks.push({ text, size: undefined });
   }
 
   /** Emits code for a value if there is one, and for the flag before it. */

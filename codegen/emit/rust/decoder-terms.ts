@@ -125,7 +125,9 @@ export class DecoderTerms {
   }
 
   #offset(
-    value: Expression & { kind: "offset" | "advance" | "max" | "byteOfBit" | "aligned" | "trim" | "zeroUnit" },
+    value: Expression & {
+      kind: "offset" | "advance" | "max" | "byteOfBit" | "bitInByte" | "advanceBits" | "aligned" | "trim" | "zeroUnit";
+    },
   ): string {
     const x = (one: Expression) => this.text(one);
     switch (value.kind) {
@@ -135,6 +137,10 @@ export class DecoderTerms {
         return binary(x(value.from), "+", this.as(value.length, offsetType));
       case "max":
         return value.of.map(x).reduce((one, other) => `usize::max(${one}, ${other})`);
+      case "advanceBits":
+        return `${x(value.bit)} + (${x(value.to)} - ${receiver(x(value.from))}) * 8`;
+      case "bitInByte":
+        return `${receiver(x(value.bit))} % 8`;
       case "byteOfBit":
         return `wire::byte_of_bit(${x(value.from)}, ${x(value.bit)})`;
       case "aligned":

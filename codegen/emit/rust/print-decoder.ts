@@ -377,7 +377,7 @@ class Printer {
 
   #packed(one: Extract<ReadOperation, { op: "readPacked" }>): Lines {
     const [terms, { step, into }] = [this.#terms, one];
-    const bits = `${terms.data}, ${terms.text(one.from)}, ${one.bit}, ${terms.text(one.end)}`;
+    const bits = `${terms.data}, ${terms.text(one.from)}, ${terms.text(one.bit)}, ${terms.text(one.end)}`;
     const [bytes, where] = [
       terms.scope.declare(`${acronymSnakeCase(into?.name ?? "unused")}_bytes`),
       `${terms.path(one.path)}, ${terms.text(one.at)}`,

@@ -154,12 +154,14 @@ class Printer {
   #match(one: StatementOf<"match">, isTail: boolean): Lines {
     const [terms, spelling] = [this.#terms, this.#spelling];
     const { text, type } = terms.opened(one.value);
+    // The union of a field has no variable of its own.
+    const place = /^\*?\w+$/.test(text) ? text : `*${terms.scope.declare("variant")}`;
     const arms = one.cases.map(({ into, body }) => {
       const { key, type: inner } = spelling.types.variantOf(into.shape)?.variant ?? { key: "", type: this.#type(into) };
       // Each arm shadows the union's variable with its own variant.
-      if (inner !== undefined) terms.bind(into, { text, type: inner });
+      if (inner !== undefined) terms.bind(into, { text: place, type: inner });
       return [
-        spelling.path(type, key) + (inner === undefined ? "" : `(${receiver(text)})`),
+        spelling.path(type, key) + (inner === undefined ? "" : `(${receiver(place)})`),
         this.#block(body, isTail),
       ] as const;
     });
@@ -252,7 +254,7 @@ class Printer {
           `out.set_bits(${terms.text(one.at)}, ${terms.text(one.used)}, ${one.bits}, ${one.order === "big"}, ${this.#wide(one.value)});`,
         ];
       case "pack":
-        return [`out.pack(${terms.text(one.from)}, ${one.used});`];
+        return [`out.pack(${terms.text(one.from)}, ${terms.text(one.used)});`];
       case "custom": {
         const at = terms.scope.declare(`${acronymSnakeCase(one.field)}_at`);
         const call = `super::functions::write_${acronymSnakeCase(one.name)}(out, ${reference(terms.text(one.value))}, memory)`;

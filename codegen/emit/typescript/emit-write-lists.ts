@@ -114,8 +114,8 @@ function emitMap(
   const { extent } = map;
   throwIf(writer, "!wire.isRecord(value)", 'wire.invalidValue(path, start, value, "an object with entries")');
   const { checks } = planList(value.step, context.version);
-  // The entries begin after a varint, so its number must be known before them.
-  const isCountedFirst = extent.kind === "prefix" && isVarint(extent.number);
+  // The entries begin after a varint, so its number must be known before them. A bit run is written in order too.
+  const isCountedFirst = extent.kind === "prefix" && (isVarint(extent.number) || context.bitOrder !== undefined);
   let first = extent.kind === "prefix" ? `start + ${numberSize(extent.number)}` : "start";
   if (isCountedFirst || canEndEarly(map.item, context.version))
     writer.writeLine("const keyCount = Object.keys(value).length;");

@@ -17,9 +17,13 @@ export function emitConstantWrite(
 ): void {
   const start = values.position;
   if (wire?.kind === "bytes") {
-    for (const piece of magicPieces(wire.bytes))
-      writer.writeLine(`wire.setU${piece.bits}(target, ${positionText(after(start, piece.at))}, ${piece.value});`);
-    values.skip(wire.bytes.length);
+    values.wholeBytes(value.name, (aligned) => {
+      for (const piece of magicPieces(wire.bytes))
+        writer.writeLine(
+          `wire.setU${piece.bits}(target, ${positionText(after(aligned.position, piece.at))}, ${piece.value});`,
+        );
+      aligned.skip(wire.bytes.length);
+    });
   } else if (wire?.kind === "number" && bitOrder !== undefined)
     values.number(wire.step, `${wire.number}${typeof wire.number === "bigint" ? "n" : ""}`);
   else if (wire?.kind === "number" && !isVarint(wire.step)) {

@@ -95,6 +95,8 @@ export class ValueWriter {
     const { version } = this.#context;
     const base = baseOf(value.step, version);
     if (base.kind === "number" && this.#context.bitOrder !== undefined) this.#bits(value, base, local, isReferenced);
+    else if (this.#context.bitOrder !== undefined && (base.kind === "float" || base.kind === "bytes"))
+      this.wholeBytes(value.name, (aligned) => aligned.#value(value, local, isReferenced));
     else if (scalarSize(base, version) !== undefined) this.#scalar(value, local, isReferenced);
     else if (base.kind === "number") this.#varint(value, base, local);
     else if (isNullable(base)) this.#nullable(value, base, local);
@@ -102,6 +104,28 @@ export class ValueWriter {
     else if (base.kind === "function") this.#custom(value, base, local);
     else if (base.kind === "choice" && base.by.kind === "part") this.#chosen(value, base, base.by, local);
     else this.#composite(value, local);
+  }
+
+  /**
+   * Runs `write`, which emits code for whole bytes. In a bit run they are written over the byte in which they begin, so
+   * that errors name this byte, and are then moved behind its bits.
+   */
+  wholeBytes(name: string, write: (aligned: ValueWriter) => void): void {
+    if (this.#context.bitOrder === undefined) return void write(this);
+    const writer = this.#writer;
+    const at = positionText(this.#position);
+    const start = this.#scope.declare(`${name}Start`);
+    const used = this.#scope.declare(`${name}Bit`);
+    const first = this.#scope.declare(`${name}FirstByte`);
+    writer.writeLine(`const ${start} = Math.floor(${at});`);
+    writer.writeLine(`const ${used} = (${at} - ${start}) * 8;`);
+    writer.writeLine(`const ${first} = ${used} === 0 ? 0 : wire.readU8(target.bytes, ${start});`);
+    const context = { ...this.#context, bitOrder: undefined };
+    const aligned = new ValueWriter(writer, context, this.#scope, { base: start, delta: 0 }, this.fields);
+    write(aligned);
+    const end = positionText(aligned.position);
+    writer.writeLine(`if (${used} > 0) wire.moveBehindBits(target, ${start}, ${end}, ${first}, ${used});`);
+    this.advance(`${name}Next`, `${end} + ${used} / 8`);
   }
 
   /** Emits code that writes a value if there is one, and the flag before it. */

@@ -1,9 +1,12 @@
 import {
+  type BitOrder,
   type BitPlace,
   bitAfter,
   bitFormOf,
   hasPresenceBit,
   isFixedInteger,
+  isPackedUnion,
+  orderAt,
   placeAfter,
   stepsWithin,
   wholeByte,
@@ -23,8 +26,8 @@ import type { Problem } from "./number-rules.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
 
 /**
- * K020: only integers share bytes, including those in structs and lists. In a bit-packed version other simple values do
- * too. This rule uses the bit positions of the model, so the schema must satisfy all other rules first.
+ * K020: only integers share bytes, including those in structs and lists. In a bit-packed version other simple values, maps
+ * and unions do too. This rule uses the bit positions of the model, so the schema must satisfy all other rules first.
  */
 export function checkBits(context: RuleContext): void {
   const { document } = context;
@@ -105,7 +108,8 @@ class BitRule {
       const sequence = this.#sequence((one) => one.typeName === name && one.name === (type?.name ?? name));
       if (sequence === undefined) continue;
       const progress = this.#parts(parts, begin(sequence));
-      if (kind === "union" || isRecursive(name, this.#version)) this.#requireEnd(progress, false);
+      const isAligned = kind === "union" && !isPackedUnion(step, this.#version);
+      if (isAligned || isRecursive(name, this.#version)) this.#requireEnd(progress, false);
     }
   }
 
@@ -206,7 +210,7 @@ class BitRule {
     const hint = !this.#isPacked
       ? fillHint(place, `directly before "${name}"`)
       : first === undefined
-        ? "there, an optional value must be a number, enum, string or bytes"
+        ? `give it a flag of its own and fill that byte: has: bool, fill: align<1>, and when: has on "${name}"`
         : "fill the byte before it: fill: align<1>";
     if (role?.kind === "check") return [starts, hint];
     const { family = "", name: owner } = sequence.owner;
@@ -221,17 +225,24 @@ class BitRule {
     if (base.kind === "number" && base.value === "boolean" && base.bits === 8 && !this.#isPacked)
       return [starts, "a bool takes a byte here; a flag of one bit is a bit"];
     const steps = stepsWithin(step, version);
-    const other = steps.find((one) => !canShare(one, version));
+    const other = steps.find((one) => !canShare(one, orderAt(step, place, version), version));
     if (other === undefined) {
       const list = steps.find((one) => one.kind === "list" && leastBits(one.item, version) === 0);
       return list && [`an element of "${name}" can take no bits`, "give every element a field that is always present"];
     }
     if (base.kind === "float") return [starts, `read it as u${base.bits} and convert it in the program; or ${hint}`];
-    if (place.bit !== 0 || hasPresenceBit(base)) return [starts, hint];
-    const what = other === base ? `it is ${other.notation}` : `it holds ${other.notation ?? "another kind of value"}`;
+    const what = other === base ? `it is ${other.notation}` : `it holds ${describe(other, version)}`;
+    if (place.bit !== 0 || hasPresenceBit(base))
+      return [
+        this.#isPacked && other !== base ? `${starts}, and ${what}, which must start at a whole byte` : starts,
+        hint,
+      ];
+    const rule = this.#isPacked
+      ? ", which must start and end at whole bytes"
+      : "; only integers can share bytes, also in counted lists and conditional fields";
     const ends = bitAfter(step, 0, version) === 0 ? "has elements that end" : "can end";
     return [
-      `"${name}" ${ends} inside a byte, and ${what}; only integers can share bytes, also in counted lists and conditional fields`,
+      `"${name}" ${ends} inside a byte, and ${what}${rule}`,
       base.kind === "list" && base.extent.kind === "end"
         ? "nothing would tell elements from the bits that fill the last byte: give the list a count, or read bytes<rest> and split it in the program"
         : "use a struct that ends with fill: align<1>",
@@ -263,24 +274,32 @@ function fillHint({ bit }: BitPlace, where = "after it"): string {
   return `${missing} more ${missing === 1 ? "bit fills" : "bits fill"} the byte: reserved: { type: u${missing}, value: 0, doc: ... }`;
 }
 
+function describe(step: Step, { types }: VersionModel): string {
+  return step.notation ?? types.find((type) => type.step === step)?.name ?? "another kind of value";
+}
+
 /** Whether a step can be part of a value that begins or ends inside a byte. */
-function canShare(step: Step, version: VersionModel): boolean {
+function canShare(step: Step, order: BitOrder, version: VersionModel): boolean {
   const isOpen = (inner: Step) => inner.kind !== "named" || !isRecursive(inner.name, version);
   if (!stepsIn(step).every(isOpen)) return false;
   switch (step.kind) {
     case "number":
       return isFixedInteger(step);
+    case "float":
+    case "bytes":
+      return version.packing === "bit" && canShift(step, { bit: undefined, order, isAfterFlag: false }, version);
     case "sequence":
       return step.parts.every(({ role }) => role?.kind !== "length" && role?.kind !== "check");
     case "list": {
       const { key, extent } = step;
-      if (key !== undefined || extent.kind === "end" || extent.kind === "stop") return false;
+      if (key !== undefined && version.packing !== "bit") return false;
+      if (extent.kind === "end" || extent.kind === "stop") return false;
       return extent.kind !== "prefix" || extent.null === undefined;
     }
     case "optional":
       return step.by.kind !== "rest";
     case "choice":
-      return step.by.kind === "part";
+      return step.by.kind === "part" || isPackedUnion(step, version);
     case "padding":
       return step.to === 1;
     default:

@@ -17,7 +17,6 @@ import { checkLayout } from "./layout-rules.ts";
 import { checkNames } from "./name-rules.ts";
 import { checkNumbers } from "./number-rules.ts";
 import { checkOuterFields } from "./outer-rules.ts";
-import { checkPackedFlags } from "./packed-rules.ts";
 import { checkPadding } from "./padding-rules.ts";
 import { checkRecursion } from "./recursion-rules.ts";
 import { checkReferences } from "./reference-rules.ts";
@@ -66,7 +65,6 @@ function checkDefinitions(context: RuleContext): void {
   checkRests(context);
   checkRecursion(context);
   checkLayout(context);
-  checkPackedFlags(context);
   checkConstraints(context);
   checkExamples(context);
   checkFlows(context);

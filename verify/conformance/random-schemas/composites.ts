@@ -34,6 +34,34 @@ export class Shapes {
     return draw.chance(0.15) ? scalars.named(shape) : shape;
   }
 
+  /** A value that can start at any bit of a bit-packed version. */
+  packed(place: Place): Shape {
+    const { draw, scalars } = this;
+    const prefix = draw.pick(["u8", "u16", "i32"]);
+    const fields = () => this.inside(place, false).packedFields().finished();
+    const item = () => scalars.named(this.packed({ ...place, depth: place.depth + 1 })).type;
+    const key = () => scalars.named({ type: "string<u8>", value: "ab" }).type;
+    const unionCase = (tag: number) => [
+      draw.name("C"),
+      { tag, doc, ...draw.lifetime(tag && 0.4), ...(draw.chance(0.7) && { fields: fields().fields }) },
+    ];
+    const cases = () => Object.fromEntries(draw.times(1, 3, unionCase));
+    const simple: (() => Shape)[] = [
+      () => scalars.flag(),
+      () => scalars.integer(),
+      () => scalars.nullable({ type: `${draw.pick(["string", "bytes"])}<${prefix}>`, value: "ab" }),
+      () => ({ type: draw.pick(["f32", "f64"]), value: 1.5 }),
+      () => scalars.simple(place),
+    ];
+    const composite: (() => Shape)[] = [
+      () => this.structOf(fields()),
+      () => ({ type: `list<${prefix}, ${item()}>`, isNamed: true }),
+      () => ({ type: `map<${prefix}, ${key()}, ${item()}>`, isNamed: true }),
+      () => ({ type: draw.declare({ union: prefix, cases: cases() }), isNamed: true }),
+    ];
+    return draw.pick(draw.chance(0.7 - place.depth / 4) ? composite : simple)();
+  }
+
   list(place: Place): Shape {
     const { draw, scalars } = this;
     const item = scalars.bare(this.any({ ...place, depth: place.depth + 1, isLast: false }));

@@ -41,7 +41,7 @@ export class Draw {
     this.isService = this.may("service");
     this.hasHeader = !this.isService && this.may("header", this.has("versions") ? 0.4 : 0.9);
     this.last = this.has("versions") && !this.hasHeader ? this.int(2, 3) : 1;
-    this.isPacked = !this.hasHeader && this.may("packing");
+    this.isPacked = this.may("packing");
     const [bytes, bits] = [this.may("orders"), this.may("orders")];
     const isLittle = this.has("bitValues") ? bytes : bits;
     this.orders = { ...(bytes && { byteOrder: "little" }), ...(isLittle && { bitOrder: "little" }) };

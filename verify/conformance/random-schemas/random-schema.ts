@@ -121,12 +121,15 @@ class Protocol {
     const isLengthFirst = draw.chance(0.2);
     if (draw.chance(0.3)) sequence.any();
     if (isLengthFirst) length();
+    const hasFlag = draw.isPacked && draw.chance(0.4);
+    if (hasFlag) sequence.add(scalars.flag());
     const tagBits = this.#hasTag && !this.#isTextTag && draw.may("bits") ? draw.pick([3, 4, 7, 12]) : 0;
     const types = ["u8", "u8", "i8", "u16", "u32", ...(draw.has("varints") ? ["v32"] : [])];
     const type = this.#isTextTag ? "string[2]" : tagBits > 0 ? `u${tagBits}` : draw.order(draw.pick(types));
     const tests = this.#isTextTag ? ["K1", "20"] : [1, 2];
     if (this.#hasTag)
       sequence.add({ type: `tag<${type.replace(/^(v32)..$/, "$1")}>`, isNamed: true, tests }, {}, "tag");
+    if (hasFlag) return { sequence, bits: (1 + tagBits) % 8 };
     if (tagBits > 0 && draw.may("splitBytes")) return { sequence, bits: tagBits % 8 };
     if (tagBits > 0) sequence.bits(8 - (tagBits % 8));
     if (draw.chance(0.3)) sequence.any();
@@ -156,7 +159,8 @@ class Protocol {
       if (draw.may("bitValues", 0.3)) sequence.addType("align<1>");
       else sequence.bits(8 - header.bits);
     }
-    if (draw.chance(0.9)) sequence.filled();
+    if (draw.isPacked && draw.chance(0.4)) sequence.packedValues();
+    else if (draw.chance(0.9)) sequence.filled();
     if (this.#tailBits > 0) sequence.bits(8 - this.#tailBits);
     const { fields, value = {} } = sequence.finished();
     const examples = Object.keys(value).length > 0 && draw.may("notes") && { examples: { Other: value } };

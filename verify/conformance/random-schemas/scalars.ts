@@ -199,7 +199,7 @@ export class Scalars {
       { type: "ipv6", value: "2001:db8::1" },
     ];
     return draw.oneOf<Shape>({
-      any: () => (draw.chance(0.2) && !(draw.isPacked && place.depth > 0) ? this.flag() : this.integer()),
+      any: () => (draw.chance(0.2) ? this.flag() : this.integer()),
       ...{ varints: () => this.varint(), enums: () => this.enumeration(), texts: text, rest: text, counts: text },
       encodings: () => this.text(place, "string"),
       floats: () => ({

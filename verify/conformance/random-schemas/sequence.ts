@@ -25,6 +25,7 @@ interface Shapes {
   readonly draw: Draw;
   readonly scalars: Scalars;
   any(place: Place): Shape;
+  packed(place: Place): Shape;
   list(place: Place): Shape;
   sized(place: Place): Shape;
   inside(place: Place, isLast: boolean | undefined): Sequence;
@@ -118,6 +119,7 @@ export class Sequence {
       when: (when = this.#condition()) => this.add(shapes.any(here()), { when }),
       by: () => this.#choice((by) => (by.role === "tag" && draw.may("inline") ? undefined : this.#caseShape(isLast))),
       counts: () => this.#counted(),
+      ...(draw.isPacked && { packing: () => this.packedValues() }),
       bitValues: () => (draw.chance(0.15) ? this.#amongBits() : this.#bitValues()),
       align: () => this.addType(`align<${draw.pick([2, 4, 8])}>`, draw.maybe(0.3, { padding: "keep" })),
       lengths: () => isLast || depth === 0 || this.addType(`length<${this.#scalars.lengthType()}>`),
@@ -130,6 +132,32 @@ export class Sequence {
       }),
     };
     draw.oneOf(isFixed ? fixed : { ...fixed, ...others });
+  }
+
+  /** Adds flags, the values that a bit-packed version allows after them, and the padding behind them. */
+  packedValues(): void {
+    const first = this.own.length;
+    this.packedFields();
+    this.addType("align<1>");
+    for (const entry of this.own.slice(first)) entry.sharesByte = true;
+  }
+
+  /** Like `packedValues`, but the fields can end inside a byte. */
+  packedFields(): this {
+    const draw = this.#draw;
+    const value = () => this.#shapes.packed(this.#here(false));
+    const optional = (shape = value()) => this.add({ ...shape, type: `${shape.type}?` });
+    draw.times(1, 3, () =>
+      draw.oneOf<unknown>({
+        any: () => this.add(value()),
+        packing: () => (draw.chance(0.6) ? optional() : this.add(this.#scalars.flag())),
+        when: (when = this.#condition()) => this.add(value(), { when }),
+        by: () => this.#choice(() => this.#scalars.named(value())),
+        constants: () =>
+          draw.chance(0.5) ? this.addType("bytes[2]", { value: "ok" }) : this.addType("bool", { value: true }),
+      }),
+    );
+    return this;
   }
 
   /** Puts any field inside a byte. The rules must refuse most of these. */
@@ -225,7 +253,7 @@ export class Sequence {
       () => this.add(list(use(this.#count(draw.pick(["u3", "u5", "u8"])), true))),
       (when = this.#condition(draw.chance(0.5) ? selector() : this.add(scalars.flag("bit")))) =>
         this.add(small(), { when }),
-      (shape = small()) => this.add({ ...shape, type: `${shape.type}${draw.isPacked ? "" : "?"}` }),
+      (shape = small()) => this.add({ ...shape, type: `${shape.type}?` }),
       () => this.#choice(small, selector()),
     ])();
   }
@@ -236,7 +264,7 @@ export class Sequence {
     if (known.length > 0 && draw.chance(0.7)) return draw.pick(known);
     const number = { type: "u8", value: 1, tests: [0, 1, 2] };
     const shape = draw.oneOf<Shape>({
-      any: () => (draw.isPacked && this.#place.depth > 0 ? number : draw.pick([scalars.flag(), number])),
+      any: () => draw.pick([scalars.flag(), number]),
       enums: () => scalars.enumeration(),
       textCases: () => scalars.text({ depth: 0, earlier: [] }, "string"),
     });

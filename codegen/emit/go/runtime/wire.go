@@ -678,6 +678,16 @@ func byteOfBit(from, bit int) int {
 	return from + bit/8
 }
 
+// bitInByte returns how many bits of its byte come before a bit.
+func bitInByte(bit int) int {
+	return bit % 8
+}
+
+// advanceBits moves a position in bits past the bytes between two offsets.
+func advanceBits(bit, from, to int) int {
+	return bit + (to-from)*8
+}
+
 // unpack returns bytes that begin after the used bits of a byte. Their value begins at the byte start.
 func unpack(data []byte, at, used, end int, size int64, path string, start int) ([]byte, *WireError) {
 	last := int64(min(used, 1))

@@ -663,7 +663,7 @@ pub(super) fn byte_of_bit(from: usize, bit: usize) -> usize {
 pub(super) fn unpack<'a>(
     data: &'a [u8],
     from: usize,
-    used: u32,
+    used: usize,
     end: usize,
     size: i64,
     path: &str,
