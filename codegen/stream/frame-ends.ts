@@ -1,5 +1,3 @@
-import { placeAfter, wholeByte } from "../model/bit-layout.ts";
-import { frameOf } from "../model/frame.ts";
 import { baseOf, fixedBits, leastBits, sequencesOf } from "../model/measure.ts";
 import type { ChoiceStep, Family, Line, Model, Part, Step, VersionModel } from "../model/model.ts";
 import { isInVersion } from "../plan/fields.ts";
@@ -186,11 +184,6 @@ class FrameBlocks {
     });
     const { length, bits } = places[0] ?? {};
     if (length === undefined || bits === undefined || places.some((place) => place.bits !== bits)) return undefined;
-    const [first] = frameOf(this.#family).messages.values();
-    const before = first?.parts ?? [];
-    this.#values.scalars.place = before
-      .slice(0, before.indexOf(length))
-      .reduce((place, { step }) => placeAfter(step, place, this.#version), wholeByte);
     return [{ op: "skip", bits }, ...this.#values.part(length, "frame"), { op: "length" }];
   }
 }

@@ -1,15 +1,15 @@
-import { type BitPlace, bitFormOf, orderAt, placeAfter, wholeByte } from "../model/bit-layout.ts";
 import { encodeText, isUtf16 } from "../model/encodings.ts";
 import { baseOf, checksOf, endsAtZero } from "../model/measure.ts";
 import type { BytesStep, NumberStep, Scale, Step, VersionModel } from "../model/model.ts";
+import { numberOrder, type Placement, placementOf } from "../model/placement.ts";
 import { bytesOf, numberOf } from "../plan/constants.ts";
 import type { SchemaValue } from "../schema/document.ts";
 import { type Block, only, type RefusalCode, type Statement, switchOn } from "./instructions.ts";
 
 /** Reads, skips and checks numbers and constants. */
 export class ScalarBlocks {
-  /** The position of the next field within its byte. It is unknown inside a value that shares bytes. */
-  place: BitPlace = wholeByte;
+  /** The placement of the outermost field around the current value that shares bytes, if there is such a field. */
+  shared: Placement | undefined;
   readonly #version: VersionModel;
 
   constructor(version: VersionModel) {
@@ -65,7 +65,7 @@ export class ScalarBlocks {
     if (base.kind !== "number") return undefined;
     const number = BigInt(numberOf(value, base));
     const hasBytes =
-      base.coding === "fixed" && base.longer === undefined && base.bits % 8 === 0 && this.place.bit === 0;
+      base.coding === "fixed" && base.longer === undefined && base.bits % 8 === 0 && this.shared === undefined;
     if (hasBytes) {
       const bytes = Array.from({ length: base.bits / 8 }, (_, index) => Number((number >> BigInt(index * 8)) & 0xffn));
       return [{ op: "expect", bytes: base.order === "big" ? bytes.reverse() : bytes, code, path }];
@@ -75,21 +75,19 @@ export class ScalarBlocks {
     return [...this.read(base, path), ...switchOn([{ ranges: only(Number(number)), body: [] }], wrong)];
   }
 
-  /** Makes the block of a field, and moves the position past it. */
+  /** Makes the block of a field or a tag. */
   field<Result>(step: Step, make: () => Result): Result {
-    const [before, version] = [this.place, this.#version];
-    const form = bitFormOf(step, before, version);
-    if (form === "bitwise") this.place = { bit: undefined, order: orderAt(step, before, version), isAfterFlag: false };
-    if (form === "shifted") this.place = { ...before, bit: undefined, isAfterFlag: true };
+    const outer = this.shared;
+    const placement = placementOf(step, this.#version);
+    if (placement.form !== "whole") this.shared ??= placement;
     const block = make();
-    this.place = placeAfter(step, before, version);
+    this.shared = outer;
     return block;
   }
 
-  #order({ bits, order }: NumberStep): "big" | "little" | "lowFirst" {
-    const { bit, isAfterFlag } = this.place;
-    if (bits % 8 === 0 && (bit === 0 || isAfterFlag)) return order;
-    return (bit === 0 ? order : this.place.order) === "big" ? "big" : "lowFirst";
+  #order(step: NumberStep): "big" | "little" | "lowFirst" {
+    if (this.shared === undefined) return step.order;
+    return this.shared.bitOrder === "little" ? "lowFirst" : numberOrder(step, this.shared);
   }
 }
 

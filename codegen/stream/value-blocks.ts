@@ -1,4 +1,3 @@
-import { wholeByte } from "../model/bit-layout.ts";
 import type { Values } from "../model/conditions.ts";
 import { isUtf16 } from "../model/encodings.ts";
 import { bodyOf as fieldsBeforeTrailer } from "../model/frame.ts";
@@ -19,6 +18,7 @@ import type {
   Step,
   VersionModel,
 } from "../model/model.ts";
+import { placementOf } from "../model/placement.ts";
 import { type Block, merged, only, registersIn, type Statement, switchOn } from "./instructions.ts";
 import { namesOf, type References, referenceOf } from "./references.ts";
 import { fixedNumber, matchOf, refusal, ScalarBlocks, scaled } from "./scalar-blocks.ts";
@@ -91,8 +91,7 @@ export class ValueBlocks {
     const fields = fieldsBeforeTrailer(part);
     if (fields === undefined) return this.scalars.field(part.step, () => this.#part(part, owner, all));
     const block = this.parts(fields, owner, all);
-    const rest = -(this.scalars.place.bit ?? 0) & 7;
-    this.scalars.place = wholeByte;
+    const rest = -(placementOf(part.step, this.#version).endBit ?? 0) & 7;
     return merged([...block, { op: "skip", bits: rest }]);
   }
 
@@ -130,14 +129,14 @@ export class ValueBlocks {
     const { read, numbers } = this.scalars.field(tag, () => this.#tag(tag, values, path, name));
     const indexes = new Map(values.map((one, index) => [one, numbers[index]]));
     const other = cases.find(({ isOther }) => isOther);
-    const otherwise = this.#branch(() =>
+    const otherwise = merged(
       other === undefined ? others(tag.kind === "number" ? "is {}, which is" : "is the tag of") : bodyOf(other.step),
     );
     const listed = cases
       .filter((one) => one !== other)
       .map(({ is, step }) => ({
         ranges: is.flatMap((one) => only(indexes.get(one) ?? 0)),
-        body: this.#branch(() => bodyOf(step)),
+        body: merged(bodyOf(step)),
       }));
     return [...read, ...switchOn(listed, otherwise)];
   }
@@ -158,14 +157,6 @@ export class ValueBlocks {
     // A short text is found faster as a number.
     const numbers = match.texts.map((text) => text.reduce((number, byte) => number * 256 + byte, 0));
     return { read: [{ op: "read", bits: size * 8, isSigned: false, order: "big" }], numbers };
-  }
-
-  /** Each branch begins at the same bit of a byte. */
-  #branch(make: () => Block): Block {
-    const { place } = this.scalars;
-    const block = merged(make());
-    this.scalars.place = place;
-    return block;
   }
 
   #value(step: Step, path: string, wants: readonly Want[]): Block {
@@ -227,8 +218,7 @@ export class ValueBlocks {
       const each = (op: "save" | "restore") => hidden.map((one) => ({ op, name: one }));
       return [...each("save"), ...block, ...each("restore").reverse()];
     };
-    const { bit, order } = this.scalars.place;
-    const key = [this.#version.number, name, ...(bit === 0 ? [] : [order]), JSON.stringify(wants)].join(" ");
+    const key = [this.#version.number, name, this.scalars.shared?.bitOrder, JSON.stringify(wants)].join(" ");
     const call: Block = [{ op: "call", name: key }];
     if (!this.#routines.has(key)) {
       this.#routines.set(key, call);
@@ -306,7 +296,7 @@ export class ValueBlocks {
   }
 
   #chosen({ cases, otherwise }: ChoiceStep, by: Decider, path: string, wants: readonly Want[]): Block {
-    const bodyOf = (step: Step) => this.#branch(() => this.#value(step, path, wants));
+    const bodyOf = (step: Step) => merged(this.#value(step, path, wants));
     const listed = cases.map((one) => ({ ranges: this.#ranges(one, by), body: bodyOf(one.step) }));
     const refused = [refusal("ERR_WIRE_UNKNOWN_DISCRIMINATOR", path, `has no type for this ${referenceOf(by)}`)];
     return [

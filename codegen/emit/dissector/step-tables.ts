@@ -1,4 +1,3 @@
-import { isFlagBit } from "../../model/bit-layout.ts";
 import { charactersOf } from "../../model/encodings.ts";
 import { baseOf, endsAtZero, fieldsOf, leastEntryBits } from "../../model/measure.ts";
 import type {
@@ -15,6 +14,7 @@ import type {
   Step,
   VersionModel,
 } from "../../model/model.ts";
+import { placementOf } from "../../model/placement.ts";
 import { type UnusedField, unusedFields } from "../../plan/unused-fields.ts";
 import { constantBytes } from "../constant-bytes.ts";
 import { type LuaTable, type LuaValue, luaBytes, luaInteger } from "./lua-text.ts";
@@ -33,6 +33,12 @@ export class StepTables {
 
   step(step: Step): LuaTable {
     return { kind: step.kind, ...this.#own(step), checks: checksTable(step.checks) };
+  }
+
+  /** The step of a field or tag, with its orders if it shares bytes. */
+  #field(step: Step): LuaTable {
+    const { form, bitOrder, integerOrder } = placementOf(step, this.#version);
+    return { ...this.step(step), orders: form === "whole" ? undefined : { bits: bitOrder, integers: integerOrder } };
   }
 
   #own(step: Step): LuaTable {
@@ -62,7 +68,7 @@ export class StepTables {
       case "choice": {
         const { by, size, keepsUnknown, otherwise } = step;
         return {
-          by: by.kind === "part" ? { part: by.part, path: by.path } : { name: by.name, tag: this.step(by.tag) },
+          by: by.kind === "part" ? { part: by.part, path: by.path } : { name: by.name, tag: this.#field(by.tag) },
           size: size && this.#extent(size),
           keeps_unknown: keepsUnknown,
           keeps_invalid: step.keepsInvalid,
@@ -119,7 +125,6 @@ export class StepTables {
       is_little: isLittle(step),
       value,
       scaling: scaling && { times: scaling.times, plus: scaling.plus, over: scaling.over },
-      is_packed_flag: (isFlagBit(step) && this.#version.packing === "bit") || undefined,
       names: names && Object.fromEntries(names.map((one) => [one.number, one.name])),
       keeps_unknown: keepsUnknown,
       is_shortest: step.isShortest,
@@ -132,7 +137,14 @@ export class StepTables {
   #part(part: Part): LuaTable {
     const { name, step, role, unit, doc } = part;
     const unused = this.#unusedTable((field) => (field.lastUser ? field.lastUser === part : field.name === name));
-    return { name, role: role && this.#role(role, step), unit, doc: firstSentence(doc), step: this.step(step), unused };
+    return {
+      name,
+      role: role && this.#role(role, step),
+      unit,
+      doc: firstSentence(doc),
+      step: this.#field(step),
+      unused,
+    };
   }
 
   #role(role: Role, step: Step): LuaTable {

@@ -1,11 +1,11 @@
 import { fixedBits } from "../../model/measure.ts";
 import type { Extent } from "../../model/model.ts";
-import { BitPosition, isPartial, type ShiftedForm } from "./bit-position.ts";
 import { docPart, type KsyAttribute, withCondition } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";
 import { fieldId } from "./names.ts";
 import { enumPart, numberAttribute } from "./number-types.ts";
 import type { PlacedValue } from "./placed-value.ts";
+import { isPartial, type ShiftedForm, ShiftedForms } from "./shifted-forms.ts";
 import { countMax } from "./sizes.ts";
 import { validNumber, validPrefix } from "./valid.ts";
 
@@ -16,14 +16,14 @@ import { validNumber, validPrefix } from "./valid.ts";
  */
 export class BitAttributes {
   readonly #file: KsyFile;
-  readonly position: BitPosition;
+  readonly forms: ShiftedForms;
 
   constructor(file: KsyFile) {
     this.#file = file;
-    this.position = new BitPosition(file.version);
+    this.forms = new ShiftedForms(file.version);
   }
 
-  /** The attributes of the value that the position has just passed. */
+  /** The attributes of the value that `forms` has just passed. */
   attributes(value: PlacedValue, form: ShiftedForm): KsyAttribute[] {
     const attributes = this.#value(value, form);
     if (value.presence?.kind !== "prefix") return attributes;
@@ -33,11 +33,11 @@ export class BitAttributes {
   }
 
   /** The zero bits that fill the last byte. */
-  padding(): KsyAttribute[] {
-    const { bitsLeft } = this.position;
+  padding(usedBits: number): KsyAttribute[] {
+    const bitsLeft = -usedBits & 7;
     if (bitsLeft === 0) return [];
     const doc = "Up to the end of the byte.";
-    return [{ id: "zero_bits", doc, type: `b${bitsLeft}`, valid: bitsLeft === 1 ? false : 0 }];
+    return [{ id: "zero_bits", doc, type: this.#type(bitsLeft), valid: bitsLeft === 1 ? false : 0 }];
   }
 
   #value(value: PlacedValue, form: ShiftedForm): KsyAttribute[] {
@@ -50,14 +50,14 @@ export class BitAttributes {
     if (form.kind === "bytes") return [{ ...named, type: this.#type(8), repeat: "expr", "repeat-expr": bits / 8 }];
     if (form.kind === "halves") {
       const halves = (["high", "low"] as const).map((half) => ({ id: fieldId(name, half), type: this.#type(32) }));
-      const [first, ...others] = this.position.order === "little" ? halves.toReversed() : halves;
+      const [first, ...others] = this.forms.order === "little" ? halves.toReversed() : halves;
       return first === undefined ? [] : [{ id: first.id, ...docPart(doc), type: first.type }, ...others];
     }
     const type = this.#type(bits);
     if (step.kind !== "number") return [{ ...named, type }];
     if (isPartial(step)) {
       const place = { checks, isOptional, enumName: composite?.name };
-      return [{ ...named, ...numberAttribute(this.#file, { ...step, order: this.position.order }, place) }];
+      return [{ ...named, ...numberAttribute(this.#file, { ...step, order: this.forms.order }, place) }];
     }
     if (step.value === "name") return [{ ...named, type, ...enumPart(this.#file, step, composite?.name ?? "") }];
     const valid = step.isSigned ? undefined : validNumber({ type, isOptional }, checks);
@@ -65,7 +65,7 @@ export class BitAttributes {
   }
 
   #type(bits: number): string {
-    return `b${bits}${this.position.order === "little" ? "le" : ""}`;
+    return `b${bits}${this.forms.order === "little" ? "le" : ""}`;
   }
 
   #sized({ name, checks, doc }: PlacedValue, { number }: Extract<Extent, { kind: "prefix" }>): KsyAttribute[] {
@@ -74,7 +74,7 @@ export class BitAttributes {
     // A signed length is never negative, and C++ limits the length of arrays.
     const max = number.isSigned ? 2n ** BigInt(size * 8 - 1) - 1n : size === 4 ? countMax : undefined;
     const bytes = { id: fieldId(name), ...docPart(doc), type: this.#type(8), repeat: "expr" } as const;
-    if (size === 1 || number.order === this.position.order) {
+    if (size === 1 || number.order === this.forms.order) {
       const valid = validPrefix(checks, "length", { min: undefined, max });
       // C# compares its counter with an optional length only if the length has a narrow type.
       const count = `${id}.as<u${2 ** Math.ceil(Math.log2(size))}>`;

@@ -2,9 +2,9 @@ import type { Values } from "../../model/conditions.ts";
 import { type BaseStep, baseOf, fieldsOf } from "../../model/measure.ts";
 import type { BytesStep, Decider, NumberStep, Part, Plain, Scale, VersionModel } from "../../model/model.ts";
 import { matchOf } from "../../stream/scalar-blocks.ts";
-import { BitPosition, type ShiftedForm } from "./bit-position.ts";
 import { fieldId, UniqueNames } from "./names.ts";
 import { placedPart } from "./placed-value.ts";
+import { type ShiftedForm, ShiftedForms } from "./shifted-forms.ts";
 import { movingStretches } from "./stretches.ts";
 
 /** An attribute that later ones use. */
@@ -162,11 +162,11 @@ function formIn(all: readonly Part[], field: Part, version: VersionModel): BitsF
   });
   const moving = movingStretches(parts, version).flatMap((stretch) => stretch.parts);
   if (moving.includes(field)) return { kind: "wrapped" };
-  const position = new BitPosition(version);
+  const forms = new ShiftedForms(version);
   for (const part of parts) {
     if (part.name === undefined || part.step.kind === "lacking" || moving.includes(part)) continue;
     const value = placedPart(part, version);
-    const form = position.isShifted(value) ? position.pass(value) : undefined;
+    const form = forms.isShifted(value) ? forms.pass(value) : undefined;
     if (part === field) return form;
   }
   return undefined;
@@ -178,7 +178,8 @@ function isWrapped({ form }: Known): boolean {
 
 function numberOf(found: Found, listed: readonly Plain[]): string {
   const { path, step, isNamed, form } = found;
-  if (step.kind === "bytes" && form !== undefined) return textOfBytes(path, step, listed.map(String));
+  if (step.kind === "bytes" && form !== undefined)
+    return textOfBytes(isWrapped(found) ? `${path}.value` : path, step, listed.map(String));
   if (step.kind !== "number") return path;
   if (form === undefined && isOwnNumber(step)) return `${path}.value`;
   const own = form === undefined ? path : bitsOf(path, step, form);

@@ -1,7 +1,7 @@
-import { type BitPlace, bitAfter, orderAt, placeAfter, wholeByte } from "../../model/bit-layout.ts";
 import { layoutKey, sequencesOf, unlistedCase } from "../../model/measure.ts";
 import type { BytesStep, ChoiceStep, NumberStep, Part, Plain, SequenceStep } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
+import { numberOrder, type Placement, placementOf } from "../../model/placement.ts";
 import { hasPadding } from "../../model/step-search.ts";
 import { isEnumTag, isOwnNumber, KnownNumbers } from "./known-numbers.ts";
 import { innerMessage, type KsyAttribute, type KsyType, surplus } from "./ksy.ts";
@@ -22,8 +22,7 @@ export interface MessagePlace {
  * The type of a frame's message: its tag, then its fields. Also creates the types of messages inside other messages.
  */
 export function messageTypes(file: KsyFile, choice: ChoiceStep, place: MessagePlace): string {
-  const start = place.beforeTag.reduce((at, { step }) => placeAfter(step, at, file.version), wholeByte);
-  const tags = new Tags(file, choice, start);
+  const tags = new Tags(file, choice);
   const any = file.type("any message", "any_message", () => {
     const known = place.known.inner(place.isSized);
     const type = tags.isShared ? sharedTag(file, tags, choice, { ...place, known }) : tagged(file, tags, choice, known);
@@ -32,7 +31,7 @@ export function messageTypes(file: KsyFile, choice: ChoiceStep, place: MessagePl
   const { held } = file.family;
   if (held !== undefined) {
     file.type("inner message", innerMessage, () => {
-      const { seq } = tagged(file, new Tags(file, choice, wholeByte), held, KnownNumbers.apart());
+      const { seq } = tagged(file, new Tags(file, choice), held, KnownNumbers.apart());
       return { doc: "A nested message, which cannot contain messages itself.", seq: [...seq, ...surplusIn(file)] };
     });
   }
@@ -61,7 +60,7 @@ function sharedTag(file: KsyFile, tags: Tags, choice: ChoiceStep, { known, befor
     const owner = { key: "tag ahead", name: "tag_ahead" };
     const shared = file.attributes({ parts: beforeTag, known: KnownNumbers.apart(), owner });
     // The rest of the byte is read too, because readers keep a byte's unread bits even after they go back to its start.
-    const bits = bitAfter({ kind: "sequence", parts: [...beforeTag, tag] }, 0, file.version) ?? 0;
+    const bits = tags.placement.endBit ?? 0;
     const rest = { id: "surplus", doc: "The other bits of the last byte.", type: `b${8 - bits}` };
     return {
       doc: "The tag, and what shares its first byte.",
@@ -124,7 +123,7 @@ class Tags {
   readonly isOwn: boolean;
   /** Whether the tag shares a byte with other fields. Then it is read as unsigned bits. */
   readonly isShared: boolean;
-  readonly #start: BitPlace;
+  readonly placement: Placement;
   /** Whether these bits have the bytes of the tag in reverse, as they do for a little-endian tag after a flag. */
   readonly #isSwapped: boolean;
   readonly #file: KsyFile;
@@ -133,7 +132,7 @@ class Tags {
   /** Whether a message has all unlisted tags. Targets cannot represent unknown values of an enum. */
   readonly #isOpen: boolean;
 
-  constructor(file: KsyFile, choice: ChoiceStep, start: BitPlace) {
+  constructor(file: KsyFile, choice: ChoiceStep) {
     const { by, cases } = choice;
     this.#isOpen = unlistedCase(choice) !== undefined;
     if (by.kind !== "prefix") throw new Error("messages have a tag of their own");
@@ -141,10 +140,10 @@ class Tags {
     this.step = by.tag;
     this.#file = file;
     const tags = cases.flatMap(({ is }) => is);
-    this.#start = start;
-    this.isShared = start.bit !== 0 || (by.tag.kind === "number" && by.tag.bits % 8 !== 0);
+    this.placement = placementOf(by.tag, file.version);
+    this.isShared = this.placement.form !== "whole";
     this.#isSwapped =
-      start.isAfterFlag && by.tag.kind === "number" && by.tag.order === "little" && by.tag.bits % 8 === 0;
+      this.isShared && by.tag.kind === "number" && numberOrder(by.tag, this.placement) !== this.placement.bitOrder;
     const isSmall = tags.every(isEnumTag) && !this.#isOpen && !this.#isSwapped;
     this.isOwn = by.tag.kind === "number" && isOwnNumber(by.tag) && !this.isShared;
     this.isNamed = by.tag.kind === "number" && !this.isOwn && isSmall && tags.length > 0;
@@ -189,7 +188,7 @@ class Tags {
     const encoding = this.#isOpen ? "ISO-8859-1" : "ASCII";
     const { step } = this;
     if (step.kind === "number") {
-      const order = orderAt(step, this.#start, this.#file.version);
+      const order = this.placement.bitOrder;
       const type = this.isShared ? `b${step.bits}${order === "little" ? "le" : ""}` : numberType(this.#file, step);
       if (this.isOwn && !this.#isOpen)
         return [{ id: "tag", type, valid: { expr: tags.map((tag) => `_.value == ${tag}`).join(" or ") } }];

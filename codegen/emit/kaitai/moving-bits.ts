@@ -1,13 +1,16 @@
 import type { BitOrder } from "../../model/bit-layout.ts";
-import type { ChoiceStep, Decider, ListStep, NumberStep, Part, Step } from "../../model/model.ts";
+import type { BytesStep, ChoiceStep, Decider, FloatStep, ListStep, NumberStep, Part, Step } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
+import { numberOrder } from "../../model/placement.ts";
+import { messagesOf } from "../../plan/frame-parts.ts";
+import { tagOf } from "../../plan/tags.ts";
 import { KnownNumbers, scaledText } from "./known-numbers.ts";
-import { docPart, type KsyAttribute, withCondition } from "./ksy.ts";
+import { docPart, type KsyAttribute, numberSwitch, withCondition } from "./ksy.ts";
 import type { KsyFile, Owner } from "./ksy-file.ts";
 import { fieldId } from "./names.ts";
 import { argumentsOf, parametersOf } from "./parameters.ts";
 import { type PlacedValue, placed, placedPart } from "./placed-value.ts";
-import { ValueAttributes } from "./value-attributes.ts";
+import { noCaseType, ValueAttributes } from "./value-attributes.ts";
 
 /**
  * Attributes for values that share bytes with a struct, a list, a condition or a choice. Kaitai Struct skips to the
@@ -59,8 +62,10 @@ export class MovingBits {
     return new ValueAttributes(this.#file, this.#known, this.#owner).switchOf(step, by, (one) => this.#typeOf(one));
   }
 
-  #list({ name, doc }: PlacedValue, { extent, item }: ListStep): KsyAttribute[] {
-    const list = { id: fieldId(name), ...docPart(doc), type: this.#typeOf(item), repeat: "expr" } as const;
+  #list({ name, doc }: PlacedValue, { extent, item, key }: ListStep): KsyAttribute[] {
+    const type =
+      key === undefined ? this.#typeOf(item) : this.#holder(`${key.notation} ${item.notation}`, { key, value: item });
+    const list = { id: fieldId(name), ...docPart(doc), type, repeat: "expr" } as const;
     if (extent.kind === "part") return [{ ...list, "repeat-expr": this.#known.scaled(extent.part, extent.scale) }];
     if (extent.kind !== "prefix") return [{ ...list, "repeat-expr": extent.kind === "fixed" ? extent.count : 0 }];
     const id = fieldId(name, "num");
@@ -74,25 +79,75 @@ export class MovingBits {
     return this.#type(placed("value", step, this.#file.version));
   }
 
-  #type({ step, composite, notation }: PlacedValue): string {
-    const [file, order] = [this.#file, this.#order];
-    if (step.kind === "number") return this.#numberType(step);
-    if (step.kind !== "sequence" || composite === undefined) {
-      const owner = { key: `${this.#owner.key} ${order} bits ${notation}`, name: `${this.#owner.name}_bits` };
-      const inner = new MovingBits(file, this.#known.inner(), owner, order);
-      return file.type(owner.key, owner.name, () => ({ seq: inner.attributes([{ name: "value", step, since: 1 }]) }));
-    }
-    const owner = { key: `struct ${composite.name} among ${order} bits`, name: `b_${snakeCase(composite.name)}` };
+  #type(value: PlacedValue): string {
+    const { step, composite, notation } = value;
+    if (step.kind === "number" || step.kind === "float") return this.#orderedType(step, value);
+    if (step.kind === "bytes") return this.#bytesType(step, value);
+    if (composite === undefined) return this.#holder(notation, { value: step });
+    const file = this.#file;
+    const owner = { key: `struct ${composite.name} among ${this.#order} bits`, name: `b_${snakeCase(composite.name)}` };
     const name = file.type(owner.key, owner.name, () => {
       const { head, known } = parametersOf(file, composite, (part) =>
         new ValueAttributes(file, KnownNumbers.apart(), owner).outerType(part),
       );
-      return { ...head, seq: new MovingBits(file, known, owner, order).attributes(step.parts) };
+      const inner = new MovingBits(file, known, owner, this.#order);
+      return {
+        ...head,
+        seq: step.kind === "sequence" ? inner.attributes(step.parts) : inner.#union(step as ChoiceStep),
+      };
     });
     return name + argumentsOf(file, composite, this.#known);
   }
 
-  #numberType({ bits }: NumberStep): string {
+  /** A type for values that have no type of their own, such as a list in a list, or the entry of a map. */
+  #holder(notation: string, steps: Readonly<Record<string, Step>>): string {
+    const parts = Object.entries(steps).map(([name, step]) => ({ name, step, since: 1 }));
+    return this.#innerType(`${this.#order} bits ${notation}`, "bits", parts);
+  }
+
+  #innerType(key: string, name: string, parts: readonly Part[]): string {
+    const owner = { key: `${this.#owner.key} ${key}`, name: `${this.#owner.name}_${name}` };
+    const inner = new MovingBits(this.#file, this.#known.inner(), owner, this.#order);
+    return this.#file.type(owner.key, owner.name, () => ({ seq: inner.attributes(parts) }));
+  }
+
+  #union(step: ChoiceStep): KsyAttribute[] {
+    const tag = tagOf(step);
+    const cases = messagesOf(step).map(({ type, parts }, index): [string, string] => [
+      String(BigInt.asUintN(tag.bits, BigInt(step.cases[index]?.is[0] ?? 0))),
+      this.#innerType(`case ${type.name}`, snakeCase(type.name), parts),
+    ]);
+    return [
+      { id: "tag", type: this.#numberType(tag) },
+      { id: "body", type: numberSwitch("tag.value", [...cases, ["_", noCaseType(this.#file)]]) },
+    ];
+  }
+
+  /** A text or bytes, as an array of numbers. */
+  #bytesType({ extent }: BytesStep, value: PlacedValue): string {
+    const array = { id: "value", type: "b8", repeat: "expr" } as const;
+    const define = (name: string, seq: KsyAttribute[]) => this.#file.type(`bytes ${name}`, name, () => ({ seq }));
+    if (extent.kind === "fixed") return define(`a_${extent.count}`, [{ ...array, "repeat-expr": extent.count }]);
+    if (extent.kind !== "prefix") throw new Error(`${value.notation} cannot begin inside a byte`);
+    const length = { id: "len_value", type: this.#orderedType(extent.number, value) };
+    const counted = { ...array, "repeat-expr": "len_value.value" };
+    if (extent.null === undefined) return define(`a_${length.type}`, [length, counted]);
+    const none = BigInt.asUintN(extent.number.bits, BigInt(extent.null));
+    return define(`a_${length.type}_null_${none}`, [length, withCondition(counted, `len_value.value != ${none}`)]);
+  }
+
+  /** A little-endian number keeps its byte order after a flag, so it is put together from its bytes. */
+  #orderedType(step: NumberStep | FloatStep, { placement }: PlacedValue): string {
+    if (step.bits <= 8 || numberOrder(step, placement) === this.#order) return this.#numberType(step);
+    const count = step.bits / 8;
+    const terms = Array.from({ length: count }, (_, index) => `groups[${index}].as<s8> * ${256n ** BigInt(index)}`);
+    return this.#file.type(`swapped ${count}`, `n_swapped_${step.bits}`, () => ({
+      seq: [{ id: "groups", type: "b8", repeat: "expr", "repeat-expr": count }],
+      instances: { value: { value: terms.join(" + ") } },
+    }));
+  }
+
+  #numberType({ bits }: NumberStep | FloatStep): string {
     const type = `b${bits}${this.#order === "little" ? "le" : ""}`;
     return this.#file.type(`number ${type}`, `n_${type}`, () => ({ seq: [{ id: "value", type }] }));
   }

@@ -2,6 +2,7 @@ import { measureOf } from "../../interpret/number-meaning.ts";
 import { stepsWithin } from "../../model/bit-layout.ts";
 import { type BaseStep, baseOf, checksOf, fieldsOf, typeNamed } from "../../model/measure.ts";
 import type { Checks, NamedType, Part, Presence, Step, VersionModel } from "../../model/model.ts";
+import { type Placement, placementOf } from "../../model/placement.ts";
 import { cycleOf } from "../../model/recursion.ts";
 import { formulaText } from "../../model/scaling.ts";
 import { referencesWithin } from "../../plan/references.ts";
@@ -17,13 +18,17 @@ export interface PlacedValue {
   readonly composite: NamedType | undefined;
   readonly notation: string;
   readonly presence: Presence | undefined;
+  readonly placement: Placement;
   readonly checks: readonly Checks[];
   readonly doc: string | undefined;
 }
 
 export function placedPart({ name = "", step, doc, unit }: Part, version: VersionModel): PlacedValue {
   if (step.kind !== "optional") return placed(name, step, version, { doc, unit });
-  return placed(name, step.step, version, { doc, unit, presence: step.by });
+  return {
+    ...placed(name, step.step, version, { doc, unit, presence: step.by }),
+    placement: placementOf(step, version),
+  };
 }
 
 export function placed(
@@ -40,6 +45,7 @@ export function placed(
     composite: compositeOf(step, version),
     notation: step.notation ?? step.kind,
     presence,
+    placement: placementOf(step, version),
     checks: checksOf(step, version),
     doc: withFormula(doc ?? type?.doc, baseOf(step, version), unit ?? measureOf(step, version).unit),
   };

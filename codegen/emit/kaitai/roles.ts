@@ -1,10 +1,10 @@
 import type { NumberStep, Role } from "../../model/model.ts";
 import { constantBytes } from "../constant-bytes.ts";
-import type { ShiftedForm } from "./bit-position.ts";
 import { isOwnNumber } from "./known-numbers.ts";
 import { type KsyAttribute, withDoc } from "./ksy.ts";
 import { fieldId, UniqueNames, valueId } from "./names.ts";
 import type { PlacedValue } from "./placed-value.ts";
+import type { ShiftedForm } from "./shifted-forms.ts";
 
 interface Place {
   /** Absent if the value is not read bit by bit. */

@@ -1,8 +1,7 @@
-import { orderAt, wholeByte } from "../../model/bit-layout.ts";
 import { bodyOf } from "../../model/frame.ts";
+import { fieldsOf, sequencesOf } from "../../model/measure.ts";
 import type { ChoiceStep, Part, Presence, Scale, VersionModel } from "../../model/model.ts";
 import { BitAttributes } from "./bit-attributes.ts";
-import { canShift, type ShiftedForm } from "./bit-position.ts";
 import { type KnownNumbers, scaledText } from "./known-numbers.ts";
 import { type KsyAttribute, refusal, surplus, withCondition } from "./ksy.ts";
 import type { KsyFile, Owner } from "./ksy-file.ts";
@@ -11,8 +10,9 @@ import { MovingBits, toWholeByte } from "./moving-bits.ts";
 import { fieldId, UniqueNames } from "./names.ts";
 import { dependsOnPlainBytes, hidesUsedField, type PlacedValue, placedPart, whyEndIsUnknown } from "./placed-value.ts";
 import { withRole } from "./roles.ts";
+import { canShift, type ShiftedForm } from "./shifted-forms.ts";
 import { sizeOf } from "./sizes.ts";
-import { inLastByte, movingStretches, type Stretch } from "./stretches.ts";
+import { inLastByte, movingStretches, type Stretch, staysPlainBytes } from "./stretches.ts";
 import { rawAttribute, trimmedNote, ValueAttributes } from "./value-attributes.ts";
 
 /** The attributes of a message, struct or case, in the order of its parts. */
@@ -27,6 +27,8 @@ export class Sequence {
   #isClosed = false;
   /** The last attributes are moving bits that do not fill their byte. */
   #endsInsideByte = false;
+  /** How many bits of the last byte the other attributes have read. */
+  #usedBits = 0;
 
   constructor(file: KsyFile, known: KnownNumbers, owner: Owner) {
     this.#file = file;
@@ -74,7 +76,7 @@ export class Sequence {
   fillByte(): this {
     if (this.#isClosed) return this;
     if (this.#endsInsideByte) this.seq.push(...toWholeByte("zero_fill"));
-    else if (this.#file.version.trailing === "refuse") this.seq.push(...this.#bits.padding());
+    else if (this.#file.version.trailing === "refuse") this.seq.push(...this.#bits.padding(this.#usedBits));
     return this;
   }
 
@@ -84,13 +86,15 @@ export class Sequence {
     return this;
   }
 
-  #moving({ parts, isShifted, end }: Stretch): void {
+  #moving(stretch: Stretch): void {
     const { version } = this.#file;
-    const [first] = parts as [Part];
-    this.#isClosed = isShifted;
-    this.#endsInsideByte = end.bit !== 0;
-    const bits = new MovingBits(this.#file, this.#known, this.#owner, orderAt(first.step, wholeByte, version));
-    this.seq.push(...(isShifted ? [rawAttribute(placedPart(first, version), withinByte)] : bits.attributes(parts)));
+    const [first] = stretch.parts as [Part];
+    // In a named type, plain bytes would also take the fields after that type.
+    this.#isClosed = staysPlainBytes(stretch, version) && !isInNamedType(first, version);
+    this.#endsInsideByte = stretch.endsInsideByte;
+    const value = placedPart(first, version);
+    const bits = new MovingBits(this.#file, this.#known, this.#owner, value.placement.bitOrder);
+    this.seq.push(...(this.#isClosed ? [rawAttribute(value, withinByte)] : bits.attributes(stretch.parts)));
   }
 
   #named(part: Part): void {
@@ -98,7 +102,7 @@ export class Sequence {
     const value = placedPart(part, version);
     const id = fieldId(value.name);
     this.#known.add(value.name, { id, step: value.step, isNamed: false });
-    const isShifted = this.#bits.position.isShifted(value);
+    const isShifted = this.#bits.forms.isShifted(value);
     const why =
       isShifted && !canShift(value.step)
         ? withinByte
@@ -110,8 +114,9 @@ export class Sequence {
       this.seq.push(rawAttribute(value, why));
       return;
     }
-    const isWithinByte = this.#bits.position.bitsLeft !== 0;
-    const form = isShifted ? this.#bits.position.pass(value) : undefined;
+    const isWithinByte = value.placement.startBit !== 0;
+    this.#usedBits = value.placement.endBit ?? 0;
+    const form = isShifted ? this.#bits.forms.pass(value) : undefined;
     const attributes = form === undefined ? this.#whole(value) : this.#shifted(value, form);
     const isNamed = attributes.some((one) => one.id === id && one.enum !== undefined);
     this.#known.add(value.name, { id, step: value.step, isNamed, form });
@@ -201,6 +206,11 @@ export class Sequence {
     this.#known.adopt(known, place.id);
     this.seq.push({ ...place, type });
   }
+}
+
+function isInNamedType(part: Part, { types }: VersionModel): boolean {
+  const sequences = types.flatMap(({ step }) => (step.kind === "sequence" ? [step] : sequencesOf(step)));
+  return sequences.some((sequence) => fieldsOf(sequence).includes(part));
 }
 
 const afterPlainBytes = `From here on these are plain bytes. ${dependsOnPlainBytes}`;

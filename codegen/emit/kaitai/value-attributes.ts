@@ -250,10 +250,7 @@ export class ValueAttributes {
     const position = () =>
       step.cases.map((one, index) => `(${this.#known.condition(by, one, version)}) ? ${index} : `).join("") +
       step.cases.length;
-    const otherwise =
-      step.otherwise === undefined
-        ? this.#file.type("no case", "no_case", () => ({ seq: [refusal("refused", "No other number has a case.")] }))
-        : typeOf(step.otherwise);
+    const otherwise = step.otherwise === undefined ? noCaseType(this.#file) : typeOf(step.otherwise);
     return {
       "switch-on": hasRanges
         ? position()
@@ -270,6 +267,11 @@ export class ValueAttributes {
     const value = placed("value", step, this.#file.version);
     return value.step.kind === "sequence" ? this.#structType(value) : this.#partType(step);
   }
+}
+
+/** The type for the default of a switch that refuses all other numbers. */
+export function noCaseType(file: KsyFile): string {
+  return file.type("no case", "no_case", () => ({ seq: [refusal("refused", "No other number has a case.")] }));
 }
 
 /** An attribute with all remaining bytes, for where readers cannot parse any further. */

@@ -42,7 +42,7 @@ local circle
 
 -- A step with the fields that show it. Whatever it does not have itself is that of the step.
 local function compile(step, place, types)
-  local node = { checks = {} }
+  local node = { checks = {}, orders = step.orders }
   local base_step = resolve(step, types, node)
   node.unit, node.doc = place.unit or node.unit, place.doc or node.doc
   local name = step.kind == "named" and types[step.name].is_recursive and step.name

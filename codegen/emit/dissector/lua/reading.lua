@@ -25,6 +25,7 @@ local items_max = 20000
 -- Reads a frame: "at" is the next byte and "bit" how much of it is used up; nothing is read from "last" on. Offsets
 -- count from the start of the frame, which is at "start" in the buffer. "values" has the numbers that later parts use,
 -- and "own_values" those of the message. "open" counts the values around the next one, for each type with a depth.
+-- "orders" are those of the outermost field around the next value that shares bytes.
 local Walk = {}
 Walk.__index = Walk
 
@@ -71,9 +72,8 @@ function Walk:take(size, path, at)
 end
 
 -- Up to 32 bits: the highest or the lowest of a byte first.
-function Walk:bits(count, lowest_first)
-  local value, place = 0, 1
-  self.lowest_first = lowest_first
+function Walk:bits(count)
+  local value, place, lowest_first = 0, 1, self.lowest_first
   while count > 0 do
     local size = math.min(count, 8 - self.bit)
     local down = 2 ^ (lowest_first and self.bit or 8 - self.bit - size)
@@ -88,20 +88,17 @@ end
 -- Two halves of a number: of whole bytes, or of bits.
 function Walk:halves(step, path)
   local bits, is_little = step.bits, step.is_little
+  if self.orders and self.orders.integers then is_little = self.orders.integers == "little" end
   if bits % 8 == 0 then
-    -- Inside a byte a number has the order of the bits before it. After a flag of a bit-packed version it keeps its own.
-    if self.bit ~= 0 and not self.is_packed then is_little = self.lowest_first end
     local bytes = self:take(bits / 8, path)
     if is_little then bytes = bytes:reverse() end
     return unsigned(bytes:sub(1, -5)), unsigned(bytes:sub(-4))
   end
-  if self.bit ~= 0 then is_little = self.lowest_first end
-  self.is_packed = step.is_packed_flag and not is_little
   local size = math.ceil((self.bit + bits) / 8)
   if self.at + size > self.last then truncated(path, self.at, self.last, size) end
-  if bits <= 32 then return 0, self:bits(bits, is_little) end
-  local first = self:bits(is_little and 32 or bits - 32, is_little)
-  local second = self:bits(is_little and bits - 32 or 32, is_little)
+  if bits <= 32 then return 0, self:bits(bits) end
+  local first = self:bits(is_little and 32 or bits - 32)
+  local second = self:bits(is_little and bits - 32 or 32)
   if is_little then return second, first end
   return first, second
 end

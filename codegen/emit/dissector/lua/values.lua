@@ -81,6 +81,12 @@ local readers = {}
 -- Reads a value, adds it below the tree, and gives it as a text and as it is, where it is a number or a text.
 -- A struct gives its fields instead.
 local function read_value(walk, node, tree, path)
+  if node.orders and not walk.orders then
+    walk.orders, walk.lowest_first = node.orders, node.orders.bits == "little"
+    local text, value, members = read_value(walk, node, tree, path)
+    walk.orders = nil
+    return text, value, members
+  end
   local limited = node.limited
   if not limited then return readers[node.kind](walk, node, tree, path) end
   local around = walk.open
@@ -302,7 +308,7 @@ function readers.choice(walk, node, tree, path)
       local ok, found = pcall(read_case)
       if ok and walk.at == last then return end
       if not ok and not (type(found) == "table" and found.code) then error(found, 0) end
-      walk.at, walk.bit, walk.last, walk.values, walk.open = from, 0, last, values, open
+      walk.at, walk.bit, walk.last, walk.values, walk.open, walk.orders = from, 0, last, values, open, nil
       note = " (invalid, kept as bytes: " .. (ok and "bytes follow the last field" or found.text) .. ")"
     end
     local _, range = walk:take(walk.last - walk.at, path)
