@@ -165,7 +165,9 @@ export function withoutUnused(body: Block, read: Set<unknown> = new Set()): Bloc
 /** Marks a statement that must stay although nothing reads its variables. */
 function markedIfUnused(one: Statement, read: ReadonlySet<unknown>): Statement {
   if (one.op === "narrow") return { ...one, isUnused: !read.has(one.into) };
-  return one.op === "each" ? { ...one, isUnused: !read.has(one.into) && !read.has(one.by) } : one;
+  if (one.op !== "each") return one;
+  const isItemUnused = !read.has(one.into);
+  return { ...one, isItemUnused, isUnused: isItemUnused && !read.has(one.by) };
 }
 
 function withBlocks(one: Statement, change: (block: Block) => Block): Statement {

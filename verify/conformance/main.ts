@@ -6,6 +6,7 @@ import { wholeNumber } from "../shared/options.ts";
 import { emulatedC } from "./codecs/c/c.ts";
 import { runCodecs } from "./codecs/run-codecs.ts";
 import { checkedSchema, checkedSchemas } from "./codecs/schemas.ts";
+import { compileAllJavaReaders } from "./kaitai-java.ts";
 import { kaitaiReader } from "./kaitai-javascript.ts";
 import { type Language, languages } from "./languages.ts";
 import { type Answer, judge, type Outcome, runLanguage } from "./run-language.ts";
@@ -40,6 +41,7 @@ async function conformance(
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
   outcomes.push(...chosen.flatMap((language) => found.get(language) ?? []));
+  if (hasReader("Java")) outcomes.push(await compileAllJavaReaders());
   print(outcomes);
   // On CI a missing toolchain is a failure. Elsewhere the language is skipped with a message.
   const isFailed = outcomes.some(

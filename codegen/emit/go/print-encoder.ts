@@ -155,7 +155,7 @@ class Printer {
     this.#refuse(`!${fits}`, `invalidValue(${terms.site(one)}, otherType(${value} == nil), ${expected})`);
   }
 
-  #each({ value, by, into, body, isUnused }: StatementOf<"each">): void {
+  #each({ value, by, into, body, isUnused, isItemUnused }: StatementOf<"each">): void {
     const [writer, terms] = [this.#writer, this.#terms];
     if (isUnused) {
       writer.block(`for range ${terms.text(value)}`, () => this.all(body));
@@ -172,7 +172,7 @@ class Printer {
     writer.line("// Most maps are small: their keys need no memory of their own.");
     writer.line(`var ${few} [16]string`);
     writer.block(`for _, ${key} := range sortedKeys(${few}[:0], ${list})`, () => {
-      writer.line(`${terms.declare(into)} := ${item}`);
+      if (!isItemUnused) writer.line(`${terms.declare(into)} := ${item}`);
       this.all(body);
     });
   }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { stringify } from "yaml";
 import { sequencesOf } from "../../model/measure.ts";
 import type { Family, Model, Part, VersionModel } from "../../model/model.ts";
@@ -10,15 +11,25 @@ import { type Content, KsyFile } from "./ksy-file.ts";
 import { messageType } from "./message-types.ts";
 import { Sequence } from "./sequence.ts";
 
-/** Emits a .ksy file for each version of each family: `kaitai/zraft_v2_client.ksy`. */
+/**
+ * Emits a .ksy file for each version of each family: `kaitai/zraft_v2_client.ksy`. Where Java needs a different file,
+ * `kaitai/java/` has one of the same name.
+ */
 export function emitKaitai(model: Model, options: Pick<GenerateOptions, "sourceName">): GeneratedFile[] {
   return model.versions.flatMap((version) =>
     version.families
       .filter(({ frame }) => sequencesOf(frame).length > 0)
-      .map((family) => ({
-        name: `kaitai/${ksyId(model, version, family)}.ksy`,
-        text: printKsy(ksyOf(model, version, family), options),
-      })),
+      .flatMap((family) => {
+        const name = `${ksyId(model, version, family)}.ksy`;
+        const usual = ksyOf(model, version, family, false);
+        const forJava = ksyOf(model, version, family, true);
+        if (isDeepStrictEqual(usual, forJava)) return [{ name: `kaitai/${name}`, text: printKsy(usual, options) }];
+        const doc = `${usual.doc}\n\nFor Java, compile java/${name} instead of this file.`;
+        return [
+          { name: `kaitai/${name}`, text: printKsy({ ...usual, doc }, options) },
+          { name: `kaitai/java/${name}`, text: printKsy(forJava, options) },
+        ];
+      }),
   );
 }
 
@@ -31,8 +42,8 @@ export function ksyId(
   return `${protocol}_v${number}_${snakeCase(name)}`;
 }
 
-function ksyOf(model: Model, version: VersionModel, family: Family): Ksy {
-  const file = new KsyFile(model, version, family, attributesOf);
+function ksyOf(model: Model, version: VersionModel, family: Family, isForJava: boolean): Ksy {
+  const file = new KsyFile(model, version, family, attributesOf, isForJava);
   const seq = frameAttributes(file);
   const { protocol, doc } = model;
   return {

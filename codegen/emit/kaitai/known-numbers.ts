@@ -78,8 +78,9 @@ export class KnownNumbers {
   }
 
   /** The expression for the number or text of the attribute that selects a case or controls a condition. */
-  deciding(by: Decider, listed: readonly Plain[], version: VersionModel): string {
-    return numberOf(this.#decider(by, version), listed);
+  deciding(by: Decider, listed: readonly Plain[], version: VersionModel): { expression: string; step: BaseStep } {
+    const decider = this.#decider(by, version);
+    return { expression: numberOf(decider, listed), step: decider.step };
   }
 
   /** The condition that the controlling attribute is non-zero, is one of some values, or is none of them. */

@@ -28,6 +28,8 @@ export class KsyFile {
   readonly family: Family;
   /** The order of bytes that types have without a suffix. */
   readonly order: "big" | "little";
+  /** The file avoids what Java cannot compile, even where that would change the readers in other languages. */
+  readonly isForJava: boolean;
   readonly #names = new UniqueNames();
   readonly #nameByKey = new Map<string, string>();
   readonly #types = new Map<string, KsyType>();
@@ -35,7 +37,8 @@ export class KsyFile {
 
   readonly #attributesOf: AttributesOf;
 
-  constructor({ all }: Model, version: VersionModel, family: Family, attributesOf: AttributesOf) {
+  constructor({ all }: Model, version: VersionModel, family: Family, attributesOf: AttributesOf, isForJava: boolean) {
+    this.isForJava = isForJava;
     this.version = version;
     this.family = family;
     this.order = all.byteOrder;

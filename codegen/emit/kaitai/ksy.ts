@@ -92,7 +92,3 @@ export function withDoc({ id, doc: _, ...rest }: KsyAttribute, doc: string): Ksy
 export function docPart(doc: string | undefined): { readonly doc?: string } {
   return doc === undefined ? {} : { doc };
 }
-
-export function numberSwitch(number: string, cases: readonly (readonly [string, string])[]): KsySwitch {
-  return { "switch-on": number, cases: Object.fromEntries(cases) };
-}

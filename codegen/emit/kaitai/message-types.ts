@@ -8,6 +8,7 @@ import { innerMessage, type KsyAttribute, type KsyType, surplus } from "./ksy.ts
 import type { KsyFile } from "./ksy-file.ts";
 import { UniqueNames, valueId } from "./names.ts";
 import { numberType, oneOf } from "./number-types.ts";
+import { switchOn } from "./switches.ts";
 
 /** Where a message is in its frame. */
 export interface MessagePlace {
@@ -93,7 +94,12 @@ function bodiesOf(
   });
   return bodies.length === 0
     ? []
-    : [{ id: "body", type: { "switch-on": tags.isOwn ? "tag.value" : "tag", cases: Object.fromEntries(bodies) } }];
+    : [
+        {
+          id: "body",
+          type: switchOn(file, tags.isOwn ? "tag.value" : "tag", tags.isNamed ? "enum" : tags.step, bodies),
+        },
+      ];
 }
 
 /** The type of a message's fields; `undefined` if it has none. */

@@ -5,11 +5,12 @@ import { numberOrder } from "../../model/placement.ts";
 import { messagesOf } from "../../plan/frame-parts.ts";
 import { tagOf } from "../../plan/tags.ts";
 import { KnownNumbers, scaledText } from "./known-numbers.ts";
-import { docPart, type KsyAttribute, numberSwitch, withCondition } from "./ksy.ts";
+import { docPart, type KsyAttribute, withCondition } from "./ksy.ts";
 import type { KsyFile, Owner } from "./ksy-file.ts";
 import { fieldId } from "./names.ts";
 import { argumentsOf, parametersOf } from "./parameters.ts";
 import { type PlacedValue, placed, placedPart } from "./placed-value.ts";
+import { switchOn } from "./switches.ts";
 import { noCaseType, ValueAttributes } from "./value-attributes.ts";
 
 /**
@@ -119,7 +120,7 @@ export class MovingBits {
     ]);
     return [
       { id: "tag", type: this.#numberType(tag) },
-      { id: "body", type: numberSwitch("tag.value", [...cases, ["_", noCaseType(this.#file)]]) },
+      { id: "body", type: switchOn(this.#file, "tag.value", tag, [...cases, ["_", noCaseType(this.#file)]]) },
     ];
   }
 

@@ -3,7 +3,7 @@ import { snakeCase } from "../../model/naming.ts";
 import { hasEnum, isInPieces, isOwnNumber } from "./known-numbers.ts";
 import { type KsyAttribute, type KsyValid, nothing, refusal } from "./ksy.ts";
 import { type KsyFile, namedKey } from "./ksy-file.ts";
-import { UniqueNames, valueId } from "./names.ts";
+import { fieldId, UniqueNames, valueId } from "./names.ts";
 import { validNumber } from "./valid.ts";
 
 /** The attribute of a number. */
@@ -120,18 +120,20 @@ function longerType(file: KsyFile, step: NumberStep): string {
   const first = 2 ** step.bits - longer.length;
   const types = longer.map((one) => (one === null ? undefined : numberType(file, one)));
   const name = `n_${numberType(file, short)}_${types.map((type) => type ?? "none").join("_")}${formSuffix(step)}`;
+  // `short` is a reserved word of Java and C++, but programs in other languages use this name.
+  const marker = file.isForJava ? fieldId("short") : "short";
   return file.type(`longer ${name}`, name, () => {
     const others = types.flatMap((type, index) =>
       type === undefined
         ? []
-        : [{ id: `long_${index + 1}`, type, if: `short == ${first + index}`, announced: first + index }],
+        : [{ id: `long_${index + 1}`, type, if: `${marker} == ${first + index}`, announced: first + index }],
     );
     const refused = types.flatMap((type, index) => (type === undefined ? [first + index] : []));
     const valid = refused.length === 0 ? {} : { valid: { expr: refused.map((one) => `_ != ${one}`).join(" and ") } };
     const value = others.reduceRight(
       (rest, { id, type, announced }) =>
-        `short == ${announced} ? ${id}${type.startsWith("n_") ? ".value" : ""}.as<s8> : ${rest}`,
-      "short.as<s8>",
+        `${marker} == ${announced} ? ${id}${type.startsWith("n_") ? ".value" : ""}.as<s8> : ${rest}`,
+      `${marker}.as<s8>`,
     );
     const bounds = [first, ...longer.flatMap((one) => (one === null ? [] : [2 ** one.bits]))];
     const overlong = others.map(({ id, type, if: condition }, index) => {
@@ -140,7 +142,7 @@ function longerType(file: KsyFile, step: NumberStep): string {
     return {
       doc: `A number in ${step.bits / 8 === 1 ? "one byte" : `${step.bits / 8} bytes`}. The greatest ones announce a longer one.`,
       seq: [
-        { id: "short", type: numberType(file, short), ...valid },
+        { id: marker, type: numberType(file, short), ...valid },
         ...others.map(({ id, type, if: condition }) => ({ id, if: condition, type })),
         ...overlongRefusal(step.isShortest ? overlong : []),
       ],

@@ -5,6 +5,7 @@ import { KnownNumbers } from "./known-numbers.ts";
 import type { KsyType } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";
 import { fieldId } from "./names.ts";
+import { isNarrow } from "./switches.ts";
 
 /** The parameters of a named type: the outer fields that the type uses. `structType` gives the type of such a struct. */
 export function parametersOf(
@@ -17,9 +18,10 @@ export function parametersOf(
     const base = baseOf(part.step, version);
     const id = fieldId(part.name);
     // Callers pass flags, enums and varints as plain numbers.
-    known.add(part.name, { id, step: base.kind === "number" ? plainNumber : base, isNamed: false });
+    const number = { ...plainNumber, bits: isNarrow(base) ? 31 : 64 };
+    known.add(part.name, { id, step: base.kind === "number" ? number : base, isNamed: false });
     if (base.kind !== "number") return { id, type: base.kind === "bytes" ? "str" : structType(part) };
-    return { id, type: base.bits < 32 && base.longer === undefined ? "s4" : "s8" };
+    return { id, type: isNarrow(base) ? "s4" : "s8" };
   });
   const limit =
     depth === undefined
@@ -36,12 +38,15 @@ export function argumentsOf({ version }: KsyFile, type: NamedType | undefined, k
       if (!("by" in step) || step.by.kind !== "part" || step.by.part !== name) return [];
       return step.kind === "choice" ? step.cases.flatMap(({ is }) => is) : "is" in step.by ? (step.by.is ?? []) : [];
     });
-  return `(${type.outer.map(({ name }) => known.number(name, listedFor(name))).join(", ")})`;
+  const values = type.outer.map(({ name, step }) => {
+    const value = known.number(name, listedFor(name));
+    return isNarrow(baseOf(step, version)) ? `${value}.as<s4>` : value;
+  });
+  return `(${values.join(", ")})`;
 }
 
 const plainNumber = {
   kind: "number",
-  bits: 32,
   coding: "fixed",
   isSigned: true,
   order: "big",

@@ -9,6 +9,7 @@ import { numberType, oneOf } from "./number-types.ts";
 import { parametersOf } from "./parameters.ts";
 import type { PlacedValue } from "./placed-value.ts";
 import { sizeOf } from "./sizes.ts";
+import { switchOn } from "./switches.ts";
 
 /** The type of a union: its tag, the length of the case if the schema has one, and the fields of the case. */
 export function unionType(
@@ -72,7 +73,7 @@ export function unionType(
       ...(step.keepsInvalid && {
         doc: "Decoders keep an invalid case as bytes. Kaitai Struct cannot, and may fail here.",
       }),
-      type: { "switch-on": "tag", cases: Object.fromEntries(bodies) },
+      type: switchOn(file, "tag", "enum" in named ? "enum" : tag, bodies),
     };
     return {
       ...head,

@@ -27,6 +27,7 @@ import { numberAttribute } from "./number-types.ts";
 import { argumentsOf, parametersOf } from "./parameters.ts";
 import { type PlacedValue, placed, usesEarlier } from "./placed-value.ts";
 import { prefixAttribute, prefixNumber, sizeOf } from "./sizes.ts";
+import { switchOn } from "./switches.ts";
 import { unionType } from "./union-type.ts";
 
 /** The parts of an attribute besides its name. */
@@ -251,16 +252,11 @@ export class ValueAttributes {
       step.cases.map((one, index) => `(${this.#known.condition(by, one, version)}) ? ${index} : `).join("") +
       step.cases.length;
     const otherwise = step.otherwise === undefined ? noCaseType(this.#file) : typeOf(step.otherwise);
-    return {
-      "switch-on": hasRanges
-        ? position()
-        : this.#known.deciding(
-            by,
-            step.cases.flatMap(({ is }) => is),
-            version,
-          ),
-      cases: Object.fromEntries([...cases, ["_", otherwise]]),
-    };
+    const all = [...cases, ["_", otherwise] as const];
+    if (hasRanges) return { "switch-on": position(), cases: Object.fromEntries(all) };
+    const listed = step.cases.flatMap(({ is }) => is);
+    const decider = this.#known.deciding(by, listed, version);
+    return switchOn(this.#file, decider.expression, decider.step, all);
   }
 
   #caseType(step: Step): string {
