@@ -391,7 +391,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   K020: {
     topic: "bits",
     summary:
-      "Only integers share bytes, also those in structs and lists, and frames end at a whole byte. In a bit-packed version no bool is optional, and structured types contain no flags.",
+      "Only integers share bytes, also those in structs and lists, and frames end at a whole byte. In a bit-packed version floats, simple texts and bytes, maps and unions without a size share bytes too.",
   },
   K021: {
     topic: "bit order",

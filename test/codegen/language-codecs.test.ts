@@ -42,7 +42,7 @@ test("eight flags fill a byte, so that a structure can follow", async () => {
   expect(codec?.decode(frame)).toEqual(message);
 });
 
-test("with seven, a structure of integers begins inside a byte, and one with a text cannot", async () => {
+test("with seven, a structure of integers begins inside a byte, and one with a terminated text cannot", async () => {
   const loaded = loadSchema(schemaWith(names.slice(1)), "flags.yaml");
   if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
   const codec = (await buildCodec(loaded.document, folder)).get("client");
@@ -50,7 +50,7 @@ test("with seven, a structure of integers begins inside a byte, and one with a t
   const frame = codec?.encode({ type: "Move", ...flags, to: { x: 7 }, urgent: true }, 1) ?? [];
   expect(Buffer.from(frame).toString("hex")).toBe("01800f00");
   const text = loadSchema(
-    schemaWith(names.slice(1)).replace("type: u8, example: 1", "type: string<u8>, example: a"),
+    schemaWith(names.slice(1)).replace("type: u8, example: 1", "type: string<zero>, example: a"),
     "flags.yaml",
   );
   expect(text.ok ? [] : text.diagnostics.map(({ rule }) => rule)).toEqual(["K020"]);

@@ -177,7 +177,7 @@ test.each<[string, RegExp]>([
   [fields('all: "list<rest, u6>"'), /^error K020 at all: .* read bytes<rest> and split it/],
   [fields("a: u4, f: { type: f32, example: 1 }, b: u4"), /^error K020 at f: .* \| read it as u32/],
   [
-    fields('on: bool, all: { type: "list<u8, string<u8>>", example: [a] }', "versions: [bit]"),
+    fields('on: bool, all: { type: "list<u8, string<v32>>", example: [a] }', "versions: [bit]"),
     /^error K020 at all: "all" .* starts inside a byte in version 1, after "on"/,
   ],
   [fields("k: bit, x: { type: u7, by: k, cases: { 1: i7 } }"), /^error P002 .* for cases, give it an integer type/],

@@ -72,7 +72,10 @@ export class PythonText {
       if (chosen === undefined) throw new Error("no case fits");
       if (isRecord(value) && this.#lacksField(value, chosen)) throw new Error("the value is of another case");
       const number = baseOf(chosen, this.#model.all);
-      if (typeof value === "boolean" && number.kind === "number" && number.value !== "boolean")
+      if (
+        typeof value === "boolean" &&
+        (number.kind === "float" || (number.kind === "number" && number.value !== "boolean"))
+      )
         throw new Error("a bool is an int in Python");
       return this.#value(value, chosen, known);
     }
