@@ -318,7 +318,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   F001: {
     topic: "flow",
     summary:
-      "A flow names messages, each of which exists in exactly one family. A service's answers may share their names.",
+      "A flow names messages, each of which exists in exactly one family, or in both `request` and `response`. A service's answers may share their names.",
   },
   F002: { topic: "flow", summary: "Every message of a flow has the field to match on." },
   F003: { topic: "flow", summary: "The field to match on has the same type everywhere and is never absent." },

@@ -19,3 +19,51 @@ frame:
     length: { type: length<u16>, doc: "The bytes from here to the end of the message." }
     unit: { type: u8, example: 255, doc: "Which device behind a gateway. 0 or 255 is the server itself." }
     functionCode: { type: tag<u8>, doc: "What to do." }
+
+flows:
+  readCoils: { ask: ReadCoils, answer: [ReadCoils], refusal: [Exception], match: transaction }
+  readDiscreteInputs:
+    ask: ReadDiscreteInputs
+    answer: [ReadDiscreteInputs]
+    refusal: [Exception]
+    match: transaction
+  readHoldingRegisters:
+    ask: ReadHoldingRegisters
+    answer: [ReadHoldingRegisters]
+    refusal: [Exception]
+    match: transaction
+  readInputRegisters:
+    ask: ReadInputRegisters
+    answer: [ReadInputRegisters]
+    refusal: [Exception]
+    match: transaction
+  writeSingleCoil: { ask: WriteSingleCoil, answer: [WriteSingleCoil], refusal: [Exception], match: transaction }
+  writeSingleRegister:
+    ask: WriteSingleRegister
+    answer: [WriteSingleRegister]
+    refusal: [Exception]
+    match: transaction
+  writeMultipleCoils:
+    ask: WriteMultipleCoils
+    answer: [WriteMultipleCoils]
+    refusal: [Exception]
+    match: transaction
+  writeMultipleRegisters:
+    ask: WriteMultipleRegisters
+    answer: [WriteMultipleRegisters]
+    refusal: [Exception]
+    match: transaction
+  reportServerId: { ask: ReportServerId, answer: [ReportServerId], refusal: [Exception], match: transaction }
+  maskWriteRegister: { ask: MaskWriteRegister, answer: [MaskWriteRegister], refusal: [Exception], match: transaction }
+  readWriteMultipleRegisters:
+    ask: ReadWriteMultipleRegisters
+    answer: [ReadWriteMultipleRegisters]
+    refusal: [Exception]
+    match: transaction
+  readFifoQueue: { ask: ReadFifoQueue, answer: [ReadFifoQueue], refusal: [Exception], match: transaction }
+  readDeviceIdentification:
+    ask: ReadDeviceIdentification
+    answer: [ReadDeviceIdentification]
+    refusal: [Exception]
+    match: transaction
+  unlisted: { ask: Unlisted, answer: [Unlisted], refusal: [Exception], match: transaction }

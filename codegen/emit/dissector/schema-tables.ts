@@ -1,3 +1,4 @@
+import { answerFamilies, askFamilies, familiesInModel } from "../../model/flow-messages.ts";
 import { sequencesOf } from "../../model/measure.ts";
 import type { Family, Model, NamedType, VersionModel } from "../../model/model.ts";
 import { isRecursive } from "../../model/recursion.ts";
@@ -8,6 +9,7 @@ import { firstSentence, StepTables } from "./step-tables.ts";
 /** The model as Lua tables, which the dissector reads frames by. */
 export function schemaTable(model: Model): LuaTable {
   const { protocol, versions, all, flows, maxSize, line, openings } = model;
+  const familiesOf = familiesInModel(model);
   return {
     name: protocol,
     magic: luaBytes(openingBytes(model)),
@@ -18,7 +20,11 @@ export function schemaTable(model: Model): LuaTable {
       delimiter: line.kind === "delimiter" ? luaBytes(Uint8Array.from(line.bytes)) : undefined,
     },
     openings,
-    flows: Object.values(flows).map(({ ask, answer, match }) => ({ ask, answer, match })),
+    flows: Object.values(flows).map(({ ask, answer, match }) => ({
+      ask: `${askFamilies(ask, familiesOf)[0]}/${ask}`,
+      answer: answer.map((name) => `${answerFamilies(name, ask, familiesOf)[0]}/${name}`),
+      match,
+    })),
     labels: Object.fromEntries(all.types.flatMap((type) => labelsOf(type))),
     versions: versions.map((version) => versionTable(version)),
   };

@@ -5,7 +5,7 @@ local filter_name, snake_case = registry.filter_name, registry.snake_case
 local nodes = require("nodes")
 local below, compile, compile_parts, field_of = nodes.below, nodes.compile, nodes.compile_parts, nodes.field_of
 
--- What a message asks or answers, by the flows of the schema.
+-- What a message asks or answers, by the flows of the schema. They name it as "family/Message".
 local function roles_of(name)
   local roles = {}
   for _, flow in ipairs(schema.flows) do
@@ -20,7 +20,7 @@ end
 local function compile_message(sequence, parts, family, types)
   local written = sequence.message
   local place = { owner = family .. "/" .. written.name, name = filter_name .. "." .. snake_case(written.filter) }
-  local message = { name = written.name, roles = roles_of(written.name), unused = sequence.unused }
+  local message = { name = written.name, roles = roles_of(place.owner), unused = sequence.unused }
   message.field, place.name = field_of(place.owner, place.name, written.name, ftypes.NONE, { doc = written.doc })
   message.parts = compile_parts(parts, place, types)
   for _, part in ipairs(message.parts) do
