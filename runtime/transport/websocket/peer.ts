@@ -14,6 +14,8 @@ export interface PeerHandlers {
   progressed(): void;
   /** Too many bytes wait for the client. `lost` follows. */
   overflowed(): void;
+  /** Like `ListenerHandlers.broke`. */
+  broke?(reason: string): void;
   /** The connection was lost. This is never called during `send`. */
   lost(): void;
 }
@@ -67,6 +69,9 @@ export class Peer {
       socket.pong(data);
       this.#wrote();
     });
+    socket.on("error", (error) => {
+      if (this.#phase === "open") handlers.broke?.(error.message);
+    });
     socket.on("close", () => this.#closed());
   }
 
@@ -90,6 +95,9 @@ export class Peer {
   send(frame: Uint8Array): void {
     if (this.#phase !== "open") return;
     if (frame.byteLength > limits.frameBytesMax) {
+      this.#handlers.broke?.(
+        `a frame of ${frame.byteLength} bytes was to be sent, at most ${limits.frameBytesMax} are allowed`,
+      );
       this.#socket.terminate();
       return;
     }
@@ -140,8 +148,10 @@ export class Peer {
   #received(frame: Uint8Array, isBinary: boolean): void {
     this.#hasCompleted = true;
     if (this.#phase !== "open" || this.#socket.readyState !== this.#socket.OPEN) return;
-    if (!isBinary) this.#socket.close(closeCodes.notBinary, "hawser's frames are binary");
-    else if (this.#isYielding) this.#yielded.push(frame);
+    if (!isBinary) {
+      this.#socket.close(closeCodes.notBinary, "hawser's frames are binary");
+      this.#handlers.broke?.("the peer sent a text, and frames are binary");
+    } else if (this.#isYielding) this.#yielded.push(frame);
     else this.#deliver(frame);
   }
 

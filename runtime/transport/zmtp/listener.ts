@@ -127,6 +127,9 @@ class ZmtpListener implements Listener {
       },
       tooLong: this.#handlers.tooLong?.bind(this.#handlers, routingId),
       overflowed: () => this.#handlers.overflowed?.(routingId),
+      broke: (reason) => {
+        if (this.#clients.has(routingId)) this.#handlers.broke?.(routingId, reason);
+      },
       lost: (reason) => {
         const wasGuest = this.#handshaking.delete(socket);
         if (this.#forget(routingId)) this.#handlers.lost(routingId);

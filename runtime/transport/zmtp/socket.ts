@@ -27,6 +27,8 @@ export interface ZmtpSocketHandlers {
   readonly tooLong?: ((frame: LongFrame) => boolean) | undefined;
   /** Too many bytes wait for the peer. `lost` follows. */
   overflowed?(): void;
+  /** Like `ListenerHandlers.broke`. */
+  broke?(reason: string): void;
   /** The connection was lost. This is never called during `send`. */
   lost(reason: string): void;
 }
@@ -121,7 +123,7 @@ export class ZmtpSocket {
     const { frameBytesMax } = this.#settings;
     this.#peer.noteMessage(message);
     if (message.byteLength > frameBytesMax) {
-      this.#lose(`a frame of ${message.byteLength} bytes was to be sent, at most ${frameBytesMax} are allowed`);
+      this.#break(`a frame of ${message.byteLength} bytes was to be sent, at most ${frameBytesMax} are allowed`);
     } else if (!this.#outbox.add(message)) {
       this.#overflow();
     } else if (this.#outbox.bytes < limits.sendEarlyBytes) {
@@ -338,7 +340,12 @@ export class ZmtpSocket {
     if (!(error instanceof ZmtpError)) throw error;
     // The reason may still be sent to the peer.
     this.#flush();
-    this.#lose(error.message);
+    this.#break(error.message);
+  }
+
+  #break(reason: string): void {
+    if (this.#phase === "open" && this.#isReady) inMicrotask(() => this.#handlers.broke?.(reason));
+    this.#lose(reason);
   }
 
   #setAlarm(): void {
