@@ -1,6 +1,7 @@
 /** Everything that can be generated from a schema: the argument of `--emit`, and a short description. */
 export const outputSummaries = {
   typescript: "messages.ts with the types, codec.ts with the codecs, json.ts and stream.ts",
+  calls: "calls.ts: typed clients and servers for the flows, with hawser/calls; needs typescript",
   react: "react.ts: the hooks of a service in the short form; needs typescript",
   go: "<protocol>/*.go: a package for Go, with types, encoders and decoders",
   python: "<protocol>/*.py: a package for Python, with types, encoders and decoders",
@@ -24,4 +25,4 @@ export const outputNames: readonly OutputName[] = Object.keys(outputSummaries) a
  * `--emit all` leaves these out. Projects rely on the set of files that it writes, and their builds would pick up new files
  * in another language.
  */
-export const namedOnly: readonly OutputName[] = ["react", "rust", "c"];
+export const namedOnly: readonly OutputName[] = ["calls", "react", "rust", "c"];

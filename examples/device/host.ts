@@ -1,55 +1,50 @@
 import type { Duplex } from "node:stream";
-import { MessageReader } from "hawser/wire";
-import { encodeHostMessage } from "./generated/codec.ts";
-import type { DeviceMessage, HostMessage, Status } from "./generated/messages.ts";
-import { deviceMessageStream, toLine } from "./generated/stream.ts";
+import { connectStream, RequestError } from "hawser/calls";
+import { type HostClient, hostCalls } from "./generated/calls.ts";
+import type { Status } from "./generated/messages.ts";
 
-/** Talks to the device over a port that can damage bytes. Make one call at a time. */
+/** Talks to the device over a port that can damage bytes. */
 export class Host {
   /** How many bytes have arrived in damaged frames. */
   skippedBytes = 0;
   repeatedRequests = 0;
-  readonly #port: Duplex;
-  readonly #reader: MessageReader<DeviceMessage>;
+  readonly #device: HostClient;
 
   constructor(port: Duplex) {
-    this.#port = port;
-    this.#reader = new MessageReader(port, deviceMessageStream, { onSkip: (count) => (this.skippedBytes += count) });
+    this.#device = connectStream(hostCalls, port, {
+      timeoutMs: repeatAfterMs,
+      // A lost answer never comes. A late one does no harm, because it also answers the repeated request.
+      lateAnswerMs: 1,
+      // The second answer to a repeated request is not needed.
+      onMessage: () => {},
+      onSkip: (count) => (this.skippedBytes += count),
+    });
   }
 
   status(): Promise<Status> {
-    return this.#ask({ type: "GetStatus" }, (answer) => (answer.type === "Status" ? answer : undefined));
+    return this.#repeat(() => this.#device.status());
   }
 
   /** Returns all temperatures, in hundredths of a degree. */
   async readLog(): Promise<readonly number[]> {
     const log: number[] = [];
     for (;;) {
-      const temperatures = await this.#ask({ type: "ReadPage", first: log.length }, (answer) =>
-        answer.type === "Page" && answer.first === log.length ? answer.temperatures : undefined,
-      );
+      const { temperatures } = await this.#repeat(() => this.#device.page({ first: log.length }));
       if (temperatures.length === 0) return log;
       log.push(...temperatures);
     }
   }
 
-  /** Repeats a request until `pick` takes an answer. `pick` passes over late answers to earlier requests. */
-  async #ask<Result>(request: HostMessage, pick: (answer: DeviceMessage) => Result | undefined): Promise<Result> {
-    for (let attempt = 0; attempt < attemptsMax; attempt++) {
-      if (attempt > 0) this.repeatedRequests++;
-      this.#port.write(toLine(encodeHostMessage(request)));
-      const timeout = AbortSignal.timeout(repeatAfterMs);
+  async #repeat<Answer>(call: () => Promise<Answer>): Promise<Answer> {
+    for (let attempt = 1; ; attempt++) {
       try {
-        for (let answer = await this.#reader.read(timeout); answer; answer = await this.#reader.read(timeout)) {
-          const result = pick(answer);
-          if (result !== undefined) return result;
-        }
-        throw new Error("the port has closed");
+        return await call();
       } catch (error) {
-        if (error !== timeout.reason) throw error;
+        const isLost = error instanceof RequestError && error.code === "ERR_TIMEOUT";
+        if (!isLost || attempt === attemptsMax) throw error;
+        this.repeatedRequests++;
       }
     }
-    throw new Error(`the device has not answered ${request.type} in ${attemptsMax} attempts`);
   }
 }
 

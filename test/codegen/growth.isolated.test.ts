@@ -35,7 +35,7 @@ test("types that use another type twice, level upon level, are each looked at on
 });
 
 // The output react needs a schema in the short form.
-const outputs = outputNames.filter((name) => name !== "react");
+const outputs = outputNames.filter((name) => name !== "react" && name !== "calls");
 
 test.each(outputs)(
   "the output %s of three times as many messages and types takes about three times the work",

@@ -122,7 +122,7 @@ describe("writeOutput", () => {
     const loaded = loadSchema(text, "kv.yaml");
     if (!loaded.ok) throw new Error("the schema of the example is wrong");
     const options = {
-      emit: outputNames.filter((name) => name !== "react"),
+      emit: outputNames.filter((name) => name !== "react" && name !== "calls"),
       wireImport: "hawser/wire",
       importExtension: ".js",
       sourceName: "kv.yaml",
@@ -131,7 +131,7 @@ describe("writeOutput", () => {
     if (!short.ok) throw new Error("the short form is wrong");
     const given = [
       ...generate(loaded.document, options),
-      ...generate(short.document, { ...options, emit: ["typescript", "react"] }),
+      ...generate(short.document, { ...options, emit: ["typescript", "react", "calls"] }),
     ];
     expect(given.length).toBeGreaterThan(outputNames.length);
     expect(given.filter(({ name }) => !isGeneratedName(name))).toEqual([]);

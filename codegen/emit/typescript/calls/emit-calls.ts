@@ -1,0 +1,147 @@
+import { commentText } from "../../../model/documentation.ts";
+import type { Family, Model } from "../../../model/model.ts";
+import { camelCase, pascalCase } from "../../../model/naming.ts";
+import { isVersioned } from "../../../plan/frame-parts.ts";
+import { type RecordDeclaration, shapesOf, type Variant } from "../../../plan/shapes.ts";
+import { frameEnd } from "../../../stream/frame-ends.ts";
+import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
+import { Unsupported } from "../../unsupported.ts";
+import { narrowedTypes } from "../narrowed-types.ts";
+import { printSourceFile } from "../source-file.ts";
+import { type CallableFlow, callableFlows } from "./callable-flows.ts";
+
+/** Emits `calls.ts`: for each family with requests, the types of its clients and handlers, and its flows as data. */
+export function emitCalls(model: Model, options: GenerateOptions): readonly GeneratedFile[] {
+  const { flows, omissions } = callableFlows(model);
+  if (flows.length === 0) {
+    const reasons = omissions.join(" ") || "Add one to flows, such as get: { ask: Get, answer: [Found], match: id }";
+    throw new Unsupported(`the output calls needs a flow that can be called. ${reasons}`);
+  }
+  const pairs = new Map(flows.map(({ requests, answers }) => [requests, answers]));
+  const hasStreams = [...pairs].flat().some((family) => !("reason" in frameEnd(model, family)));
+  const statements = [
+    'import type * as calls from "hawser/calls";',
+    `import * as codec from "./codec${options.importExtension}";`,
+    `import type * as messages from "./messages${options.importExtension}";`,
+    ...(hasStreams ? [`import * as stream from "./stream${options.importExtension}";`] : []),
+    ...omissions.map((omission) => `\n// ${omission}`),
+    ...[...pairs].map(([requests, answers]) => {
+      const own = flows.filter((flow) => flow.requests === requests);
+      return familyText(model, requests, answers, own);
+    }),
+  ];
+  return [{ name: "calls.ts", text: printSourceFile(statements, options) }];
+}
+
+function familyText(model: Model, requests: Family, answers: Family, flows: readonly CallableFlow[]): string {
+  const name = pascalCase(requests.name);
+  const context = `context: calls.FlowContext<${name}Types>`;
+  const oneWay = variantsOf(model, requests).filter((variant) => !flows.some(({ ask }) => ask === variant.name));
+  const handlers = [
+    ...flows.map((flow) => handlerText(model, flow, context)),
+    ...oneWay.map((variant) => {
+      const signature = `(message: ${decodedType(model, variant.record)}, ${context}) => unknown`;
+      return member(variant.record.doc, `readonly ${variant.name}?: ${signature};`);
+    }),
+  ];
+  const versions = model.versions.map(({ number }) => number);
+  return `
+${commentText(`A client that sends the family \`${requests.name}\`.`)}
+export type ${name}Client = calls.CallClient<${name}Types>;
+
+export interface ${name}Methods {
+${flows.map((flow) => methodText(model, flow)).join("\n")}
+}
+
+${commentText("A server has a handler for each flow. Handlers for the messages without an answer are optional.")}
+export interface ${name}Handlers {
+${handlers.join("\n")}
+}
+
+export interface ${name}Types {
+  readonly methods: ${name}Methods;
+  readonly handlers: ${name}Handlers;
+  readonly oneWay: ${oneWay.map(({ record }) => `messages.${record.name}`).join(" | ") || "never"};
+  readonly fromServer: messages.${answers.typeName};
+  readonly version: ${versions.join(" | ")};
+}
+
+${commentText("The first argument of `connectStream`, `serveStream` and the other functions of `hawser/calls`.")}
+export const ${requests.name}Calls: calls.Calls<${name}Types> = {
+  versions: [${versions.join(", ")}],
+  requests: ${codecText(model, requests)},
+  answers: ${codecText(model, answers)},
+  flows: [
+${flows.flatMap(flowRows).join("\n")}
+  ],
+};`;
+}
+
+function methodText(model: Model, flow: CallableFlow): string {
+  const ask = recordOf(model, flow.requests, flow.ask);
+  const choosesIds = [...flow.matching.values()].every(({ match, ids }) => match === undefined || ids !== undefined);
+  const id = ask.fields.find(({ name }) => choosesIds && name === flow.match);
+  const type = `messages.${ask.name}`;
+  const optional = id === undefined ? '"type"' : `"type" | "${id.name}"`;
+  const isEmpty = ask.fields.every((field) => field === id);
+  const request = `request${isEmpty ? "?" : ""}: Omit<${type}, ${optional}> & Partial<Pick<${type}, ${optional}>>`;
+  const answer = flow.answer.map((name) => decodedType(model, recordOf(model, flow.answers, name))).join(" | ");
+  const signature = `(${request}, options?: calls.FlowCallOptions) => Promise<${answer}>`;
+  return member(flow.doc ?? ask.doc, `readonly ${methodName(flow)}: ${signature};`);
+}
+
+function handlerText(model: Model, flow: CallableFlow, context: string): string {
+  const ask = recordOf(model, flow.requests, flow.ask);
+  const answer = flow.answer
+    .map((name) => `messages.${recordOf(model, flow.answers, name).name}`)
+    .map((type) => (flow.match === undefined ? type : `Omit<${type}, "${flow.match}">`))
+    .join(" | ");
+  const signature = `(request: ${decodedType(model, ask)}, ${context}) => ${answer} | PromiseLike<${answer}>`;
+  return member(flow.doc ?? ask.doc, `readonly ${methodName(flow)}: ${signature};`);
+}
+
+function codecText(model: Model, family: Family): string {
+  const { typeName } = family;
+  const end = frameEnd(model, family);
+  const withVersion = `(frame) => ({ message: codec.decode${typeName}(frame), version: ${model.versions.at(-1)?.number} })`;
+  return `{
+    encode: codec.encode${typeName},
+    decode: ${isVersioned(model) ? `codec.decode${typeName}` : withVersion},
+    frameEnd: ${"reason" in end ? JSON.stringify({ reason: end.reason }) : `stream.${camelCase(typeName)}Stream.frameEnd`},
+  }`;
+}
+
+/** Versions that match in the same way share a row. */
+function flowRows(flow: CallableFlow): readonly string[] {
+  const rows = new Map<string, { readonly versions: number[] }>();
+  for (const [version, matching] of flow.matching) {
+    const row = { method: methodName(flow), ask: flow.ask, answers: flow.answer, ...matching };
+    const key = JSON.stringify(matching);
+    rows.set(key, { ...row, versions: [...(rows.get(key)?.versions ?? []), version] });
+  }
+  return [...rows.values()].map((row) => `    ${JSON.stringify(row)},`);
+}
+
+/** Names of flows have no underscore, so the suffix cannot cause another clash. `await` would call a method `then`. */
+function methodName({ name }: CallableFlow): string {
+  const isTaken = ["send", "close", "closed", "then", "toJSON"].includes(name) || name in Object.prototype;
+  return isTaken ? `${name}_` : name;
+}
+
+function member(doc: string, declaration: string): string {
+  return `${doc.trim() && `${commentText(doc)}\n`}${declaration}`.replaceAll(/^/gm, "  ");
+}
+
+function decodedType({ all }: Model, record: RecordDeclaration): string {
+  return `messages.${narrowedTypes(all).exact(record.name)}`;
+}
+
+function variantsOf({ all }: Model, family: Family): readonly Variant[] {
+  return shapesOf(all).declared("union", { kind: "union", name: family.typeName }).variants;
+}
+
+function recordOf(model: Model, family: Family, message: string): RecordDeclaration {
+  const variant = variantsOf(model, family).find(({ name }) => name === message);
+  if (variant === undefined) throw new Error(`the family ${family.name} has no message ${message}`);
+  return variant.record;
+}

@@ -1,0 +1,36 @@
+import type { FamilyCodec, VersionedMessage } from "./core/flows.ts";
+
+/** One connection as clients and servers use it. Byte streams, transports and ZeroMQ sockets each implement it. */
+export interface Link {
+  /** After false, `LinkEvents.writable` says when to ask again. */
+  canWrite(): boolean;
+  write(frame: Uint8Array): void;
+  readonly setReading?: (isReading: boolean) => void;
+  /** Closes after the written frames have left, or after a time limit. Never rejects. */
+  close(): Promise<void>;
+}
+
+/** No event comes before the function that opens the link has returned. */
+export interface LinkEvents {
+  received(decoded: VersionedMessage, frameBytes: number): void;
+  badFrame(cause: unknown): void;
+  writable(): void;
+  /** The peer sends nothing more, but may still read. */
+  ended(): void;
+  /** Nothing more can be sent or received. An orderly close has no cause. */
+  lost(cause?: unknown): void;
+}
+
+export type OpenLink = (events: LinkEvents) => Link;
+
+/** Decodes a frame, and passes the message or the error on. */
+export function deliverFrame(frame: Uint8Array, codec: FamilyCodec, events: LinkEvents): void {
+  let decoded: VersionedMessage;
+  try {
+    decoded = codec.decode(frame);
+  } catch (error) {
+    events.badFrame(error);
+    return;
+  }
+  events.received(decoded, frame.length);
+}

@@ -1,0 +1,196 @@
+import { Alarm } from "../shell/alarm.ts";
+import { checkKeys, count, duration, withMethods } from "../shell/check-options.ts";
+import { type Deferred, deferred } from "../shell/deferred.ts";
+import type { ClientIdentity } from "../transport/transport.ts";
+import type { Calls, CallTypes, TypedMessage, VersionedMessage } from "./core/flows.ts";
+import { limits } from "./core/limits.ts";
+import { PeerError } from "./core/peer-error.ts";
+import { type Request, ServerCore, type ServerSettings } from "./core/server-core.ts";
+import type { Link, LinkEvents, OpenLink } from "./link.ts";
+import { checkCallback, report } from "./report.ts";
+
+/** The second argument of a handler. */
+export interface FlowContext<Types extends CallTypes> {
+  /** The same object for all requests of a connection. */
+  readonly peer: CallPeer<Types>;
+  /** The version of the request, and so of its answer. */
+  readonly version: Types["version"];
+  /** Aborts when the connection has closed. */
+  readonly signal: AbortSignal;
+}
+
+/** A client, as its server sees it. */
+export interface CallPeer<Types extends CallTypes> {
+  /** What the connection knows about the client, such as its address and its proven key. */
+  readonly identity: ClientIdentity;
+  /**
+   * Sends a message that answers no request, in the version of the peer's latest message. Resolves to true when the
+   * connection has taken it, and to false if the connection closes first. Throws `WireError` for an invalid message.
+   */
+  send(message: Types["fromServer"]): Promise<boolean>;
+  /** Takes no more requests, and closes the connection after the answers to those that have arrived. */
+  end(): void;
+}
+
+export interface CallServer extends AsyncDisposable {
+  /** Takes no more requests, gives running handlers a second to answer, and closes. */
+  close(): Promise<void>;
+  /** Resolves when the server has closed, for any reason. */
+  readonly closed: Promise<void>;
+}
+
+/** Each limit holds for one peer. */
+export interface CallServerOptions {
+  /** Handlers that run at once. Further requests wait. Default: 256. */
+  readonly inFlightMax?: number | undefined;
+  /** Bytes of requests, and bytes of `peer.send`, that may wait before the peer is dropped. Default: 16 MiB. */
+  readonly queueBytesMax?: number | undefined;
+  /** How long a peer may leave its answers unread, and how long an ending connection stays open. Default: 60 s. */
+  readonly stallTimeoutMs?: number | undefined;
+  /** Gets every problem with a peer. Default: a warning on standard error. */
+  readonly onError?: ((error: PeerError, peer: ClientIdentity) => unknown) | undefined;
+}
+
+/** The handlers and settings of a server, and its connections. */
+export class ServerShell {
+  readonly calls: Calls;
+  readonly handlers: object;
+  readonly settings: ServerSettings;
+  readonly #onError: CallServerOptions["onError"];
+  readonly #connections = new Set<ServedConnection>();
+  readonly #closed = deferred();
+  #isClosing = false;
+
+  constructor(calls: Calls, handlers: object, options: CallServerOptions) {
+    checkKeys(options, ["inFlightMax", "queueBytesMax", "stallTimeoutMs", "onError"], "the options of a server");
+    checkCallback("onError", options.onError);
+    const methods = calls.flows.map(({ method }) => method);
+    withMethods("handlers", handlers, methods);
+    this.calls = calls;
+    this.handlers = handlers;
+    this.#onError = options.onError;
+    this.settings = {
+      inFlightMax: count("inFlightMax", options.inFlightMax, limits.inFlightMax),
+      queueBytesMax: count("queueBytesMax", options.queueBytesMax, limits.queueBytesMax),
+      stallTimeoutMs: duration("stallTimeoutMs", options.stallTimeoutMs, limits.stallTimeoutMs),
+    };
+  }
+
+  accept(identity: ClientIdentity, openLink: OpenLink): ServedConnection {
+    const connection = new ServedConnection(this, identity, openLink);
+    this.#connections.add(connection);
+    void connection.closed.promise.then(() => this.#connections.delete(connection));
+    if (this.#isClosing) connection.lost();
+    return connection;
+  }
+
+  report(error: PeerError, identity: ClientIdentity = unknownPeer): void {
+    const onError = this.#onError;
+    report(error, onError && (() => onError(error, identity)));
+  }
+
+  /** Returns the program's view of this server. `release` closes the listener after the last connection. */
+  asServer(release: () => unknown): CallServer {
+    const close = () => {
+      if (!this.#isClosing) this.#close(release).then(this.#closed.resolve, this.#closed.reject);
+      return this.#closed.promise;
+    };
+    return { close, closed: this.#closed.promise, [Symbol.asyncDispose]: close };
+  }
+
+  async #close(release: () => unknown): Promise<void> {
+    this.#isClosing = true;
+    for (const connection of this.#connections) connection.ended(limits.closeLingerMs);
+    await Promise.all([...this.#connections].map(({ closed }) => closed.promise));
+    await release();
+  }
+}
+
+export const unknownPeer: ClientIdentity = { address: undefined, publicKey: undefined };
+
+/** Connects a `ServerCore` with a link, a timer and the handlers. */
+export class ServedConnection implements LinkEvents {
+  readonly closed: Deferred = deferred();
+  readonly #server: ServerShell;
+  readonly #core: ServerCore;
+  readonly #peer: CallPeer<CallTypes>;
+  readonly #abort = new AbortController();
+  readonly #alarm = new Alarm((asOf) => this.#step(() => this.#core.deadline(asOf)));
+  #version = 0;
+
+  constructor(server: ServerShell, identity: ClientIdentity, openLink: OpenLink) {
+    const link: Link = openLink(this);
+    this.#server = server;
+    this.#peer = { identity, send: (message) => this.#push(message), end: () => this.ended() };
+    // Every running handler may listen to the signal, and Node would warn of more than ten listeners.
+    globalThis.process?.getBuiltinModule?.("node:events").setMaxListeners(0, this.#abort.signal);
+    this.#core = new ServerCore(server.calls, server.settings, {
+      canWrite: () => link.canWrite(),
+      write: (frame) => link.write(frame),
+      setReading: link.setReading,
+      handle: (request) => void this.#handle(request),
+      report: (error) => server.report(error, identity),
+      close: () => {
+        this.#alarm.clear();
+        this.#abort.abort();
+        void link.close().then(this.closed.resolve);
+      },
+    });
+  }
+
+  get isOpen(): boolean {
+    return this.#core.isOpen;
+  }
+
+  received(decoded: VersionedMessage, frameBytes: number): void {
+    this.#version = decoded.version;
+    this.#step((now) => this.#core.receive(decoded, frameBytes, now));
+  }
+
+  badFrame(cause: unknown): void {
+    if (!this.isOpen) return;
+    this.#server.report(new PeerError("ERR_PEER_FRAME", "the peer sent a bad frame", { cause }), this.#peer.identity);
+    this.ended();
+  }
+
+  writable(): void {
+    this.#step((now) => this.#core.advance(now));
+  }
+
+  ended(withinMs?: number): void {
+    this.#step((now) => this.#core.end(now, withinMs));
+  }
+
+  lost(cause?: unknown): void {
+    this.#core.close(
+      cause === undefined ? undefined : new PeerError("ERR_PEER_LOST", "the connection failed", { cause }),
+    );
+  }
+
+  async #handle(request: Request): Promise<void> {
+    const { message, version, flow } = request;
+    const { handlers } = this.#server;
+    const { signal } = this.#abort;
+    try {
+      const handler = Reflect.get(handlers, flow?.method ?? message.type);
+      if (handler === undefined) {
+        this.#server.report(new PeerError("ERR_PEER_MESSAGE", `${message.type} has no handler`), this.#peer.identity);
+      }
+      const answer = await handler?.call(handlers, message, { peer: this.#peer, version, signal });
+      this.#step((now) => this.#core.answer(request, answer, now));
+    } catch (error) {
+      const hasObeyedSignal = signal.aborted && [error, (error as Error | undefined)?.cause].includes(signal.reason);
+      if (!hasObeyedSignal) this.#step((now) => this.#core.fail(request, error, now));
+    }
+  }
+
+  #push(message: TypedMessage): Promise<boolean> {
+    const frame = this.#server.calls.answers.encode(message, this.#version);
+    return new Promise((resolve) => this.#step((now) => this.#core.push(frame, resolve, now)));
+  }
+
+  #step(act: (now: number) => void): void {
+    act(performance.now());
+    this.#alarm.set(this.#core.nextDeadline);
+  }
+}

@@ -1,0 +1,154 @@
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { withMethods } from "../shell/check-options.ts";
+import { deferred } from "../shell/deferred.ts";
+import { inMicrotask } from "../shell/next-turn.ts";
+import { type DecoderOptions, type FrameEnd, frameOnLine, StreamDecoder } from "../wire/index.ts";
+import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
+import type { Calls, CallTypes, FamilyCodec, VersionedMessage } from "./core/flows.ts";
+import { limits } from "./core/limits.ts";
+import type { Link, LinkEvents } from "./link.ts";
+import { type CallServer, type CallServerOptions, ServerShell } from "./server.ts";
+
+/** The members of Node's `Duplex` that calls use. TCP and TLS sockets and serial ports have them. */
+export interface ByteStream {
+  allowHalfOpen: boolean;
+  readonly destroyed: boolean;
+  readonly readableEnded: boolean;
+  readonly writableNeedDrain: boolean;
+  readonly remoteAddress?: string | undefined;
+  on(event: "data", listener: (chunk: Uint8Array) => void): unknown;
+  on(event: "error", listener: (error: Error) => void): unknown;
+  on(event: "end" | "close" | "drain", listener: () => void): unknown;
+  setNoDelay?(): unknown;
+  write(chunk: Uint8Array): unknown;
+  pause(): unknown;
+  resume(): unknown;
+  end(): unknown;
+  destroy(): unknown;
+}
+
+/** Makes calls over a byte stream, which may still be connecting. The client owns the stream from now on. */
+export function connectStream<Types extends CallTypes>(
+  calls: Calls<Types>,
+  stream: ByteStream,
+  options: CallClientOptions<NoInfer<Types>> & DecoderOptions = {},
+): CallClient<Types> {
+  const { maxSize, onSkip, ...clientOptions } = options;
+  const decoder = decoderOf(calls.answers, { maxSize, onSkip });
+  const onStream = { ...calls, requests: withLine(calls.requests) };
+  return openClient(onStream, clientOptions, (events) => new StreamLink(stream, decoder, events));
+}
+
+/** Answers the calls of one byte stream, such as an accepted socket. The server owns the stream from now on. */
+export function serveStream<Types extends CallTypes>(
+  calls: Calls<Types>,
+  stream: ByteStream,
+  handlers: NoInfer<Types>["handlers"],
+  options: CallServerOptions & DecoderOptions = {},
+): CallServer {
+  const { maxSize, onSkip, ...serverOptions } = options;
+  const decoder = decoderOf(calls.requests, { maxSize, onSkip });
+  const shell = new ServerShell({ ...calls, answers: withLine(calls.answers) }, handlers, serverOptions);
+  const identity = { address: stream?.remoteAddress, publicKey: undefined };
+  const connection = shell.accept(identity, (events) => new StreamLink(stream, decoder, events));
+  const server = shell.asServer(() => {});
+  void connection.closed.promise.then(server.close);
+  return server;
+}
+
+type Decoder = StreamDecoder<{ readonly decoded: VersionedMessage; readonly frameBytes: number }>;
+
+class StreamLink implements Link {
+  readonly #stream: ByteStream;
+  readonly #events: LinkEvents;
+  readonly #closed = deferred();
+  #isDecoding = true;
+
+  constructor(stream: ByteStream, decoder: Decoder, events: LinkEvents) {
+    withMethods("stream", stream, ["on", "write", "pause", "resume", "end", "destroy"]);
+    this.#stream = stream;
+    this.#events = events;
+    // Node would otherwise end this side as soon as the peer ends its own, before the last answers.
+    stream.allowHalfOpen = true;
+    stream.setNoDelay?.();
+    stream.on("data", (chunk) => this.#deliver(() => decoder.push(chunk)));
+    stream.on("end", () => {
+      this.#deliver(() => decoder.finish());
+      events.ended();
+    });
+    stream.on("drain", () => events.writable());
+    stream.on("error", (error) => events.lost(error));
+    stream.on("close", () => {
+      this.#closed.resolve();
+      events.lost();
+    });
+    stream.resume();
+    if (stream.destroyed || stream.readableEnded) inMicrotask(() => events.lost());
+  }
+
+  canWrite(): boolean {
+    return !this.#stream.writableNeedDrain && !this.#stream.destroyed;
+  }
+
+  write(frame: Uint8Array): void {
+    this.#stream.write(frame);
+  }
+
+  readonly setReading = (isReading: boolean): void => {
+    if (isReading) this.#stream.resume();
+    else this.#stream.pause();
+  };
+
+  async close(): Promise<void> {
+    this.#isDecoding = false;
+    if (this.#stream.destroyed) return;
+    // Unread bytes would make the kernel reset the connection, and lose the last frames.
+    this.#stream.resume();
+    this.#stream.end();
+    const timer = setTimeout(this.#closed.resolve, limits.closeLingerMs);
+    await this.#closed.promise;
+    clearTimeout(timer);
+    this.#stream.destroy();
+  }
+
+  #deliver(read: () => Decoder): void {
+    if (!this.#isDecoding) return;
+    try {
+      for (const { decoded, frameBytes } of read()) this.#events.received(decoded, frameBytes);
+    } catch (error) {
+      this.#isDecoding = false;
+      this.#events.badFrame(error);
+    }
+  }
+}
+
+function decoderOf(codec: FamilyCodec, options: DecoderOptions): Decoder {
+  const frameEnd = frameEndOf(codec);
+  if (options.onSkip !== undefined && frameEnd.line === undefined) {
+    throw wrongOption("onSkip", "needs a schema with frame.line, because a search for frames holds messages back");
+  }
+  const decode = (bytes: Uint8Array, start: number, end: number) => ({
+    decoded: codec.decode(bytes.subarray(start, end)),
+    frameBytes: end - start,
+  });
+  return new StreamDecoder(frameEnd, decode, options);
+}
+
+/** Makes the line a part of the codec, so that a frame which the line cannot carry fails like any invalid message. */
+function withLine(codec: FamilyCodec): FamilyCodec {
+  const frameEnd = frameEndOf(codec);
+  const { line } = frameEnd;
+  if (line === undefined) return codec;
+  return {
+    frameEnd,
+    encode: (message, version) => frameOnLine(line, codec.encode(message, version)),
+    decode: (bytes) => decoderOf(codec, { maxSize: bytes.length }).push(bytes).read()?.decoded as VersionedMessage,
+  };
+}
+
+function frameEndOf({ frameEnd }: FamilyCodec): FrameEnd {
+  if (!("reason" in frameEnd)) return frameEnd;
+  const remedy = "add a length to the frame's header, or use a transport";
+  throw new InvalidArgumentError(`a byte stream cannot carry these frames, because ${frameEnd.reason}: ${remedy}`);
+}

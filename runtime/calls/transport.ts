@@ -1,0 +1,106 @@
+import { withMethods } from "../shell/check-options.ts";
+import type { ClientConnection, Listener, RoutingId, Transport } from "../transport/transport.ts";
+import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
+import type { Calls, CallTypes } from "./core/flows.ts";
+import { limits } from "./core/limits.ts";
+import { PeerError } from "./core/peer-error.ts";
+import { deliverFrame, type Link, type LinkEvents } from "./link.ts";
+import { type CallServer, type CallServerOptions, type ServedConnection, ServerShell } from "./server.ts";
+
+export interface ListeningCallServer extends CallServer {
+  /** The address at which the server listens, with the actual port if 0 was given. */
+  readonly address: string;
+}
+
+/** Makes calls over one connection of a transport, such as `zmtp`. Calls can start before it is established. */
+export function connectTransport<Types extends CallTypes>(
+  calls: Calls<Types>,
+  transport: Transport,
+  address: string,
+  options: CallClientOptions<NoInfer<Types>> = {},
+): CallClient<Types> {
+  withMethods("transport", transport, ["connect"]);
+  return openClient(calls, options, (events) => {
+    const received = (frame: Uint8Array) => deliverFrame(frame, calls.answers, events);
+    const connection = transport.connect(address, { received, lost: events.lost });
+    return new TransportLink(connection, () => connection.waitingBytes, events);
+  });
+}
+
+/** Listens at an address of a transport, and answers the calls of every peer that the transport admits. */
+export async function serveTransport<Types extends CallTypes>(
+  calls: Calls<Types>,
+  transport: Transport,
+  address: string,
+  handlers: NoInfer<Types>["handlers"],
+  options: CallServerOptions = {},
+): Promise<ListeningCallServer> {
+  withMethods("transport", transport, ["listen"]);
+  const shell = new ServerShell(calls, handlers, options);
+  const server = shell.asServer(() => listener.close());
+  const connections = new Map<RoutingId, ServedConnection>();
+  const openLink = (routingId: RoutingId, events: LinkEvents) => {
+    const send = (frame: Uint8Array) => listener.send(routingId, frame);
+    const close = async () => {
+      connections.delete(routingId);
+      listener.drop(routingId);
+    };
+    return new TransportLink({ send, close }, () => listener.queueOf?.(routingId)?.waitingBytes, events);
+  };
+  const listener: Listener = await transport.listen(address, {
+    connected(routingId, identity) {
+      const connection = shell.accept(identity, (events) => openLink(routingId, events));
+      if (connection.isOpen) connections.set(routingId, connection);
+    },
+    received(routingId, frame) {
+      const connection = connections.get(routingId);
+      if (connection !== undefined) deliverFrame(frame, calls.requests, connection);
+    },
+    overflowed: (routingId) => connections.get(routingId)?.lost("the transport's queue for the peer is full"),
+    broke: (routingId, reason) => connections.get(routingId)?.lost(reason),
+    lost: (routingId) => connections.get(routingId)?.lost(),
+    refused: (identity, reason) => shell.report(new PeerError("ERR_PEER_REFUSED", reason), identity),
+    failed(cause) {
+      shell.report(new PeerError("ERR_PEER_LOST", "the listener failed", { cause }));
+      void server.close();
+    },
+  });
+  return { ...server, address: listener.address };
+}
+
+/** A transport drops a connection whose queue is full, so this link keeps the queue short. */
+class TransportLink implements Link {
+  readonly #connection: ClientConnection;
+  readonly #waitingBytes: () => number | undefined;
+  readonly #events: LinkEvents;
+  /** Stands in for the size of the queue if the transport does not know it. */
+  #bytesSincePoll = 0;
+  #poll: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(connection: ClientConnection, waitingBytes: () => number | undefined, events: LinkEvents) {
+    this.#connection = connection;
+    this.#waitingBytes = waitingBytes;
+    this.#events = events;
+  }
+
+  canWrite(): boolean {
+    if (this.#poll !== undefined) return false;
+    if ((this.#waitingBytes() ?? this.#bytesSincePoll) < limits.transportQueueBytes) return true;
+    this.#poll = setTimeout(() => {
+      this.#poll = undefined;
+      this.#bytesSincePoll = 0;
+      this.#events.writable();
+    }, limits.pollIntervalMs);
+    return false;
+  }
+
+  write(frame: Uint8Array): void {
+    this.#bytesSincePoll += frame.length + limits.messageOverheadBytes;
+    this.#connection.send(frame);
+  }
+
+  close(): Promise<void> {
+    clearTimeout(this.#poll);
+    return this.#connection.close();
+  }
+}

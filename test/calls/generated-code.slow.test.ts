@@ -1,0 +1,67 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { freePort } from "../support/child-server.ts";
+import { followPage } from "../support/follow-page.ts";
+import { root, runProgram } from "../support/run-program.ts";
+
+function newFolder(): string {
+  const folder = mkdtempSync(join(root, "test/tmp-calls-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+function compilerErrors(folder: string): string {
+  const settings = {
+    extends: "../../tsconfig.json",
+    compilerOptions: { incremental: false },
+    include: ["."],
+    exclude: [],
+  };
+  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(settings));
+  return spawnSync(process.execPath, [join(root, "node_modules/typescript/bin/tsc"), "-p", folder]).stdout.toString();
+}
+
+const hawser = (folder: string, ...args: readonly string[]) => runProgram(join(root, "cli/main.ts"), args, folder);
+
+test("the guide works as printed, and compiles", async () => {
+  const folder = newFolder();
+  await followPage("docs/protocols/calls.md", {
+    folder,
+    env: { NODE_OPTIONS: "--conditions=hawser-source" },
+    replace: { "7100": String(await freePort()), "npx hawser": `npx tsx ${join(root, "cli/main.ts")}` },
+  });
+  expect(compilerErrors(folder)).toBe("");
+});
+
+test("the calls of every shipped schema with flows compile, and those of a service", () => {
+  const folder = newFolder();
+  const found = execFileSync("git", ["grep", "-l", "^flows:", "schema", "templates"], { cwd: root, encoding: "utf8" });
+  for (const [index, schema] of [...found.trim().split("\n"), "examples/seats/seats.yaml"].entries()) {
+    const outcome = hawser(
+      folder,
+      "generate",
+      join(root, schema),
+      "--out",
+      `out${index}`,
+      "--emit",
+      "typescript,calls",
+    );
+    expect(outcome, schema).toMatchObject({ status: 0 });
+  }
+  expect(compilerErrors(folder)).toBe("");
+});
+
+test("a schema without flows is told what it lacks", () => {
+  const outcome = hawser(
+    newFolder(),
+    "generate",
+    join(root, "schema/protocols/ppp.yaml"),
+    "--out",
+    ".",
+    "--emit",
+    "calls",
+  );
+  expect(outcome.stderr).toContain("the output calls needs a flow");
+});

@@ -1,0 +1,160 @@
+import { getEventListeners, once } from "node:events";
+import { connect, type Socket } from "node:net";
+import { PassThrough } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type CallServerOptions, connectStream, serveStream } from "hawser/calls";
+import { expect, onTestFinished, test } from "vitest";
+import { until } from "../support/until.ts";
+import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
+import { encodeClientMessage } from "./generated/shelf/codec.ts";
+import { serverMessageStream } from "./generated/shelf/stream.ts";
+import { listen, shelf } from "./shelf.ts";
+
+async function serve(handlers: Partial<ClientHandlers> = {}, options: CallServerOptions = {}) {
+  const reports: string[] = [];
+  const port = await listen((socket) =>
+    serveStream(
+      clientCalls,
+      socket,
+      { ...shelf, ...handlers },
+      { ...options, onError: ({ code }) => reports.push(code) },
+    ),
+  );
+  const dial = () => {
+    const socket = connect(port, "127.0.0.1").on("error", () => {});
+    onTestFinished(() => void socket.destroy());
+    return socket;
+  };
+  return { reports, dial };
+}
+
+const peek = (key: string) => encodeClientMessage({ type: "Peek", key }, 2);
+const messagesIn = (bytes: Uint8Array) => [...serverMessageStream.decoder().push(bytes)].map(({ message }) => message);
+const never = () => new Promise<never>(() => {});
+
+test("ids of every type find their answers", async () => {
+  await using client = connectStream(clientCalls, (await serve()).dial());
+  const item = "0A1B2C3D-0000-4000-8000-00000000000F";
+  expect(await client.find({ item })).toEqual({ type: "Located", item: item.toLowerCase() });
+  expect([...(await client.prove({ nonce: Uint8Array.of(7, 8) })).nonce]).toEqual([7, 8]);
+  expect((await client.load({ size: 0, data: new Uint8Array() })).ticket).toBe(1n);
+  for (const id of [1, 2, 3, 1]) expect(await client.get({ key: "" })).toEqual({ type: "Missing", id });
+  expect(await client.close_()).toEqual({ type: "Closed", label: "1" });
+  await client.closed;
+  await expect(client.sum()).rejects.toMatchObject({ code: "ERR_DISCONNECTED", outcome: "not-applied" });
+});
+
+test("a server answers each client in its version", async () => {
+  const { dial } = await serve();
+  await using old = connectStream(clientCalls, dial(), { version: 1 });
+  await using current = connectStream(clientCalls, dial());
+  expect(await old.sum()).toEqual({ type: "Total", serial: 0, total: 1 });
+  expect(await current.sum()).toEqual({ type: "Total", serial: 1, total: 2 });
+  await expect(old.close_()).rejects.toMatchObject({ code: "ERR_UNSUPPORTED" });
+});
+
+test("a client that has ended its side gets all answers, in order if they have no id", async () => {
+  const { dial, reports } = await serve({ peek: ({ key }) => sleep(Number(key), { type: "Peeked", key }) });
+  const keys = ["20", "10", "1"];
+  const answers = await buffer(dial().end(Buffer.concat(keys.map(peek))));
+  expect(messagesIn(answers)).toEqual(keys.map((key) => ({ type: "Peeked", key })));
+  expect(reports).toEqual([]);
+});
+
+test.each([
+  ["a bad frame", Uint8Array.of(9, 9, 9)],
+  ["an end within a frame", peek("b").subarray(0, -1)],
+])("%s is reported, and earlier requests are answered", async (_, bytes) => {
+  const { dial, reports } = await serve();
+  expect(messagesIn(await buffer(dial().end(Buffer.concat([peek("a"), bytes]))))).toHaveLength(1);
+  expect(reports).toEqual(["ERR_PEER_FRAME"]);
+});
+
+test("no later answer takes the place of one that a handler did not give", async () => {
+  // @ts-expect-error Changed is not an answer of this flow.
+  const { dial, reports } = await serve({ peek: ({ key }) => ({ type: key === "a" ? "Changed" : "Peeked", key }) });
+  expect(await buffer(dial().end(Buffer.concat([peek("a"), peek("b")])))).toHaveLength(0);
+  expect(reports).toEqual(["ERR_PEER_HANDLER"]);
+});
+
+test("a handler that outlasts its half-closed connection is aborted", async () => {
+  let aborted: Promise<unknown> | undefined;
+  const waitForever: ClientHandlers["peek"] = (_, { signal }) => {
+    aborted = once(signal, "abort");
+    return sleep(1e6, { type: "Peeked", key: "" }, { signal });
+  };
+  const { dial, reports } = await serve({ peek: waitForever }, { stallTimeoutMs: 10 });
+  await buffer(dial().end(peek("a")));
+  expect(await aborted).toBeDefined();
+  expect(reports).toEqual(["ERR_PEER_STALLED"]);
+});
+
+test("a client that does not read gets no more handlers, and is dropped", async () => {
+  let handled = 0;
+  const load: ClientHandlers["load"] = (request, context) => {
+    handled++;
+    return shelf.load(request, context);
+  };
+  const { dial, reports } = await serve({ load }, { inFlightMax: 2, stallTimeoutMs: 50 });
+  const request = encodeClientMessage({ type: "Load", ticket: 1n, size: 1e6, data: new Uint8Array() }, 2);
+  dial().write(Buffer.concat(Array(1000).fill(request)));
+  await until(() => reports.length > 0);
+  expect(reports).toEqual(["ERR_PEER_STALLED"]);
+  expect(handled).toBeLessThan(100);
+});
+
+test("a busy server stops reading, and the client then keeps its requests", async () => {
+  let accepted: Socket | undefined;
+  const port = await listen((socket) => {
+    accepted = socket;
+    return serveStream(clientCalls, socket, { ...shelf, load: never }, { inFlightMax: 1 });
+  });
+  const client = connectStream(clientCalls, connect(port, "127.0.0.1"));
+  const data = new Uint8Array(1e6);
+  for (let count = 0; count < 20; count++) client.load({ size: 0, data }).catch(() => {});
+  await until(() => accepted?.isPaused() === true);
+  await expect(client.sum({}, { timeoutMs: 20 })).rejects.toMatchObject({
+    code: "ERR_TIMEOUT",
+    outcome: "not-applied",
+  });
+});
+
+test("one signal aborts many calls, and keeps no listener", async () => {
+  const client = connectStream(clientCalls, (await serve({ get: never })).dial(), { inFlightMax: 1 });
+  const controller = new AbortController();
+  const call = () => client.get({ key: "a" }, { signal: controller.signal }).catch((error) => error);
+  const calls = [call(), call()];
+  controller.abort("enough");
+  expect(await Promise.all([...calls, call()])).toMatchObject(
+    ["unknown", "not-applied", "not-applied"].map((outcome) => ({ code: "ERR_ABORTED", cause: "enough", outcome })),
+  );
+  expect(getEventListeners(controller.signal, "abort")).toEqual([]);
+  expect((await client.sum()).total).toBe(2);
+});
+
+test("a server's bad frame fails the calls", async () => {
+  const port = await listen((socket) => void socket.resume().write("HTTP/1.1 400"));
+  const reports: string[] = [];
+  const client = connectStream(clientCalls, connect(port, "127.0.0.1"), { onError: ({ code }) => reports.push(code) });
+  await expect(client.sum()).rejects.toThrow("Sum has no answer: the server sent a bad frame: ");
+  expect(reports).toEqual(["ERR_PEER_FRAME"]);
+});
+
+test("the compiler and the runtime both refuse wrong use", async () => {
+  await using client = connectStream(clientCalls, (await serve()).dial());
+  // @ts-expect-error The key is missing.
+  await expect(client.get({})).rejects.toMatchObject({ name: "WireError", path: "Get.key" });
+  // @ts-expect-error The client cannot choose a UUID.
+  await expect(client.find({})).rejects.toMatchObject({ name: "WireError", path: "Find.item" });
+  // @ts-expect-error Peek has an answer.
+  await expect(client.send({ type: "Peek", key: "" })).rejects.toThrow("call peek() instead");
+  expect((await client.sum()).total).toBe(2);
+  // @ts-expect-error Handlers are missing.
+  expect(() => serveStream(clientCalls, new PassThrough(), { get: shelf.get })).toThrow("a method take()");
+  // @ts-expect-error There is no such version.
+  expect(() => connectStream(clientCalls, new PassThrough(), { version: 3 })).toThrow("it must be 1 or 2");
+  expect(() => connectStream(clientCalls, new PassThrough(), { onSkip() {} })).toThrow(
+    "needs a schema with frame.line",
+  );
+});
