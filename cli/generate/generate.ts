@@ -1,5 +1,6 @@
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import type { GeneratedFile, GenerateOptions } from "../../codegen/emit/generated-file.ts";
+import { isPackageName } from "../../codegen/emit/java/names.ts";
 import { namedOnly, type OutputName, outputNames, outputSummaries } from "../../codegen/emit/output-names.ts";
 import type { PackageLanguageName } from "../../codegen/emit/package-languages.ts";
 import { Unsupported } from "../../codegen/emit/unsupported.ts";
@@ -29,7 +30,7 @@ export const generateCommand: Command = {
 
 Usage:
   hawser generate SCHEMA --out DIR [--emit NAME,…] [--check] [--wire-import MODULE] [--import-extension EXT]
-                  [--depfile FILE] [--cargo]
+                  [--java-package NAME] [--depfile FILE] [--cargo]
 
 Options:
   --out DIR                     directory for the generated files; created if it does not exist
@@ -39,6 +40,7 @@ Options:
   --wire-import MODULE          the module with the wire runtime for the codec (default: hawser/wire)
   --import-extension EXT        how generated files import each other: .js (default), none (for Next.js), or .ts (needs
                                 allowImportingTsExtensions or rewriteRelativeImportExtensions)
+  --java-package NAME           the package for Java, such as com.example.orders (default: the protocol)
   --depfile FILE                list the schema, its imports and its own functions in FILE, for Make, Ninja
                                 and CMake. Each successful run writes FILE, so make it the target of your rule
   --cargo                       for build.rs: write Rust as a module for include!, and print
@@ -140,7 +142,7 @@ export async function generateInMemory(
   if (loaded === undefined) return undefined;
   const document = inByteOrder(loaded, task.byteOrder);
   const { generate } = await import("../../codegen/generate.ts");
-  const { emit, wireImport, importExtension } = task;
+  const { emit, wireImport, importExtension, javaPackage } = task;
   const hasExamples = emit.includes("vectors") || emit.includes("manual");
   const functions = await ownFunctions(task.schema, hasExamples ? document.functions : undefined);
   const { seriousLints } = await import("../../codegen/schema-warnings.ts");
@@ -162,7 +164,7 @@ export async function generateInMemory(
   const { packageOptions } = await import("./package-options.ts");
   const packages = packageOptions(document, task, output.printError, (path) => inputs.add(path));
   const isCatalogTaken = await isHandWritten(join(task.out, "catalog.ts"));
-  const imports = { wireImport, importExtension, schemaFolder };
+  const imports = { wireImport, importExtension, schemaFolder, javaPackage };
   const options = { emit, ...imports, sourceName, functions, isCatalogTaken, ...packages };
   const generated = await orDiagnostics(schema, output, (one) =>
     copy ? [...generate({ ...one, functions: `./${copy.name}` }, options), copy] : generate(one, options),
@@ -227,6 +229,7 @@ export const targetOptions = {
   emit: { type: "string" },
   "wire-import": { type: "string" },
   "import-extension": { type: "string" },
+  "java-package": { type: "string" },
 } as const;
 
 /** Reads the options of `targetOptions`. `command` is named in errors. */
@@ -244,7 +247,15 @@ export function parseTarget(
   const wireImport = values["wire-import"] ?? "hawser/wire";
   if (!/^[^\s"'`\\]+$/.test(wireImport))
     throw new CommandError(`--wire-import is a module, such as hawser/wire, not "${wireImport}"`);
-  return { out, emit: parseEmit(values.emit ?? "typescript"), wireImport, importExtension };
+  const emit = parseEmit(values.emit ?? "typescript");
+  const javaPackage = values["java-package"];
+  if (javaPackage === undefined) return { out, emit, wireImport, importExtension };
+  if (!emit.includes("java")) throw usageError(command, "--java-package needs --emit java");
+  if (!isPackageName(javaPackage))
+    throw new CommandError(
+      `--java-package is a name without reserved words, such as com.example.orders, not "${javaPackage}"`,
+    );
+  return { out, emit, wireImport, importExtension, javaPackage };
 }
 
 function parseEmit(text: string): readonly OutputName[] {

@@ -14,7 +14,7 @@ import { reasonOf } from "../../codegen/output.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { CommandError } from "../command.ts";
 
-interface Target extends Pick<GenerateOptions, "emit"> {
+interface Target extends Pick<GenerateOptions, "emit" | "javaPackage"> {
   readonly schema: string;
   readonly out: string;
   readonly isForCargo?: boolean | undefined;
@@ -40,9 +40,10 @@ export function packageOptions(
   const besideSchema = (functions: string, extension: string) =>
     resolve(schema, "..", functions.replace(/\.\w+$/, `.${extension}`));
   const optionsOf = (output: string, language: PackageLanguage) => {
-    const { extension } = language;
-    const folder = language.packageName(protocol, isSubpackage);
-    if (folder !== protocol)
+    const { extension, functionsName = "functions" } = language;
+    const given = output === "java" ? target.javaPackage?.replaceAll(".", "/") : undefined;
+    const folder = given ?? language.packageName(protocol, isSubpackage);
+    if (given === undefined && folder !== protocol)
       warn(`${schema}: ${pascalCase(output)} cannot import a package called ${protocol}, so its name is ${folder}`);
     if (document.functions === undefined) return place;
     const needed = neededNames(language, lowerSchema(document));
@@ -50,7 +51,7 @@ export function packageOptions(
     const beside = besideSchema(document.functions, extension);
     onInput?.(beside);
     if (existsSync(beside)) return { ...place, functions: read(beside) };
-    const places = `${relative("", beside)} or ${join(out, folder, `functions.${extension}`)}`;
+    const places = `${relative("", beside)} or ${join(out, folder, `${functionsName}.${extension}`)}`;
     warn(`${schema}: the package for ${pascalCase(output)} needs ${needed.join(", ")}; write them into ${places}`);
     return place;
   };

@@ -2,6 +2,7 @@ import type { Model } from "../model/model.ts";
 import { acronymSnakeCase, pascalCase, snakeCase } from "../model/naming.ts";
 import { customFunctions } from "./custom-functions.ts";
 import * as go from "./go/names.ts";
+import * as java from "./java/names.ts";
 import type { OutputName } from "./output-names.ts";
 import * as python from "./python/names.ts";
 import * as rust from "./rust/names.ts";
@@ -10,6 +11,8 @@ import * as rust from "./rust/names.ts";
 export interface PackageLanguage {
   /** The extension of its source files: those of the runtime, and that of the custom functions. */
   readonly extension: string;
+  /** The name of the package's file with the custom functions, if it is not `functions`. */
+  readonly functionsName?: string;
   /** The paths of the files that the generator writes, from the output directory. */
   readonly files: RegExp;
   /** The folder of the package. `isSubpackage` says that the output directory is a package of Python itself. */
@@ -59,9 +62,21 @@ export const packageLanguages: Readonly<Record<PackageLanguageName, PackageLangu
     checksumName: rust.valueName,
     hasFunctions: (entry, text) => entry === "functions" || (entry === "functions.rs" && text() !== undefined),
   },
+  java: {
+    extension: "java",
+    functionsName: "Functions",
+    files: /^(?:\w+\/)+[\w-]+\.java$/,
+    packageName: java.packageName,
+    valueNames: (name) => [
+      java.typeName(pascalCase(name)),
+      ...["read", "write"].map((verb) => verb + pascalCase(name)),
+    ],
+    checksumName: java.memberName,
+    hasFunctions: (entry, text) => entry === "Functions.java" && text() !== undefined,
+  },
 };
 
-export type PackageLanguageName = Extract<OutputName, "python" | "go" | "rust">;
+export type PackageLanguageName = Extract<OutputName, "python" | "go" | "rust" | "java">;
 
 /** All names that a program must declare for the schema's custom functions. */
 export function neededNames({ valueNames, checksumName }: PackageLanguage, model: Model): readonly string[] {

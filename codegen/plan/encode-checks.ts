@@ -2,7 +2,7 @@ import { integerBounds } from "../model/accepted-values.ts";
 import type { NumberStep } from "../model/model.ts";
 import { paddedMessages } from "../model/nested-padding.ts";
 import type { EncoderCheck } from "./checks.ts";
-import type { EncoderBody } from "./encoder-body.ts";
+import type { EncoderBody, WiderTypes } from "./encoder-body.ts";
 import type { Site, Term, Variable } from "./encoder-program.ts";
 import { literalOf } from "./literals.ts";
 import { integerShape, type Shapes } from "./shapes.ts";
@@ -84,7 +84,7 @@ export function addNumberChecks(body: EncoderBody, step: NumberStep, value: Term
     body.fail(isUnnamed, "invalidValue", site, shown, `a value of ${shape.name}`);
     return;
   }
-  const { min, max } = passableBounds(step);
+  const { min, max } = passableBounds(step, body.context);
   const number = shape.kind === "enum" ? unary("number", value) : value;
   const limit = (operator: "<" | ">", bound: bigint, reason: string) => {
     const [condition, found] = [binary(number, operator, bound), unary("shown", number)];
@@ -96,9 +96,12 @@ export function addNumberChecks(body: EncoderBody, step: NumberStep, value: Term
 }
 
 /** The bounds that need a check, because the program's integer type can hold values beyond them. */
-function passableBounds(step: NumberStep): { readonly min: bigint | undefined; readonly max: bigint | undefined } {
+function passableBounds(
+  step: NumberStep,
+  { holderOf = (shape) => shape }: WiderTypes,
+): { readonly min: bigint | undefined; readonly max: bigint | undefined } {
   const { min, max } = integerBounds(step);
-  const { bits, isSigned } = integerShape(step);
+  const { bits, isSigned } = holderOf(integerShape(step));
   const count = 2n ** BigInt(bits);
   const [least, most] = isSigned ? [-count / 2n, count / 2n - 1n] : [0n, count - 1n];
   return { min: min > least ? min : undefined, max: max < most ? max : undefined };

@@ -3,11 +3,19 @@ import type { Decider, Family, NamedStep, NumberStep, Plain, SequenceStep, Versi
 import { camelCase } from "../model/naming.ts";
 import type { Block, Refusal, Site, Statement, Term, Variable, WritePath } from "./encoder-program.ts";
 import { bytesFollow, type GivenFields, type Inherited, Nesting } from "./inherited.ts";
-import type { Shapes } from "./shapes.ts";
+import type { IntegerShape, Shapes } from "./shapes.ts";
 import { binary, here, type Operand, offsetShape, plus, term, variable } from "./terms.ts";
 
+/** Describes a language whose types hold more values than their shapes. Its encoders need further checks. */
+export interface WiderTypes {
+  /** The integer type in which programs hold a number. */
+  readonly holderOf?: (shape: IntegerShape) => IntegerShape;
+  /** The condition that a field or an element is a null reference; `undefined` if it cannot be one. */
+  readonly isNull?: (value: Term, isElement: boolean) => Term | undefined;
+}
+
 /** What the planner of an encoder function needs from its surroundings. */
-export interface EncoderContext {
+export interface EncoderContext extends WiderTypes {
   readonly shapes: Shapes;
   readonly version: VersionModel;
   /** `undefined` inside named types, which cannot contain messages. */
@@ -105,6 +113,11 @@ export class EncoderBody {
 
   fail(condition: Term | undefined, name: Refusal["name"], { path, at }: Site, ...details: readonly Operand[]): void {
     this.add({ op: "fail", condition, error: { name, path, at, details: details.map(term) } });
+  }
+
+  refuseNull(value: Term, path: WritePath, isElement: boolean): void {
+    const isNull = this.context.isNull?.(value, isElement);
+    if (isNull !== undefined) this.fail(isNull, "invalidValue", { path, at: this.here }, "null", "a value");
   }
 
   ifPresent(name: string, value: Term, plan: (present: Term) => void, otherwise = (): void => {}): void {

@@ -14,6 +14,7 @@ import { withDefaults } from "../vector-files.ts";
 import { c } from "./c/c.ts";
 import { type Case, type Column, casesOf, outcome, plain } from "./cases.ts";
 import { go } from "./go/go.ts";
+import { java } from "./java/java.ts";
 import type { BuiltPackages, CodecLanguage } from "./language.ts";
 import { python } from "./python/python.ts";
 import { rust } from "./rust/rust.ts";
@@ -24,11 +25,12 @@ export async function runCodecs(
   isChosen: (name: string) => boolean,
   schemas: readonly CheckedSchema[],
   seed: number,
-  languages: readonly CodecLanguage[] = [python, go, rust, c],
+  languages: readonly CodecLanguage[] = [python, go, rust, java, c],
 ): Promise<readonly Outcome[]> {
   if (!["TypeScript", ...languages.map(({ name }) => name)].some(isChosen)) return [];
   const folder = mkdtempSync(join(tmpdir(), "hawser-codecs-"));
   const modules = mkdtempSync(join(import.meta.dirname, "tmp-"));
+  const started: BuiltPackages[] = [];
   try {
     const typescript = isChosen("TypeScript") ? new Tally("TypeScript", `Node.js ${process.version}`) : undefined;
     const found = languages
@@ -41,6 +43,7 @@ export async function runCodecs(
         join(folder, language.name),
         schemas.map((one) => language.supported?.(one) ?? one),
       );
+      started.push(built);
       tally.failures.push(...built.complaints);
       return { language, tally, built };
     });
@@ -67,6 +70,7 @@ export async function runCodecs(
     }
     return tallies.map((tally) => tally.outcome(seed));
   } finally {
+    for (const built of started) built.stop?.();
     for (const one of [folder, modules]) rmSync(one, { recursive: true });
   }
 }

@@ -20,7 +20,7 @@ export function isPortable(examined: Examined): boolean {
   const { schema } = examined;
   if (schema.model.functions !== undefined) return false;
   try {
-    for (const output of ["python", "go", "rust"] as const) examined.files(output);
+    for (const output of ["python", "go", "rust", "java"] as const) examined.files(output);
     if (!examined.loaded.text.includes("pattern:")) examined.files("c");
     else
       generate(withoutPatterns(schema).document, {

@@ -1,0 +1,146 @@
+import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
+import { isTag } from "../../model/frame.ts";
+import { pascalCase } from "../../model/naming.ts";
+import { literalOf } from "../../plan/literals.ts";
+import type { AliasDeclaration, RecordDeclaration, Shape } from "../../plan/shapes.ts";
+import { Unsupported } from "../unsupported.ts";
+import { partWireLine, tagDoc } from "../wire-docs.ts";
+import { docText, JavaWriter, listText } from "./java-text.ts";
+import type { JavaTypes } from "./java-types.ts";
+import { memberName, typeName } from "./names.ts";
+import { holderOf } from "./numbers.ts";
+
+interface JavaRecord {
+  readonly name: string;
+  readonly docs: readonly string[];
+  readonly components: readonly Component[];
+  readonly interfaces: readonly string[];
+}
+
+interface Component {
+  /** The name in the schema. */
+  readonly name: string;
+  readonly shape: Shape;
+  readonly doc: string;
+  /** The value that the short constructor gives it. Without one it is a parameter there. */
+  readonly initial?: string | undefined;
+}
+
+/** Emits a struct, or a message or case of the sealed interface `union`. */
+export function emitRecord(types: JavaTypes, record: RecordDeclaration, union?: string): string {
+  const { tags, lifetime } = record;
+  const components = record.fields.map(({ name, shape, part }): Component => {
+    const docs = isTag(part) ? [tagDoc(tags)] : [part.doc, partWireLine(part, lifetime), typeNote(types, shape)];
+    const doc = docText(docs.filter((text) => text !== undefined).join(" "));
+    if (part.default === undefined)
+      return { name, shape, doc, initial: shape.kind === "option" ? types.empty(shape) : undefined };
+    const initial = types.wrapped(types.literal(literalOf(part.default, shape, types.shapes)), shape);
+    return { name, shape, doc, initial };
+  });
+  const wire = tags && wireLine(...tags.map(describeTag), describeLifetime(lifetime));
+  const docs = [docText(record.doc), docText(wire)];
+  return recordText(types, { name: typeName(record.name), docs, components, interfaces: union ? [union] : [] });
+}
+
+export function emitUnknownCase(types: JavaTypes, unions: readonly string[]): string {
+  const components: readonly Component[] = [
+    { name: "tag", shape: { kind: "length" }, doc: "The tag of the case." },
+    { name: "bytes", shape: { kind: "bytes" }, doc: "The bytes of its fields." },
+  ];
+  const docs = ["A case of a union that the schema does not list."];
+  return recordText(types, { name: "UnknownCase", docs, components, interfaces: unions });
+}
+
+/** Emits the record for an alias that contains itself. */
+export function emitWrapper(types: JavaTypes, alias: AliasDeclaration): string {
+  const name = typeName(alias.name);
+  const components = [{ name: "value", shape: types.resolved(alias.of), doc: "The content, which is never null." }];
+  return recordText(types, { name, docs: [docText(alias.doc)], components, interfaces: [] }, (writer) => {
+    writer.member("Checks that there is a content.");
+    writer.block(`public ${name}`, () =>
+      writer.throwIf("value == null", `WireErrors.invalidValue("${alias.name}", 0, "null", "a value")`),
+    );
+    writer.member();
+    writer.block(`static ${types.local(alias)} contentOf(${name} wrapper)`, () =>
+      writer.line("return wrapper == null ? null : wrapper.value;"),
+    );
+  });
+}
+
+/** Says what the type of a field does not. */
+function typeNote(types: JavaTypes, wanted: Shape): string | undefined {
+  const shape = types.resolved(wanted.kind === "option" ? wanted.of : wanted);
+  if (shape.kind === "integer" && !holderOf(shape).isSigned) return "The `long` is unsigned.";
+  if (shape.kind !== "chosen") return undefined;
+  return `It is one of ${[...new Set(shape.among.map((other) => `\`${types.boxed(other)}\``))].join(", ")}.`;
+}
+
+function recordText(types: JavaTypes, record: JavaRecord, writeMore?: (writer: JavaWriter) => void): string {
+  const { name, docs, components, interfaces } = record;
+  const wide = components.filter(({ shape }) => ["long", "double"].includes(types.stored(shape)));
+  if (components.length + wide.length > slotsMax)
+    throw new Unsupported(
+      `${name} has ${components.length} fields, but a record of Java holds at most ${slotsMax}, and a long or double counts twice; move some fields into a struct`,
+    );
+  const writer = new JavaWriter();
+  writer.doc(
+    docs,
+    components.map((component) => `@param ${memberName(component.name)} ${component.doc}`),
+  );
+  const end = interfaces.length === 0 ? ")" : `) implements ${interfaces.join(", ")}`;
+  writer.block(listText(`public record ${name}(`, parametersOf(types, components), end), () => {
+    writeMore?.(writer);
+    if (components.some(({ initial }) => initial !== undefined)) writeDefaults(writer, types, record);
+    if (components.some(({ shape }) => types.hasArray(shape))) writeValueMethods(writer, types, record);
+  });
+  return writer.toString();
+}
+
+function parametersOf(types: JavaTypes, components: readonly Component[]): readonly string[] {
+  return components.map(({ name, shape }) => `${types.stored(shape)} ${memberName(name)}`);
+}
+
+/** Programs that use these members still compile when a later version of the schema adds a field. */
+function writeDefaults(writer: JavaWriter, types: JavaTypes, { name, components }: JavaRecord): void {
+  const required = components.filter(({ initial }) => initial === undefined);
+  const initials = components.map((component) => component.initial ?? memberName(component.name));
+  writer.member("Takes the required fields. The others are absent, or have their defaults.");
+  writer.block(listText(`public ${name}(`, parametersOf(types, required), ")"), () =>
+    writer.list("this(", initials, ");"),
+  );
+  for (const changed of components.filter(({ initial }) => initial !== undefined)) {
+    const { shape } = changed;
+    const field = memberName(changed.name);
+    const given = shape.kind === "option" ? shape.of : shape;
+    const value = given === shape ? field : `Optional.${types.isPrimitive(given) ? "of" : "ofNullable"}(${field})`;
+    const values = components.map((component) => (component === changed ? value : memberName(component.name)));
+    writer.member(`Returns a copy with another {@link #${field}()}.`);
+    writer.block(`public ${name} with${pascalCase(changed.name)}(${types.stored(given)} ${field})`, () =>
+      writer.list(`return new ${name}(`, values, ");"),
+    );
+  }
+}
+
+/** The JDK's methods would use the identity of arrays. */
+function writeValueMethods(writer: JavaWriter, types: JavaTypes, { name, components }: JavaRecord): void {
+  const fields = components.map((component) => memberName(component.name));
+  const tests = components.map(({ shape }, index) =>
+    ["integer", "length", "bool"].includes(types.resolved(shape).kind)
+      ? `this.${fields[index]} == that.${fields[index]}`
+      : `WireValues.same(this.${fields[index]}, that.${fields[index]})`,
+  );
+  const named = fields.map((field) => `"${field}", ${field}`);
+  const methods = {
+    "boolean equals(Object other)": [`other instanceof ${name} that`, ...tests].join("\n    && "),
+    "int hashCode()": listText("WireValues.hashAll(", fields, ")"),
+    "String toString()": listText("WireValues.describe(", [`"${name}"`, ...named], ")"),
+  };
+  for (const [head, result] of Object.entries(methods)) {
+    writer.member();
+    writer.line("@Override");
+    writer.block(`public ${head}`, () => writer.leave(`return ${result};`));
+  }
+}
+
+/** A method of the JVM has 255 slots for its parameters, and `this` takes one. */
+const slotsMax = 254;
