@@ -44,10 +44,11 @@ function compareFrames(comparison: Comparison): void {
     findings.report("C001", "refused", place, change, `write wire: ${numberBefore}`);
   }
   compareSurroundings(comparison);
-  for (const key of ["magic", "version", "tag", "byteOrder", "bitOrder"] as const) {
+  const defaults: Readonly<Record<string, string>> = { bitOrder: "big", trueByte: "1" };
+  for (const key of ["magic", "version", "tag", "byteOrder", "bitOrder", "trueByte"] as const) {
     if (from[key] === to[key]) continue;
     const place = { label: `frame.${key}`, pointer: `/frame/${key}` };
-    const usual = key === "bitOrder" ? "big" : "absent";
+    const usual = defaults[key] ?? "absent";
     const change = `was ${from[key] ?? usual} and is ${to[key] ?? usual}`;
     findings.report("C001", "refused", place, change, "put it back; a different frame makes it a different protocol");
   }

@@ -49,6 +49,7 @@ export const lockShape: object = {
             version: { enum: ["u8", "u16"] },
             tag: { enum: ["u8", "u16", "u32", "i8", "i16", "i32", "string<u8>"] },
             bitOrder: { const: "little" },
+            trueByte: { const: 255 },
             line: objectOf({}, { escaping: { enum: ["slip", "hdlc", "cobs"] }, escaped: bytes, delimiter: bytes }),
             head: fields,
             heads: mapOf(fields),

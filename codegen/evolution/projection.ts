@@ -63,6 +63,7 @@ export interface FrameProjection {
   readonly byteOrder: "big" | "little";
   readonly trailing: "ignore" | "reject";
   readonly bitOrder?: "little";
+  readonly trueByte?: 255;
   readonly line?: CanonicalLine;
   readonly head?: readonly FieldProjection[];
   /** By family. */
@@ -228,7 +229,8 @@ class Projector {
   }
 
   #frame(): FrameProjection {
-    const { magic, version, tag, byteOrder, trailing, bitOrder, line, head, heads, tail } = this.#document.frame;
+    const { magic, version, tag, byteOrder, trailing, bitOrder, trueByte, line, head, heads, tail } =
+      this.#document.frame;
     const fields = (definitions: FieldDefinitions, family?: string) =>
       this.#fields(definitions, 1, this.#partsOfFrames(family));
     return {
@@ -238,6 +240,7 @@ class Projector {
       byteOrder: byteOrder ?? "big",
       trailing: trailing ?? "reject",
       ...(bitOrder === "little" ? { bitOrder } : {}),
+      ...(trueByte === 255 && this.#version.packing === "byte" ? { trueByte } : {}),
       ...(line === undefined ? {} : { line: canonicalLine(line) }),
       ...(head === undefined ? {} : { head: fields(head) }),
       ...(heads === undefined

@@ -1,4 +1,5 @@
 import { isFlagBit } from "../model/bit-layout.ts";
+import { trueNumber } from "../model/measure.ts";
 import type { NumberStep, Step } from "../model/model.ts";
 import { BitWriter, withoutTrailingZeros } from "./bits.ts";
 import { shortestForm } from "./number-form.ts";
@@ -54,7 +55,8 @@ export class FrameRecorder extends BitWriter {
   }
 
   number(step: NumberStep, number: bigint): void {
-    for (const { value, bits, order } of shortestForm(step, number)) this.integer(value, bits, order, isFlagBit(step));
+    const onWire = step.value === "boolean" && number === 1n ? BigInt(trueNumber(step)) : number;
+    for (const { value, bits, order } of shortestForm(step, onWire)) this.integer(value, bits, order, isFlagBit(step));
   }
 
   float(value: number, bits: 32 | 64, order: "big" | "little"): void {

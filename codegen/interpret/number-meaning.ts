@@ -1,4 +1,4 @@
-import { typeNamed } from "../model/measure.ts";
+import { trueNumber, typeNamed } from "../model/measure.ts";
 import type { NumberStep, Step, VersionModel } from "../model/model.ts";
 import { physicalOf } from "../model/scaling.ts";
 import type { Value } from "./value.ts";
@@ -28,9 +28,10 @@ export function meaningOf(
   if (step.null !== undefined && BigInt(step.null) === number) return { value: null, checked: undefined, text: "null" };
   switch (step.value) {
     case "boolean": {
-      const meaning = { value: plain === 1, checked: plain === 1, text: String(plain === 1) };
-      if (plain <= 1) return meaning;
-      return { ...meaning, text, problem: outOfRange(path, at, plain, "a flag is 0 or 1") };
+      const isSet = plain === trueNumber(step);
+      const meaning = { value: isSet, checked: isSet, text: String(isSet) };
+      if (isSet || plain === 0) return meaning;
+      return { ...meaning, text, problem: outOfRange(path, at, plain, `a flag is 0 or ${trueNumber(step)}`) };
     }
     case "name": {
       const found = step.names?.find((name) => name.number === plain);

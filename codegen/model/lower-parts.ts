@@ -221,13 +221,13 @@ export class PartLowering {
   }
 
   #simple(name: string): Step {
-    const { endianness, isBitPacked } = this.#context;
+    const { endianness } = this.#context;
     const number = numberStep(name, endianness) ?? floatStep(name, endianness);
     if (number !== undefined) return number;
     if (isBit(name)) return flag(1, numberStep(integerName(name), endianness)?.order ?? "big");
     switch (name) {
       case "bool":
-        return flag(isBitPacked ? 1 : 8, "big");
+        return this.#bool();
       case "uuid":
         return fixedText(name, 16);
       case "ipv4":
@@ -236,6 +236,13 @@ export class PartLowering {
         return fixedText(name, 16);
     }
     throw new Error(`${name} is not a type`);
+  }
+
+  /** A `bool`, or the flag of a `T?`. */
+  #bool(): NumberStep {
+    const { isBitPacked, document } = this.#context;
+    if (isBitPacked) return flag(1, "big");
+    return { ...flag(8, "big"), ...(document.frame.trueByte === 255 && { trueByte: 255 }) };
   }
 
   /** Resolves an alias to the step of its target, with all constraints. */
@@ -261,7 +268,7 @@ export class PartLowering {
     );
     if (when !== undefined) return { kind: "optional", by: this.#presence(when), step, ...notationOf(step) };
     if (!isOptional) return step;
-    const number = flag(this.#context.isBitPacked ? 1 : 8, "big");
+    const number = this.#bool();
     return { kind: "optional", by: { kind: "prefix", number }, step, notation: `${typeText(type)}?` };
   }
 

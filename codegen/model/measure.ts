@@ -193,6 +193,17 @@ export function numberRange(step: NumberStep): { readonly min: bigint; readonly 
   return { min: -(2n ** (width - 1n)), max: 2n ** (width - 1n) - 1n };
 }
 
+/** The step itself if it is a flag, or the presence flag of a `T?`. */
+export function flagOf(step: Step): NumberStep | undefined {
+  if (step.kind === "optional") return step.by.kind === "prefix" ? step.by.number : undefined;
+  return step.kind === "number" && step.value === "boolean" ? step : undefined;
+}
+
+/** The number on the wire for a flag that is set. */
+export function trueNumber({ trueByte }: NumberStep): number {
+  return trueByte ?? 1;
+}
+
 /** The bit order suffix in the type of an integer that shares bytes: `le`, `be` or nothing. */
 export function writtenOrder({ bits, notation = "" }: NumberStep): string {
   return bits % 8 === 0 ? "" : (/(?:[ui][0-9]+|bit)(le|be)\b/.exec(notation)?.[1] ?? "");

@@ -1,6 +1,7 @@
-import { baseOf } from "../model/measure.ts";
+import { baseOf, trueNumber } from "../model/measure.ts";
 import type { NumberStep, Step, VersionModel } from "../model/model.ts";
 import type { SchemaValue } from "../schema/document.ts";
+import { flagAsInteger } from "./numbers.ts";
 
 /** A constant as an encoder writes it, without any check. */
 export type WireConstant = Readonly<
@@ -10,7 +11,12 @@ export type WireConstant = Readonly<
 /** The wire form of a constant. Returns `undefined` if the encoder must write it like an ordinary value. */
 export function constantOnWire(value: SchemaValue, wanted: Step, version: VersionModel): WireConstant | undefined {
   const step = baseOf(wanted, version);
-  if (step.kind === "number") return { kind: "number", step, number: numberOf(value, step) };
+  if (step.kind === "number")
+    return {
+      kind: "number",
+      step: step.trueByte === undefined ? step : flagAsInteger(step),
+      number: numberOf(value, step),
+    };
   if (step.kind !== "bytes" || step.extent.kind !== "fixed") return undefined;
   if (step.form !== "bytes" && step.form !== "utf8") return undefined;
   const bytes = new Uint8Array(step.extent.count).fill(step.fill ?? 0);
@@ -19,8 +25,9 @@ export function constantOnWire(value: SchemaValue, wanted: Step, version: Versio
 }
 
 /** The number on the wire for a value in the schema, which can be a number, a bool or the name of an enum value. */
-export function numberOf(value: SchemaValue, { names }: NumberStep): number | bigint {
-  const named = names?.find(({ name }) => name === value);
+export function numberOf(value: SchemaValue, step: NumberStep): number | bigint {
+  if (value === true) return trueNumber(step);
+  const named = step.names?.find(({ name }) => name === value);
   return named?.number ?? (typeof value === "bigint" ? value : Number(value));
 }
 

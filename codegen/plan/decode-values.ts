@@ -1,7 +1,7 @@
 import { leastCounted } from "../model/accepted-values.ts";
 import type { BitOrder } from "../model/bit-layout.ts";
 import { isUtf16 } from "../model/encodings.ts";
-import { baseOf, endsAtZero, fixedBits } from "../model/measure.ts";
+import { baseOf, endsAtZero, fixedBits, trueNumber } from "../model/measure.ts";
 import type {
   BytesStep,
   Case,
@@ -36,7 +36,7 @@ import {
 } from "./decoder-operations.ts";
 import { isSized, isUtf8 } from "./fields.ts";
 import { deciderName, Nesting } from "./inherited.ts";
-import { isVarint } from "./numbers.ts";
+import { flagAsInteger, isVarint } from "./numbers.ts";
 import { planScale } from "./scales.ts";
 import { enumNameOf } from "./type-names.ts";
 import { numbersOfElements } from "./unused-fields.ts";
@@ -382,6 +382,7 @@ export class ValuePlanner {
 
   /** Plans reading a raw number. */
   number(into: Local, step: NumberStep, path: Path, following: readonly FixedField[] = [], scale?: Scale): Local {
+    if (step.trueByte !== undefined) return this.#flagByte(into, step, path, following);
     const { at, run } = this;
     if (run !== undefined) {
       const [first, last] = [this.byte(), this.byte(step.bits + 7)];
@@ -421,6 +422,19 @@ export class ValuePlanner {
       this.add({ op: "readNumber", into, step, scale, path, at });
       this.skip(step.bits / 8);
     }
+    return into;
+  }
+
+  /** Plans a flag with a `trueByte`. Its lowest bit tells the two valid bytes apart. */
+  #flagByte(into: Local, step: NumberStep, path: Path, following: readonly FixedField[]): Local {
+    const at = this.byte();
+    const byte = flagAsInteger(step);
+    const word = this.number(this.local(`${into.name}Byte`, byte), byte, path, following);
+    const valid = [0, trueNumber(step)];
+    const isInvalid = { kind: "all", of: valid.map((number) => compare(word, "!=", literal(number))) } as const;
+    this.fail(isInvalid, "outOfRange", path, at, word, literal(`a flag is ${valid.join(" or ")}`));
+    const bit = { ...byte, bits: 1, value: "boolean" } as const;
+    this.add({ op: "let", into, value: { kind: "bitField", step: bit, word, wordBits: 8, shift: 0 } });
     return into;
   }
 

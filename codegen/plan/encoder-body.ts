@@ -3,7 +3,8 @@ import type { Decider, Family, NamedStep, NumberStep, Plain, SequenceStep, Versi
 import { camelCase } from "../model/naming.ts";
 import type { Block, Refusal, Site, Statement, Term, Variable, WritePath } from "./encoder-program.ts";
 import { bytesFollow, type GivenFields, type Inherited, Nesting } from "./inherited.ts";
-import type { IntegerShape, Shapes } from "./shapes.ts";
+import { flagAsInteger } from "./numbers.ts";
+import { type IntegerShape, integerShape, type Shapes } from "./shapes.ts";
 import { binary, here, type Operand, offsetShape, plus, term, variable } from "./terms.ts";
 
 /** Describes a language whose types hold more values than their shapes. Its encoders need further checks. */
@@ -73,7 +74,12 @@ export class EncoderBody {
 
   /** Appends an integer that is known to fit. */
   number(step: NumberStep, value: Term): void {
-    if (this.run === undefined) this.add({ op: "number", step, value });
+    if (step.trueByte !== undefined) {
+      const byte = flagAsInteger(step);
+      const into = this.let("flag", "Byte", { ...term(0), shape: integerShape(byte) });
+      this.add({ op: "if", condition: value, body: [{ op: "set", into, value: term(step.trueByte) }] });
+      this.number(byte, into);
+    } else if (this.run === undefined) this.add({ op: "number", step, value });
     else {
       const isNumber = value.kind === "literal" && typeof value.value === "bigint";
       const bits = isNumber ? term(BigInt.asUintN(step.bits, value.value as bigint)) : value;

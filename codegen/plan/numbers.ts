@@ -52,3 +52,8 @@ export function boundedScale({ bits, longer = [] }: NumberStep, scale: Scale): B
   const isPlain = scale.times === 1 && scale.more === 0;
   return { ...scale, limit: isPlain || most <= limit ? undefined : limit };
 }
+
+/** A flag with a `trueByte` as a plain `u8`, so that printers need to know only flags of 0 and 1. */
+export function flagAsInteger(step: NumberStep): NumberStep {
+  return { ...step, value: "number", trueByte: undefined };
+}

@@ -141,7 +141,10 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   I002: { topic: "import", summary: "An imported file has the types and families that the import names." },
   I003: { topic: "import", summary: "A name is defined only once in a schema and its imports." },
-  I004: { topic: "import", summary: "Imported fields that share a byte have the `bitOrder` of the schema." },
+  I004: {
+    topic: "import",
+    summary: "Imported fields that share a byte have the `bitOrder` of the schema, and imported flags its `trueByte`.",
+  },
 
   V001: { topic: "version gap", summary: "Versions run 1, 2, 3, … without gaps." },
   V002: { topic: "version", summary: "A version in `since`, `removed` or `deprecated` is declared under `versions`." },

@@ -1,7 +1,7 @@
 import type { Values } from "../model/conditions.ts";
 import { isUtf16 } from "../model/encodings.ts";
 import { bodyOf as fieldsBeforeTrailer } from "../model/frame.ts";
-import { baseOf, fixedBits, leastEntryBits, typeNamed } from "../model/measure.ts";
+import { baseOf, fixedBits, leastEntryBits, trueNumber, typeNamed } from "../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -284,9 +284,12 @@ export class ValueBlocks {
       const flag = this.scalars.read(by.number, path);
       const cases = [
         { ranges: only(0), body: [] },
-        { ranges: only(1), body: this.#value(step, path, wants) },
+        { ranges: only(trueNumber(by.number)), body: this.#value(step, path, wants) },
       ];
-      return [...flag, ...switchOn(cases, [refusal("ERR_WIRE_OUT_OF_RANGE", path, "is {}, a flag is 0 or 1")])];
+      return [
+        ...flag,
+        ...switchOn(cases, [refusal("ERR_WIRE_OUT_OF_RANGE", path, `is {}, a flag is 0 or ${trueNumber(by.number)}`)]),
+      ];
     }
     const isAny = by.is === undefined && by.ranges === undefined;
     const ranges = isAny ? only(0) : this.#ranges(by, by);

@@ -125,6 +125,7 @@ export class StepTables {
       is_little: isLittle(step),
       value,
       scaling: scaling && { times: scaling.times, plus: scaling.plus, over: scaling.over },
+      true_byte: step.trueByte,
       names: names && Object.fromEntries(names.map((one) => [one.number, one.name])),
       keeps_unknown: keepsUnknown,
       is_shortest: step.isShortest,

@@ -1,4 +1,5 @@
 import type { BitOrder } from "../../model/bit-layout.ts";
+import { trueNumber } from "../../model/measure.ts";
 import type { BytesStep, ChoiceStep, Decider, FloatStep, ListStep, NumberStep, Part, Step } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
 import { numberOrder } from "../../model/placement.ts";
@@ -46,7 +47,7 @@ export class MovingBits {
     if (presence?.kind !== "prefix")
       return condition ? attributes.map((one) => withCondition(one, condition)) : attributes;
     const flag = { id: has, doc: `Whether ${fieldId(name)} is there.`, type: this.#numberType(presence.number) };
-    const isSet = presence.number.bits === 1 ? `${has}.value` : `${has}.value == 1`;
+    const isSet = presence.number.bits === 1 ? `${has}.value` : `${has}.value == ${trueNumber(presence.number)}`;
     return [flag, ...attributes.map((one) => withCondition(one, isSet))];
   }
 

@@ -20,6 +20,7 @@ export interface NumberPlace {
 export function numberAttribute(file: KsyFile, step: NumberStep, place: NumberPlace): NumberAttribute {
   const type = numberType(file, step);
   if (isOwnNumber(step)) return { type };
+  if (step.trueByte !== undefined) return { type, valid: oneOf([0, step.trueByte]) };
   if (step.value === "name") return { type, ...enumPart(file, step, place.enumName ?? "") };
   // Kaitai reads the bits of a signed number without its sign.
   if (type.startsWith("b") && (step.isSigned || step.bits === 1)) return { type };

@@ -1,4 +1,5 @@
 import type { NumberStep, Role } from "../../model/model.ts";
+import { numberOf } from "../../plan/constants.ts";
 import { constantBytes } from "../constant-bytes.ts";
 import { isOwnNumber } from "./known-numbers.ts";
 import { type KsyAttribute, withDoc } from "./ksy.ts";
@@ -39,7 +40,7 @@ export function withRole(
     const ids = step.names?.map(({ name }) => unique.take(valueId(name))) ?? [];
     return { ...attribute, valid: `${attribute.enum}::${ids[named]}` };
   }
-  const number = step.names?.[named]?.number ?? Number(role.value);
+  const number = Number(numberOf(role.value, step));
   if (!Number.isSafeInteger(number)) return attribute;
   if (form !== undefined) return withBits(attribute, step, BigInt.asUintN(step.bits, BigInt(number)), form, half);
   return { ...attribute, valid: isOwnNumber(step) ? { expr: `_.value == ${number}` } : literal(number) };

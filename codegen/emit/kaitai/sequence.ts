@@ -1,5 +1,5 @@
 import { bodyOf } from "../../model/frame.ts";
-import { fieldsOf, sequencesOf } from "../../model/measure.ts";
+import { fieldsOf, sequencesOf, trueNumber } from "../../model/measure.ts";
 import type { ChoiceStep, Part, Presence, Scale, VersionModel } from "../../model/model.ts";
 import { BitAttributes } from "./bit-attributes.ts";
 import { type KnownNumbers, scaledText } from "./known-numbers.ts";
@@ -8,6 +8,7 @@ import type { KsyFile, Owner } from "./ksy-file.ts";
 import { messageTypes } from "./message-types.ts";
 import { MovingBits, toWholeByte } from "./moving-bits.ts";
 import { fieldId, UniqueNames } from "./names.ts";
+import { oneOf } from "./number-types.ts";
 import { dependsOnPlainBytes, hidesUsedField, type PlacedValue, placedPart, whyEndIsUnknown } from "./placed-value.ts";
 import { withRole } from "./roles.ts";
 import { canShift, type ShiftedForm } from "./shifted-forms.ts";
@@ -137,10 +138,11 @@ export class Sequence {
     if (presence === undefined) return attributes;
     if (presence.kind !== "prefix") return attributes.map((one) => withCondition(one, this.#condition(presence)));
     const has = fieldId(value.name, "has");
-    const doc = `Whether ${fieldId(value.name)} is there: 0 or 1.`;
+    const set = trueNumber(presence.number);
+    const doc = `Whether ${fieldId(value.name)} is there: 0 or ${set}.`;
     return [
-      { id: has, doc, type: "u1", valid: { max: 1 } },
-      ...attributes.map((one) => withCondition(one, `${has} == 1`)),
+      { id: has, doc, type: "u1", valid: set === 1 ? { max: 1 } : oneOf([0, set]) },
+      ...attributes.map((one) => withCondition(one, `${has} == ${set}`)),
     ];
   }
 

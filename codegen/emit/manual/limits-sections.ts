@@ -1,4 +1,4 @@
-import { fieldsOf } from "../../model/measure.ts";
+import { fieldsOf, flagOf } from "../../model/measure.ts";
 import type { Checks, NamedType, Part, Role, Step } from "../../model/model.ts";
 import { anchorOfHead, anchorOfMessage, anchorOfType, anchorWithin } from "./anchors.ts";
 import { code, codeLink, type Inline, type Lines, paragraph, type Row, row, type Section, section } from "./block.ts";
@@ -101,6 +101,7 @@ function decodingRows(source: ManualSource): Row[] {
   const encodings = stepsIn(source).flatMap((step) =>
     step.kind === "bytes" && step.form === "utf8" ? [step.encoding] : [],
   );
+  const [trueByte = 1] = stepsIn(source).flatMap((step) => flagOf(step)?.trueByte ?? []);
   const invalid = invalidValues(source);
   const error = (name: string, when: string, place: string): Row =>
     row([[code(`ERR_WIRE_${name}`)]], [[when]], [[place]]);
@@ -123,7 +124,7 @@ function decodingRows(source: ManualSource): Row[] {
     ),
     error(
       "OUT_OF_RANGE",
-      "a number, length or count outside its limits; a negative length; a flag other than 0 or 1; a number that is not a safe integer",
+      `a number, length or count outside its limits; a negative length; a flag other than 0 or ${trueByte}; a number that is not a safe integer`,
       "the value, at its length or count",
     ),
     ...(encodings.includes(undefined) ? [error("INVALID_UTF8", "a text is not UTF-8", "the text, at its length")] : []),

@@ -4,7 +4,7 @@ import { stepSearch } from "../../model/step-search.ts";
 import { type Block, code, paragraph, type Row, row, type Section, section } from "./block.ts";
 import { headerOf } from "./frame-header.ts";
 import { describedIn, type ManualSource, messagesOf } from "./manual-source.ts";
-import { numberName, numberText, writtenName } from "./notation.ts";
+import { numberName, numberText, trueText, writtenName } from "./notation.ts";
 import { hasBits } from "./overview-sections.ts";
 import { byteCount } from "./sizes.ts";
 
@@ -113,7 +113,7 @@ class TypeNotes {
         return;
       }
       case "optional":
-        if (step.by.kind === "prefix") this.#note("T?", optionalText(this.#source));
+        if (step.by.kind === "prefix") this.#note("T?", optionalText(this.#source, step.by.number));
         this.add(step.step);
         return;
       case "choice":
@@ -236,9 +236,9 @@ function bitOrderText({ order }: NumberStep, name: string): string {
   return name.endsWith("be") ? "; the highest bits come first, in the number and in each byte" : "";
 }
 
-function optionalText(source: ManualSource): string {
+function optionalText(source: ManualSource, flag: NumberStep): string {
   const bit = hasBits(source) ? "; in a bit-packed version the flag is one bit" : "";
-  return `a presence flag, 00 or 01 in one byte, then the value if it is 01${bit}`;
+  return `a presence flag, 00 or ${trueText(flag)} in one byte, then the value if it is ${trueText(flag)}${bit}`;
 }
 
 const nullText = "the number N, in place of the value or its length, stands for null";

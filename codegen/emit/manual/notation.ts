@@ -1,4 +1,4 @@
-import { numberRange, writtenOrder } from "../../model/measure.ts";
+import { numberRange, trueNumber, writtenOrder } from "../../model/measure.ts";
 import type { NumberStep, Plain } from "../../model/model.ts";
 import type { SchemaValue } from "../../schema/document.ts";
 import { byteCount, sizeText } from "./sizes.ts";
@@ -32,7 +32,8 @@ export function sizeOfNumber({ bits, coding, longer = [], bytesMax }: NumberStep
 /** What an integer is on the wire: `2 bytes, 0 to 65535`. */
 export function numberText(step: NumberStep): string {
   const { bits, coding, isSigned, value } = step;
-  if (value === "boolean") return bits === 1 ? "1 bit, 0 or 1" : "1 byte, 00 or 01; one bit in a bit-packed version";
+  if (value === "boolean")
+    return bits === 1 ? "1 bit, 0 or 1" : `1 byte, 00 or ${trueText(step)}; one bit in a bit-packed version`;
   if (coding !== "fixed") {
     const signs = coding === "zigzag" ? "; the lowest bit is the sign: 0, -1, 1, -2 are 0, 1, 2, 3" : "";
     return `1 to ${byteCount(Math.ceil(bits / 7))} with seven bits each, the lowest first; the highest bit of a byte says that another one follows${signs}`;
@@ -78,3 +79,8 @@ export function tagRuns(tags: readonly Plain[]): readonly (readonly [first: Plai
 }
 
 const listedTagsMax = 8;
+
+/** The byte of a flag that is set: `01`. */
+export function trueText(flag: NumberStep): string {
+  return trueNumber(flag).toString(16).padStart(2, "0");
+}

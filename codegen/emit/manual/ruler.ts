@@ -1,5 +1,5 @@
 import { deciderText } from "../../model/conditions.ts";
-import { baseOf, caseNamed, fixedBits, leastBits } from "../../model/measure.ts";
+import { baseOf, caseNamed, fixedBits, leastBits, trueNumber } from "../../model/measure.ts";
 import type {
   ChoiceStep,
   Extent,
@@ -206,7 +206,10 @@ class RulerBuilder {
       return;
     }
     if (step.by.kind === "prefix")
-      this.#number({ name: `${name}: present`, role: "flag", detail: "0 or 1" }, step.by.number);
+      this.#number(
+        { name: `${name}: present`, role: "flag", detail: `0 or ${trueNumber(step.by.number)}` },
+        step.by.number,
+      );
     const wasConditional = this.#isConditional;
     this.#isConditional = true;
     this.#value(name, step.step, role);

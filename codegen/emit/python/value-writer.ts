@@ -1,6 +1,6 @@
 import { integerBounds } from "../../model/accepted-values.ts";
 import { isUtf16 } from "../../model/encodings.ts";
-import { baseOf, keptBytes } from "../../model/measure.ts";
+import { baseOf, keptBytes, trueNumber } from "../../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -18,7 +18,7 @@ import { paddedMessages } from "../../model/nested-padding.ts";
 import { isCheck, type Surroundings, type ValueOperation } from "../../plan/encoder-operations.ts";
 import { scalarSize, type WireValue } from "../../plan/fields.ts";
 import { deciderName, inheritedBy } from "../../plan/inherited.ts";
-import { isVarint, reservedSizeOf } from "../../plan/numbers.ts";
+import { flagAsInteger, isVarint, reservedSizeOf } from "../../plan/numbers.ts";
 import { planValue, withOnly } from "../../plan/plan-encoder.ts";
 import { planScale } from "../../plan/scales.ts";
 import { enumNameOf } from "../../plan/type-names.ts";
@@ -126,12 +126,16 @@ export class ValueWriter {
     const data = this.#names.declare(`${value.name}Data`);
     const [hasFlag, isDigit] = [by?.kind === "prefix", this.#context.bitOrder !== undefined];
     const bits = by?.kind === "prefix" ? by.number.bits : 0;
-    const zeros = "0".repeat(Math.max(0, bits - 1));
-    const one = this.#context.bitOrder === "little" ? `1${zeros}` : `${zeros}1`;
-    this.#writer.line(`${data} = ${!hasFlag ? 'b""' : isDigit ? `b"0${zeros}"` : 'b"\\x00"'}`);
+    const set = by?.kind === "prefix" ? trueNumber(by.number) : 1;
+    const digits = [...set.toString(2).padStart(bits, "0")];
+    if (this.#context.bitOrder === "little") digits.reverse();
+    this.#writer.line(`${data} = ${!hasFlag ? 'b""' : isDigit ? `b"${"0".repeat(bits)}"` : 'b"\\x00"'}`);
     this.#writer.block(`if ${local} is not None`, () => {
       const inner = this.#inner(at);
-      if (hasFlag) inner.chunks.push(isDigit ? { text: `b"${one}"`, size: bits } : { text: "1", code: "B", size: 1 });
+      if (hasFlag)
+        inner.chunks.push(
+          isDigit ? { text: `b"${digits.join("")}"`, size: bits } : { text: String(set), code: "B", size: 1 },
+        );
       inner.value(value, this.present(value, local));
       this.#writer.line(`${data} = ${inner.chunks.joinText()}`);
     });
@@ -148,6 +152,8 @@ export class ValueWriter {
 
   /** The chunk for a number that is known to fit. */
   numberChunk(step: NumberStep, text: string, name: string): Chunk {
+    if (step.trueByte !== undefined)
+      return this.numberChunk(flagAsInteger(step), `${step.trueByte} if ${text} else 0`, name);
     const { bitOrder } = this.#context;
     if (bitOrder !== undefined) return { text: `wire.${bitOrder}_digits(${text}, ${step.bits})`, size: step.bits };
     const code = step.value === "boolean" && step.bits === 8 ? "?" : structCode(step);

@@ -141,6 +141,7 @@ class VersionForms {
       }
       case "optional":
         if (step.by.kind !== "prefix") break;
+        if (step.by.number.trueByte !== undefined) throw unsupportedFeature("frame.trueByte");
         return `wire.optional(${this.#form(step.step, family)})`;
       case "scope":
         return `wire.sized(${sizeForm(step, "length")}, ${this.#form(step.step, family)})`;
@@ -271,6 +272,7 @@ function limitedForm(form: string, checks: readonly Checks[] = [], bound: "range
 
 /** `wire.u16` */
 function numberForm(step: NumberStep | FloatStep): string {
+  if (step.kind === "number" && step.trueByte !== undefined) throw unsupportedFeature("frame.trueByte");
   const name = numberName(step).toLowerCase();
   if (!smallNumbers.has(name)) throw unsupportedFeature(step.notation ?? name);
   return `wire.${name}`;

@@ -1,6 +1,6 @@
 import type CodeBlockWriter from "code-block-writer";
 import { isUtf16 } from "../../model/encodings.ts";
-import { baseOf, keptBytes, numberRange } from "../../model/measure.ts";
+import { baseOf, keptBytes, numberRange, trueNumber } from "../../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -131,7 +131,7 @@ export class ValueWriter {
   /** Emits code that writes a value if there is one, and the flag before it. */
   optional(value: WireValue, by: Presence | undefined, local: string): void {
     const end = this.#scope.declare(`${value.name}End`);
-    if (by?.kind === "prefix") this.number(by.number, `${local} === undefined ? 0 : 1`);
+    if (by?.kind === "prefix") this.number(by.number, `${local} === undefined ? 0 : ${trueNumber(by.number)}`);
     const content = this.#position;
     this.#writer.writeLine(`let ${end} = ${positionText(content)};`);
     this.#writer.write(`if (${local} !== undefined)`).block(() => {
@@ -218,7 +218,7 @@ export class ValueWriter {
   #bits(value: WireValue, base: NumberStep, local: string, isReferenced: boolean): void {
     const at = positionText(this.#position);
     const number = this.checkedBits(value, base, local, at, isReferenced);
-    this.number(base, base.value === "boolean" ? `${number} ? 1 : 0` : number);
+    this.number(base, base.value === "boolean" ? `${number} ? ${trueNumber(base)} : 0` : number);
     this.checkNumber(value, base, local, at);
   }
 

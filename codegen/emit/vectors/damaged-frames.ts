@@ -2,7 +2,7 @@ import { BitWriter } from "../../interpret/bits.ts";
 import type { WrittenPart } from "../../interpret/frame-recorder.ts";
 import type { WrittenFrame } from "../../interpret/write-frame.ts";
 import { charactersOf, isUtf16 } from "../../model/encodings.ts";
-import { baseOf, fixedBits, leastEntryBits } from "../../model/measure.ts";
+import { baseOf, fixedBits, flagOf, leastEntryBits } from "../../model/measure.ts";
 import type { NumberStep, Scale, Step, VersionModel } from "../../model/model.ts";
 import { greatest, unusedTag } from "../../model/unused-tag.ts";
 import type { RefusalRule } from "./refusal-rules.ts";
@@ -58,6 +58,10 @@ function overwritten(frame: WrittenFrame, part: WrittenPart, version: VersionMod
   if (part.kind === "presence" || (part.kind === "scalar" && isFlag)) {
     if (part.bitCount < 8) return [];
     const rule = part.kind === "presence" ? "presence" : "bool";
+    const flag = part.kind === "presence" ? part.step : content;
+    const trueByte = flag && flagOf(flag)?.trueByte;
+    if (trueByte !== undefined)
+      return [damage(rule, rule, withBytes(frame.bytes, part.bit, [1]), `A flag is 0 or ${trueByte}.`)];
     return [damage(rule, rule, withBytes(frame.bytes, part.bit, [2]), "A flag is 0 or 1.")];
   }
   switch (part.kind) {
@@ -234,7 +238,7 @@ function withBytes(frame: Uint8Array, bit: number, bytes: readonly number[]): Ui
   return copy;
 }
 
-/** A copy in which the last bit of a part is flipped. */
+/** A copy in which the last bit of a part is flipped. A flag with a `trueByte` gets its other valid byte. */
 export function withLastBit(
   { bytes }: WrittenFrame,
   { bit, bitCount }: WrittenPart,
@@ -243,7 +247,9 @@ export function withLastBit(
   const isLowFirst = step?.kind === "number" && step.order === "little" && step.bits % 8 !== 0;
   const copy = bytes.slice();
   const last = bit + bitCount - 1;
-  copy[last >> 3] = (copy[last >> 3] ?? 0) ^ (isLowFirst ? 1 << (last & 7) : 0x80 >> (last & 7));
+  const first = step?.kind === "number" && step.trueByte !== undefined ? bit : last;
+  for (let at = first; at <= last; at++)
+    copy[at >> 3] = (copy[at >> 3] ?? 0) ^ (isLowFirst ? 1 << (at & 7) : 0x80 >> (at & 7));
   return copy;
 }
 

@@ -80,6 +80,7 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
     "tag",
     "byteOrder",
     "bitOrder",
+    "trueByte",
     "maxSize",
     "trailing",
     "line",

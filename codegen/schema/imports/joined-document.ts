@@ -5,7 +5,7 @@ import { type FamilyDefinition, isLibrary, type SchemaDocument } from "../docume
 import { child } from "../schema-source.ts";
 import { locate } from "./import-paths.ts";
 import type { SchemaFile } from "./schema-files.ts";
-import { type Definition, hasBitFields, usesFunctions, withByteOrder } from "./type-texts.ts";
+import { type Definition, hasBitFields, hasFlags, usesFunctions, withByteOrder } from "./type-texts.ts";
 
 /** A type or a message, and where it comes from. */
 export interface Entry {
@@ -20,6 +20,7 @@ export interface Entry {
   /** `undefined` means the byte order of the importing schema. */
   readonly byteOrder?: "big" | "little" | undefined;
   readonly bitOrder?: "big" | "little" | undefined;
+  readonly trueByte?: 1 | 255 | undefined;
 }
 
 /** The definitions that a file has or imports, by their pointers. */
@@ -39,7 +40,7 @@ export function joinedDocument(root: SchemaFile, scope: Scope): SchemaDocument |
       .map(({ pointer, homePointer }) => [pointer, homePointer] as const);
     root.source.adopt(new Map(pointers), home.source, home.sink);
   }
-  if (!checkBitOrder(root, imported)) return undefined;
+  if (!checkBitOrder(root, imported) || !checkTrueByte(root, imported)) return undefined;
   const { byteOrder: usual = "big" } = document.frame;
   const definitionsOf = (family: string | undefined) =>
     Object.fromEntries(
@@ -76,6 +77,17 @@ function checkBitOrder({ document, source, sink }: SchemaFile, imported: readonl
       message,
       "give both the same frame.bitOrder, or write the order into the types: u4le",
     );
+  }
+  return others.length === 0;
+}
+
+/** Refuses imported flags with another `trueByte`, because the import would change their bytes. */
+function checkTrueByte({ document, source, sink }: SchemaFile, imported: readonly Entry[]): boolean {
+  const { trueByte: usual = 1 } = document.frame;
+  const others = imported.filter(({ trueByte = usual, definition }) => trueByte !== usual && hasFlags(definition));
+  for (const { pointer, name, trueByte } of others) {
+    const message = `${name} writes true as ${trueByte}, and the schema that imports it as ${usual}`;
+    sink.report("I004", source.key(pointer), message, "give both the same frame.trueByte");
   }
   return others.length === 0;
 }

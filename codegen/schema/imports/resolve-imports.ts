@@ -7,6 +7,7 @@ import { broughtBy } from "./import-list.ts";
 import type { ImportSource } from "./import-source.ts";
 import { type Entry, joinedDocument, type Scope } from "./joined-document.ts";
 import { type ReadLong, type SchemaFile, SchemaFiles } from "./schema-files.ts";
+import { hasFlags } from "./type-texts.ts";
 
 /**
  * Adds the imported types and messages to a schema, with all types that they use. The rules then check them as a part of
@@ -83,12 +84,17 @@ function ownEntries(home: SchemaFile): Scope {
 }
 
 /**
- * A definition keeps the byte and bit order of the first file that has them. A file with only types need not have an order.
+ * A definition keeps the orders and the `trueByte` of the first file that has them. A file with only types need not have any.
  */
 function withOrderOf({ document }: SchemaFile, entry: Entry): Entry {
   const usual = isLibrary(document) ? undefined : "big";
-  const { byteOrder = usual, bitOrder = usual } = document.frame;
-  return { ...entry, byteOrder: entry.byteOrder ?? byteOrder, bitOrder: entry.bitOrder ?? bitOrder };
+  const { byteOrder = usual, bitOrder = usual, trueByte = isLibrary(document) ? undefined : 1 } = document.frame;
+  return {
+    ...entry,
+    byteOrder: entry.byteOrder ?? byteOrder,
+    bitOrder: entry.bitOrder ?? bitOrder,
+    trueByte: entry.trueByte ?? trueByte,
+  };
 }
 
 /** The place that imports a name. */
@@ -105,7 +111,8 @@ function add(entry: Entry, { file, span, name }: ImportSite, own: Scope, scope: 
     other.home === entry.home &&
     other.homePointer === entry.homePointer &&
     isDeepStrictEqual(other.definition, entry.definition);
-  if (isSame && other.byteOrder === entry.byteOrder && other.bitOrder === entry.bitOrder) {
+  const hasSameFlags = (other.trueByte ?? 1) === (entry.trueByte ?? 1) || !hasFlags(entry.definition);
+  if (isSame && hasSameFlags && other.byteOrder === entry.byteOrder && other.bitOrder === entry.bitOrder) {
     scope.set(entry.pointer, entry);
     return true;
   }
@@ -115,8 +122,8 @@ function add(entry: Entry, { file, span, name }: ImportSite, own: Scope, scope: 
     file.sink.report(
       "I003",
       span,
-      `${subject} is already imported with another byte order or bit order`,
-      `write frame.byteOrder and frame.bitOrder in ${other.home.file}`,
+      `${subject} is already imported with another ${hasSameFlags ? "byte order or bit order" : "trueByte"}`,
+      `write ${hasSameFlags ? "frame.byteOrder and frame.bitOrder" : "frame.trueByte"} in ${other.home.file}`,
     );
   else
     file.sink.report(

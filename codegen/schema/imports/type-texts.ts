@@ -33,6 +33,11 @@ export function hasBitFields(definition: Definition): boolean {
   return widths.some(([, bits = "1"]) => bits !== "53" && Number(bits) % 8 !== 0);
 }
 
+/** Whether a definition has a `bool` or a `T?`. */
+export function hasFlags(definition: Definition): boolean {
+  return typeTextsOf(definition).some((text) => /\bbool\b|\?/.test(text));
+}
+
 /** Adds an explicit byte order to every number type that has none. */
 export function withByteOrder<One extends Definition>(definition: One, order: "big" | "little"): One {
   const suffix = order === "big" ? "be" : "le";

@@ -9,6 +9,7 @@ import { findAll } from "../../../test/support/wireshark/tshark.ts";
 import { withoutPatterns } from "../codecs/c/c.ts";
 import { runCodecs } from "../codecs/run-codecs.ts";
 import { type CheckedSchema, root } from "../codecs/schemas.ts";
+import { javaReaderErrors } from "../kaitai-java.ts";
 import { kaitaiObjects } from "../kaitai-javascript.ts";
 import { run } from "../run-command.ts";
 import { Examined } from "./examined.ts";
@@ -60,6 +61,8 @@ export async function compiledFaults(
       if (isChosen("kaitai")) faults.push(...(await kaitaiFaults(examined)));
       if (isChosen("dissector")) faults.push(...dissectorFaults(examined, folder));
     }
+    if (languages.includes("kaitai-java"))
+      faults.push(...(await javaReaderErrors(batch.map(({ schema }) => schema.model))));
     const outcomes = await runCodecs(
       isChosen,
       batch.map(({ schema }) => schema),

@@ -10,7 +10,7 @@ const features = [
   "maps", "sized", "enums", "structs", "unions", "recursion", "optional", "bits", "bitValues", "when", "by", "counts",
   "outer", "constants", "checksums", "align", "lengths", "inline", "held", "rest", "whenRest", "versions", "packing",
   "header", "trailer", "splitBytes", "orders", "tags", "unlisted", "line", "service", "names", "textCases", "functions",
-  "notes", "mutation",
+  "notes", "mutation", "trueByte",
 ] as const;
 
 export type Feature = (typeof features)[number];

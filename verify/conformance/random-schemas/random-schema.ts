@@ -77,6 +77,7 @@ class Protocol {
       ...(other && { headers: { n: other.sequence.finished().fields } }),
       ...(trailer && { trailer }),
       ...draw.orders,
+      ...(draw.has("trueByte") && { trueByte: 255 }),
       ...draw.maybe(0.1, { trailing: "ignore" }),
       ...draw.maybe(0.1, { maxSize: "1MiB" }),
       ...(draw.may("line") && { line: draw.pick(lines) }),

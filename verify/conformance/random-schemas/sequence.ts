@@ -100,6 +100,7 @@ export class Sequence {
       ["bytes[2]", "ok"],
       ["string[2]", "ok"],
       ["u64", 1],
+      ["bool", true],
     ] as const;
     const [type, constant] = draw.pick(constants);
     const fixed: Makers<unknown> = {

@@ -135,6 +135,15 @@ local function add_scaled(walk, node, tree, range, value, is_null)
   return item, float_text(physical)
 end
 
+-- A flag as 0 or 1, whichever byte stands for true.
+local function checked_flag(step, number, path, at)
+  local set = step.true_byte or 1
+  if number ~= 0 and number ~= set then
+    problem("ERR_WIRE_OUT_OF_RANGE", path, at, string.format("is %.0f, a flag is 0 or %.0f", number, set))
+  end
+  return number == 0 and 0 or 1
+end
+
 function readers.number(walk, node, tree, path)
   local at = walk.at
   local value = walk:number(node, path)
@@ -147,7 +156,7 @@ function readers.number(walk, node, tree, path)
   if is_null then
     item:append_text(" (null)")
   elseif node.value == "boolean" then
-    if value > 1 then problem("ERR_WIRE_OUT_OF_RANGE", path, at, "is " .. text(value) .. ", a flag is 0 or 1") end
+    value = checked_flag(node, value, path, at)
   elseif node.value == "name" then
     local name = node.names[as_number(value)]
     if not name and not node.keeps_unknown then unknown(path, at, value, node.type_name) end
@@ -382,8 +391,7 @@ function readers.optional(walk, node, tree, path)
   end
   local flag = walk:number(node.by.number, path)
   walk:add(tree, node.presence, walk:covered(at), flag)
-  if flag > 1 then problem("ERR_WIRE_OUT_OF_RANGE", path, at, string.format("is %.0f, a flag is 0 or 1", flag)) end
-  if flag == 1 then return read_value(walk, node.inner, tree, path) end
+  if checked_flag(node.by.number, flag, path, at) == 1 then return read_value(walk, node.inner, tree, path) end
 end
 
 -- Reads what fills a scope. If zeros are missing at its end, it is shown from a buffer of its own that has them.

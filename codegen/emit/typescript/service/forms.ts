@@ -73,7 +73,7 @@ export function valuesForm({ is = [], ranges = [] }: Values): string {
 }
 
 function numberForm(step: NumberStep): string {
-  const { bits, coding, isSigned, order, value, longer, null: none, scaling, ...others } = step;
+  const { bits, coding, isSigned, order, value, longer, null: none, scaling, trueByte, ...others } = step;
   others satisfies Only<
     typeof others,
     "names" | "lacking" | "keepsUnknown" | "isShortest" | "bytesMax" | "heldAs" | "isPlainBit"
@@ -85,6 +85,7 @@ function numberForm(step: NumberStep): string {
     bits === 64 && value === "number" ? 53 : bits,
     coding === "fixed" && bits !== 8 ? ORDERS[order] : "",
     longer === undefined ? "" : ` longer(${longer.map((one) => (one === null ? "none" : numberForm(one))).join()})`,
+    trueByte === undefined ? "" : ` true ${trueByte}`,
     none === undefined ? "" : ` null ${none}`,
     scaling === undefined ? "" : ` (raw*${scaling.times}+${scaling.plus})/${scaling.over}`,
   ].join("");
