@@ -68,6 +68,7 @@ const files: readonly string[] = [
     "strict",
   ].map((name) => `test/codegen/emit/steps/${name}.yaml`),
   ...["chosen-null", "unlisted-text", "wide-counts"].map((name) => `verify/conformance/codecs/${name}.yaml`),
+  ...["derived", "packed"].map((name) => `verify/conformance/scodec/${name}.yaml`),
   ...protocolNames.map((name) => `schema/protocols/${name}.yaml`),
   `test/support/${otherSteps}.yaml`,
 ];
