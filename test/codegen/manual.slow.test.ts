@@ -314,11 +314,13 @@ test("the manual reads the file of the output model, and nothing else of the sch
     );
   });
   const allowed = [
+    "model/bit-layout.ts",
     "model/characters.ts",
     "model/checksums.ts",
     "model/conditions.ts",
     "model/encodings.ts",
     "model/flow-messages.ts",
+    "model/frame.ts",
     "model/measure.ts",
     "model/read-model.ts",
     "model/recursion.ts",

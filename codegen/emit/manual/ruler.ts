@@ -1,4 +1,6 @@
+import { bitAfter } from "../../model/bit-layout.ts";
 import { deciderText } from "../../model/conditions.ts";
+import { bodyOf } from "../../model/frame.ts";
 import { baseOf, caseNamed, fixedBits, leastBits, trueNumber } from "../../model/measure.ts";
 import type {
   ChoiceStep,
@@ -21,7 +23,7 @@ import { byteCount, sizeText } from "./sizes.ts";
 /** The layout of a message or type on the wire in one version, from the first bit to the last. */
 export interface Ruler {
   readonly segments: readonly Segment[];
-  /** The fewest bytes that it takes. */
+  /** The fewest bytes that it takes. It has a fraction if a type ends inside a byte. */
   readonly minimumBytes: number;
 }
 
@@ -54,6 +56,7 @@ export type SegmentRole = "frame" | "flag" | "prefix" | "value" | "fill";
 export function messageRuler(family: Family, message: string, version: VersionModel): Ruler {
   const builder = new RulerBuilder(version);
   builder.frame(family.frame, message);
+  builder.fillByte();
   return builder.finish();
 }
 
@@ -113,18 +116,22 @@ class RulerBuilder {
 
   parts(parts: readonly Part[], owner: string): void {
     for (const part of parts) {
+      const phase = this.#phase;
       if (part.name === undefined) this.#unnamed(part.step, owner);
       else if (part.step.kind !== "lacking") this.#part(part, owner + part.name);
+      // The segments of a list or a choice do not show where in a byte it ends.
+      if (part.name !== undefined) this.#phase = bitAfter(part.step, phase, this.#version);
+      if (bodyOf(part) !== undefined) this.fillByte();
     }
   }
 
+  /** The zeros after the last field of a message. A struct or a case has none, because the next field follows at once. */
+  fillByte(): void {
+    if (this.#phase === undefined || this.#phase === 0) return;
+    this.#add({ name: "fill", role: "fill", bits: 8 - this.#phase, detail: "zeros" });
+  }
+
   finish(): Ruler {
-    if (this.#segments.some(({ bits = 0 }) => bits % 8 !== 0)) {
-      const bits = this.#phase === undefined ? undefined : -this.#phase & 7;
-      const minimumBits = -this.#minimumBits & 7;
-      const size = bits === undefined ? "to the byte" : undefined;
-      if (bits !== 0) this.#add({ name: "fill", role: "fill", bits, size, detail: "zeros", minimumBits });
-    }
     return { segments: this.#segments, minimumBytes: this.#minimumBits / 8 };
   }
 
@@ -255,7 +262,7 @@ class RulerBuilder {
           bits: undefined,
           size: `to a multiple of ${base.to}`,
           detail: base.isKept ? "any bytes" : "zeros",
-          minimumBits: 0,
+          minimumBits: -this.#minimumBits & 7,
         });
         return;
       case "function":
