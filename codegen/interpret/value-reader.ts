@@ -78,7 +78,7 @@ export class ValueReader {
     this.#cursor.note(from, { path, doc: meaning.doc ?? this.docOf(place) }, text + raw, { order: step.order, number });
     if (meaning.problem !== undefined) throw pending?.() ?? meaning.problem;
     if (meaning.value !== null) this.check(place, { value: meaning.checked, size: undefined }, pending);
-    return { value: meaning.value, number: meaning.value === true ? 1n : number };
+    return { value: meaning.value, number };
   }
 
   float({ bits, order }: FloatStep, place: TypedPlace, following: FixedRun | undefined): Value {

@@ -305,3 +305,13 @@ describe("commands", () => {
     });
   });
 });
+
+test("imported flags must have the schema's trueByte, unless their file has none", () => {
+  const flagged = money.replace("amount: Cents", "amount: Cents?");
+  save({ "common/money.yaml": `frame: { trueByte: 0xff }\n${flagged}` });
+  expect(problemsOf(shop())).toEqual([
+    "common/money.yaml:5 I004 Price writes true as 255, and the schema that imports it as 1",
+  ]);
+  save({ "common/money.yaml": flagged });
+  expect(orderBytes(shop().replace("tag: u8", "tag: u8, trueByte: 0xff"))).toBe("01ff0102");
+});

@@ -83,3 +83,17 @@ test("a text that is read as an array of bytes decides", async () => {
   expect(read("01 8130b101 616200 05 06 0007")).toMatchObject({ message: { body } });
   expect(read("01 80b081 616263 07")).toMatchObject({ message: { body: { y: { value: 7 } } } });
 });
+
+test("readers give the texts, structs and unions that follow a flag", async () => {
+  const { readers } = await readersOf("verify/conformance/scodec/packed.yaml");
+  const bits = (number: number, count: number) => number.toString(2).padStart(count, "0");
+  const text = bits(1, 32) + bits(0x61, 8);
+  const order = ["0", bits(1, 32), text, "1", "0", bits(0, 16), bits(0, 8), bits(200, 8), text, "11", "000"].join("");
+  const frame = readers.get("packed_v1_command")?.(BigInt(`0b${bits(0x4f, 8)}${order}`).toString(16));
+  const body = {
+    hasFirst: { value: false },
+    items: [{ name: { value: [0x61] }, isGift: { value: true }, hasNote: { value: false } }],
+    payment: { tag: { value: 200 }, body: { holder: { value: [0x61] }, isVerified: { value: true } } },
+  };
+  expect(frame).toMatchObject({ message: { body } });
+});

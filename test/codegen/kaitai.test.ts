@@ -90,6 +90,12 @@ test("prose can end no comment of a generated reader", () => {
   expect(ksy.doc).toContain("* / and / * and ''' and ] ## and C:\\\\new\\\\x\\\\u\\\\d and a\nline separator.");
 });
 
+test("only the file for Java renames the attribute short", () => {
+  const [usual, forJava] = kaitaiFiles("schema/protocols/bitcoin.yaml");
+  expect(usual?.[1]).toMatch(/For Java, compile java\/.*id: short\n/s);
+  expect(forJava).toEqual([usual?.[0].replace("/", "/java/"), expect.stringContaining("id: f_short\n")]);
+});
+
 function kaitaiFiles(schema: string): Map<string, string> {
   const loaded = loadSchema(readFileSync(join(root, schema), "utf8"), schema);
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));

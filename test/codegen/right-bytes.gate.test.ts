@@ -32,6 +32,14 @@ test.each(Object.entries(rightBytes))("%s", (name, { frames }) => {
   }
 });
 
+test.each([
+  ["0101ff0000", "M.on"],
+  ["0100ff0100", "M.text"],
+])("where ff is true, %s is refused", (hex, path) => {
+  const { codec } = subjectOf("ff is true in a bool, a constant and the flags of optional fields");
+  expect(() => codec.decode(Buffer.from(hex, "hex"))).toThrow(`${path} is 1, a flag is 0 or 255`);
+});
+
 test("a version without a field with by gives its default of null, which Rust and C cannot express", () => {
   const examined = Examined.of(
     completed(`{ versions: [byte, byte], frame: { version: u8, tag: u8 }, types: { N: { type: "null<255, u8>", example: 1 } },

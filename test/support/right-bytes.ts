@@ -17,6 +17,48 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       ["02 06", { type: "New", tag: 6 }, 2],
     ],
   },
+  "ff is true in a bool, a constant and the flags of optional fields": {
+    schema: `{ frame: { tag: u8, trueByte: 0xff }, messages: { M: { tag: 1, fields: {
+      on: bool, always: { type: bool, value: true }, text: string<i32>?, has: bool, n: { type: u8, when: has } } } } }`,
+    frames: [
+      ["01 ff ff ff 00000001 61 ff 07", { type: "M", on: true, text: "a", n: 7 }],
+      ["01 00 ff 00 00", { type: "M", on: false, text: undefined, n: undefined }],
+    ],
+  },
+  "ff is true in a struct that starts inside a byte": {
+    schema: `{ frame: { tag: u8, trueByte: 0xff }, types: { S: { struct: { on: bool, n: u8? } } },
+      messages: { M: { tag: 1, fields: { a: u4, s: S, b: u4 } } } }`,
+    frames: [["01 1f ff f0 72", { type: "M", a: 1, s: { on: true, n: 7 }, b: 2 }]],
+  },
+  "a list of structs with a flag and a text follows a flag": {
+    schema: `{ versions: [bit], types: { Item: { struct: { on: bool, name: string<u8> } } },
+      messages: { M: { tag: 1, fields: { ok: bool, items: "list<u8, Item>", fill: align<1> } } } }`,
+    frames: [
+      [
+        "01 81 40 58 40 00",
+        {
+          type: "M",
+          ok: true,
+          items: [
+            { on: true, name: "a" },
+            { on: false, name: "" },
+          ],
+        },
+      ],
+    ],
+  },
+  "an optional union has an optional bool": {
+    schema: `{ versions: [bit], types: { U: { union: u8, cases: { A: { tag: 1 }, B: { tag: 3, fields: { on: bool? } } } } },
+      messages: { M: { tag: 1, fields: { u: U?, n: u8, fill: align<1> } } } }`,
+    frames: [
+      ["01 81 df e0", { type: "M", u: { type: "B", on: false }, n: 255 }],
+      ["01 7f 80", { type: "M", u: undefined, n: 255 }],
+    ],
+  },
+  "a flag with the name tag shares its byte with the tag": {
+    schema: `{ versions: [bit], frame: { header: { tag: bool, kind: tag<u7> } }, messages: { M: { tag: 1, fields: { n: u8 } } } }`,
+    frames: [["81 07", { type: "M", tag: true, n: 7 }]],
+  },
   "a removed message had several tags": {
     schema: `{ versions: [byte, byte], frame: { version: u8, tag: u8 },
       messages: { Old: { tag: 1, fields: { n: u8 } }, Gone: { tag: [2, 6], removed: 2 } } }`,

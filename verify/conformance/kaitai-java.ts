@@ -19,16 +19,20 @@ export async function compileAllJavaReaders(): Promise<Outcome> {
   return { name: "Java", toolchain, runtime: RUNTIME, isSkipped, failures, ...counts };
 }
 
-/** The errors of javac in Kaitai's readers for these schemas. */
+/** The errors of Kaitai's compiler and of javac in the readers for these schemas. */
 export async function javaReaderErrors(models: readonly Model[]): Promise<readonly string[]> {
   const jars = await mavenJars(RUNTIME);
   const folder = mkdtempSync(join(tmpdir(), "hawser-kaitai-"));
   try {
-    for (const [index, model] of models.entries()) await writeReaders(model, folder, `schema${index}`);
+    const refusals: string[] = [];
+    for (const [index, model] of models.entries())
+      await writeReaders(model, folder, `schema${index}`).catch((error) =>
+        refusals.push(`${model.protocol}: ${error}`),
+      );
     const options = ["-nowarn", "-encoding", "UTF-8", "-cp", jars.join(delimiter)];
     return await outputOf(["javac", ...options, ...javaSources(folder)]).then(
-      () => [],
-      ({ message }: Error) => message.split(`${folder}/`),
+      () => refusals,
+      ({ message }: Error) => [...refusals, ...message.split(`${folder}/`)],
     );
   } finally {
     rmSync(folder, { recursive: true });

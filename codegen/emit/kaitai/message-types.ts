@@ -6,7 +6,7 @@ import { hasPadding } from "../../model/step-search.ts";
 import { isEnumTag, isOwnNumber, KnownNumbers } from "./known-numbers.ts";
 import { innerMessage, type KsyAttribute, type KsyType, surplus } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";
-import { UniqueNames, valueId } from "./names.ts";
+import { fieldId, UniqueNames, valueId } from "./names.ts";
 import { numberType, oneOf } from "./number-types.ts";
 import { switchOn } from "./switches.ts";
 
@@ -57,15 +57,17 @@ function tagged(file: KsyFile, tags: Tags, choice: ChoiceStep, known: KnownNumbe
  */
 function sharedTag(file: KsyFile, tags: Tags, choice: ChoiceStep, { known, beforeTag }: MessagePlace): KsyType {
   const tag: Part = { name: tags.name, step: tags.step, since: 1 };
+  const id = beforeTag.some(({ name = "" }) => fieldId(name) === "tag") ? "f_tag" : "tag";
   const ahead = file.type("tag ahead", "tag_ahead", () => {
     const owner = { key: "tag ahead", name: "tag_ahead" };
     const shared = file.attributes({ parts: beforeTag, known: KnownNumbers.apart(), owner });
     // The rest of the byte is read too, because readers keep a byte's unread bits even after they go back to its start.
     const bits = tags.placement.endBit ?? 0;
+    const own = tags.attributes(choice).map((attribute) => (attribute.id === "tag" ? { ...attribute, id } : attribute));
     const rest = { id: "surplus", doc: "The other bits of the last byte.", type: `b${8 - bits}` };
     return {
       doc: "The tag, and what shares its first byte.",
-      seq: [...shared, ...tags.attributes(choice), ...(bits === 0 ? [] : [rest])],
+      seq: [...shared, ...own, ...(bits === 0 ? [] : [rest])],
     };
   });
   const bodies = bodiesOf(file, choice, tags, (sequence) =>
@@ -74,7 +76,7 @@ function sharedTag(file: KsyFile, tags: Tags, choice: ChoiceStep, { known, befor
   return {
     doc: anyMessage,
     seq: bodies,
-    instances: { ahead: { pos: "_io.pos", type: ahead }, tag: { value: "ahead.tag" } },
+    instances: { ahead: { pos: "_io.pos", type: ahead }, tag: { value: `ahead.${id}` } },
   };
 }
 

@@ -22,5 +22,7 @@ export function knownFields(
 /** Whether a field without a value is absent. It has its default instead if the version lacks it and the message does not name it. */
 export function isAbsent(part: Part, owner: ValueRecord, version: number): boolean {
   const { name = "", step, since, removed = Number.POSITIVE_INFINITY } = part;
+  // With `elsewhere: absent` a default applies only to the versions before `since`.
+  if (part.isAbsentElsewhere && version >= removed) return true;
   return step.kind === "optional" && (Object.hasOwn(owner, name) || (since <= version && version < removed));
 }

@@ -61,7 +61,7 @@ export async function compiledFaults(
       if (isChosen("kaitai")) faults.push(...(await kaitaiFaults(examined)));
       if (isChosen("dissector")) faults.push(...dissectorFaults(examined, folder));
     }
-    if (languages.includes("kaitai-java"))
+    if (isChosen("kaitai-java") && batch.length > 0)
       faults.push(...(await javaReaderErrors(batch.map(({ schema }) => schema.model))));
     const outcomes = await runCodecs(
       isChosen,
