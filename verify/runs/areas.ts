@@ -23,7 +23,7 @@ const commandLine = within(
   "cli",
   "main.ts all-commands.ts command.ts discreet-command.ts describe.ts input-file.ts process-output.ts progress.ts",
 );
-const otherOutputs = within("codegen/emit", "c dissector go kaitai manual python rust");
+const otherOutputs = within("codegen/emit", "c dissector go java kaitai manual python rust");
 /** The generator as far as TypeScript needs it. */
 export const generator: Paths = [
   "codegen",
@@ -84,6 +84,8 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/go-client": [...http, "examples/go-client", "examples/key-value"],
   "test/handlers/": servers,
   "test/http/": [...http, ...etcd, "runtime/admin"],
+  "test/java/": [...generator, "codegen/emit/java"],
+  "test/java/lint": "everything",
   "test/jobs/": http,
   "test/key-value-command-line": [...http, "examples/key-value"],
   "test/limits-page": ["runtime", "docs/reference"],

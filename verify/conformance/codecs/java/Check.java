@@ -106,7 +106,7 @@ public final class Check {
     return given.isVaried ? problemOfNull(written) : "";
   }
 
-  /** Maps are written in the order of their keys, and keep that of the frame when read. Only padding can then differ. */
+  /** Maps are written in the order of their keys, and keep that of the frame when read. Only padding can differ. */
   private boolean isReordered(byte[] written, byte[] frame, Object found) throws ReflectiveOperationException {
     Object again = messageOf(decode(written));
     boolean isAsLong = written.length == frame.length || nonZeros(written) == nonZeros(frame);
