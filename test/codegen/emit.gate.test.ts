@@ -97,7 +97,7 @@ test("a version without a field gives and takes its default of null", async () =
   expect(() => codec.encodeClientMessage({ ...message, note: "" }, 1)).toThrow(refused);
 });
 
-test.each(["python", "go", "rust", "c"] as const)(
+test.each(["python", "go", "rust", "java", "c"] as const)(
   "%s refuses a default whose type another field decides",
   (language) => {
     const text = readFileSync(join(import.meta.dirname, "emit/null-default.yaml"), "utf8").replace(

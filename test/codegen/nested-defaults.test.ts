@@ -49,13 +49,16 @@ test("a decoder and the interpreter fill the field in", async () => {
   expect(examples).toMatchObject([{ value: { inner: { width: 4, height: 9 } } }]);
 });
 
-test.each(["typescript", "python", "go", "rust", "c"] as const)("%s gets the same code as if it were given", (name) => {
-  const options = { wireImport: "", importExtension: ".ts", sourceName: "boxes.yaml", schemaFolder: "." } as const;
-  const [short, full] = ["{ width: 5 }", "{ width: 5, height: 9 }"].map((value) =>
-    generate(withDefault(value), { ...options, emit: [name] }),
-  );
-  expect(short).toEqual(full);
-});
+test.each(["typescript", "python", "go", "rust", "java", "c"] as const)(
+  "%s gets the same code as if it were given",
+  (name) => {
+    const options = { wireImport: "", importExtension: ".ts", sourceName: "boxes.yaml", schemaFolder: "." } as const;
+    const [short, full] = ["{ width: 5 }", "{ width: 5, height: 9 }"].map((value) =>
+      generate(withDefault(value), { ...options, emit: [name] }),
+    );
+    expect(short).toEqual(full);
+  },
+);
 
 test("a field without a default is still needed", () => {
   expect(() => withDefault("{ height: 5 }")).toThrow('E005 value: Size needs "width"');

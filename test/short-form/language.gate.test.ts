@@ -142,7 +142,7 @@ test("every output can be generated", async () => {
     "--out",
     project.path("all"),
     "--emit",
-    "all,react,rust,c",
+    "all,react,rust,java,c",
   );
   expect([exitCode, stderr]).toEqual([0, ""]);
   expect(project.read("all/openapi.v1.json")).toContain('"Closed"');

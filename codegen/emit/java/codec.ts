@@ -162,4 +162,4 @@ class Methods {
   }
 }
 
-const methodsPerClass = 48;
+const methodsPerClass = 32;

@@ -4,7 +4,7 @@ import { pascalCase } from "../../model/naming.ts";
 import { literalOf } from "../../plan/literals.ts";
 import type { AliasDeclaration, RecordDeclaration, Shape } from "../../plan/shapes.ts";
 import { Unsupported } from "../unsupported.ts";
-import { partWireLine, tagDoc } from "../wire-docs.ts";
+import { partWireLine, tagDoc, wireParts } from "../wire-docs.ts";
 import { docText, JavaWriter, listText } from "./java-text.ts";
 import type { JavaTypes } from "./java-types.ts";
 import { memberName, typeName } from "./names.ts";
@@ -30,7 +30,7 @@ interface Component {
 export function emitRecord(types: JavaTypes, record: RecordDeclaration, union?: string): string {
   const { tags, lifetime } = record;
   const components = record.fields.map(({ name, shape, part }): Component => {
-    const docs = isTag(part) ? [tagDoc(tags)] : [part.doc, partWireLine(part, lifetime), typeNote(types, shape)];
+    const docs = isTag(part) ? [tagDoc(tags)] : [part.doc, partWireLine(part, lifetime), ...typeNotes(types, shape)];
     const doc = docText(docs.filter((text) => text !== undefined).join(" "));
     if (part.default === undefined)
       return { name, shape, doc, initial: shape.kind === "option" ? types.empty(shape) : undefined };
@@ -67,20 +67,25 @@ export function emitWrapper(types: JavaTypes, alias: AliasDeclaration): string {
   });
 }
 
-/** Says what the type of a field does not. */
-function typeNote(types: JavaTypes, wanted: Shape): string | undefined {
-  const shape = types.resolved(wanted.kind === "option" ? wanted.of : wanted);
-  if (shape.kind === "integer" && !holderOf(shape).isSigned) return "The `long` is unsigned.";
-  if (shape.kind !== "chosen") return undefined;
-  return `It is one of ${[...new Set(shape.among.map((other) => `\`${types.boxed(other)}\``))].join(", ")}.`;
+/** Says what the type of a field does not. An alias has no class that could carry its doc. */
+function typeNotes(types: JavaTypes, wanted: Shape): readonly string[] {
+  if (wanted.kind === "option") return typeNotes(types, wanted.of);
+  if (wanted.kind === "alias" && types.wrapperOf(wanted) === undefined) {
+    const { name, doc, of, type } = types.shapes.declared("alias", wanted);
+    return [`${name} (${wireParts(type.step, type.unit).join(", ")}): ${doc}`, ...typeNotes(types, of)];
+  }
+  const shape = types.resolved(wanted);
+  if (shape.kind === "integer" && !holderOf(shape).isSigned) return ["The `long` is unsigned."];
+  if (shape.kind !== "chosen") return [];
+  return [`It is one of ${[...new Set(shape.among.map((other) => `\`${types.boxed(other)}\``))].join(", ")}.`];
 }
 
 function recordText(types: JavaTypes, record: JavaRecord, writeMore?: (writer: JavaWriter) => void): string {
   const { name, docs, components, interfaces } = record;
-  const wide = components.filter(({ shape }) => ["long", "double"].includes(types.stored(shape)));
-  if (components.length + wide.length > slotsMax)
+  const shapes = components.map(({ shape }) => shape);
+  if (!types.fitsParameters(shapes, 1))
     throw new Unsupported(
-      `${name} has ${components.length} fields, but a record of Java holds at most ${slotsMax}, and a long or double counts twice; move some fields into a struct`,
+      `${name} has ${components.length} fields, but a record of Java holds at most 254, and a long or double counts twice; move some fields into a struct`,
     );
   const writer = new JavaWriter();
   writer.doc(
@@ -141,6 +146,3 @@ function writeValueMethods(writer: JavaWriter, types: JavaTypes, { name, compone
     writer.block(`public ${head}`, () => writer.leave(`return ${result};`));
   }
 }
-
-/** A method of the JVM has 255 slots for its parameters, and `this` takes one. */
-const slotsMax = 254;

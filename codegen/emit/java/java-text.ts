@@ -8,8 +8,18 @@ export class JavaWriter {
   readonly #lines: string[] = [];
   #depth = 0;
   #isReachable = true;
+  #tokens = 0;
+
+  /**
+   * Whether a method should continue in another one. The JVM allows 64 KiB of bytecode, and only interprets a method of
+   * more than 8,000 bytes. A name, number or string takes a few bytes.
+   */
+  get isFull(): boolean {
+    return this.#tokens > 2000;
+  }
 
   line(text: string): void {
+    this.#tokens += text.match(/"[^"]*"|\w+/g)?.length ?? 0;
     if (this.#isReachable) this.#lines.push(text === "" ? "" : indent.repeat(this.#depth) + text);
   }
 
@@ -144,6 +154,9 @@ export function enclosed(text: string): string {
   }
   return text;
 }
+
+/** A `switch` with more cases continues in another method, for the reasons of `isFull`. */
+export const casesPerMethod = 64;
 
 const indent = "  ";
 const lineWidth = 110;

@@ -63,6 +63,13 @@ export class JavaTypes {
     return boxes.has(this.local(shape));
   }
 
+  /** Whether a method can have parameters of these shapes, and `more` references. It has 255 slots, and a wide number takes two. */
+  fitsParameters(shapes: readonly Shape[], more: number): boolean {
+    return (
+      shapes.length + shapes.filter((shape) => ["long", "double"].includes(this.stored(shape))).length + more <= 255
+    );
+  }
+
   /** The value of a variable that has not been set. */
   initial(shape: Shape): string {
     const { kind } = this.resolved(shape);

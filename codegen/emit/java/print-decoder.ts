@@ -17,13 +17,17 @@ import { usedLocals } from "../../plan/prune.ts";
 import { positionText } from "../arithmetic-text.ts";
 import type { Codec, Method } from "./codec.ts";
 import { DecoderExpressions } from "./decoder-expressions.ts";
-import { type JavaWriter, listText, quoted } from "./java-text.ts";
+import { casesPerMethod, type JavaWriter, listText, quoted } from "./java-text.ts";
 import { typeName } from "./names.ts";
 import { converted, integerText, lengthText, readText, type Typed } from "./numbers.ts";
 
 /** The name by which `caller` calls a function of the plan. Its arguments begin with a cursor and the frame. */
-export function decoderName(codec: Codec, key: string, caller?: Method): string {
-  const planned = codec.decoderPlan.functions[key] as DecoderFunction;
+export function decoderName(
+  codec: Codec,
+  key: string,
+  caller?: Method,
+  planned: DecoderFunction = codec.decoderPlan.functions[key] as DecoderFunction,
+): string {
   const print = (writer: JavaWriter, method: Method) => new DecoderPrinter(codec, planned, writer, method).print();
   return codec.decoders.use(key, `decode${planned.name}`, print, caller);
 }
@@ -36,6 +40,8 @@ class DecoderPrinter {
   readonly #writer: JavaWriter;
   readonly #method: Method;
   readonly #values: DecoderExpressions;
+  readonly #defined: Local[] = [];
+  #continuations = 0;
   /** The enclosing `try` blocks, outermost first. A local that is used after one is declared before it. */
   readonly #blocks: { readonly usedOutside: ReadonlySet<number>; readonly declarations: string[] }[] = [];
 
@@ -51,7 +57,36 @@ class DecoderPrinter {
     const { parameters, result, body } = this.#planned;
     const declared = parameters.map((local) => `${this.#values.type(local.type)} ${this.#text(local)}`);
     const head = `static ${this.#values.type(result)} ${this.#method.name}(`;
-    this.#writer.block(listText(head, ["WireCursor cursor", "byte[] data", ...declared], ")"), () => this.#all(body));
+    this.#writer.block(listText(head, ["WireCursor cursor", "byte[] data", ...declared], ")"), () => this.#tail(body));
+  }
+
+  /** Prints the last operations of the function. Those that do not fit go into another method. */
+  #tail(operations: readonly Operation[]): void {
+    for (const [index, operation] of operations.entries()) {
+      const later = operations.slice(index + 1);
+      if (this.#writer.isFull && later.length > 0 && this.#continueWith([operation, ...later])) return;
+      if (operation.op === "within" && later.length === 0)
+        this.#within(operation.path, () => this.#tail(operation.body), operation.body);
+      else if (operation.op === "switch" && operation.cases.length > casesPerMethod) {
+        const rest = { ...operation, cases: operation.cases.slice(casesPerMethod) };
+        const first = { cases: operation.cases.slice(0, casesPerMethod), otherwise: [rest] };
+        this.#values.subject(operation.value).select<readonly Operation[]>(this.#writer, first, (body) => {
+          if (body !== first.otherwise || !this.#continueWith([rest, ...later])) this.#all(body);
+        });
+      } else this.#operation(operation);
+    }
+  }
+
+  /** Returns false if the operations need more locals than a method can have parameters. */
+  #continueWith(body: readonly Operation[]): boolean {
+    const used = usedLocals(body);
+    const parameters = [...this.#planned.parameters, ...this.#defined].filter(({ id }) => used.has(id));
+    const shapes = parameters.map(({ type }) => this.#values.shape(type));
+    if (!this.#codec.types.fitsParameters(shapes, 2)) return false;
+    const key = `rest ${this.#continuations++} of ${this.#method.name}`;
+    const name = decoderName(this.#codec, key, this.#method, { ...this.#planned, parameters, body });
+    this.#writer.leave(`return ${name}(cursor, ${this.#values.place(...parameters)});`);
+    return true;
   }
 
   #text(value: Expression): string {
@@ -156,6 +191,7 @@ class DecoderPrinter {
 
   #define(into: Local | undefined, value: string): void {
     if (into === undefined) return;
+    this.#defined.push(into);
     const declaration = `${this.#values.type(into.type)} ${this.#text(into)}`;
     const block = this.#blocks.find(({ usedOutside }) => usedOutside.has(into.id));
     block?.declarations.push(`${declaration};`);

@@ -1,5 +1,6 @@
 import { pascalCase } from "../../model/naming.ts";
 import { unsigned } from "../../plan/decode-fields.ts";
+import { withoutUnused } from "../../plan/encoder-body.ts";
 import type {
   Bits,
   Block,
@@ -12,9 +13,9 @@ import type {
 } from "../../plan/encoder-program.ts";
 import { reservedSizeOf } from "../../plan/numbers.ts";
 import { unary } from "../../plan/terms.ts";
-import type { Codec, Method } from "./codec.ts";
+import { type Codec, type Method, nullTerm } from "./codec.ts";
 import { EncoderTerms } from "./encoder-terms.ts";
-import { type Branch, enclosed, type JavaWriter, listText, quoted } from "./java-text.ts";
+import { type Branch, casesPerMethod, enclosed, type JavaWriter, listText, quoted } from "./java-text.ts";
 import { writeText } from "./numbers.ts";
 import { catchHead } from "./print-decoder.ts";
 
@@ -57,8 +58,26 @@ class EncoderPrinter {
     if (usesMemory && kind === "type") parameters.push(memory);
     this.#writer.block(listText(`static void ${this.#method.name}(`, parameters, ")"), () => {
       if (usesMemory && kind === "message") this.#writer.line(`${memory} = new HashMap<>();`);
-      this.#all(body);
+      const variables = [...inherited];
+      for (const [index, statement] of body.entries()) {
+        if (this.#writer.isFull && this.#continueWith(body.slice(index), variables)) return;
+        this.#statement(statement, body);
+        if (statement.op === "let" || statement.op === "raw" || statement.op === "encodeText")
+          variables.push(statement.into);
+      }
     });
+  }
+
+  /** Calls another method for the last statements. Returns false if they need more variables than it can have parameters. */
+  #continueWith(body: Block, variables: readonly Variable[]): boolean {
+    const used = new Set<unknown>();
+    withoutUnused(body, used);
+    const inherited = variables.filter((variable) => used.has(variable));
+    const shapes = inherited.map(({ shape }) => shape);
+    if (!this.#codec.types.fitsParameters(shapes, 3)) return false;
+    const rest = { ...this.#planned, kind: "type", inherited, body } as const;
+    this.#writer.line(this.#callText(`rest of ${this.#method.name}`, rest, [rest.value, ...inherited]));
+    return true;
   }
 
   #declaration(variable: Variable): string {
@@ -129,6 +148,9 @@ class EncoderPrinter {
 
   #fail({ condition, error }: StatementOf<"fail">): void {
     const terms = this.#terms;
+    // A path with an index costs time, so only a constant one is passed before the test.
+    if (condition?.kind === "binary" && condition.right === nullTerm && typeof error.path === "string")
+      return void this.#writer.line(`requireValue(${terms.text(condition.left)}, ${terms.site(error)});`);
     // One pass over a string finds both lone surrogates and its size.
     if (condition?.kind === "isMalformed" && this.#codec.types.resolved(condition.of.shape).kind === "text") {
       const text = terms.text(condition.of);
@@ -151,7 +173,6 @@ class EncoderPrinter {
     else this.#writer.chain([head, present], ["else", () => this.#all(otherwise)]);
   }
 
-  /** A function with many cases continues in a second method, because the JVM does not compile a large one. */
   #match(match: StatementOf<"match">): void {
     const planned = this.#planned;
     const value = this.#terms.text(match.value);
@@ -164,8 +185,8 @@ class EncoderPrinter {
     this.#writer.firstOf(branches, () => {
       if (match.cases.length <= count)
         return this.#writer.leave(`throw wrongType(${this.#terms.site(match)}, ${value}, ${quoted(match.expected)});`);
-      const rest = { ...planned, body: [{ ...match, cases: match.cases.slice(count) }] };
-      this.#writer.line(this.#callText(`rest of ${this.#method.name}`, rest, [planned.value, ...planned.inherited]));
+      const rest = [{ ...match, cases: match.cases.slice(count) }];
+      if (!this.#continueWith(rest, planned.inherited)) this.#all(rest);
     });
   }
 
@@ -281,5 +302,3 @@ function fixedSizeOf(statement: Statement): number {
   if (statement.op !== "number" || statement.at !== undefined) return 0;
   return statement.step.kind === "float" ? statement.step.bits / 8 : reservedSizeOf(statement.step);
 }
-
-const casesPerMethod = 64;

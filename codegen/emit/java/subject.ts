@@ -81,7 +81,7 @@ export class Subject {
   }
 
   differs(literal: Literal): string {
-    if (literal.kind === "none") return `${this.text}.isPresent()`;
+    if (literal.kind === "none" && this.#shape.kind === "option") return `${this.text}.isPresent()`;
     const other = this.#types.literal(literal);
     return ["integer", "bool"].includes(this.#shape.kind)
       ? `${this.text} != ${other}`

@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { emitC } from "../../../codegen/emit/c/emit-c.ts";
+import { emitJava } from "../../../codegen/emit/java/emit-java.ts";
 import { Unsupported } from "../../../codegen/emit/unsupported.ts";
 import { generate } from "../../../codegen/generate.ts";
 import { lowerSchema } from "../../../codegen/model/lower.ts";
@@ -11,7 +12,7 @@ import type { CheckedSchema } from "./schemas.ts";
 type Random = () => number;
 
 /**
- * Schemas whose names, docs and defaults have a special meaning in Python, Go or Rust. Names come from a list, and from
+ * Schemas whose names, docs and defaults have a special meaning in Python, Go, Rust or Java. Names come from a list, and from
  * the code that was generated for the previous schema. Anything that the rules refuse is left out, so all the rest must
  * work.
  */
@@ -76,10 +77,11 @@ function awkwardDocument(random: Random, protocol: string, words: readonly strin
   return document;
 }
 
-/** C refuses two things with one name, such as the value `Wire.Error` and the message `WireError`. */
+/** C and Java refuse two things with one name, such as the value `Wire.Error` and the message `WireError`. */
 function hasClash(document: SchemaDocument): boolean {
   try {
     emitC(lowerSchema(document), { sourceName: "awkward.yaml" });
+    emitJava(lowerSchema(document), { sourceName: "awkward.yaml" });
     return false;
   } catch (error) {
     if (error instanceof Unsupported && error.message.includes("would be both")) return true;
@@ -132,10 +134,10 @@ function drawTypes(random: Random, typeName: () => string, fieldName: () => stri
 
 type Seven = [string, string, string, string, string, string, string];
 
-/** The names in the code for Python, Go and Rust, as a schema could write them. */
+/** The names in the code for Python, Go, Rust and Java, as a schema could write them. */
 function wordsIn(document: SchemaDocument): readonly string[] {
   const options = {
-    emit: ["python", "go", "rust"],
+    emit: ["python", "go", "rust", "java"],
     wireImport: "",
     importExtension: ".ts",
     sourceName: "words.yaml",
@@ -248,7 +250,10 @@ const knownWords: readonly string[] =
   err b start end used index entry slice within shown bit part signed fail invalid wrong truncated other trailing binary math utf8 netip
   id ID userId userID x1 default class new interface private function arguments print match annotations
   Self Option Some Ok Err Result Vec Box Cow BTreeMap Default From TryFrom Debug Clone Copy Ipv4Addr Unknown ProtocolVersion Writer
-  crate fn impl loop mod move mut ref use gen try out one error frame used`.split(/\s+/);
+  crate fn impl loop mod move mut ref use gen try out one error frame used
+  Object List Optional Record Math System Versioned WireException Aux hashCode wait encode cursor refusal that yield java long`.split(
+    /\s+/,
+  );
 
 const docParts: readonly string[] = [
   "class selector: 0 to 7.",
@@ -262,6 +267,7 @@ const docParts: readonly string[] = [
   "a return \r within",
   "*/ and /* and ]] and -->",
   "+build ignore",
+  "@deprecated {@link x `a}` `\\u002a/` &nope;",
   "go:generate true",
   "a fence\n```\npanic!()\n```\n    and an indent",
   "a list\n- of [links] and <tags>\nthat goes on",

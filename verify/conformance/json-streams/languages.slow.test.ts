@@ -4,9 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { lowerSchema } from "../../../codegen/model/lower.ts";
 import { stepSearch } from "../../../codegen/model/step-search.ts";
 import { WireError } from "../../../runtime/wire/index.ts";
 import { tries } from "../../../test/support/effort.ts";
+import { dataSchema, lines } from "../../../test/support/line-schemas.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
 import { checkedSchemas, root } from "../codecs/schemas.ts";
@@ -18,7 +20,10 @@ import { readChunks } from "./properties.ts";
 import { jsonAnswers, sampleSchema, streamAnswers } from "./sample.ts";
 import { inStream, outcome, randomFrames, type Subject, subjectsOf } from "./subjects.ts";
 
-/** Python, Go and Rust must give the same JSON as TypeScript, character by character, and refuse the same inputs at the same places. */
+/**
+ * Python, Go and Rust must give the same JSON as TypeScript, character by character, and refuse the same inputs at the same places.
+ * They and Java must also cut streams into the same frames.
+ */
 const folders = [
   mkdtempSync(join(root, "verify/conformance/codecs/tmp-")),
   mkdtempSync(join(tmpdir(), "hawser-json-")),
@@ -58,9 +63,14 @@ beforeAll(async () => {
       bytes: named("values").codec.encode(message, 1),
       chunkSize: 2,
     });
+  const onLines = lines.map(([line], index) => {
+    const document = dataSchema("serial", `tag: u8, maxSize: "12", line: { ${line} }`);
+    return { file: `line-${index}.yaml`, document, model: lowerSchema(document), randomMessages: tries(40) };
+  });
   for (const schema of [
     ...checkedSchemas(tries(24)).filter(({ file }) => tries(1) > 1 || varied.test(file)),
     ...portableSchemas(seed, tries(12)),
+    ...onLines,
   ])
     for (const subject of await subjectsOf(schema, folders[0])) tasks.push(...tasksOf(subject, random));
   for (let count = tries(3000); count > 0; count--)
@@ -71,11 +81,13 @@ for (const [language, ...version] of [
   ["python", "python3", "--version"],
   ["go", "go", "version"],
   ["rust", "clippy-driver", "--version"],
+  ["java", "javac", "--version"],
 ] as const) {
   const isThere = process.env["CI"] !== undefined || spawnSync(version[0], version.slice(1)).status === 0;
   test.runIf(isThere)(`${language} does what TypeScript does (HAWSER_SEED=${seed})`, async () => {
-    const answers = await answersOf(language, join(folders[1], language), tasks);
-    const wrong = tasks.flatMap((task, index) => {
+    const own = language === "java" ? tasks.filter(({ kind }) => kind === "stream") : tasks;
+    const answers = await answersOf(language, join(folders[1], language), own);
+    const wrong = own.flatMap((task, index) => {
       const [expected, found = []] = [answerOf(task), answers[index]];
       if (found.length === expected.length && found.every((line, at) => isSame(task.subject, line, expected[at] ?? "")))
         return [];
@@ -90,6 +102,7 @@ for (const [language, ...version] of [
       ];
     });
     expect(wrong.slice(0, 30)).toEqual([]);
+    expect(own.length).toBeGreaterThan(500);
     expect(tasks.length).toBeGreaterThan(5000);
   });
 }

@@ -5,6 +5,8 @@ import { packageName } from "../../../codegen/emit/python/names.ts";
 import { snakeCase } from "../../../codegen/model/naming.ts";
 import { isVersioned } from "../../../codegen/plan/frame-parts.ts";
 import { tries } from "../../../test/support/effort.ts";
+import { javaCommand, outputOf } from "../../../test/support/java.ts";
+import { buildInJava, familyClass } from "../codecs/java/java.ts";
 import { complaintsOf, packageFolder, writePackage } from "../codecs/language.ts";
 import type { CheckedSchema } from "../codecs/schemas.ts";
 import { run, runStep } from "../run-command.ts";
@@ -27,11 +29,12 @@ export interface Task {
 
 /** For each task the JSON of its messages, then the code and path of its error. */
 export async function answersOf(
-  language: "python" | "go" | "rust",
+  language: "python" | "go" | "rust" | "java",
   folder: string,
   tasks: readonly Task[],
 ): Promise<readonly string[][]> {
   if (language === "rust") return answersInRust(folder, tasks);
+  if (language === "java") return answersInJava(folder, tasks);
   const subjects = [...new Set(tasks.map(({ subject }) => subject))];
   const paths = new Map<CheckedSchema, string>();
   for (const schema of new Set(subjects.map((subject) => subject.schema))) {
@@ -83,6 +86,23 @@ async function answersInRust(folder: string, tasks: readonly Task[]): Promise<re
       answers.set(own[index] as Task, line === "" ? [] : line.split("\t"));
   }
   return tasks.map((task) => answers.get(task) ?? ["no answer"]);
+}
+
+/** Java has no JSON, so it takes only streams, and TypeScript shows the frames that Java has cut and accepted. */
+async function answersInJava(folder: string, tasks: readonly Task[]): Promise<readonly string[][]> {
+  const schemas = [...new Set(tasks.map(({ subject }) => subject.schema))];
+  const classPath = await buildInJava(folder, schemas, [join(import.meta.dirname, "Frames.java")]);
+  const lines = tasks.map(
+    ({ subject: { schema, family }, chunkSize = 0, bytes }) =>
+      `${familyClass(schema, family)} ${chunkSize} ${Buffer.from(bytes).toString("hex")}\n`,
+  );
+  writeFileSync(join(folder, "tasks"), lines.join(""));
+  const answers = (await outputOf(javaCommand(classPath, "Frames", join(folder, "tasks")))).split("\n");
+  return tasks.map(({ subject: { json, codec } }, index) =>
+    (answers[index]?.match(/[^\t]+/g) ?? []).map((answer) =>
+      answer.startsWith("0x") ? json.toJson(codec.decode(Buffer.from(answer.slice(2), "hex"))) : answer,
+    ),
+  );
 }
 
 function taskLine({ subject, kind, bytes, chunkSize = 0, version }: Task): string {

@@ -12,7 +12,7 @@ const help = `Draws random schemas, and holds each valid one against laws that n
   --seed N          the seed of the first schema; default 1
   --count N         how many valid schemas to try; default 100
   --languages LIST  also compiles the schemas, and compares their codecs: all, or some of
-                    typescript,python,go,rust,c,kaitai,kaitai-java,dissector
+                    typescript,python,go,rust,java,c,kaitai,kaitai-java,dissector
   --without LIST    features that no schema has, to look behind a known fault; "earlier", or those in draw.ts
   --shrink          shows each kind of fault in a schema of a few lines, ready to be stored as a test
   --print           prints the schema of the seed, and does nothing else`;

@@ -42,7 +42,7 @@ export const schemaLaws: Readonly<Record<string, Law>> = {
 
 function generates(examined: Examined, output: (typeof outputNames)[number]): void {
   // Packages in other languages need their own functions.
-  if (["go", "python", "rust", "c"].includes(output) && examined.schema.model.functions !== undefined) return;
+  if (["go", "python", "rust", "java", "c"].includes(output) && examined.schema.model.functions !== undefined) return;
   try {
     examined.files(output);
   } catch (error) {

@@ -2,6 +2,8 @@ package runtime;
 
 import java.nio.BufferUnderflowException;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import runtime.WireException.Code;
 
 /** Creates the errors of encoders and decoders, and the paths and values in them. */
@@ -110,6 +112,9 @@ final class WireErrors {
   }
 
   static WireException wrongType(String path, int at, Object value, String expected) {
+    if (value instanceof List || value instanceof Map) {
+      return invalidValue(path, at, value instanceof List ? "another List" : "another Map", expected);
+    }
     return invalidValue(path, at, value == null ? "null" : value.getClass().getSimpleName(), expected);
   }
 

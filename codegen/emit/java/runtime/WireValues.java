@@ -15,6 +15,12 @@ import java.util.function.Predicate;
 final class WireValues {
   private WireValues() {}
 
+  static void requireValue(Object value, String path, int at) {
+    if (value == null) {
+      throw WireErrors.invalidValue(path, at, "null", "a value");
+    }
+  }
+
   /** Returns the size of a string in UTF-8, or -1 if it has a lone surrogate. */
   static int utf8Size(String text) {
     for (int index = 0; index < text.length(); index++) {
