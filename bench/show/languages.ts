@@ -6,7 +6,7 @@ export type LanguagesMeasurements = Times & { readonly flash?: readonly FlashMea
 
 type Times = Partial<Readonly<Record<keyof typeof languageNames, readonly Measurement[]>>>;
 
-const languageNames = { go: "Go", python: "Python", rust: "Rust", c: "C" } as const;
+const languageNames = { go: "Go", python: "Python", rust: "Rust", java: "Java", c: "C" } as const;
 
 /** The time that a library takes to encode or to decode a message. */
 interface Measurement {
