@@ -9,7 +9,7 @@ export const watchCommand: Command = {
   usage: `Generates files from a schema, and again after each change of it or of a file that it imports. Runs until Ctrl-C.
 
 Usage:
-  hawser watch SCHEMA --out DIR [--emit NAME,…] [--wire-import MODULE] [--import-extension EXT]
+  hawser watch SCHEMA --out DIR [--emit NAME,…] [--wire-import MODULE] [--import-extension EXT] [--java-package NAME]
 
 The options are those of hawser generate. If the schema has errors, the command reports them and does not change the
 files until they are corrected.

@@ -18,7 +18,7 @@ export function snakeCase(name: string): string {
   return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, "_").toLowerCase();
 }
 
-/** The same for C and Rust, but an acronym keeps its plural or version: `user_ids`, `use_ipv6`. `Engine.speed` → `engine_speed`. */
+/** The same for C, Rust and Java, but an acronym keeps its plural or version: `user_ids`, `use_ipv6`. `Engine.speed` → `engine_speed`. */
 export function acronymSnakeCase(name: string): string {
   return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])(?!.s(?![a-z])|.v\d)|\W+/g, "_").toLowerCase();
 }

@@ -28,7 +28,7 @@ export function proveSchema(schema: ProvenSchema, wire: object): readonly Diagno
   try {
     plan(document, model);
   } catch (error) {
-    const others = failuresOf(document, error, plan, "no encoder can be generated for Go, Rust and C");
+    const others = failuresOf(document, error, plan, "no encoder can be generated for Go, Rust, Java and C");
     failures.push(...others.map((one) => ({ ...one, rule: "G002" as const })));
   }
   return [...fieldWarnings(schema, model), ...diagnosticsOf(schema, failures)];

@@ -7,7 +7,7 @@ import { runTogether, summary } from "./steps.ts";
 
 const help = `npm run verify -- search [--minutes N]
 
-Runs the simulators, the fuzzers, the random tests, the codecs of five languages and the nemesis in turn, each
+Runs the simulators, the fuzzers, the random tests, the codecs of six languages and the nemesis in turn, each
 time with a new seed. It prints every command with its seed.
 
 --minutes   about how long it searches (10). A program that has begun runs to its end

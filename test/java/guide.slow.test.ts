@@ -1,0 +1,26 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { onTestFinished, test } from "vitest";
+import { followPage } from "../support/follow-page.ts";
+import { compileScala, isJavaMissing, javaCommand, outputOf } from "../support/java.ts";
+import { pathWithNpx } from "../support/npx-from-sources.ts";
+import { root } from "../support/run-program.ts";
+
+test.skipIf(isJavaMissing())("docs/protocols/java.md shows what its programs print (needs javac and mvn)", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "hawser-java-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "node_modules"));
+  symlinkSync(root, join(folder, "node_modules/hawser"));
+  // Debian has no Scala 3, so the compiler from Maven Central takes the place of the command.
+  const runScala = async () => {
+    const sources = [join(folder, "Ping.scala")];
+    const classPath = await compileScala(sources, join(folder, "scala"), [join(folder, "target/classes")]);
+    return { exitCode: 0, printed: await outputOf(javaCommand(classPath, "ping")) };
+  };
+  await followPage("docs/protocols/java.md", {
+    folder,
+    env: { PATH: pathWithNpx(folder) },
+    shortcut: (command) => (command.startsWith("scala ") ? runScala() : undefined),
+  });
+});
