@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,11 +9,13 @@ import { afterAll, describe, expect, type TestContext, test } from "vitest";
 import { KeyValueStore, storeCodec } from "../examples/key-value/state-machine.ts";
 import { testExampleClient } from "./example-clients/cases.ts";
 import { ChildServer, freePort } from "./support/child-server.ts";
+import { isPythonMissing, pythonWith } from "./support/python.ts";
 
 /** Tests the Python client with real servers. */
 const root = join(import.meta.dirname, "..");
 const example = join(root, "examples/python-client");
-const missing = process.env["CI"] === undefined && spawnSync("python3", ["--version"]).status !== 0;
+const missing = isPythonMissing();
+const env = missing ? {} : await pythonWith("pyzmq", example);
 const folder = mkdtempSync(join(tmpdir(), "hawser-python-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -21,7 +23,13 @@ describe("python3", () => {
   test("is a client of a server with LMDB, twice", async ({ skip }) => {
     const address = `127.0.0.1:${await freePort()}`;
     const script = new URL("../examples/key-value/server.ts", import.meta.url);
-    const server = new ChildServer(script, ["--address", `tcp://${address}`, "--data", join(folder, "data")]);
+    const server = new ChildServer(script, [
+      "--address",
+      `tcp://${address}`,
+      "--data",
+      join(folder, "data"),
+      "--accept-dealers",
+    ]);
     await server.start();
     try {
       for (const _ of [1, 2]) {
@@ -49,6 +57,7 @@ describe("python3", () => {
       engine: memoryEngine(),
       stateMachine: typed(storeCodec, new KeyValueStore()),
       protocolVersionMax: 1,
+      acceptDealers: true,
     });
     const { code, output } = await run(skip, "client.py", server.address.slice("tcp://".length));
     expect(output).toContain("version 1\n");
@@ -62,9 +71,15 @@ describe("python3", () => {
     expect(code).toBe(1);
   });
 
+  test("names the setting that its server lacks", async ({ skip }) => {
+    const options = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport: () => {} };
+    await using server = await startServer({ ...options, stateMachine: typed(storeCodec, new KeyValueStore()) });
+    const outcome = await run(skip, "client.py", server.address.slice("tcp://".length));
+    expect(outcome).toEqual({ code: 1, output: expect.stringContaining("start the server with --accept-dealers") });
+  });
+
   testExampleClient(({ skip }, args) => {
     if (missing) skip("there is no python3");
-    const env = { ...process.env, PYTHONDONTWRITEBYTECODE: "1", PYTHONPATH: example };
     return spawn("python3", [join(import.meta.dirname, "example-clients/client.py"), ...args], { env });
   }, "ends");
 
@@ -74,7 +89,6 @@ describe("python3", () => {
     ...args: readonly string[]
   ): Promise<{ readonly code: unknown; readonly output: string }> {
     if (missing) skip("there is no python3");
-    const env = { ...process.env, PYTHONDONTWRITEBYTECODE: "1" };
     const child = spawn("python3", [join(example, script), ...args], { env });
     let output = "";
     for (const stream of [child.stdout, child.stderr]) {

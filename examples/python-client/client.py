@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import sys
 
+from connection import Connection
 from generated import kv, zraft
 from session import Session, SessionError
-from zmtp_client import ZmtpClient, ZmtpError
 
 
 def main(address: str = "127.0.0.1:7000") -> int:
     host, port = address.rsplit(":", 1)
-    connection = ZmtpClient(host, int(port))
+    connection = Connection(host, int(port))
     session = Session(connection)
     print(f"session {session.session_id}, version {session.version}")
 
@@ -44,5 +44,5 @@ def value_of(session: Session, correlation_id: str, key: str) -> str | None:
 if __name__ == "__main__":
     try:
         sys.exit(main(*sys.argv[1:]))
-    except (OSError, SessionError, ZmtpError, zraft.WireError) as error:
+    except (OSError, SessionError, zraft.WireError) as error:
         sys.exit(f"{error}")

@@ -8,8 +8,8 @@ from collections import deque
 from collections.abc import Callable, Iterator, Mapping
 from typing import TypeVar
 
+from connection import Connection
 from generated import zraft
-from zmtp_client import ZmtpClient
 
 Answer = TypeVar("Answer")
 Refusal = TypeVar("Refusal")
@@ -39,7 +39,7 @@ class Session:
     """Waits for each answer before it sends the next request: as little as a client needs."""
 
     def __init__(
-        self, connection: ZmtpClient, capabilities: Mapping[str, str] | None = None, timeout_seconds: float = 20
+        self, connection: Connection, capabilities: Mapping[str, str] | None = None, timeout_seconds: float = 20
     ) -> None:
         """The service sends jobs for the capabilities. timeout_seconds: how long a call waits for its answer."""
         self._connection = connection

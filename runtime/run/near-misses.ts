@@ -60,6 +60,7 @@ function applies(name: SettingName, settings: Settings, program: ProgramOptions)
  * start.
  */
 const LATER_SETTINGS: readonly SettingName[] = [
+  "acceptDealers",
   "adminLocalOnly",
   "backupSameDisk",
   "backupVerifyRate",

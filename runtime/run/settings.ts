@@ -246,6 +246,7 @@ function readFile(path: string, by: string): Buffer {
 }
 
 const OPTIONS: OptionNames = {
+  acceptDealers: "acceptDealers",
   address: "address",
   "continuousBackup.to": "backupTo",
   "continuousBackup.key": "backupKey",

@@ -213,6 +213,7 @@ export function optionsFrom(settings: Settings, program: ProgramOptions): Partia
   return {
     ...(keptMs !== undefined && { idempotencyKeptMs: keptMs }),
     limits,
+    acceptDealers: settings.isOn("acceptDealers") ?? program.acceptDealers,
     insecure: settings.isOn("insecure"),
     continuousBackup: continuousBackupOf(settings),
     // `createServer` refuses any other number.

@@ -19,7 +19,15 @@ const withCurve: Readonly<Record<TransportName, (options: { readonly curve: Curv
 export function resolveTransport(
   choice: TransportName | Transport | undefined,
   curve: CurveOptions | undefined,
+  acceptDealers = false,
 ): Transport {
+  if (acceptDealers) {
+    if (choice === undefined || choice === "zmtp") return createZmtpTransport({ curve, acceptDealers });
+    throw wrongOption(
+      "acceptDealers",
+      'needs the transport "zmtp"; for a transport that you make, give it to createZmtpTransport',
+    );
+  }
   if (typeof choice === "object") {
     withMethods("transport", choice, ["checkAddress", "connect", "listen"]);
     if (curve === undefined) return choice;

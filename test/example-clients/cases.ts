@@ -73,7 +73,12 @@ export function testExampleClient(start: StartClient, afterSilence: "ends" | "co
       work: {},
     });
     const options = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport: () => {} };
-    await using server = await startServer({ ...options, stateMachine, claims: () => ({ rank: 1 }) });
+    await using server = await startServer({
+      ...options,
+      acceptDealers: true,
+      stateMachine,
+      claims: () => ({ rank: 1 }),
+    });
     const { ended } = run(context, Number(new URL(server.address).port), "count", 1);
     expect(await ended).toMatch(/^ready\nforbidden: [^[]*Count.*\nexit 3$/);
   });
@@ -131,6 +136,7 @@ async function serve(beforeProposal: () => Promise<void> = async () => {}) {
     memberId: "a",
     address: "tcp://127.0.0.1:0",
     engine,
+    acceptDealers: true,
     onReport: () => {},
     stateMachine: {
       apply(command, { work }) {

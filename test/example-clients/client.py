@@ -2,13 +2,13 @@
 
 import sys
 
+from connection import Connection
 from session import ForbiddenError, Session, SessionError
-from zmtp_client import ZmtpClient, ZmtpError
 
 
 def main(address: str, task: str, number: int) -> None:
     host, port = address.split(":")
-    connection = ZmtpClient(host, int(port), number / 1000 if task == "idle" else 3600)
+    connection = Connection(host, int(port), number / 1000 if task == "idle" else 3600)
     session = Session(connection, {task: "1"}, number / 1000 if task == "wait" else 3600)
     print("ready", flush=True)
     if task in ("count", "wait"):
@@ -24,6 +24,6 @@ try:
 except ForbiddenError as error:
     print(f"forbidden: {error}")
     sys.exit(3)
-except (OSError, SessionError, ZmtpError) as error:
+except (OSError, SessionError) as error:
     print(error)
     sys.exit(1)

@@ -1,12 +1,13 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { frameOf } from "../../runtime/transport/zmtp/framing.ts";
+import { flag, frameOf } from "../../runtime/transport/zmtp/framing.ts";
 import { nullMechanism } from "../../runtime/transport/zmtp/null-mechanism.ts";
 import { Peer, type SocketType } from "../../runtime/transport/zmtp/peer.ts";
 import { ZmtpError } from "../../runtime/transport/zmtp/zmtp-error.ts";
 import { tries } from "../support/effort.ts";
 import { greeting, ping } from "../support/zmtp.ts";
+import { zmtpReady } from "../support/zmtp-bytes.ts";
 
 /** One end of a connection, with its messages to send and its received ones. */
 class End {
@@ -17,7 +18,7 @@ class End {
   isReady = false;
   #waiting: readonly string[];
 
-  constructor(socketType: SocketType, messages: readonly string[]) {
+  constructor(socketType: SocketType, messages: readonly string[], acceptDealers = false) {
     this.#waiting = messages;
     const write = (bytes: Uint8Array): void => {
       this.sent = Buffer.concat([this.sent, bytes]);
@@ -27,7 +28,7 @@ class End {
       for (const message of this.#waiting) write(frameOf(0, Buffer.from(message)));
       this.#waiting = [];
     };
-    this.peer = new Peer({ ...settings, socketType }, { write, ready }, 0);
+    this.peer = new Peer({ ...settings, socketType, acceptDealers }, { write, ready }, 0);
   }
 
   /** Reads up to `bytes` bytes from the other end. */
@@ -52,9 +53,9 @@ test("a client and a server understand each other, however slowly and unevenly b
   const messages = fc.array(fc.string({ maxLength: 300 }), { maxLength: 5 });
   const steps = fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 1, max: 80 })), { maxLength: 60 });
   fc.assert(
-    fc.property(messages, messages, steps, (fromClient, fromServer, moves) => {
+    fc.property(messages, messages, steps, fc.boolean(), (fromClient, fromServer, moves, acceptDealers) => {
       const client = new End("CLIENT", fromClient);
-      const server = new End("SERVER", fromServer);
+      const server = new End("SERVER", fromServer, acceptDealers);
       for (const [toServer, bytes] of moves) {
         if (toServer) server.receive(client, bytes);
         else client.receive(server, bytes);
@@ -70,11 +71,13 @@ test("a client and a server understand each other, however slowly and unevenly b
   );
 });
 
-test("whatever comes, it is understood or refused", () => {
+test.each(["CLIENT", "DEALER"])("whatever comes from a %s, it is understood or refused", (socketType) => {
+  const isDealer = socketType === "DEALER";
   const conversation = Buffer.concat([
     greeting,
-    clientReady,
+    zmtpReady(socketType),
     ping,
+    ...(isDealer ? [delimiter] : []),
     frameOf(0, Buffer.from("hello")),
     ping,
     clientReady,
@@ -94,7 +97,7 @@ test("whatever comes, it is understood or refused", () => {
         for (const { at: place, insert, skip } of changes) {
           bytes = Buffer.concat([bytes.subarray(0, place), insert, bytes.subarray(place + skip)]);
         }
-        const server = new End("SERVER", []);
+        const server = new End("SERVER", [], isDealer);
         const guest = { sent: bytes } as End;
         try {
           while (guest.sent.byteLength > 0) server.receive(guest, cut);
@@ -121,4 +124,38 @@ test("a command is given one at a time, so that a flood of them leaves the other
   expect(server.peer.next(0)).toBeUndefined();
 });
 
+test("a DEALER's messages arrive up to the first one with another envelope, however the bytes are split", () => {
+  const envelopes = {
+    bare: [],
+    delimited: [delimiter],
+    twice: [delimiter, delimiter],
+    routed: [frameOf(flag.more, Buffer.from("id"))],
+  };
+  const form = fc.constantFrom("bare", "bare", "delimited", "delimited", "twice", "routed");
+  const messages = fc.array(fc.record({ form, text: fc.string(), hasPing: fc.boolean() }), { minLength: 1 });
+  fc.assert(
+    fc.property(messages, fc.integer({ min: 1, max: 80 }), (sent, cut) => {
+      const frames = sent.flatMap(({ form, text, hasPing }) => [
+        ...envelopes[form],
+        ...(hasPing ? [ping] : []),
+        frameOf(0, Buffer.from(text)),
+      ]);
+      const dealer = { sent: Buffer.concat([greeting, zmtpReady("DEALER"), ...frames]) } as End;
+      const server = new End("SERVER", [], true);
+      const receiveAll = () => {
+        while (dealer.sent.byteLength > 0) server.receive(dealer, cut);
+      };
+      const agreed = sent[0]?.form === "delimited" ? "delimited" : "bare";
+      const wrongAt = sent.findIndex(({ form }) => form !== agreed);
+      if (wrongAt < 0) receiveAll();
+      else expect(receiveAll).toThrow(ZmtpError);
+      expect(server.received).toEqual(sent.slice(0, wrongAt < 0 ? undefined : wrongAt).map(({ text }) => text));
+      expect(server.sent.includes("ROUTER")).toBe(true);
+      if (wrongAt !== 0) expect(server.peer.needsDelimiter).toBe(agreed === "delimited");
+    }),
+    { numRuns: tries(200) },
+  );
+});
+
+const delimiter = frameOf(flag.more, Buffer.alloc(0));
 const clientReady: Buffer = Buffer.from("\x04\x1c\x05READY\x0bSocket-Type\x00\x00\x00\x06CLIENT", "latin1");

@@ -1,6 +1,7 @@
 import { parseTcpAddress } from "../../network/tcp-address.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { type CurveOptions, serverKeyFor } from "../../security/curve-options.ts";
+import { flag } from "../../shell/check-options.ts";
 import { limits } from "../limits.ts";
 import type { Transport } from "../transport.ts";
 import { ZmtpConnection } from "./connection.ts";
@@ -31,6 +32,11 @@ export interface ZmtpOptions {
    * Default: no keys and no encryption, so that everyone who can connect is trusted.
    */
   readonly curve?: CurveOptions | undefined;
+  /**
+   * Whether a listener also accepts DEALER sockets, which every ZeroMQ library has. Each connection is one peer, with the
+   * limits and keys of any other. Default: false.
+   */
+  readonly acceptDealers?: boolean | undefined;
   /** Another security mechanism, instead of `curve`. */
   readonly mechanism?: MechanismMaker;
 }
@@ -47,6 +53,9 @@ export const zmtp: Transport = createZmtpTransport();
 export function createZmtpTransport(options: ZmtpOptions = {}): Transport {
   const curve = options.curve === undefined ? undefined : curveOf(options.curve, options.mechanism);
   const mechanism = options.mechanism ?? nullMechanism;
+  if (flag("acceptDealers", options.acceptDealers) && options.mechanism !== undefined) {
+    throw new InvalidArgumentError("acceptDealers works without keys and with curve, but not with another mechanism");
+  }
   return {
     name: "zmtp",
     authenticatesClients: curve !== undefined,
@@ -83,6 +92,7 @@ function settings(socketType: SocketType, mechanism: MechanismMaker, options: Zm
   return {
     socketType,
     mechanism,
+    acceptDealers: socketType === "SERVER" && options.acceptDealers === true,
     frameBytesMax:
       options.frameBytesMax ?? (socketType === "CLIENT" ? limits.answerFrameBytesMax : limits.frameBytesMax),
     queueBytesMax: options.queueBytesMax ?? limits.connectionQueueBytesMax,

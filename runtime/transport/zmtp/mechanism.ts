@@ -46,6 +46,12 @@ export interface Mechanism {
 /** Creates the mechanism of one connection. It states `properties` about this side. */
 export type MechanismMaker = (properties: Properties) => Mechanism;
 
+/** Chooses the properties of a listener after its peer has stated its own. */
+export type ReplyProperties = (peer: Properties) => Properties;
+
+/** With `reply`, NULL and CURVE state its result in place of `properties`. */
+export type ReplyingMechanismMaker = (properties: Properties, reply?: ReplyProperties) => Mechanism;
+
 /**
  * Encrypts everything after the handshake: every message and command is transmitted as the body of a message. Frames
  * are sealed in the order in which they leave, because a command may overtake waiting messages.

@@ -1,6 +1,6 @@
 import { Fifo } from "../../protocol/collections/fifo.ts";
 import { limits } from "../limits.ts";
-import { headerBytesMax, sealedFrameOf, writeHeader } from "./framing.ts";
+import { flag, headerBytesMax, sealedFrameOf, writeHeader } from "./framing.ts";
 import type { Seal } from "./mechanism.ts";
 
 /**
@@ -55,12 +55,13 @@ export class Outbox {
   /**
    * Takes frames for one write, as the pieces to write. Small messages are copied into `slab`, one after the other;
    * long messages are returned as they are. Without `withMessages` only commands are taken, which are already sealed.
+   * `withDelimiter` puts an empty part before each message, in the same write, so that no command comes between the two.
    */
-  take(slab: SendSlab, withMessages: boolean, seal?: Seal): Uint8Array[] {
+  take(slab: SendSlab, withMessages: boolean, seal?: Seal, withDelimiter = false): Uint8Array[] {
     const pieces: Uint8Array[] = [];
     slab.end = slab.start;
     if (this.#commands.length > 0) pieces.push(this.#takeCommands());
-    if (withMessages && this.#messages.size > 0) this.#takeMessages(slab, pieces, seal);
+    if (withMessages && this.#messages.size > 0) this.#takeMessages(slab, pieces, seal, withDelimiter);
     return pieces;
   }
 
@@ -71,24 +72,26 @@ export class Outbox {
     return commands ?? new Uint8Array(0);
   }
 
-  #takeMessages(slab: SendSlab, pieces: Uint8Array[], seal: Seal | undefined): void {
+  #takeMessages(slab: SendSlab, pieces: Uint8Array[], seal: Seal | undefined, withDelimiter: boolean): void {
     const { bytes } = slab;
     const messages = this.#messages;
     const overheadBytes = seal?.overheadBytes ?? 0;
+    const delimiterBytes = withDelimiter ? headerBytesMax + overheadBytes : 0;
     let start = slab.start;
     let end = start;
     let taken = 0;
     while (messages.size > 0 && taken < limits.sendBurstBytes) {
       const message = messages.first as Uint8Array;
       const length = message.byteLength;
-      if (length > copiedMessageBytesMax) {
-        if (end + headerBytesMax > bytes.byteLength) break;
+      const isLong = length > copiedMessageBytesMax;
+      if (end + delimiterBytes + headerBytesMax + (isLong ? 0 : overheadBytes + length) > bytes.byteLength) break;
+      if (withDelimiter) end = writeDelimiter(bytes, end, seal);
+      if (isLong) {
         if (seal === undefined) end = writeHeader(bytes, end, 0, length);
         if (end > start) pieces.push(bytes.subarray(start, end));
         pieces.push(seal === undefined ? message : sealedFrameOf(seal, 0, message));
         start = end;
       } else {
-        if (end + headerBytesMax + overheadBytes + length > bytes.byteLength) break;
         end = writeHeader(bytes, end, 0, overheadBytes + length);
         if (seal === undefined) bytes.set(message, end);
         else seal.sealInto(0, message, bytes, end);
@@ -101,6 +104,12 @@ export class Outbox {
     slab.end = end;
     this.#bytes -= taken;
   }
+}
+
+/** Returns the offset after the delimiter. */
+function writeDelimiter(bytes: Buffer, offset: number, seal: Seal | undefined): number {
+  if (seal === undefined) return writeHeader(bytes, offset, flag.more, 0);
+  return seal.sealInto(flag.more, new Uint8Array(0), bytes, writeHeader(bytes, offset, 0, seal.overheadBytes));
 }
 
 /**

@@ -4,9 +4,10 @@ import { limits } from "../limits.ts";
 import { FrameProgress, Heartbeat, heartbeatStepMs, Receipts } from "../liveness.ts";
 import type { LongFrame } from "../transport.ts";
 import { decodeCommand, isFailure } from "./command.ts";
+import { DealerEnvelope } from "./envelope.ts";
 import { FrameReader, flag, frameOf, sealedFrameOf, tooLong } from "./framing.ts";
 import { encodeGreeting, GreetingReader } from "./greeting.ts";
-import type { Mechanism, MechanismMaker, MechanismStep, Properties, Seal } from "./mechanism.ts";
+import type { Mechanism, MechanismStep, Properties, ReplyingMechanismMaker, Seal } from "./mechanism.ts";
 import { printable, ZmtpError } from "./zmtp-error.ts";
 
 /** ZMTP's names for the two ends of a connection. */
@@ -15,7 +16,9 @@ export type SocketType = "CLIENT" | "SERVER";
 /** Settings of one end of a connection. */
 export interface PeerSettings {
   readonly socketType: SocketType;
-  readonly mechanism: MechanismMaker;
+  readonly mechanism: ReplyingMechanismMaker;
+  /** Whether a SERVER also takes a DEALER, to which it presents itself as a ROUTER (RFC 28). */
+  readonly acceptDealers?: boolean;
   /** Longest accepted message. */
   readonly frameBytesMax: number;
   readonly handshakeTimeoutMs: number;
@@ -50,6 +53,8 @@ export class Peer {
   #isReady = false;
   #seal: Seal | undefined;
   #peerPublicKey: string | undefined;
+  /** Exists if the peer is a DEALER. */
+  #envelope: DealerEnvelope | undefined;
   /** Whether the peer knows PING, which ZMTP 3.0 lacks. */
   #knowsPing = false;
   /** `undefined` before the handshake is complete, and if the peer knows no PING. */
@@ -68,7 +73,10 @@ export class Peer {
   constructor(settings: PeerSettings, effects: PeerEffects, now: number) {
     this.#settings = settings;
     this.#effects = effects;
-    this.#mechanism = settings.mechanism(ownProperties(settings.socketType));
+    this.#mechanism = settings.mechanism(
+      ownProperties(settings.socketType),
+      settings.acceptDealers ? listenerProperties : undefined,
+    );
     this.#dueAt = now + settings.handshakeTimeoutMs;
     effects.write(encodeGreeting(this.#mechanism));
   }
@@ -99,7 +107,7 @@ export class Peer {
 
   /**
    * Returns the next message. The receiver owns its bytes, but they share their memory with other messages. Returns
-   * `null` after a command, which was handled here, and `undefined` if there is nothing more.
+   * `null` after a command or a delimiter, which was handled here, and `undefined` if there is nothing more.
    */
   next(now: number): Uint8Array | null | undefined {
     let body = this.#reader.next();
@@ -107,6 +115,7 @@ export class Peer {
     this.#hasCompleted = true;
     let flags = this.#reader.flags;
     if (this.#seal !== undefined) ({ flags, body } = this.#open(this.#seal, flags, body));
+    if (flags !== flag.command && this.#envelope?.isDelimiter(flags, body)) return null;
     if (flags === 0 && this.#isReady) return body;
     this.#receiveCommand(flags, body, now);
     return null;
@@ -115,6 +124,11 @@ export class Peer {
   /** The seal for messages that leave; `undefined` if they are sent unencrypted. */
   get seal(): Seal | undefined {
     return this.#seal;
+  }
+
+  /** Whether the peer expects an empty part before each message. */
+  get needsDelimiter(): boolean {
+    return this.#envelope?.hasDelimiter === true;
   }
 
   /** Notes that messages were sent, so that the peer has had a sign of life. */
@@ -225,10 +239,11 @@ export class Peer {
   #checkSocketType(properties: Properties): void {
     const own = this.#settings.socketType;
     const expected: SocketType = own === "CLIENT" ? "SERVER" : "CLIENT";
-    const found = properties.get("socket-type");
-    const name = found === undefined ? "nothing" : printable(Buffer.from(found).toString("latin1"));
+    const name = socketTypeIn(properties);
     if (name === expected) return;
-    this.#refuse(`a ${own} talks to a ${expected}, not to ${name}`);
+    if (!this.#settings.acceptDealers) this.#refuse(`a ${own} talks to a ${expected}, not to ${name}`);
+    if (name !== "DEALER") this.#refuse(`a SERVER talks to a CLIENT or a DEALER, not to ${name}`);
+    this.#envelope = new DealerEnvelope();
   }
 
   #refuse(reason: string): never {
@@ -293,8 +308,18 @@ const zapStatuses: ReadonlyMap<string, string> = new Map([
   ["500", "it could not decide whether to let this client in"],
 ]);
 
+function socketTypeIn(properties: Properties): string {
+  const found = properties.get("socket-type");
+  return found === undefined ? "nothing" : printable(Buffer.from(found).toString("latin1"));
+}
+
+/** A DEALER's identity is ignored. Any peer could claim it, and then get the answers of another. */
+function listenerProperties(peer: Properties): Properties {
+  return ownProperties(socketTypeIn(peer) === "DEALER" ? "ROUTER" : "SERVER");
+}
+
 /** The identity is empty, because a SERVER chooses its own names for its clients. */
-function ownProperties(socketType: SocketType): Properties {
+function ownProperties(socketType: SocketType | "ROUTER"): Properties {
   return new Map([
     ["Socket-Type", Buffer.from(socketType)],
     ["Identity", Buffer.alloc(0)],

@@ -264,7 +264,7 @@ export class ZmtpSocket {
     // A PONG or a heartbeat may be due after the end of the stream. Writing it would break the connection before
     // all frames are sent.
     if (this.#phase === "over" || this.#isWriting || this.#socket.writableEnded) return;
-    const pieces = this.#outbox.take(slab, this.#isReady, this.#peer.seal);
+    const pieces = this.#outbox.take(slab, this.#isReady, this.#peer.seal, this.#peer.needsDelimiter);
     const now = performance.now();
     if (pieces.length > 0) this.#peer.noteSent(now);
     this.#write(pieces);

@@ -45,11 +45,7 @@ export class CurveSeal implements Seal {
     const nonce = this.#sentNonce + 1;
     this.#sentNonce = nonce;
     putNumber(this.#sendNonce, nonce);
-    encodeFrameMessageInto(
-      { type: flags === 0 ? "Message" : "Command", body },
-      target,
-      offset + boxAt + boxOverheadBytes,
-    );
+    encodeFrameMessageInto({ type: typeOf(flags), body }, target, offset + boxAt + boxOverheadBytes);
     const start = target.byteOffset + offset + boxAt;
     const box = new Uint8Array(target.buffer, start, boxOverheadBytes + flagsBytes + body.byteLength);
     const content = new Uint8Array(target.buffer, start + boxOverheadBytes, flagsBytes + body.byteLength);
@@ -79,6 +75,11 @@ export class CurveSeal implements Seal {
     // libsodium refuses a key of this length, so nothing can be sealed with zeros by mistake.
     this.#key = noKey;
   }
+}
+
+function typeOf(flags: number): FrameMessage["type"] {
+  if (flags === 0) return "Message";
+  return flags === flag.more ? "Part" : "Command";
 }
 
 function decodeFrame(content: Uint8Array): FrameMessage {

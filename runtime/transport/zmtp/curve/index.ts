@@ -7,7 +7,7 @@ import {
   serverKeyFor,
 } from "../../../security/curve-options.ts";
 import { type KeyPair, keyBytes } from "../../../security/key-pair.ts";
-import type { MechanismMaker } from "../mechanism.ts";
+import type { MechanismMaker, ReplyingMechanismMaker } from "../mechanism.ts";
 import { CurveClient } from "./client-mechanism.ts";
 import { CookieJar } from "./cookie-jar.ts";
 import { CurveServer, type KeyBytes } from "./server-mechanism.ts";
@@ -44,7 +44,7 @@ export class Curve {
    * Creates the mechanism of a listener's connections. Throws `InvalidArgumentError` if the options do not name the
    * admitted clients.
    */
-  serverMechanism(): MechanismMaker {
+  serverMechanism(): ReplyingMechanismMaker {
     const listed = clientKeysOf(this.settings);
     const { otherKeys } = this.settings;
     const own = [this.settings.keys.publicKey, otherKeys?.publicKey];
@@ -53,7 +53,7 @@ export class Curve {
       listed === "any" ? listed : { has: (publicKey: string) => listed.has(publicKey) || isOwn(publicKey) };
     const cookies = new CookieJar(this.#sodium, () => performance.now());
     const keys = { ...this.#keys, other: otherKeys && bytesOf(otherKeys), clientKeys, cookies };
-    return (properties) => new CurveServer(this.#sodium, keys, properties);
+    return (properties, reply) => new CurveServer(this.#sodium, keys, properties, reply);
   }
 
   /** From now on listeners also admit clients that prove the server's own keys, which this returns. */

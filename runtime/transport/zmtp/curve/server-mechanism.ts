@@ -1,7 +1,7 @@
 import { encodeCommandMessage } from "../../../../generated/zmtp-curve/codec.ts";
 import type { InitiateContent } from "../../../../generated/zmtp-curve-box/messages.ts";
 import { encodeZ85 } from "../../../security/z85.ts";
-import type { Mechanism, MechanismStep, Properties } from "../mechanism.ts";
+import type { Mechanism, MechanismStep, Properties, ReplyProperties } from "../mechanism.ts";
 import { ZmtpError } from "../zmtp-error.ts";
 import { boxKey, longNonce, longNonceBytes, newTransientKeys, randomBytes, shortNonce } from "./boxes.ts";
 import { asProperties, openContent, readCommand, sealContent } from "./contents.ts";
@@ -34,15 +34,17 @@ export class CurveServer implements Mechanism {
   readonly #sodium: Sodium;
   readonly #keys: CurveServerKeys;
   readonly #properties: Properties;
+  readonly #reply: ReplyProperties | undefined;
   /** The pair that this connection proves. */
   #proven: KeyBytes;
   #cookieNonce: Uint8Array | undefined;
 
-  constructor(sodium: Sodium, keys: CurveServerKeys, properties: Properties) {
+  constructor(sodium: Sodium, keys: CurveServerKeys, properties: Properties, reply?: ReplyProperties) {
     this.#sodium = sodium;
     this.#keys = keys;
     this.#proven = keys;
     this.#properties = properties;
+    this.#reply = reply;
   }
 
   start(): readonly Uint8Array[] {
@@ -134,14 +136,15 @@ export class CurveServer implements Mechanism {
       this.#sodium.sodium_memzero(key);
       return { type: "refuse", reason: "the key of the client is not on the list of this server", peerPublicKey };
     }
+    const stated = asProperties(properties);
     const box = sealContent(this.#sodium, key, shortNonce("CurveZMQREADY---", readyNonce), {
       type: "ReadyContent",
-      properties: Array.from(this.#properties, ([name, value]) => ({ name, value })),
+      properties: Array.from(this.#reply?.(stated) ?? this.#properties, ([name, value]) => ({ name, value })),
     });
     return {
       type: "done",
       commands: [encodeCommandMessage({ type: "Ready", nonce: readyNonce, box })],
-      properties: asProperties(properties),
+      properties: stated,
       peerPublicKey,
       seal: new CurveSeal(this.#sodium, { key, asServer: true, sentNonce: readyNonce, receivedNonce }),
     };
