@@ -117,6 +117,12 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/transport/": core,
   "test/tutorials/": [...projects, ...toolkit, "runtime/calls", "docs/services"],
   "test/unit/": ["runtime", "generated"],
+  "test/zeromq-examples": [
+    ...servers,
+    ...toolkit,
+    "runtime/calls",
+    ...within("examples", "zeromq java-client key-value"),
+  ],
   "verify/conformance/": [...conformance, "docs/protocols"],
   "verify/conformance/codecs/shared-answers": [...conformance, ...http],
   "verify/conformance/http-": [...conformance, ...http, ...etcd, "templates"],
