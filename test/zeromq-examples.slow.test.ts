@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import type { Socket } from "node:net";
 import { basename, join } from "node:path";
-import { connect } from "hawser/client";
+import { type ClientStatus, connect } from "hawser/client";
 import { type ClientMessage, decodeClientMessage, decodeServerMessage } from "hawser/protocol";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { encodeCommandMessage } from "../examples/key-value/generated/codec.ts";
@@ -45,7 +45,7 @@ describe.skipIf(isJavaMissing() || isPythonMissing())("examples with JeroMQ (nee
       await using other = await connect({
         members: Object.fromEntries(members.map(({ name, address }) => [name, address])),
       });
-      const { leaderId } = await other.status();
+      const leaderId = await leaderOf(other.status());
       const leader = members.find(({ name }) => name === leaderId) as Member;
       const followers = members.filter((member) => member !== leader);
       const java = startJavaClient(classPath, [...followers, leader]);
@@ -73,6 +73,11 @@ describe.skipIf(isJavaMissing() || isPythonMissing())("examples with JeroMQ (nee
     });
   });
 });
+
+async function leaderOf(statuses: AsyncIterable<ClientStatus>): Promise<string> {
+  for await (const status of statuses) if (status.type === "connected") return status.memberId;
+  throw new Error("the client has closed");
+}
 
 function copyOf(example: string): string {
   const folder = mkdtempSync(join(root, "test/tmp-example-"));
