@@ -15,9 +15,9 @@ class Connection:
         self.timeout_seconds = timeout_seconds
         self._socket: zmq.Socket[bytes] = zmq.Context.instance().socket(zmq.DEALER)
         # The server would not know the session on a connection that ZeroMQ opens by itself.
-        self._socket.reconnect_ivl = -1
-        self._socket.linger = 0
-        self._events = self._socket.get_monitor_socket(
+        self._socket.set(zmq.RECONNECT_IVL, -1)
+        self._socket.set(zmq.LINGER, 0)
+        self._events: zmq.Socket[bytes] = self._socket.get_monitor_socket(
             zmq.EVENT_HANDSHAKE_SUCCEEDED | zmq.EVENT_CLOSED | zmq.EVENT_DISCONNECTED
         )
         self._poller = zmq.Poller()

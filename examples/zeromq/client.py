@@ -3,6 +3,7 @@
 import sys
 
 import zmq
+
 from generated import stock
 
 request = stock.Take(id=1, item=sys.argv[1], count=int(sys.argv[2]))

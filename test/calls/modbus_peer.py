@@ -16,7 +16,6 @@ async def serve(port: int) -> None:
     await server.serve_forever(background=True)
     print("listening", flush=True)
     await asyncio.to_thread(sys.stdin.read)
-    await server.shutdown()
 
 
 def call(port: int) -> None:
