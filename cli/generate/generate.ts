@@ -170,9 +170,16 @@ export async function generateInMemory(
     copy ? [...generate({ ...one, functions: `./${copy.name}` }, options), copy] : generate(one, options),
   );
   if (generated === undefined) return undefined;
+  if (emit.includes("calls")) await warnOfOmittedFlows(document, output);
   const wanted = generated.filter(({ name }) => ![task.leaveOut].flat().includes(name));
   const files = await withoutTaken(wanted, task.out, output);
   return { document, files, inputs };
+}
+
+async function warnOfOmittedFlows(document: SchemaDocument, output: CommandOutput): Promise<void> {
+  const { callableFlows } = await import("../../codegen/emit/typescript/calls/callable-flows.ts");
+  const { lowerSchema } = await import("../../codegen/model/lower.ts");
+  for (const omission of callableFlows(lowerSchema(document)).omissions) output.printError(`warning: ${omission}`);
 }
 
 /**

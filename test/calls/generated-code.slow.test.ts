@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
@@ -50,6 +50,19 @@ test("the calls of every shipped schema with flows compile, and those of a servi
     );
     expect(outcome, schema).toMatchObject({ status: 0 });
   }
+  expect(compilerErrors(folder)).toBe("");
+});
+
+test("a flow without a method gets a warning, and names that calls use are free for the schema", () => {
+  const folder = newFolder();
+  const schema = readFileSync(join(import.meta.dirname, "shelf.yaml"), "utf8")
+    .replace("peek:", "then:")
+    .replace("find:", "toString:")
+    .replaceAll("Peeked", "ClientHandlers");
+  writeFileSync(join(folder, "shelf.yaml"), `${schema}  twin: { ask: Take, answer: [Missing], match: id }\n`);
+  const { stderr } = hawser(folder, "generate", "shelf.yaml", "--out", ".", "--emit", "typescript,calls");
+  expect(stderr).toContain("The flow twin has no method, because take also asks with Take");
+  expect(readFileSync(join(folder, "calls.ts"), "utf8")).toMatch(/then_.*toString_/s);
   expect(compilerErrors(folder)).toBe("");
 });
 
