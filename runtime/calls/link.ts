@@ -4,6 +4,8 @@ import type { FamilyCodec, VersionedMessage } from "./core/flows.ts";
 export interface Link {
   /** After false, `LinkEvents.writable` says when to ask again. */
   canWrite(): boolean;
+  /** Whether no written frame waits in this process. After false, `LinkEvents.writable` says when to ask again. */
+  isFlushed(): boolean;
   write(frame: Uint8Array): void;
   readonly setReading?: (isReading: boolean) => void;
   /** Closes after the written frames have left, or after a time limit. Never rejects. */

@@ -126,6 +126,7 @@ export class ServedConnection implements LinkEvents {
     globalThis.process?.getBuiltinModule?.("node:events").setMaxListeners(0, this.#abort.signal);
     this.#core = new ServerCore(server.calls, server.settings, {
       canWrite: () => link.canWrite(),
+      isFlushed: () => link.isFlushed(),
       write: (frame) => link.write(frame),
       setReading: link.setReading,
       handle: (request) => void this.#handle(request),

@@ -15,13 +15,14 @@ export interface ByteStream {
   allowHalfOpen: boolean;
   readonly destroyed: boolean;
   readonly readableEnded: boolean;
+  readonly writableLength: number;
   readonly writableNeedDrain: boolean;
   readonly remoteAddress?: string | undefined;
   on(event: "data", listener: (chunk: Uint8Array) => void): unknown;
   on(event: "error", listener: (error: Error) => void): unknown;
   on(event: "end" | "close" | "drain", listener: () => void): unknown;
   setNoDelay?(): unknown;
-  write(chunk: Uint8Array): unknown;
+  write(chunk: Uint8Array, written?: () => void): unknown;
   pause(): unknown;
   resume(): unknown;
   end(): unknown;
@@ -89,6 +90,13 @@ class StreamLink implements Link {
 
   canWrite(): boolean {
     return !this.#stream.writableNeedDrain && !this.#stream.destroyed;
+  }
+
+  isFlushed(): boolean {
+    if (this.#stream.writableLength === 0) return true;
+    // Node emits "drain" only after a full buffer.
+    this.#stream.write(new Uint8Array(0), () => this.#events.writable());
+    return false;
   }
 
   write(frame: Uint8Array): void {

@@ -84,14 +84,11 @@ class TransportLink implements Link {
   }
 
   canWrite(): boolean {
-    if (this.#poll !== undefined) return false;
-    if ((this.#waitingBytes() ?? this.#bytesSincePoll) < limits.transportQueueBytes) return true;
-    this.#poll = setTimeout(() => {
-      this.#poll = undefined;
-      this.#bytesSincePoll = 0;
-      this.#events.writable();
-    }, limits.pollIntervalMs);
-    return false;
+    return this.#holdsLessThan(limits.transportQueueBytes);
+  }
+
+  isFlushed(): boolean {
+    return this.#holdsLessThan(1);
   }
 
   write(frame: Uint8Array): void {
@@ -102,5 +99,16 @@ class TransportLink implements Link {
   close(): Promise<void> {
     clearTimeout(this.#poll);
     return this.#connection.close();
+  }
+
+  #holdsLessThan(bytes: number): boolean {
+    if (this.#poll !== undefined) return false;
+    if ((this.#waitingBytes() ?? this.#bytesSincePoll) < bytes) return true;
+    this.#poll = setTimeout(() => {
+      this.#poll = undefined;
+      this.#bytesSincePoll = 0;
+      this.#events.writable();
+    }, limits.pollIntervalMs);
+    return false;
   }
 }

@@ -12,6 +12,7 @@ export interface DealerSocket extends AsyncIterable<Uint8Array[]> {
   readonly type: number;
   readonly closed: boolean;
   linger: number;
+  receiveTimeout: number;
   send(parts: Uint8Array[]): Promise<void>;
   close(): void;
 }
@@ -122,6 +123,10 @@ class SocketLink implements Link {
     return !this.#isSending;
   }
 
+  isFlushed(): boolean {
+    return !this.#isSending;
+  }
+
   write(frame: Uint8Array): void {
     this.#isSending = true;
     void this.#offer(frame);
@@ -152,6 +157,8 @@ class SocketLink implements Link {
 }
 
 async function readAll(socket: DealerSocket, receive: (parts: readonly Uint8Array[]) => void): Promise<void> {
+  // A timeout would end the loop on an idle connection.
+  socket.receiveTimeout = -1;
   for await (const parts of socket) receive(parts);
 }
 

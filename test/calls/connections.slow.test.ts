@@ -26,7 +26,7 @@ function over(address: string, listening: Transport, connecting = listening): Se
 }
 
 async function serveRouter(handlers: ClientHandlers, options: calls.CallServerOptions) {
-  const router = new Router({ sendHighWaterMark: 4 });
+  const router = new Router({ sendHighWaterMark: 4, receiveTimeout: 1 });
   await router.bind("tcp://127.0.0.1:*");
   onTestFinished(calls.serveZeromq(clientCalls, router, handlers, options).close);
   return <Socket extends Dealer | Request>(socket: Socket) => {

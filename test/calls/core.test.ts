@@ -44,6 +44,7 @@ class Conversation {
     this.server = new ServerCore(clientCalls, serverSettings, {
       canWrite: () => this.toClient.length < 2,
       write: (frame) => expect(this.toClient.push(frame)).toBeLessThanOrEqual(2),
+      isFlushed: () => this.toClient.length === 0,
       setReading: undefined,
       handle: (request) => expect(this.running.push(request)).toBeLessThanOrEqual(handlersMax),
       report: ({ code }) => expect(code).toBe("ERR_PEER_HANDLER"),

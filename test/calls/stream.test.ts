@@ -1,6 +1,6 @@
 import { getEventListeners, once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { PassThrough } from "node:stream";
+import { Duplex, PassThrough } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type CallServerOptions, connectStream, serveStream } from "hawser/calls";
@@ -60,6 +60,19 @@ test("a client that has ended its side gets all answers, in order if they have n
   const answers = await buffer(dial().end(Buffer.concat(keys.map(peek))));
   expect(messagesIn(answers)).toEqual(keys.map((key) => ({ type: "Peeked", key })));
   expect(reports).toEqual([]);
+});
+
+test("a half-closed connection stays open until a slow link has taken its last answer", async () => {
+  const writes: (() => void)[] = [];
+  const stream = new Duplex({ read() {}, write: (_chunk, _encoding, done) => void writes.push(done) });
+  const server = serveStream(clientCalls, stream, shelf);
+  stream.push(peek("a"));
+  stream.push(null);
+  await until(() => writes.length > 0 && stream.readableEnded);
+  expect(stream.writableEnded).toBe(false);
+  for (const done of writes) done();
+  await server.closed;
+  expect(stream.writableFinished).toBe(true);
 });
 
 test.each([

@@ -11,6 +11,7 @@ export interface ServerSettings {
 
 export interface ServerEffects {
   canWrite(): boolean;
+  isFlushed(): boolean;
   write(frame: Uint8Array): void;
   /** Pauses or resumes the input. A connection that cannot do that has a limit on waiting requests instead. */
   readonly setReading: ((isReading: boolean) => void) | undefined;
@@ -159,7 +160,7 @@ export class ServerCore {
     const isFull = !this.#effects.canWrite();
     if (isFull) this.#stallsAt = Math.min(this.#stallsAt, now + this.#settings.stallTimeoutMs);
     this.#effects.setReading?.(this.#requests.size === 0);
-    if (this.#phase === "ending" && !isFull && this.#running === 0) this.close();
+    if (this.#phase === "ending" && !isFull && this.#running === 0 && this.#effects.isFlushed()) this.close();
   }
 
   #writeNext(): boolean {
