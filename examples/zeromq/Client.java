@@ -15,6 +15,7 @@ public final class Client {
     Take request = new Take(1, args[0], Integer.parseInt(args[1]));
     try (ZContext context = new ZContext()) {
       ZMQ.Socket dealer = context.createSocket(SocketType.DEALER);
+      // JeroMQ occasionally connects and then sends nothing. This limit makes it connect again.
       dealer.setHandshakeIvl(2_000);
       dealer.setReceiveTimeOut(10_000);
       dealer.connect("tcp://127.0.0.1:7100");

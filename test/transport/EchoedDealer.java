@@ -10,6 +10,8 @@ public final class EchoedDealer {
   public static void main(String[] args) {
     try (ZContext context = new ZContext()) {
       ZMQ.Socket dealer = context.createSocket(SocketType.DEALER);
+      // JeroMQ occasionally connects and then sends nothing. This limit makes it connect again.
+      dealer.setHandshakeIvl(10_000);
       dealer.setHeartbeatIvl(20);
       dealer.setHeartbeatTimeout(30_000);
       if (args.length > 2) {

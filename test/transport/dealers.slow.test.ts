@@ -60,7 +60,7 @@ describe.each([
   const newDealer = () => new Dealer(hasKeys ? keyOptions() : {});
 
   async function expectEchoes(run: (args: readonly string[]) => Promise<string>): Promise<void> {
-    const { address, events } = await echoing(security);
+    const { address, events } = await echoing({ ...security, handshakeTimeoutMs: 60_000 });
     const output = await run([address, form, ...(hasKeys ? Object.values(keyOptions()) : [])]).catch(String);
     expect(events).toEqual([`connected ${hasKeys ? clientKeys.publicKey : "anyone"}`]);
     expect(output).toBe(form === "bare" ? "1\n300\n100000\n" : "0\n1\n0\n300\n0\n100000\n");
