@@ -1,15 +1,15 @@
 /** The part of `hawser restore` that reads the archive of a continuous backup. */
 
 import { Archive } from "../../runtime/server/archive/archive.ts";
-import { ArchiveEndsError } from "../../runtime/server/archive/end-at-time.ts";
-import type { ChainFiles } from "../../runtime/server/archive/names.ts";
-import type { Wanted } from "../../runtime/server/archive/restore-plan.ts";
+import { ArchiveEndsError } from "../../runtime/server/archive/history/refusals.ts";
+import type { Wanted } from "../../runtime/server/archive/history/restore-plan.ts";
 import { restoreState } from "../../runtime/server/archive/restore-run.ts";
 import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { PART_KEYS_WARNING, sizeOf, timeOf } from "../describe.ts";
 import { withProgress } from "../progress.ts";
 import { secretOfServer } from "../store/store-options.ts";
+import { listArchive } from "./list-archive.ts";
 import { ONLY_FILES_CHECKED, verifyArchive } from "./verify-archive.ts";
 
 interface Choices {
@@ -35,7 +35,7 @@ export async function restoreArchive(
   const withBytesRead = <Result>(work: () => Promise<Result>) =>
     withProgress(output, () => `read ${sizeOf(archive.readBytes)}`, work);
   try {
-    if (choices.list) return await withBytesRead(() => listChains(archive, output));
+    if (choices.list) return await withBytesRead(() => listArchive(archive, output));
     if (choices.verify) return await verifyArchive(archive, output);
     const reached = await withBytesRead(() => restoreState(archive, wanted, target, output.print));
     if (reached === undefined) {
@@ -67,13 +67,6 @@ export async function restoreArchive(
   }
 }
 
-async function listChains(archive: Archive, output: CommandOutput): Promise<ExitCode> {
-  const chains = await archive.chains();
-  for (const chain of chains.toReversed()) output.print(describeChain(await archive.filesOf(chain)));
-  if (chains.length === 0) output.print(`${archive.name} has no chain.`);
-  return 0;
-}
-
 /** A time must name its zone, because a wrong guess would restore a state that is hours away. */
 function wantedAt(text: string | undefined): Wanted {
   if (text === undefined) return {};
@@ -87,19 +80,4 @@ function wantedAt(text: string | undefined): Wanted {
   throw new CommandError(
     `--at is ${JSON.stringify(text)}, it must be an entry, or a time with a zone such as 2026-01-01T12:00:00Z`,
   );
-}
-
-function describeChain({ chain, snapshot, logs }: ChainFiles): string {
-  const runs: { first: (typeof logs)[number]; last: (typeof logs)[number] }[] = [];
-  for (const log of logs) {
-    const run = runs.at(-1);
-    if (run === undefined || log.firstIndex > run.last.index + 1) runs.push({ first: log, last: log });
-    else run.last = log;
-  }
-  const lines = runs.map(
-    ({ first, last }) =>
-      `entries ${first.firstIndex} to ${last.index}, ${timeOf(first.firstAtUnixMs)} to ${timeOf(last.atUnixMs)}`,
-  );
-  const start = snapshot ? `snapshot of entry ${snapshot.index}, ${timeOf(snapshot.atUnixMs)}` : "no complete snapshot";
-  return [chain.name, start, lines.join("\n  a gap\n  ")].filter((line) => line !== "").join("\n  ");
 }

@@ -1,11 +1,12 @@
 /** `hawser restore ARCHIVE --verify` */
 
-import { ahead } from "../../runtime/server/archive/ahead.ts";
 import type { Archive } from "../../runtime/server/archive/archive.ts";
 import { checkChain, type Damage } from "../../runtime/server/archive/check-chain.ts";
-import { type ChainFiles, logPath, snapshotPath } from "../../runtime/server/archive/names.ts";
-import { listingOf, restorableSpans, type Span } from "../../runtime/server/archive/restorable-spans.ts";
-import { planRestore } from "../../runtime/server/archive/restore-plan.ts";
+import { restorableSpans, type Span } from "../../runtime/server/archive/history/restorable-spans.ts";
+import { planRestore, type RestorePlan } from "../../runtime/server/archive/history/restore-plan.ts";
+import type { HistoryTree } from "../../runtime/server/archive/history/tree.ts";
+import type { ListedChain } from "../../runtime/server/archive/old-formats/guessed-origins.ts";
+import { listChains, treeOf } from "../../runtime/server/archive/read-tree.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { sizeOf, timeOf } from "../describe.ts";
 import { withProgress } from "../progress.ts";
@@ -13,10 +14,11 @@ import { withProgress } from "../progress.ts";
 /** Reads every file, and prints the times whose files are complete. */
 export async function verifyArchive(archive: Archive, output: CommandOutput): Promise<ExitCode> {
   const { all, damages, unread, fileCount } = await readAll(archive, output);
-  const unusable = new Set([...damages.map(({ path }) => path), ...unread.flatMap(pathsOf)]);
-  const newest = await planRestore(listingOf(all, archive.breakBefore), {}, unusable).catch((error: Error) => error);
+  const unusable = new Set([...damages.flatMap(({ path }) => path ?? []), ...unread.map(({ chain }) => chain.name)]);
+  const tree = await treeOf(archive, all);
+  const newest = planOfNewest(tree, unusable);
   if (newest === undefined) throw new CommandError(`${archive.name} has no state of a continuous backup`);
-  const spans = await restorableSpans(all, unusable, archive.breakBefore);
+  const spans = restorableSpans(tree, unusable);
   output.print(`Read ${fileCount} files with ${sizeOf(archive.readBytes)}, in ${all.length - unread.length} chains.`);
   // Data in an unread chain is not known to be lost.
   const isKnown = unread.length === 0;
@@ -24,7 +26,7 @@ export async function verifyArchive(archive: Archive, output: CommandOutput): Pr
   if (!(newest instanceof Error))
     output.print(`The newest state is that after entry ${newest.logs.at(-1)?.to ?? newest.snapshot.index}.`);
   else if (isKnown) output.print(`The newest state cannot be restored: ${newest.message}`);
-  if (damages.length > 0 || all.some(({ snapshot }) => snapshot === undefined))
+  if (damages.length > 0 || all.some(lacksSnapshot))
     output.print(
       "A restore past a damaged or missing snapshot needs code that can apply all entries since an older one. --check names a change of version among them.",
     );
@@ -40,17 +42,15 @@ export async function verifyArchive(archive: Archive, output: CommandOutput): Pr
 }
 
 async function readAll(archive: Archive, output: CommandOutput) {
-  const listed: ChainFiles[] = [];
-  for await (const files of ahead(await archive.chains(), LISTINGS_AHEAD, (chain) => archive.filesOf(chain)))
-    listed.push(files);
+  const listed = await listChains(archive);
   const total = listed.reduce(
-    (sum, { snapshot, logs }) => sum + logs.length + (snapshot ? snapshot.partCount + 1 : 0),
+    (sum, { origin, snapshot, logs }) => sum + (origin ? 1 : 0) + logs.length + (snapshot ? snapshot.partCount + 1 : 0),
     0,
   );
-  const [all, unread, damages]: [ChainFiles[], ChainFiles[], Damage[]] = [[], [], []];
-  for (const path of lostNumbers(listed)) {
-    const problem = `no chain has the number ${path}, although earlier and later ones exist`;
-    damages.push({ path, problem });
+  const [all, unread, damages]: [ListedChain[], ListedChain[], Damage[]] = [[], [], []];
+  for (const numbers of lostNumbers(listed)) {
+    const problem = `no chain has the number ${numbers}, although earlier and later ones exist`;
+    damages.push({ problem });
     output.print(`damaged: ${problem}`);
   }
   let fileCount = 0;
@@ -60,13 +60,14 @@ async function readAll(archive: Archive, output: CommandOutput) {
     for (const files of listed.toReversed()) {
       const check = await checkChain(archive, files, FILES_AHEAD, () => fileCount++);
       if (check === undefined) continue;
+      if (files.origin !== undefined) fileCount++;
       all.unshift(files);
       for (const damage of check.damages) {
         damages.push(damage);
         output.print(`damaged: ${damage.problem}`);
       }
       // A kill just before the mark leaves the same files as a lost mark, so this is no proof of damage.
-      if (files.snapshot === undefined)
+      if (lacksSnapshot(files))
         output.print(
           `no snapshot: ${files.chain.name}. Its leader has not stored it yet, or stopped before it did, or a file is lost`,
         );
@@ -79,7 +80,7 @@ async function readAll(archive: Archive, output: CommandOutput) {
 }
 
 /** The holes among the numbers of chains. At the end of an abandoned history, nothing else shows that a chain is lost. */
-function lostNumbers(all: readonly ChainFiles[]): readonly string[] {
+function lostNumbers(all: readonly ListedChain[]): readonly string[] {
   return all.flatMap(({ chain }, position) => {
     const before = all[position + 1]?.chain;
     // The retention keeps a chain whose clock was ahead for longer than those after it.
@@ -89,8 +90,16 @@ function lostNumbers(all: readonly ChainFiles[]): readonly string[] {
   });
 }
 
-function pathsOf({ snapshot, logs }: ChainFiles): readonly string[] {
-  return [...(snapshot === undefined ? [] : [snapshotPath(snapshot)]), ...logs.map(logPath)];
+function planOfNewest(tree: HistoryTree, unusable: ReadonlySet<string>): RestorePlan | Error | undefined {
+  try {
+    return planRestore(tree, {}, unusable);
+  } catch (error) {
+    return error as Error;
+  }
+}
+
+function lacksSnapshot({ snapshot, origin }: ListedChain): boolean {
+  return snapshot === undefined && origin?.base === undefined;
 }
 
 function describeSpan({ fromUnixMs, toUnixMs, refusal }: Span): string {
@@ -103,5 +112,4 @@ function describeSpan({ fromUnixMs, toUnixMs, refusal }: Span): string {
 export const ONLY_FILES_CHECKED =
   "Only the files were checked, and not whether your code can start from them. To test that, run your server with --replay-archive.";
 
-const LISTINGS_AHEAD = 8;
 const FILES_AHEAD = 16;

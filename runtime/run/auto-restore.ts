@@ -5,7 +5,7 @@ import { EngineError } from "../engine/consensus.ts";
 import { hasData, openDirectorySource } from "../engine/inspection/index.ts";
 import { Archive } from "../server/archive/archive.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
-import { tipOf } from "../server/archive/restore-plan.ts";
+import { readEnds } from "../server/archive/read-tree.ts";
 import { restoreState } from "../server/archive/restore-run.ts";
 import type { RestoreTarget } from "../server/backup/fill-store.ts";
 import { limits } from "../server/limits.ts";
@@ -69,11 +69,11 @@ function targetOf(settings: Settings, certificates: Certificates): RestoreTarget
 /** A mistyped location of the store looks like a lost store. Restoring into it would split the service in two. */
 async function signOfLife(archive: Archive, settings: Settings): Promise<string | undefined> {
   const newest = async () => {
-    const [chain] = await archive.chains();
-    return chain && `${chain.name} ${tipOf(await archive.filesOf(chain))?.index}`;
+    const { live } = await readEnds(archive, await archive.chains());
+    return live.map(({ nodes, end }) => `${nodes[0].chain.name} ${end?.index}`).join();
   };
   const before = await newest();
-  if (before === undefined) return undefined;
+  if (before === "") return undefined;
   const waitMs = ARCHIVE_TURNS * limits.archiveEveryMs;
   const others = [...membersOf(settings)].filter(([name]) => name !== settings.text("member"));
   const answers = others.map(async ([name, address]) => ((await greets(address, waitMs)) ? name : undefined));

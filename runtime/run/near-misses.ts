@@ -62,6 +62,7 @@ function applies(name: SettingName, settings: Settings, program: ProgramOptions)
 const LATER_SETTINGS: readonly SettingName[] = [
   "acceptDealers",
   "adminLocalOnly",
+  "backupReuseSnapshot",
   "backupSameDisk",
   "backupVerifyRate",
   "createUntil",

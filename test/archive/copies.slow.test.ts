@@ -6,8 +6,9 @@ import { startService } from "hawser/run";
 import { beforeEach, expect, test } from "vitest";
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import { Archive } from "../../runtime/server/archive/archive.ts";
-import { endAtTime } from "../../runtime/server/archive/end-at-time.ts";
+import { planRestore } from "../../runtime/server/archive/history/restore-plan.ts";
 import { chainOf, type LogFile, logPath } from "../../runtime/server/archive/names.ts";
+import { treeOf } from "../../runtime/server/archive/read-tree.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
 import { desk } from "../support/desk.ts";
@@ -105,21 +106,36 @@ describeWithEtcd("on etcd", () => {
 test.each([
   { type: "SkipUsedIds", idGap: 1 },
   { type: "Version", version: 2 },
-] as const)("two leaders die after a roll call, and the third writes %j", async (record) => {
-  const archive = new Archive(at("archive"), undefined);
-  const chain = chainOf(1, 0, randomUUID(), "00000000");
-  const logs: LogFile[] = [];
-  for (const one of [{ type: "RollCall" }, { type: "RollCall" }, record] as const) {
-    const [index, atUnixMs] = [logs.length + 2, 9_000];
-    const first = { firstIndex: index, firstAtUnixMs: atUnixMs, epochBefore: index - 1 };
-    const log = { chain, index, epoch: index, atUnixMs, ...first };
-    const service = [{ type: "Limits", values: {} }, one] as const;
-    const entry = encodeLogMessage({ type: "LogEntry", proposedAt: atUnixMs, records: [], service }, 3);
-    await archive.write(logPath(log), { type: "Entries", payloads: [entry] });
-    logs.push(log);
-  }
-  const snapshot = { chain, index: 1, epoch: 1, atUnixMs: 1_000, attempt: 1, partCount: 1 };
-  const end = endAtTime([chain], async () => ({ chain, snapshot, logs }), 5_000, archive.breakBefore);
-  if (record.type === "SkipUsedIds") await expect(end).rejects.toThrow("may lack changes");
-  else expect(await end).toBe(snapshot);
-});
+] as const)(
+  "in a chain without an origin, two leaders die after a roll call, and the third writes %j",
+  async (record) => {
+    const archive = new Archive(at("archive"), undefined);
+    const chain = chainOf(2, 9_000, randomUUID(), "second");
+    const logs: LogFile[] = [];
+    for (const one of [{ type: "RollCall" }, { type: "RollCall" }, record] as const) {
+      const [index, atUnixMs] = [logs.length + 2, 9_000];
+      const first = { firstIndex: index, firstAtUnixMs: atUnixMs, epochBefore: index - 1 };
+      const log = { chain, index, epoch: index, atUnixMs, ...first };
+      const service = [{ type: "Limits", values: {} }, one] as const;
+      const entry = encodeLogMessage({ type: "LogEntry", proposedAt: atUnixMs, records: [], service }, 3);
+      await archive.write(logPath(log), { type: "Entries", payloads: [entry] });
+      logs.push(log);
+    }
+    const snapshot = {
+      chain: chainOf(1, 0, chain.storeId, "first"),
+      index: 1,
+      epoch: 1,
+      atUnixMs: 1_000,
+      attempt: 1,
+      partCount: 1,
+    };
+    const listed = [
+      { chain, snapshot: undefined, logs, origin: undefined },
+      { chain: snapshot.chain, snapshot, logs: [], origin: undefined },
+    ];
+    const tree = await treeOf(archive, listed);
+    const plan = () => planRestore(tree, { atUnixMs: 5_000 });
+    if (record.type === "SkipUsedIds") expect(plan).toThrow("may lack changes");
+    else expect(plan()).toMatchObject({ snapshot, logs: [] });
+  },
+);

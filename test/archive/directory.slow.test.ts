@@ -105,8 +105,8 @@ describe("damage", () => {
       expect(await restore(at("archive"), "--check")).toEqual(saying(1, problem));
       expect(await restore(at("archive"), "--data", at("restored"))).toEqual(saying(1, problem));
       // The failed restore is repeated into the same store.
-      expect((await restore(at("archive"), "--data", at("restored"), "--if-empty", "--at", String(index))).code).toBe(
-        0,
+      expect(await restore(at("archive"), "--data", at("restored"), "--if-empty", "--at", String(index))).toEqual(
+        saying(0, "The store has the state"),
       );
       expect(await commandsIn("restored")).toBe("a");
     }
@@ -311,6 +311,7 @@ test("a failed part is removed and its name is not used again, and a failed mark
   await stop();
   const names = files().map((path) => path.split("/").at(-1));
   expect(names.filter((name) => !name?.startsWith("log-"))).toEqual([
+    "origin",
     "part-2-000001",
     expect.stringMatching(/^snapshot-.*-2-1$/),
   ]);
@@ -333,7 +334,8 @@ test("a restore names the entry before a start whose snapshot is missing", async
 test("a later chain that repeats the first entries of a leader is no sign of a missing snapshot", async () => {
   let entry = "";
   for (const command of ["a", "b", "c"]) {
-    const { ship, stop } = await start("data", { snapshotAtStop: false });
+    // A server that refuses entries stores a snapshot of its own.
+    const { ship, stop } = await start("data", { snapshotAtStop: false, refuseEntries: [1e6] });
     await until(() => files().filter((path) => path.includes("/snapshot-")).length > "abc".indexOf(command));
     const { index } = await ship(command);
     if (command === "b") entry = String(index);

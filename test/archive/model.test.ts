@@ -1,4 +1,7 @@
 import { describe, expect, test } from "vitest";
+import type { Origin } from "../../generated/chain-origin/messages.ts";
+import { planRestore, type Wanted } from "../../runtime/server/archive/history/restore-plan.ts";
+import { historyTree } from "../../runtime/server/archive/history/tree.ts";
 import {
   type Chain,
   type ChainFiles,
@@ -6,11 +9,12 @@ import {
   chainsIn,
   filesIn,
   logPath,
+  originPath,
   partPath,
   partPathsOf,
   snapshotPath,
 } from "../../runtime/server/archive/names.ts";
-import { type Listing, planRestore, type Wanted } from "../../runtime/server/archive/restore-plan.ts";
+import { openingOf } from "../../runtime/server/archive/opening.ts";
 import type { ShippedEntry } from "../../runtime/server/archive/shipped-entries.ts";
 import {
   ShipperCore,
@@ -28,7 +32,7 @@ const START = Date.UTC(2030, 0, 1);
 
 type Fate = "stored" | "lost" | "unanswered" | "late";
 
-class World implements Listing {
+class World {
   now = 0;
   isAway = false;
   /** What becomes of the next write. `unanswered` and `late` fail, and take effect at once or after the next write of a snapshot. */
@@ -36,6 +40,7 @@ class World implements Listing {
   /** A part has the entry whose state it holds. */
   readonly files = new Map<string, number | undefined>();
   readonly late: [string, number | undefined][] = [];
+  readonly origins = new Map<string, Origin>();
   #count = 0;
 
   next(): number {
@@ -52,17 +57,17 @@ class World implements Listing {
     return fate === "stored";
   }
 
-  readonly breakBefore = async (): Promise<undefined> => undefined;
-
-  async chains(): Promise<readonly Chain[]> {
-    return this.chainsNow();
+  tree() {
+    return historyTree(
+      this.chainsNow().map((chain) => ({ ...this.filesOf(chain), origin: this.origins.get(chain.name)! })),
+    );
   }
 
   chainsNow(): readonly Chain[] {
     return chainsIn([...new Set([...this.files.keys()].map((path) => path.split("/")[0] ?? ""))]);
   }
 
-  async filesOf(chain: Chain): Promise<ChainFiles> {
+  filesOf(chain: Chain): ChainFiles {
     const own = [...this.files.keys()].filter((path) => path.startsWith(`${chain.name}/`));
     return filesIn(
       chain,
@@ -72,7 +77,7 @@ class World implements Listing {
 
   /** The epoch of each entry that a restore would apply, after those of its snapshot. */
   async restored(wanted: Wanted = {}) {
-    const plan = await planRestore(this, wanted);
+    const plan = planRestore(this.tree(), wanted);
     for (const path of plan ? partPathsOf(plan.snapshot) : []) expect(this.files.get(path)).toBe(plan?.snapshot.index);
     const entries = plan?.logs.flatMap(({ file, from, to }) =>
       Array.from({ length: to - from + 1 }, (_, at) => ({ index: from + at, epoch: file.epoch })),
@@ -80,6 +85,8 @@ class World implements Listing {
     return plan && entries && [{ index: plan.snapshot.index, epoch: plan.snapshot.epoch }, ...entries];
   }
 }
+
+const restores = new WeakSet<ShippedEntry>();
 
 /** One leadership of a store, which begins by applying the log that it has. */
 class Leader {
@@ -98,6 +105,13 @@ class Leader {
     for (const entry of log) this.step({ type: "entry", entry, changesVersion: false });
     if (log.length === 0) this.write();
     this.step({ type: "role", isLeading: true });
+  }
+
+  /** Adds the entry with which a restore ends. */
+  restored(): this {
+    this.write();
+    restores.add(this.log.at(-1)!);
+    return this;
   }
 
   write(changesVersion = false): void {
@@ -135,7 +149,21 @@ class Leader {
     if (world.isAway) return failed;
     if (task.type === "open") {
       const number = (world.chainsNow()[0]?.number ?? 0) + 1;
-      return { type: "opened", task, chain: chainOf(number, START + world.now, STORE, writer) };
+      const epochs = this.log.filter(({ epoch, epochBefore }) => epoch !== epochBefore);
+      const restoreIndex = this.log.findLast((entry) => restores.has(entry))?.index ?? 0;
+      const history = { index: this.log.length, epochs, restoreIndex };
+      const atUnixMs = START + world.now;
+      const leader = { writer, cause: task.cause, atUnixMs, history, copyIndex: 0, code: { version: 1 } };
+      const log = { appliedAfter: 0, queuedAfter: (this.core.firstQueuedIndex ?? history.index + 1) - 1 };
+      return {
+        type: "opened",
+        task,
+        opening: openingOf(world.tree(), chainOf(number, atUnixMs, STORE, writer), leader, log),
+      };
+    }
+    if (task.type === "storeOrigin") {
+      world.origins.set(task.opening.chain.name, task.opening.origin);
+      return world.write(originPath(task.opening.chain)) ? { type: "originStored", task } : failed;
     }
     if (task.type === "storeLog") {
       const [first, last] = [task.entries[0], task.entries.at(-1)] as [ShippedEntry, ShippedEntry];
@@ -143,7 +171,9 @@ class Leader {
       return world.write(logPath({ ...last, ...start, chain: task.chain })) ? { type: "logStored", task } : failed;
     }
     if (task.type === "look") {
-      const hasRival = world.chainsNow().some((chain) => chain.number >= task.chain.number && chain.writer !== writer);
+      const hasRival = world
+        .chainsNow()
+        .some((chain) => chain.number >= task.opening.chain.number && chain.writer !== writer);
       return { type: "looked", task, finding: hasRival ? "rival" : undefined };
     }
     if (task.type === "storeMark")
@@ -189,6 +219,7 @@ test("over kills and restores, the archive gives the newest history, and lacks a
       const kept = choice < 0.6 ? leader.log.length : choice < 0.8 ? length : Math.ceil(length * (0.5 + random() / 2));
       world.now += 1_000;
       leader = new Leader(world, leader.log.slice(0, kept), limits);
+      if (choice >= 0.6) leader.restored();
       if (choice >= 0.8) pass(world, 4_000, [leader]);
     }
   }
@@ -260,9 +291,9 @@ test("a time in a gap is refused although a later chain has only earlier entries
   world.isAway = true;
   pass(world, 60_000, [first]);
   world.isAway = false;
-  pass(world, 1_300, [], [new Leader(world, first.log.slice(0, 30))]);
+  pass(world, 1_300, [], [new Leader(world, first.log.slice(0, 51))]);
   pass(world, 5_000, [new Leader(world, first.log)]);
-  expect((await world.filesOf(world.chainsNow()[1] as Chain)).snapshot).toBeUndefined();
+  expect(world.filesOf(world.chainsNow()[1] as Chain).snapshot).toBeUndefined();
   await expect(world.restored({ atUnixMs: START + 20_000 })).rejects.toThrow("that time may lie among the entries");
 });
 
@@ -276,7 +307,7 @@ test("leaders that are replaced before they ship anything leave no gap", async (
     leader.write();
   }
   pass(world, 10_000, [], [leader]);
-  for (const { index } of leader.log.slice(1)) expect(await restoredOf(world, leader.log, { index })).toBe(index);
+  for (const { index } of leader.log.slice(2)) expect(await restoredOf(world, leader.log, { index })).toBe(index);
 });
 
 test("a leader that has only repeated entries of an earlier one hides no later entries", async () => {
@@ -293,12 +324,12 @@ test("a leader that has only repeated entries of an earlier one hides no later e
   }
 });
 
-test("a new leader repeats only the last seconds of one that has led for long", async () => {
+test("a new leader repeats only the last seconds of one that has led for long", () => {
   const world = new World();
   const first = new Leader(world);
   pass(world, 60_000, [first]);
   pass(world, 5_000, [new Leader(world, first.log)]);
-  const { logs } = await world.filesOf(world.chainsNow()[0] as Chain);
+  const { logs } = world.filesOf(world.chainsNow()[0] as Chain);
   expect(logs[0]?.firstAtUnixMs).toBe(START + 30_000);
 });
 
@@ -319,12 +350,26 @@ test("a new version, a long log and a day each begin a chain", () => {
   ]).toEqual([2, 3, 3, 4]);
 });
 
+test("new leaders use the last snapshot, and do not delay the next one", () => {
+  const world = new World();
+  const limits = { archiveChainMs: 35_000 };
+  let log: readonly ShippedEntry[] = [];
+  const snapshotCounts = Array.from({ length: 4 }, () => {
+    const leader = new Leader(world, log, limits);
+    pass(world, 10_000, [leader]);
+    expect(leader.core.status(world.now)?.ageMs).toBeLessThanOrEqual(1_100);
+    log = leader.log;
+    return world.tree().nodes.filter(({ snapshot }) => snapshot).length;
+  });
+  expect(snapshotCounts).toEqual([1, 1, 1, 2]);
+});
+
 test("no time gives a snapshot that is later", async () => {
   const world = new World();
   const leader = new Leader(world, [], { archiveChainMs: 3_450 });
   pass(world, 30_000, [leader]);
   for (let atUnixMs = START + 1_050; atUnixMs < START + 28_000; atUnixMs += 100) {
-    const plan = await planRestore(world, { atUnixMs });
+    const plan = planRestore(world.tree(), { atUnixMs });
     expect(plan?.snapshot.atUnixMs).toBeLessThanOrEqual(atUnixMs);
     expect(await restoredOf(world, leader.log, { atUnixMs })).toBeGreaterThanOrEqual(
       leader.log.filter((entry) => entry.atUnixMs <= atUnixMs).length,
@@ -357,7 +402,7 @@ test("after a restore to an earlier entry, each time gives the history that the 
   const first = new Leader(world);
   pass(world, 60_000, [first]);
   world.now += 10_000;
-  const second = new Leader(world, first.log.slice(0, 200));
+  const second = new Leader(world, first.log.slice(0, 200)).restored();
   pass(world, 10_000, [second]);
   expect(await restoredOf(world, second.log)).toBeGreaterThan(280);
   expect(await restoredOf(world, first.log, { atUnixMs: START + 40_000 })).toBeGreaterThanOrEqual(401);
@@ -367,7 +412,7 @@ test("after a restore to an earlier entry, each time gives the history that the 
   await expect(world.restored({ index: 500 })).rejects.toThrow("only an abandoned history has entry 500");
   // A third history continues the first, so the second one is abandoned although its chain is newer.
   world.now += 10_000;
-  const third = new Leader(world, first.log.slice(0, 590));
+  const third = new Leader(world, first.log.slice(0, 590)).restored();
   pass(world, 10_000, [third]);
   expect(await restoredOf(world, first.log, { index: 250 })).toBe(250);
   await expect(world.restored({ atUnixMs: START - 1 })).rejects.toThrow("no state for that entry or time");
@@ -378,6 +423,7 @@ test("two writers notice each other, and a restore asks which one is right", asy
   const service = new Leader(world);
   pass(world, 10_000, [service]);
   const copy = new Leader(world, service.log);
+  pass(world, 200, [copy]);
   pass(world, 10_000, [service, copy]);
   await expect(world.restored()).rejects.toThrow("two servers with different histories");
   expect(await restoredOf(world, service.log, { chain: "1" })).toBeGreaterThan(180);

@@ -1,8 +1,17 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { restorableSpans } from "../../runtime/server/archive/history/restorable-spans.ts";
+import { planRestore } from "../../runtime/server/archive/history/restore-plan.ts";
+import { historyTree } from "../../runtime/server/archive/history/tree.ts";
 import type { Chain, ChainFiles } from "../../runtime/server/archive/names.ts";
-import { listingOf, restorableSpans } from "../../runtime/server/archive/restorable-spans.ts";
-import { planRestore } from "../../runtime/server/archive/restore-plan.ts";
+import { withGuessedOrigins } from "../../runtime/server/archive/old-formats/guessed-origins.ts";
+
+const FILE_RESTORE = 100_000_009;
+
+function treeOf(all: readonly ChainFiles[]) {
+  const listed = all.map((files) => ({ ...files, origin: undefined }));
+  return historyTree(withGuessedOrigins(listed, new Map([[FILE_RESTORE, "Restore"]])));
+}
 
 /** A history that continues entry 1 of epoch 1. It has a snapshot at the first time, and an entry at each later one. */
 function history(epoch: number, [began = 0, ...times]: readonly number[]): ChainFiles {
@@ -20,9 +29,11 @@ test("the spans have exactly the times that a restore accepts, even if two histo
   await fc.assert(
     fc.asyncProperty(times, times, async (old, restored) => {
       const all = [history(2, restored), history(1, old)];
-      const spans = (await restorableSpans(all, new Set(), none)).filter(({ refusal }) => refusal === undefined);
+      const spans = restorableSpans(treeOf(all), new Set()).filter(({ refusal }) => refusal === undefined);
       for (let atUnixMs = 0; atUnixMs <= 31; atUnixMs++) {
-        const plan = await planRestore(listingOf(all, none), { atUnixMs }).catch(none);
+        const plan = await Promise.resolve()
+          .then(() => planRestore(treeOf(all), { atUnixMs }))
+          .catch(none);
         const isListed = spans.some(({ fromUnixMs, toUnixMs }) => fromUnixMs <= atUnixMs && atUnixMs <= toUnixMs);
         expect(isListed, `at ${atUnixMs}`).toBe(plan !== undefined);
       }
@@ -30,14 +41,14 @@ test("the spans have exactly the times that a restore accepts, even if two histo
   );
 });
 
-test("the time between the restore of a backup file and its first snapshot is no damage", async () => {
-  const { chain, snapshot, logs } = history(100_000_009, [20, 21, 23, 25]);
+test("the time between the restore of a backup file and its first snapshot is no damage", () => {
+  const { chain, snapshot, logs } = history(FILE_RESTORE, [20, 21, 23, 25]);
   const restored = {
     chain,
     snapshot: { ...snapshot!, ...logs[1]! },
     logs: logs.with(0, { ...logs[0]!, epochBefore: 1 }),
   };
-  expect(await restorableSpans([restored, history(1, [0, 5])], new Set(), async () => "a restore")).toEqual([
+  expect(restorableSpans(treeOf([restored, history(1, [0, 5])]), new Set())).toEqual([
     { fromUnixMs: 0, toUnixMs: 5 },
     { fromUnixMs: 23, toUnixMs: 25 },
   ]);

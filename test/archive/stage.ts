@@ -42,6 +42,8 @@ export async function start(data: string, more: Partial<ServerOptions> = {}): Pr
   const hasAll = () =>
     files().some((path) => new RegExp(`/(snapshot|log-\\d+)-${served.server.appliedIndex}-`).test(path));
   const ship = async (command: string) => {
+    // Only entries from the first snapshot on can be restored.
+    await until(() => served.server.status().continuousBackup?.ageMs === 0);
     const answer = await order(client, command);
     await shipped();
     return answer;
@@ -58,6 +60,11 @@ export function files(): string[] {
       .map((name) => at(`archive/${chain}/${name}`)),
   );
   return paths.filter((path) => !path.endsWith(".new"));
+}
+
+/** Leaves the archive as 0.3.0 would have written it. */
+export function removeOrigins(): void {
+  for (const path of files()) if (path.endsWith("/origin")) rmSync(path);
 }
 
 export async function commandsIn(data: string): Promise<string> {

@@ -9,12 +9,14 @@ import { Archive } from "../../runtime/server/archive/archive.ts";
 import { checkChain } from "../../runtime/server/archive/check-chain.ts";
 import { ArchiveKeeper } from "../../runtime/server/archive/keeper.ts";
 import type { Chain } from "../../runtime/server/archive/names.ts";
+import type { Opening } from "../../runtime/server/archive/opening.ts";
 import { checkContinuousBackup } from "../../runtime/server/archive/options.ts";
+import { readTree } from "../../runtime/server/archive/read-tree.ts";
 import { Shipper } from "../../runtime/server/archive/shipper.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { order } from "../support/operator-stage.ts";
 import { until } from "../support/until.ts";
-import { at, files, freshStage, KEY, type Running, restore, restored, saying, shiftClock, start } from "./stage.ts";
+import { at, files, freshStage, KEY, type Running, removeOrigins, restore, restored, saying, shiftClock, start } from "./stage.ts";
 
 beforeEach(freshStage);
 
@@ -183,9 +185,17 @@ test("a member that saw the store begin warns of an empty archive when it first 
   let unixMs = Date.now();
   const reports: ServerReport[] = [];
   const service = { epochs: [], version: 1, format: 2, identity: { storeId: randomUUID() } };
-  const replicated = { appliedIndex: 1, newestUnixMs: unixMs, service, history: { index: 1, epochs: [] } };
+  const replicated = {
+    appliedIndex: 1,
+    newestUnixMs: unixMs,
+    service,
+    history: { index: 1, epochs: [], restoreIndex: 0 },
+  };
   const shipper = new Shipper(checkContinuousBackup({ to: at("archive") }), {
     replicated: replicated as never,
+    migrator: undefined,
+    codeVersion: 1,
+    refusesEntries: false,
     confirm: async () => {},
     backup: () => Readable.from([]),
     report: (report) => reports.push(report),
@@ -193,7 +203,7 @@ test("a member that saw the store begin warns of an empty archive when it first 
     time: () => ({ unixMs, differs: false }),
   });
   cleanup(() => shipper.setLeading(false));
-  shipper.applying(new Uint8Array(1))();
+  shipper.applying(new Uint8Array(1))({});
   unixMs += 86_400_000;
   shipper.setLeading(true);
   await until(() => reports.some((report) => report.type === "backupWarning" && report.kind === "was_empty"));
@@ -224,7 +234,9 @@ describe("deleted chains that come back", () => {
     const { stop, undelete } = await afterDeletion();
     await stop();
     undelete();
-    expect(await restore(at("archive"), "--check")).toEqual(saying(2, "has later entries than 000003"));
+    expect(await restored()).toContain("i,j");
+    removeOrigins();
+    expect(await restored()).toContain("i,j");
   });
 
   test("are not taken for the newest state if their clock was ahead", async () => {
@@ -237,7 +249,7 @@ describe("deleted chains that come back", () => {
     const [name = ""] = readdirSync(at("archive"));
     renameSync(join(at("archive"), name), join(at("archive"), name.replace(/-\d{8}T/, "-20200101T")));
     cpSync(at("deleted"), at("archive"), { recursive: true });
-    expect(await restore(at("archive"), "--check")).toEqual(saying(2, "has later entries than 000003"));
+    expect(await restore(at("archive"), "--check")).toEqual(saying(2, "no single answer"));
   });
 
   test("get a successor from a running leader", async () => {
@@ -260,7 +272,8 @@ test("the last intact snapshot outlives its retention while the later ones are d
   cleanup(() => keeper.end());
   Object.assign(limits, { archiveClockDoubtMs: 0 });
   const [chains, before] = [await checked.archive.chains(), files()];
-  await keeper.check({ ...(chains[0] as Chain), number: 4 }, chains);
+  const tree = await readTree(checked.archive);
+  await keeper.check({ chain: { ...chains[0], number: 4 }, origin: { cause: "Leader" }, tree } as Opening, chains);
   expect(files()).toEqual(before);
 });
 
@@ -387,6 +400,8 @@ test.each(["is damaged", "has another key"])(
     await renewed.stop();
     if (key === KEY)
       for (const path of files().filter((one) => /000004-.*\/log-/.test(one))) writeFileSync(path, "junk");
+    expect(await restore(at("archive"), "--check", "--at", time.toJSON())).toEqual(saying(2, "before a restore ends"));
+    removeOrigins();
     const refused = await restore(at("archive"), "--check", "--at", time.toJSON());
     expect(refused).toEqual(saying(2, "the history before an unreadable file ends with entry"));
     const advice = /--at \d+ --chain \S+/.exec(refused.printed)?.[0] ?? "";
@@ -434,6 +449,6 @@ test("after a restore with a clock that was behind, a refusal names the chain th
   await shipOnce("new", "x");
   setClock(1_000);
   const [, chain = ""] =
-    /try --chain (\S+)/.exec((await restore(at("archive"), "--check", "--at", time)).printed) ?? [];
+    /the histories of (\S+) and/.exec((await restore(at("archive"), "--check", "--at", time)).printed) ?? [];
   expect(await restored("--at", time, "--chain", chain)).toBe("a,b");
 });

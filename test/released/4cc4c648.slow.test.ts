@@ -1,3 +1,4 @@
+import { archiveTests } from "./archive-tests.ts";
 import { generatorTests } from "./generator-tests.ts";
 import { importTests } from "./import-tests.ts";
 import { jobFormatTests } from "./job-format-tests.ts";
@@ -14,5 +15,6 @@ describeWithReleasedCode(commit4cc4c648, "the code of 0.2.0", (packages) => {
   generatorTests(commit4cc4c648, () => packages().sources);
   migrationTests(() => packages().sources);
   importTests(() => packages().sources);
+  archiveTests(() => packages().sources);
   jobFormatTests(() => packages().sources, 2);
 });

@@ -82,9 +82,9 @@ test(
   TIMEOUT_MS,
 );
 
-test(
-  "an exclusive release starts from the archive that it has written before its upgrade",
-  async () => {
+test.each([0, 1])(
+  "an exclusive release starts from the archive that it has written before its upgrade, with %i calls after the snapshot",
+  async (callCount) => {
     const shop = Shop.released();
     const folder = new Project("");
     const archive = folder.path("archive");
@@ -93,7 +93,7 @@ test(
     await server.stop();
     server = await shop.serve("manual", [...shop.alone, "--backup-to", archive]);
     await expect.poll(async () => (await runHawser(["restore", archive, "--check"])).exitCode, POLLING).toBe(0);
-    expect((await server.call("commands/Peek")).status).toBe(200);
+    if (callCount > 0) expect((await server.call("commands/Peek")).status).toBe(200);
     await server.stop();
 
     const restored = ["--data", folder.path("restored")];

@@ -1,5 +1,6 @@
 /** One server of the nemesis, with its settings as its argument. It is started like a user's, by `run`. */
 
+import { limits } from "hawser/server";
 import type { ServiceDefinition } from "hawser/service";
 import { hasConversion } from "./code-under-test.ts";
 import { PLANNED_FAULT } from "./features/faulty-handlers.ts";
@@ -12,6 +13,8 @@ import type { ServerMessage, ServerOrder, ServerSettings } from "./server.ts";
 
 const { release, variables, snapshotEntries }: ServerSettings = JSON.parse(process.argv[2] ?? "");
 Object.assign(process.env, variables);
+// New leaders often reuse the archive's snapshot, and some events need several.
+Object.assign(limits, { archiveChainMs: 15_000 });
 
 let clockOffsetMs = 0;
 const trueNow = Date.now;

@@ -59,7 +59,8 @@ export class Leadership {
   }
 
   get isAdoptingStore(): boolean {
-    return this.isPreparing && (this.#wasCopy || this.#member.replicated.service.owedGap !== undefined);
+    const endsSessions = this.#member.replicated.service.owedGap !== undefined || this.#parts.guard.hasAccepted;
+    return this.isPreparing && (this.#wasCopy || endsSessions);
   }
 
   /** Whether a new cluster is about to switch to format 2, because its members are still starting. */

@@ -1,24 +1,25 @@
 import type { ContentMessage } from "../../../generated/archive/messages.ts";
+import type { Origin } from "../../../generated/chain-origin/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
-import { readLogEntry } from "../../engine/log-reading.ts";
+import { errorCodeOf } from "../../engine/data-directory.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { directoryPlace } from "./directory-place.ts";
-import { type BreakBefore, follows } from "./end-at-time.ts";
 import {
   type Chain,
   type ChainFiles,
   chainsIn,
   filesIn,
-  logPath,
+  ORIGIN,
+  originPath,
   PART_PREFIX,
   SNAPSHOT_PREFIX,
   type SnapshotFile,
 } from "./names.ts";
 import type { OnRetry, Place } from "./place.ts";
-import { S3Error } from "./s3-connection.ts";
+import { S3Error, statusOf } from "./s3-connection.ts";
 import { s3Place } from "./s3-place.ts";
-import { DamagedFileError, isForeign, seal, unseal } from "./sealing.ts";
+import { DamagedFileError, isForeign, seal, sealOrigin, unseal, unsealOrigin } from "./sealing.ts";
 
 /**
  * The chains and files of a continuous backup. A failure of the backing storage rejects with `ERR_STORE_UNAVAILABLE`.
@@ -31,13 +32,12 @@ export class Archive {
   readonly #emptied = new Set<string>();
   /** The bytes of all files that were read. */
   readBytes = 0;
+  /** The names of the chains that a read has found to have another key or format. */
+  readonly foreignChains: Set<string> = new Set();
 
   /** `address` is a directory or `s3://…`. With `onRetry`, a failed S3 read is retried. Throws `InvalidArgumentError`. */
-  constructor(address: string, key: string | undefined, onRetry?: OnRetry) {
-    const scheme = /^([a-z][\w+]+):\//i.exec(address)?.[1]?.toLowerCase();
-    if (scheme !== undefined && scheme !== "s3")
-      throw new InvalidArgumentError(`an archive is a directory or s3://BUCKET/PREFIX, and cannot be at ${scheme}://`);
-    this.#place = scheme === undefined ? directoryPlace(address) : s3Place(address, onRetry);
+  constructor(address: string | Place, key: string | undefined, onRetry?: OnRetry) {
+    this.#place = typeof address === "string" ? placeAt(address, onRetry) : address;
     this.#key = key;
     this.name = this.#place.name;
   }
@@ -68,24 +68,20 @@ export class Archive {
     return new Set(names.map((name) => `${chain.name}/${name}`));
   }
 
-  /**
-   * A leader ships nothing before it has skipped the ids of a restore or a copy, so its first file tells. If it died
-   * during the roll call before that, the file of its successor does.
-   */
-  readonly breakBefore: BreakBefore = async (log, later) => {
-    try {
-      const { payloads } = await this.read(logPath(log), "Entries");
-      const entries = payloads.map((payload, at) => readLogEntry({ index: log.firstIndex + at, term: 0, payload }));
-      const types = entries.flatMap(({ service = [] }) => service.map(({ type }) => type));
-      if (types.includes("EndSessions") || types.includes("SkipUsedIds")) return "a restore";
-      if (!types.includes("RollCall") || entries.some(({ records }) => records.length > 0)) return undefined;
-      const next = later.find((one) => one.epoch !== log.epoch && follows(one, log));
-      return next && (await this.breakBefore(next, later));
-    } catch (error) {
-      if (error instanceof DamagedFileError || isForeign(error)) return "an unreadable file";
-      throw error;
-    }
-  };
+  /** Resolves with `undefined` if the chain has no origin, or if the storage only permits writing and listing. */
+  async originOf(chain: Chain): Promise<Origin | undefined> {
+    const path = originPath(chain);
+    const bytes = await this.#place
+      .read(path)
+      .catch((cause) => (isForbidden(cause) ? undefined : this.#unavailable(cause, `cannot give ${path}`)));
+    this.readBytes += bytes?.length ?? 0;
+    return bytes && unsealOrigin(path, bytes);
+  }
+
+  async writeOrigin(chain: Chain, origin: Origin): Promise<void> {
+    const path = originPath(chain);
+    await this.#place.write(path, sealOrigin(path, origin)).catch(this.#unavailable);
+  }
 
   async snapshotOf(chain: Chain): Promise<SnapshotFile | undefined> {
     return filesIn(chain, await this.#place.files(chain.name, SNAPSHOT_PREFIX).catch(this.#unavailable)).snapshot;
@@ -103,8 +99,11 @@ export class Archive {
     if (bytes === undefined) throw new DamagedFileError(path, "is missing");
     this.readBytes += bytes.length;
     const content = await unseal(path, bytes, this.#key).catch(async (error) => {
-      if (!isForeign(error) || !(await this.#opensOtherFile(path))) throw error;
-      throw new DamagedFileError(path, "has another key or format than the other files of its chain", error);
+      if (!isForeign(error)) throw error;
+      if (await this.#opensOtherFile(path))
+        throw new DamagedFileError(path, "has another key or format than the other files of its chain", error);
+      this.foreignChains.add(path.slice(0, path.indexOf("/")));
+      throw error;
     });
     if (content.type !== type) throw new DamagedFileError(path, "has another content than its name says");
     return content as ContentMessage & { readonly type: Type };
@@ -112,16 +111,15 @@ export class Archive {
 
   /**
    * Removes a chain. The snapshot's marker file is deleted first, so that a half-removed chain does not look complete.
-   * Resolves with whether the chain had files.
+   * The origin is deleted last. Resolves with whether the chain had files.
    */
   async remove(chain: Chain): Promise<boolean> {
     const names = await this.#place.files(chain.name).catch(this.#unavailable);
     const marks = names.filter((name) => name.startsWith(SNAPSHOT_PREFIX));
+    const others = names.filter((name) => name !== ORIGIN && !marks.includes(name));
     await this.#removeNamed(chain, marks);
-    await this.#removeNamed(
-      chain,
-      names.filter((name) => !marks.includes(name)),
-    );
+    await this.#removeNamed(chain, others);
+    if (names.includes(ORIGIN)) await this.#removeNamed(chain, [ORIGIN]);
     if (names.length === 0) this.#emptied.add(chain.name);
     return names.length > 0;
   }
@@ -158,4 +156,15 @@ export class Archive {
     const problem = cause instanceof S3Error ? cause.message : textOfThrown(cause);
     throw new EngineError("ERR_STORE_UNAVAILABLE", `the archive ${this.name} ${failure}: ${problem}`, { cause });
   };
+}
+
+function placeAt(address: string, onRetry: OnRetry | undefined): Place {
+  const scheme = /^([a-z][\w+]+):\//i.exec(address)?.[1]?.toLowerCase();
+  if (scheme === undefined) return directoryPlace(address);
+  if (scheme === "s3") return s3Place(address, onRetry);
+  throw new InvalidArgumentError(`an archive is a directory or s3://BUCKET/PREFIX, and cannot be at ${scheme}://`);
+}
+
+function isForbidden(error: unknown): boolean {
+  return error instanceof S3Error ? statusOf(error.cause ?? error) === 403 : errorCodeOf(error) === "EACCES";
 }

@@ -13,10 +13,14 @@ export interface CheckListener {
   readable(problem: string | undefined): void;
 }
 
-/** Reads all chains of an archive again and again, one file at a time and at a bounded rate, until `signal` aborts. Never rejects. */
+/**
+ * Reads all chains of an archive again and again, one file at a time and at a bounded rate, until `signal` aborts. Never rejects.
+ * It begins with `base`, the chain of an earlier leader whose snapshot the newest state needs.
+ */
 export async function checkInBackground(
   archive: Archive,
   bytesPerSecond: number,
+  base: Chain | undefined,
   listener: CheckListener,
   signal: AbortSignal,
 ): Promise<void> {
@@ -45,9 +49,10 @@ export async function checkInBackground(
     for (;;) {
       const beganAt = performance.now();
       await pay();
-      const chains = await persistently(() => archive.chains());
+      const chains = (await persistently(() => archive.chains())).toReversed();
       // A round can take days. If each leader began with the same chain, frequent releases would leave the others unread.
-      const first = randomInt(Math.max(1, chains.length));
+      const basePosition = chains.findIndex(({ name }) => name === base?.name);
+      const first = basePosition >= 0 ? basePosition : randomInt(Math.max(1, chains.length));
       for (const chain of [...chains.slice(first), ...chains.slice(0, first)]) {
         const check = await persistently(async () => checkChain(archive, await archive.filesOf(chain), 0, pay));
         listener.checked(chain, check?.damages.map(({ problem }) => problem) ?? []);

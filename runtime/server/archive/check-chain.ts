@@ -1,12 +1,12 @@
 /** Reads every file of a chain, and says which are damaged. */
 import { ahead } from "./ahead.ts";
 import type { Archive } from "./archive.ts";
-import { type ChainFiles, type LogFile, logPath, partPathsOf, snapshotPath } from "./names.ts";
+import { type Chain, type ChainFiles, type LogFile, logPath, partPathsOf, snapshotPath } from "./names.ts";
 import { DamagedFileError, isForeign } from "./sealing.ts";
 
 export interface Damage {
-  /** The file, or the chain if files without a known name are lost. */
-  readonly path: string;
+  /** Left out if files without a known name are lost. */
+  readonly path?: string;
   readonly problem: string;
 }
 
@@ -32,7 +32,7 @@ export async function checkChain(
     ...(snapshot === undefined ? [] : partPathsOf(snapshot).map((path) => reading(path, "BackupPart"))),
     ...logs.map((log) => reading(logPath(log), "Entries")),
   ];
-  const damages = holesIn(logs);
+  const damages = [...(await damagesOfOrigin(archive, chain)), ...holesIn(logs)];
   const foreign: Damage[] = [];
   let soundCount = 0;
   for await (const { path, error } of ahead(reads, aheadCount, (read) => read(archive))) {
@@ -51,6 +51,16 @@ export async function checkChain(
   return isRemoved ? undefined : { damages: [...damages, ...foreign] };
 }
 
+async function damagesOfOrigin(archive: Archive, chain: Chain): Promise<readonly Damage[]> {
+  try {
+    await archive.originOf(chain);
+    return [];
+  } catch (error) {
+    if (error instanceof DamagedFileError) return [error];
+    throw error;
+  }
+}
+
 function reading(path: string, type: Parameters<Archive["read"]>[1]) {
   return (archive: Archive): Promise<{ readonly path: string; readonly error?: unknown }> =>
     archive.read(path, type).then(
@@ -65,6 +75,6 @@ function holesIn(logs: readonly LogFile[]): Damage[] {
     const from = (reached ?? firstIndex) + 1;
     reached = Math.max(reached ?? 0, index);
     if (from >= firstIndex) return [];
-    return [{ path: chain.name, problem: `${chain.name} lacks the entries ${from} to ${firstIndex - 1}` }];
+    return [{ problem: `${chain.name} lacks the entries ${from} to ${firstIndex - 1}` }];
   });
 }

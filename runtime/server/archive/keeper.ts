@@ -2,9 +2,10 @@ import { stat } from "node:fs/promises";
 import { limits } from "../limits.ts";
 import { checkInBackground } from "./background-check.ts";
 import { checkChain } from "./check-chain.ts";
+import { expiredChains, unneeded } from "./history/retention.ts";
 import type { Chain } from "./names.ts";
+import type { Opening } from "./opening.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
-import { expiredChains } from "./retention.ts";
 import { type BackupWarning, BackupWarnings } from "./warnings.ts";
 
 /** What `ArchiveKeeper` needs of its leader. */
@@ -54,20 +55,22 @@ export class ArchiveKeeper {
     );
   }
 
-  /** Call this regularly while the chain `own` is complete. `chains` are all, newest first. */
-  async check(own: Chain, chains: readonly Chain[]): Promise<void> {
+  /** Call this regularly while the leader's chain is complete. `chains` are all, newest first. */
+  async check({ chain: own, origin, tree, reused }: Opening, chains: readonly Chain[]): Promise<void> {
     const { archive, keepMs } = this.#options;
-    this.#beginChecking();
+    this.#beginChecking(reused?.snapshot.chain);
     this.#warnings.keepDamagesOf(new Set(chains.map(({ name }) => name)));
     if (performance.now() - this.#emptyAt > EMPTY_SHOWN_MS) this.#warnings.set("was_empty", undefined);
     await this.#compareDisks();
     const { unixMs, differs } = this.#member.time();
     const time = { unixMs, isSteady: this.#steadyMs(unixMs, differs) >= limits.archiveClockDoubtMs };
-    if (differs) return;
+    // Beside a rival, the older chains may be all that is left of the real service.
+    if (differs || origin.cause === "Rival") return;
     const earlier = chains.filter(({ number }) => number < own.number);
     const spans = { keepMs, doubtMs: limits.archiveClockDoubtMs };
     let removedCount = 0;
-    for (const chain of await expiredChains(earlier, time, spans, (one) => this.#hasSoundSnapshot(one))) {
+    const expired = await expiredChains(earlier, time, spans, (chain) => this.#hasSoundSnapshot(chain));
+    for (const chain of unneeded(tree, expired)) {
       if (await archive.remove(chain)) removedCount += 1;
       // One check removes only a few chains, so that a new snapshot does not wait for a long clean-up.
       if (removedCount === CHAINS_REMOVED_MAX) break;
@@ -100,7 +103,7 @@ export class ArchiveKeeper {
     return now - this.#steady.since;
   }
 
-  #beginChecking(): void {
+  #beginChecking(base: Chain | undefined): void {
     const { archive, verifyBytesPerSecond } = this.#options;
     if (this.#isChecking || verifyBytesPerSecond === 0) return;
     this.#isChecking = true;
@@ -109,7 +112,7 @@ export class ArchiveKeeper {
     };
     const readable = (problem: string | undefined) =>
       this.#warnings.set("unreadable", problem && `the files cannot be verified: ${problem}`);
-    void checkInBackground(archive, verifyBytesPerSecond, { checked, readable }, this.#ending.signal);
+    void checkInBackground(archive, verifyBytesPerSecond, base, { checked, readable }, this.#ending.signal);
   }
 
   async #compareDisks(): Promise<void> {

@@ -1,9 +1,10 @@
 /**
- * The names in an archive. A folder is a *chain*: one snapshot and the entries after it, from one leadership. Its name
+ * The names in an archive. A folder is a *chain*: entries from one leadership, and usually a snapshot. Its name
  * is unique, so two servers never write the same file. A write that has failed may still arrive, so a name never gets
  * other bytes.
  *
  *     000017-20300101T120000Z-STORE-WRITER/
+ *       origin                                        what the chain continues, and why it began
  *       part-ATTEMPT-000001 …                         the snapshot
  *       snapshot-INDEX-EPOCH-TIME-ATTEMPT-PARTS       its marker, written when all parts of that attempt are stored
  *       log-FIRST-LAST-BEFORE-EPOCH-FIRSTTIME-TIME    entries of one epoch; BEFORE is the epoch of the entry before them
@@ -78,6 +79,15 @@ export function snapshotPath({ chain, index, epoch, atUnixMs, attempt, partCount
   return `${chain.name}/${SNAPSHOT_PREFIX}${[index, epoch, atUnixMs, attempt, partCount].join("-")}`;
 }
 
+/** The marker and the parts. */
+export function snapshotPathsOf(snapshot: SnapshotFile): readonly string[] {
+  return [snapshotPath(snapshot), ...partPathsOf(snapshot)];
+}
+
+export function originPath(chain: Chain): string {
+  return `${chain.name}/${ORIGIN}`;
+}
+
 export function logPath(file: LogFile): string {
   const numbers = [file.index, file.epochBefore, file.epoch, file.firstAtUnixMs, file.atUnixMs];
   return `${file.chain.name}/log-${padded(file.firstIndex, 12)}-${numbers.join("-")}`;
@@ -89,6 +99,11 @@ export interface ChainFiles {
   readonly snapshot: SnapshotFile | undefined;
   /** In the order of their entries. */
   readonly logs: readonly LogFile[];
+}
+
+export function lastFileOf({ snapshot, logs }: ChainFiles): SnapshotFile | LogFile | undefined {
+  const last = logs.at(-1);
+  return last === undefined || (snapshot !== undefined && snapshot.index >= last.index) ? snapshot : last;
 }
 
 /** Leaves out the names that no server writes, such as those of temporary files. */
@@ -109,6 +124,7 @@ export function filesIn(chain: Chain, names: readonly string[]): ChainFiles {
   return { chain, snapshot, logs: logs.sort((a, b) => a.firstIndex - b.firstIndex || a.index - b.index) };
 }
 
+export const ORIGIN = "origin";
 export const SNAPSHOT_PREFIX = "snapshot-";
 export const PART_PREFIX = "part-";
 

@@ -15,6 +15,11 @@ export interface ContinuousBackupOptions {
   readonly verifyBytesPerSecond?: number | undefined;
   /** Whether the archive may be on the disk of the data without a warning, as when another program copies it away. Default: false. */
   readonly allowSameDisk?: boolean | undefined;
+  /**
+   * Whether a restart of an unchanged program continues from the archive's snapshot. Turn it off if handlers depend on a file of
+   * settings. Default: true for a strict service, otherwise false.
+   */
+  readonly reuseSnapshot?: boolean | undefined;
 }
 
 export interface CheckedContinuousBackup {
@@ -22,11 +27,17 @@ export interface CheckedContinuousBackup {
   readonly keepMs: number;
   readonly verifyBytesPerSecond: number;
   readonly allowSameDisk: boolean;
+  readonly reuseSnapshot: boolean | undefined;
+  readonly key: string | undefined;
 }
 
 /** Throws `InvalidArgumentError`. */
 export function checkContinuousBackup(options: ContinuousBackupOptions): CheckedContinuousBackup {
-  checkKeys(options, ["to", "key", "keepDays", "verifyBytesPerSecond", "allowSameDisk"], "continuousBackup");
+  checkKeys(
+    options,
+    ["to", "key", "keepDays", "verifyBytesPerSecond", "allowSameDisk", "reuseSnapshot"],
+    "continuousBackup",
+  );
   const { key } = options;
   if (key !== undefined && (typeof key !== "string" || key.length < KEY_CHARACTERS_MIN))
     throw wrongOption(
@@ -34,12 +45,14 @@ export function checkContinuousBackup(options: ContinuousBackupOptions): Checked
       `needs ${KEY_CHARACTERS_MIN} characters: make one with openssl rand -hex 32`,
     );
   const keepMs = count("continuousBackup.keepDays", options.keepDays, 7) * 86_400_000;
-  const { verifyBytesPerSecond: rate, allowSameDisk = false } = options;
+  const { verifyBytesPerSecond: rate, allowSameDisk = false, reuseSnapshot } = options;
   const verifyBytesPerSecond = rate === 0 ? 0 : count("continuousBackup.verifyBytesPerSecond", rate, 256 * 1024);
   if (typeof allowSameDisk !== "boolean") throw wrongOption("continuousBackup.allowSameDisk", "must be true or false");
+  if (typeof (reuseSnapshot ?? false) !== "boolean")
+    throw wrongOption("continuousBackup.reuseSnapshot", "must be true or false");
   const to = text("continuousBackup.to", options.to);
   try {
-    return { archive: new Archive(to, key), keepMs, verifyBytesPerSecond, allowSameDisk };
+    return { archive: new Archive(to, key), keepMs, verifyBytesPerSecond, allowSameDisk, reuseSnapshot, key };
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
     throw wrongOption("continuousBackup.to", `cannot be used: ${error.message}`);

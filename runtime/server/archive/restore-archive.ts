@@ -13,8 +13,8 @@ import { readBackup } from "../backup/backup-file.ts";
 import { fillStore, type RestoreTarget } from "../backup/fill-store.ts";
 import { ahead } from "./ahead.ts";
 import type { Archive } from "./archive.ts";
+import type { RestorePlan } from "./history/restore-plan.ts";
 import { logPath, newEpoch, type Point, partPathsOf, snapshotPath } from "./names.ts";
-import type { RestorePlan } from "./restore-plan.ts";
 import { DamagedFileError } from "./sealing.ts";
 
 /** The last entry that a plan has given. */
@@ -91,9 +91,16 @@ class Course {
   readonly #print: Print;
   #limits: Readonly<Record<string, number>> | undefined;
 
-  constructor({ snapshot }: RestorePlan, service: Chunk["service"], oldestVersion: number | undefined, say: Print) {
+  constructor(
+    { snapshot, code }: RestorePlan,
+    service: Chunk["service"],
+    oldestVersion: number | undefined,
+    say: Print,
+  ) {
     this.reached = { ...snapshot, hasFormat3: formatOfSnapshot(service) >= 3 };
     this.#version = service?.version ?? 1;
+    const version = code?.exclusiveVersion ?? 0;
+    if (version > this.#version) this.codeAhead = { version, mode: "Exclusive" };
     this.#limits = service?.limits;
     this.#oldestVersion = oldestVersion;
     this.#print = say;

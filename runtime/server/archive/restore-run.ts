@@ -5,9 +5,10 @@
 import { NotLeaderError } from "../../engine/consensus.ts";
 import type { RestoreTarget } from "../backup/fill-store.ts";
 import type { Archive } from "./archive.ts";
-import { logPath } from "./names.ts";
+import { planRestore, type RestorePlan, type Wanted } from "./history/restore-plan.ts";
+import type { HistoryTree } from "./history/tree.ts";
+import { readEnds, readTree } from "./read-tree.ts";
 import { type Reached, restorePlan, verifyPlan } from "./restore-archive.ts";
-import { planRestore, type RestorePlan, type Wanted } from "./restore-plan.ts";
 import { DamagedFileError, isForeign } from "./sealing.ts";
 
 export interface RestoredState extends Reached {
@@ -26,68 +27,73 @@ export async function restoreState(
   target: RestoreTarget | undefined,
   say: (line: string) => void,
 ): Promise<RestoredState | undefined> {
+  return withIntactFiles(archive, wanted, say, async (plan, damagedCount) => {
+    const reached = await (target ? restorePlan(target, archive, plan, say) : verifyPlan(archive, plan, say));
+    return { ...reached, snapshotIndex: plan.snapshot.index, damagedCount };
+  });
+}
+
+/** Calls `read` with a plan, and with another one whenever it fails at a file that others can replace. */
+export async function withIntactFiles<Result>(
+  archive: Archive,
+  wanted: Wanted,
+  say: (line: string) => void,
+  read: (plan: RestorePlan, damagedCount: number) => Promise<Result>,
+): Promise<Result | undefined> {
   const damaged = new Set<string>();
-  let plan = await planRestore(archive, wanted);
+  let unusable = new Set<string>();
+  const wantsNewest = (wanted.index ?? wanted.atUnixMs ?? wanted.chain) === undefined;
+  const ends = wantsNewest ? await readEnds(archive, await archive.chains()) : undefined;
+  let tree = ends ?? (await readTree(archive));
+  let plan: RestorePlan | undefined;
+  try {
+    plan = planRestore(tree, wanted);
+  } catch (error) {
+    if (tree !== ends) throw error;
+    // A restored store that has no snapshot yet can need any older chain.
+    tree = await readTree(archive);
+    plan = planRestore(tree, wanted);
+  }
+  let keyError: Error | undefined;
   for (let lostClaimCount = 0; plan !== undefined; ) {
-    await announce(archive, plan, say);
+    announce(tree, plan, say);
     try {
-      const reached = await (target ? restorePlan(target, archive, plan, say) : verifyPlan(archive, plan, say));
-      return { ...reached, snapshotIndex: plan.snapshot.index, damagedCount: damaged.size };
+      return await read(plan, damaged.size);
     } catch (error) {
       if (error instanceof NotLeaderError && ++lostClaimCount < CLAIMS_MAX) {
         say("The restore has lost its claim on the store, and starts over.");
         continue;
       }
-      if (isForeign(error)) {
-        plan = await withOneKey(archive, wanted, plan, damaged);
-        if (plan === undefined) throw error;
-        continue;
-      }
-      if (!(error instanceof DamagedFileError) || damaged.has(error.path)) throw error;
-      damaged.add(error.path);
-      plan = await planRestore(archive, wanted, damaged).catch((cause: Error) => {
-        cause.message = `${error.problem}. Without it, ${cause.message}`;
+      // A chain with another key may only repeat the entries of a chain that can be read.
+      if (isForeign(error)) keyError = error;
+      const damage = error instanceof DamagedFileError ? error : undefined;
+      if (damage !== undefined) damaged.add(damage.path);
+      const known = new Set([...damaged, ...(keyError ? archive.foreignChains : [])]);
+      if (known.size === unusable.size) throw error;
+      unusable = known;
+      if (tree === ends) tree = await readTree(archive);
+      try {
+        plan = planRestore(tree, wanted, unusable);
+      } catch (cause) {
+        if (damage === undefined || !(cause instanceof Error)) throw error;
+        cause.message = `${damage.problem}. Without it, ${(keyError ?? cause).message}`;
         throw cause;
-      });
-      say(`${error.problem}, so other files are taken.`);
+      }
+      if (damage !== undefined) say(`${damage.problem}, so other files are taken.`);
     }
   }
   return undefined;
 }
 
-/** A chain with a new key repeats the last entries of the chain before it. Plans again without such copies, if that is possible. */
-async function withOneKey(
-  archive: Archive,
-  wanted: Wanted,
-  { snapshot, logs }: RestorePlan,
-  damaged: ReadonlySet<string>,
-): Promise<RestorePlan | undefined> {
-  const others = new Set(logs.map(({ file }) => file.chain).filter((chain) => chain !== snapshot.chain));
-  if (others.size === 0) return undefined;
-  const unusable = new Set(damaged);
-  for (const chain of others) for (const log of (await archive.filesOf(chain)).logs) unusable.add(logPath(log));
-  const plan = await planRestore(archive, wanted, unusable).catch(() => undefined);
-  return plan?.logs.every(({ file }) => file.chain === plan.snapshot.chain) ? plan : undefined;
-}
-
-async function announce(archive: Archive, plan: RestorePlan, say: (line: string) => void): Promise<void> {
-  const { snapshot, logs } = plan;
+function announce({ nodes }: HistoryTree, { snapshot, logs }: RestorePlan, say: (line: string) => void): void {
   say(`Reading the snapshot of entry ${snapshot.index} in ${snapshot.chain.name}; files of entries: ${logs.length}.`);
-  const firstIndex = await startWithoutSnapshot(archive, plan);
-  if (firstIndex === undefined) return;
-  const advice = `If that was a release, no code may start this store; --at ${firstIndex - 1} then gives the state before it.`;
-  say(`A new leader began at entry ${firstIndex}, and its snapshot is missing. ${advice}`);
-}
-
-/** The first entry of the first leader after the one that stored the plan's snapshot. */
-async function startWithoutSnapshot(archive: Archive, { snapshot, logs }: RestorePlan): Promise<number | undefined> {
-  const starts = logs.filter(
-    ({ file }) => file.chain !== snapshot.chain && file.epoch !== file.epochBefore && file.firstIndex > snapshot.index,
-  );
-  if (starts.length === 0) return undefined;
-  // A later chain may repeat the entries of the snapshot's own leader.
-  const own = new Set((await archive.filesOf(snapshot.chain)).logs.map(({ epoch }) => epoch));
-  return starts.find(({ file }) => !own.has(file.epoch))?.file.firstIndex;
+  // The leaders that have stored or reused the snapshot had code that can replay the entries after it.
+  const fitting = nodes.filter(({ chain, origin }) => (origin.base ?? chain.name) === snapshot.chain.name);
+  const epochs = new Set(fitting.flatMap(({ history }) => history.epochs.map(({ epoch }) => epoch)));
+  const start = logs.find(({ file }) => !epochs.has(file.epoch));
+  if (start === undefined) return;
+  const advice = `If that was a release, no code may start this store; --at ${start.from - 1} then gives the state before it.`;
+  say(`A new leader began at entry ${start.from}, and its snapshot is missing. ${advice}`);
 }
 
 const CLAIMS_MAX = 5;

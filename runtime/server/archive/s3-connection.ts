@@ -195,7 +195,7 @@ function* slicesOf(bytes: Uint8Array): Generator<Uint8Array> {
   for (let from = 0; from < bytes.length; from += SLICE_BYTES) yield bytes.subarray(from, from + SLICE_BYTES);
 }
 
-function statusOf(error: unknown): number | undefined {
+export function statusOf(error: unknown): number | undefined {
   const { $metadata, $response } = error as { $metadata?: { httpStatusCode?: number }; $response?: Message };
   return $metadata?.httpStatusCode ?? $response?.statusCode;
 }

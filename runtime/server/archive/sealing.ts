@@ -1,4 +1,5 @@
 /** Compresses and encrypts the files of an archive, and checks them when they are read. */
+
 import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from "node:crypto";
 import { promisify } from "node:util";
 import { brotliCompress, brotliDecompress, constants } from "node:zlib";
@@ -9,6 +10,8 @@ import {
   encodeFileMessage,
 } from "../../../generated/archive/codec.ts";
 import type { ContentMessage, FileMessage } from "../../../generated/archive/messages.ts";
+import { decodeOriginMessage, encodeOriginMessage } from "../../../generated/chain-origin/codec.ts";
+import type { Origin } from "../../../generated/chain-origin/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { WireError } from "../../wire/index.ts";
@@ -31,6 +34,20 @@ export async function unseal(path: string, bytes: Uint8Array, key: string | unde
     return decodeContentMessage(await promisify(brotliDecompress)(body, { maxOutputLength: FILE_BYTES_MAX }));
   } catch (cause) {
     throw new DamagedFileError(path, "has a content that cannot be read", cause);
+  }
+}
+
+export function sealOrigin(path: string, origin: Origin): Uint8Array {
+  const body = encodeOriginMessage(origin);
+  return encodeFileMessage({ type: "Plain", digest: digestOf(path, body), body });
+}
+
+/** Throws `ERR_BACKUP_DAMAGED`. */
+export function unsealOrigin(path: string, bytes: Uint8Array): Origin {
+  try {
+    return decodeOriginMessage(bodyOf(path, decodeFileMessage(bytes), undefined));
+  } catch (cause) {
+    throw changed(path, cause);
   }
 }
 
@@ -98,7 +115,7 @@ function secretsOf(key: string, salt: Uint8Array): readonly [key: Buffer, nonce:
   return [bytes.subarray(0, 32), bytes.subarray(32)];
 }
 
-function idOf(key: string): Buffer {
+export function idOf(key: string): Buffer {
   return Buffer.from(hkdfSync("sha256", key, "", "hawser archive key id", 8));
 }
 

@@ -1,6 +1,8 @@
+import type { Cause } from "../../../generated/chain-origin/messages.ts";
 import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
 import type { ServerLimits } from "../limits.ts";
 import type { Chain, Point, SnapshotFile } from "./names.ts";
+import type { Opening } from "./opening.ts";
 import { type ShippedEntry, withGapFilled } from "./shipped-entries.ts";
 import type { BackupWarning } from "./warnings.ts";
 
@@ -23,9 +25,9 @@ export type ShipperEvent =
   | { readonly type: "deadline" }
   /** A file of this chain was found to be damaged. */
   | { readonly type: "damaged"; readonly chain: Chain }
-  | { readonly type: "opened"; readonly task: Task; readonly chain: Chain }
+  | { readonly type: "opened"; readonly task: Task; readonly opening: Opening }
   | ({ readonly type: "partsStored"; readonly task: Task } & StoredParts)
-  | { readonly type: "markStored" | "logStored"; readonly task: Task }
+  | { readonly type: "originStored" | "markStored" | "logStored"; readonly task: Task }
   | { readonly type: "looked"; readonly task: Task; readonly finding: Finding }
   | { readonly type: "failed"; readonly task: Task; readonly problem: string };
 
@@ -35,17 +37,18 @@ export interface StoredParts {
 }
 
 /**
- * `rival`: another server writes to the archive. `loss`: files of this chain are gone. `renumber`: an earlier chain of this
+ * `rival`: another server writes to the archive. `loss`: files that this chain needs are gone. `renumber`: an earlier chain of this
  * server has a higher number.
  */
 export type Finding = "rival" | "loss" | "renumber" | undefined;
 
 /** `look`: check the archive, and if all is well, remove old chains. */
 export type Task =
-  | { readonly type: "open" }
+  | { readonly type: "open"; readonly cause: Cause }
+  | { readonly type: "storeOrigin"; readonly opening: Opening }
   | { readonly type: "storeParts"; readonly chain: Chain; readonly attempt: number }
   | { readonly type: "storeMark"; readonly snapshot: SnapshotFile }
-  | { readonly type: "look"; readonly chain: Chain }
+  | { readonly type: "look"; readonly opening: Opening }
   | { readonly type: "storeLog"; readonly chain: Chain; readonly entries: readonly ShippedEntry[] };
 
 export type ShipperEffect =
@@ -56,10 +59,10 @@ export type ShipperEffect =
 /**
  * Decides what a leader uploads to the archive, and when. It has no I/O and no clock; `now` is monotonic.
  *
- * Each leadership begins a chain, because its code may differ from that of the last one. Entries are still uploaded
- * while the snapshot is stored, and the first of them repeat the last seconds, so they continue the chain of a leader
- * that has died. For that, every member keeps the newest entries. If the storage cannot keep up, the waiting entries
- * are dropped, and a new chain closes the gap.
+ * Each leadership begins a chain, whose origin is stored before its other files. Entries are still uploaded while a
+ * snapshot is stored, and the first of them repeat the last seconds, so they continue the chain of a leader that has
+ * died. For that, every member keeps the newest entries. If the storage cannot keep up, the waiting entries are
+ * dropped, and a new chain closes the gap.
  */
 export class ShipperCore {
   readonly #limits: ServerLimits;
@@ -97,6 +100,11 @@ export class ShipperCore {
     return dueAt === NEVER ? undefined : dueAt;
   }
 
+  /** The index of the oldest entry that can still be uploaded. */
+  get firstQueuedIndex(): number | undefined {
+    return this.#queue[this.#head]?.entry.index;
+  }
+
   /** Whether a stop has nothing left to wait for. */
   get isSettled(): boolean {
     const term = this.#term;
@@ -111,7 +119,7 @@ export class ShipperCore {
     if (term === undefined) return undefined;
     const since = term.unsafeSince ?? this.#queue[this.#head]?.since ?? now;
     const problem = term.problem;
-    return { ageMs: Math.round(now - since), ...(problem !== undefined && { problem }) };
+    return { ageMs: Math.ceil(now - Math.max(since, term.beganAt)), ...(problem !== undefined && { problem }) };
   }
 
   get #isEmpty(): boolean {
@@ -143,11 +151,11 @@ export class ShipperCore {
       }
       return;
     }
-    if (changesVersion) term.wantsChain = true;
+    if (changesVersion) term.wanted ??= "Version";
     if (entries !== undefined && this.#queuedBytes <= archiveQueueBytesMax) return;
     const oldest = this.#queue[this.#head];
     term.unsafeSince ??= oldest?.since;
-    term.wantsChain = true;
+    term.wanted ??= "Gap";
     term.hasGap = true;
     this.#drop(entry.index);
     const cause = entries === undefined ? `cannot hold a gap of ${gapLength} indexes` : "is too slow or unreachable";
@@ -175,11 +183,12 @@ export class ShipperCore {
     // Each attempt at a snapshot costs the server a copy of its state.
     const pauseMaxMs = task.type === "storeParts" ? SNAPSHOT_PAUSE_MAX_MS : PAUSE_MAX_MS;
     lane.end(event.type === "failed" ? event.problem : undefined, now, pauseMaxMs);
-    if (event.type === "opened") term.open(event.chain, now);
+    if (event.type === "opened") term.unstored = event.opening;
+    else if (event.type === "originStored" && task.type === "storeOrigin") term.originStored(task.opening, now);
     else if (event.type === "partsStored") term.unmarked = event;
     else if (event.type === "markStored") term.markStored(now);
     else if (event.type === "looked") term.checked(event.finding, now, this.#limits);
-    else if (event.type === "failed" && task.type === "open") term.wantsChain = true;
+    else if (event.type === "failed" && task.type === "open") term.wanted ??= task.cause;
     else if (event.type === "logStored" && task.type === "storeLog") {
       const bytes = task.entries.reduce((sum, entry) => sum + costOf(entry), 0);
       term.logBytes += Math.max(bytes, FILE_COST_BYTES);
@@ -211,38 +220,38 @@ export class ShipperCore {
   }
 
   #maintenanceDueAt(term: Term): number {
-    if (term.chores.task !== undefined || (this.#isStopping && term.unmarked === undefined)) return NEVER;
-    const dueAt = term.snapshotBytes === undefined ? 0 : Math.min(this.#chainDueAt(term), term.checkDueAt);
+    const isUnfinished = (term.unmarked ?? term.unstored) !== undefined;
+    if (term.chores.task !== undefined || (this.#isStopping && !isUnfinished)) return NEVER;
+    const dueAt =
+      isUnfinished || term.snapshotBytes === undefined ? 0 : Math.min(this.#chainDueAt(term), term.checkDueAt);
     return Math.max(term.chores.pausesUntil, dueAt);
   }
 
   /** A restore applies a chain's entries, so they must not take much longer than its snapshot. */
-  #chainDueAt({ wantsChain, logBytes, snapshotBytes, openedAt }: Term): number {
-    if (wantsChain) return 0;
+  #chainDueAt({ wanted, logBytes, snapshotBytes, openedAt }: Term): number {
+    if (wanted !== undefined) return 0;
     if (snapshotBytes === undefined) return NEVER;
     const { archiveChainBytes, archiveChainMs } = this.#limits;
     return logBytes >= Math.max(archiveChainBytes, snapshotBytes) ? 0 : openedAt + archiveChainMs;
   }
 
   #nextMaintenance(term: Term, now: number): Task {
-    const { chain } = term;
+    const { opening } = term;
+    if (term.unstored !== undefined) return { type: "storeOrigin", opening: term.unstored };
     // A marker whose write has failed may still arrive, so its parts must stay, and no new attempt follows it.
     if (term.unmarked !== undefined) return { type: "storeMark", snapshot: term.unmarked.snapshot };
-    if (chain === undefined || now >= this.#chainDueAt(term)) {
-      term.wantsChain = false;
-      return { type: "open" };
-    }
-    if (term.snapshotBytes !== undefined) return { type: "look", chain };
+    if (opening === undefined || now >= this.#chainDueAt(term)) return { type: "open", cause: term.takeCause() };
+    if (term.snapshotBytes !== undefined) return { type: "look", opening };
     term.hasGap = false;
-    return { type: "storeParts", chain, attempt: ++term.attempts };
+    return { type: "storeParts", chain: opening.chain, attempt: ++term.attempts };
   }
 }
 
 /** How a leader's continuous backup is doing. */
 export interface ContinuousBackupStatus {
   /**
-   * The age of the oldest change that a restore would lack. Until its first snapshot is stored, a leader counts from
-   * its start.
+   * The age of the oldest change that a restore would lack. Until its entries are known to continue a snapshot, a leader
+   * counts from its start.
    */
   readonly ageMs: number;
   /** Why the archive cannot be written or trusted. Left out if all is well. */
@@ -256,7 +265,11 @@ class Term {
   readonly logs = new Lane();
   /** The lane for opening a chain, storing its snapshot, and checking the other chains. */
   readonly chores = new Lane();
-  chain: Chain | undefined;
+  readonly beganAt: number;
+  /** The chain that gets the entries. */
+  opening: Opening | undefined;
+  /** The next chain, while its origin is not stored. */
+  unstored: Opening | undefined;
   openedAt = 0;
   logBytes = 0;
   /** How often the chain's snapshot was begun. */
@@ -265,7 +278,8 @@ class Term {
   unmarked: StoredParts | undefined;
   /** `undefined` until the chain's snapshot is stored. */
   snapshotBytes: number | undefined;
-  wantsChain = true;
+  /** Why the next chain is due. */
+  wanted: Cause | undefined;
   /** Whether entries were dropped since the last snapshot began. */
   hasGap = false;
   /** Set while the entries that were shipped are not known to continue a snapshot. */
@@ -277,7 +291,19 @@ class Term {
   #retakenAt = Number.NEGATIVE_INFINITY;
 
   constructor(now: number) {
+    this.beganAt = now;
     this.unsafeSince = now;
+  }
+
+  get chain(): Chain | undefined {
+    return this.opening?.chain;
+  }
+
+  takeCause(): Cause {
+    const { wanted = "Routine" } = this;
+    this.wanted = undefined;
+    if (this.opening === undefined) return "Leader";
+    return this.#rivalSeenAt === undefined ? wanted : "Rival";
   }
 
   get problem(): string | undefined {
@@ -285,12 +311,22 @@ class Term {
     return this.logs.problem ?? this.chores.problem ?? found;
   }
 
-  open(chain: Chain, now: number): void {
-    this.chain = chain;
+  originStored(opening: Opening, now: number): void {
+    const { origin, reused } = opening;
+    this.opening = opening;
+    this.unstored = undefined;
     this.openedAt = now;
     this.logBytes = 0;
     this.attempts = 0;
     this.snapshotBytes = undefined;
+    if (origin.cause === "Rival") this.#rivalSeenAt ??= now;
+    if (reused === undefined) return;
+    // The next snapshot is due as if the leader had not changed. Names give no sizes, so the bytes are estimates.
+    this.openedAt -= Math.abs(origin.atUnixMs - reused.snapshot.chain.beganAtUnixMs);
+    this.snapshotBytes = (reused.snapshot.partCount - 1) * PART_BYTES;
+    for (const { from, to } of reused.logs)
+      this.logBytes += Math.max((to - from + 1) * ENTRY_COST_BYTES, FILE_COST_BYTES);
+    if (!this.hasGap) this.unsafeSince = undefined;
   }
 
   markStored(now: number): void {
@@ -302,8 +338,9 @@ class Term {
   }
 
   /** The newest state must not depend on a damaged file. */
-  damaged({ name }: Chain): void {
-    if (name === this.chain?.name) this.wantsChain = true;
+  damaged({ number }: Chain): void {
+    const oldestNeeded = this.opening?.reused?.snapshot.chain ?? this.chain;
+    if (oldestNeeded !== undefined && number >= oldestNeeded.number) this.wanted ??= "Repair";
   }
 
   /** A new chain replaces lost files, and makes this server's history the newest again. */
@@ -313,19 +350,18 @@ class Term {
     if (finding === "loss") {
       this.#hasLoss = true;
       this.unsafeSince ??= this.openedAt;
-      this.wantsChain = true;
+      this.wanted = "Repair";
     } else if (finding === "renumber") {
-      this.wantsChain = true;
+      this.wanted = "Repair";
     } else if (finding === "rival") {
       this.#rivalSeenAt = now;
       // Two live writers take turns, and each turn costs a snapshot.
       if (now < this.#retakenAt + turnMs) return;
       this.#retakenAt = now;
-      this.wantsChain = true;
+      this.wanted = "Rival";
     } else if (now >= (this.#rivalSeenAt ?? NEVER) + 3 * turnMs) {
-      // Two chains in a row from one writer tell a restore that the rival is gone.
       this.#rivalSeenAt = undefined;
-      this.wantsChain = true;
+      this.wanted = "Takeover";
     }
   }
 }
@@ -357,8 +393,9 @@ function costOf({ payload }: ShippedEntry): number {
 
 const RIVAL =
   "another server writes to this archive, such as a copy of this store: stop it, or give it another place. Until some minutes after that, a restore asks for --chain";
-const LOSS = "files that this server has written are gone from the archive, so it starts a new chain";
+const LOSS = "files that the newest state needs are gone from the archive, so this server starts a new chain";
 const NEVER = Number.POSITIVE_INFINITY;
+export const PART_BYTES: number = 4 * 1024 * 1024;
 const LOG_FILE_BYTES = 4 * 1024 * 1024;
 const ENTRY_COST_BYTES = 256;
 /** A request takes about as long as these bytes. */

@@ -1,7 +1,10 @@
 import { randomBytes } from "node:crypto";
 import type { ContentMessage } from "../../../generated/archive/messages.ts";
+import type { Cause, Code } from "../../../generated/chain-origin/messages.ts";
+import type { LogEntry } from "../../../generated/log/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { readSnapshotChunk } from "../../engine/log-reading.ts";
+import type { Migrator } from "../../protocol/replicated/migrator.ts";
 import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
@@ -10,22 +13,30 @@ import { limits } from "../limits.ts";
 import type { Archive } from "./archive.ts";
 import { ArchiveProbe } from "./archive-probe.ts";
 import { ArchiveKeeper, type KeepingMember } from "./keeper.ts";
-import { type Chain, chainOf, logPath, type Point, partPath, partPathsOf, snapshotPath } from "./names.ts";
+import { type Chain, chainOf, logPath, originPath, type Point, partPath, partPathsOf, snapshotPath } from "./names.ts";
+import { hasLoss, hasRival, type Opening, openingOf } from "./opening.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
+import { programDigest } from "./program-digest.ts";
+import { readEnds } from "./read-tree.ts";
+import { idOf } from "./sealing.ts";
 import type { ShippedEntry } from "./shipped-entries.ts";
 import {
   type ContinuousBackupStatus,
   type Finding,
+  PART_BYTES,
   ShipperCore,
   type ShipperEvent,
   type StoredParts,
   type Task,
 } from "./shipper-core.ts";
-import { chainAhead } from "./succession.ts";
 
 /** What the shipper needs of its member. */
 export interface ShippingMember extends Pick<KeepingMember, "dataDirectory" | "time"> {
   readonly replicated: ReplicatedState;
+  readonly migrator: Pick<Migrator, "strictSince" | "ahead"> | undefined;
+  /** The newest version that the code has. */
+  readonly codeVersion: number;
+  readonly refusesEntries: boolean;
   /** Resolves if the member still leads, when its store has an identity. */
   confirm(): Promise<unknown>;
   /** Yields the bytes of a backup, and shows each chunk of its snapshot to `see`. */
@@ -48,8 +59,12 @@ export class Shipper {
   #probe: ArchiveProbe | undefined;
   /** The time of the store's first entry, if this process has seen it being made, and has stored no chain since. */
   #newStoreUnixMs: number | undefined;
-  /** The writer whose store is known to continue the archive. */
-  #successor: string | undefined;
+  readonly #program: string | undefined;
+  /** The last entry of the snapshot that this process has loaded. */
+  #loadedIndex = 0;
+  #copyIndex = 0;
+  /** Whether this process has left out a call that a replay of the archive's entries may run. */
+  #hasSkipped: boolean;
   /** The paths of the files that were stored since the last chain began. */
   #written: string[] = [];
   #stepped = (): void => {};
@@ -58,6 +73,9 @@ export class Shipper {
     this.#archive = options.archive;
     this.#options = options;
     this.#member = member;
+    this.#hasSkipped = member.refusesEntries;
+    const reusesSnapshot = options.reuseSnapshot ?? member.migrator?.strictSince !== undefined;
+    this.#program = reusesSnapshot ? programDigest(options.key) : undefined;
   }
 
   get status(): ContinuousBackupStatus | undefined {
@@ -67,11 +85,13 @@ export class Shipper {
   }
 
   /** Call this before an entry is applied, because the state machine may change its bytes. Call the result afterwards. */
-  applying(stored: Uint8Array): () => void {
+  applying(stored: Uint8Array): (applied: Pick<LogEntry, "service" | "skips">) => void {
     const { replicated } = this.#member;
     const { service, appliedIndex: indexBefore } = replicated;
     const [payload, epochBefore, { version }] = [Buffer.from(stored), service.epochs.at(-1)?.epoch ?? 0, service];
-    return () => {
+    return (applied) => {
+      if (applied.service?.some(({ type }) => type === "SkipUsedIds")) this.#copyIndex = replicated.appliedIndex;
+      this.#hasSkipped ||= applied.skips !== undefined;
       if (indexBefore === 0 && replicated.newestUnixMs >= this.#createdAtUnixMs)
         this.#newStoreUnixMs = replicated.newestUnixMs;
       // Skips the entries of a retired store, because a restore must not retire its store, and those of format 1, which
@@ -86,6 +106,7 @@ export class Shipper {
   }
 
   restored(): void {
+    this.#loadedIndex = this.#member.replicated.appliedIndex;
     this.#step({ type: "restored" });
   }
 
@@ -162,27 +183,31 @@ export class Shipper {
   async #outcomeOf(task: Task): Promise<ShipperEvent> {
     switch (task.type) {
       case "open":
-        return { type: "opened", task, chain: await this.#open() };
+        return { type: "opened", task, opening: await this.#open(task.cause) };
+      case "storeOrigin":
+        await this.#storeOrigin(task.opening);
+        return { type: "originStored", task };
       case "storeParts":
         return { type: "partsStored", task, ...(await this.#storeParts(task)) };
       case "storeMark":
         await this.#write(snapshotPath(task.snapshot), { type: "BackupComplete" });
-        this.#newStoreUnixMs = undefined;
-        this.#member.report({ type: "backupBegan", chain: task.snapshot.chain.name });
+        this.#chainIsComplete(task.snapshot.chain);
         return { type: "markStored", task };
       case "look":
-        return { type: "looked", task, finding: await this.#check(task.chain) };
+        return { type: "looked", task, finding: await this.#check(task.opening) };
       case "storeLog":
         await this.#storeLog(task.chain, task.entries);
         return { type: "logStored", task };
     }
   }
 
-  async #open(): Promise<Chain> {
+  async #open(cause: Cause): Promise<Opening> {
     const writer = this.#writer ?? "";
     const identity = () => this.#member.replicated.service.identity?.storeId;
     if (identity() === undefined) await this.#member.confirm();
     const chains = await this.#archive.chains(identity());
+    const isOwn = (chain: Chain) => chain.storeId === identity();
+    const tree = await readEnds(this.#archive, chains.filter(isOwn));
     // Confirms the leadership, because a former leader must not number a chain above those of its successor.
     await this.#member.confirm();
     const storeId = identity();
@@ -193,20 +218,40 @@ export class Shipper {
       const problem = `${this.#archive.name} is the archive of the store ${foreign.storeId}, and this one is ${storeId}`;
       throw new EngineError("ERR_STORE_NOT_EMPTY", `${problem}: ${advice}`);
     }
-    const { history } = this.#member.replicated;
-    const ahead = this.#successor === writer ? undefined : await chainAhead(this.#archive, history);
-    if (ahead !== undefined) {
-      const advice =
-        "if this store is a copy, give it no such backup. If it is the service, as after a restore of etcd, the archive has more: stop it and restore from the archive, or give it another place";
-      throw new EngineError("ERR_STORE_NOT_EMPTY", `this store lacks entries of the chain ${ahead.name}: ${advice}`);
-    }
-    this.#successor = writer;
-    this.#written = [];
     const { unixMs } = this.#member.time();
     // A follower that saw the store begin may first lead weeks later, with a disk that is not mounted.
     const isStoreNew = unixMs - (this.#newStoreUnixMs ?? Number.NEGATIVE_INFINITY) < NEW_STORE_MS;
     if (chains.length === 0 && !isStoreNew) this.#keeper?.foundEmpty();
-    return chainOf((chains[0]?.number ?? 0) + 1, unixMs, storeId, writer);
+    const chain = chainOf((chains[0]?.number ?? 0) + 1, unixMs, storeId, writer);
+    const { history } = this.#member.replicated;
+    const atUnixMs = Math.floor(unixMs);
+    const leader = { writer, cause, atUnixMs, history, copyIndex: this.#copyIndex, code: this.#code() };
+    const queuedAfter = (this.#core.firstQueuedIndex ?? history.index + 1) - 1;
+    return openingOf(
+      tree,
+      chain,
+      leader,
+      this.#hasSkipped ? undefined : { appliedAfter: this.#loadedIndex, queuedAfter },
+    );
+  }
+
+  #code(): Code {
+    const { replicated, migrator, codeVersion } = this.#member;
+    const { version } = replicated.service;
+    const { key } = this.#options;
+    const exclusiveVersion = version < codeVersion && migrator?.ahead?.mode === "Exclusive" ? codeVersion : undefined;
+    return { version, exclusiveVersion, keyId: key && idOf(key).toString("hex"), program: this.#program };
+  }
+
+  async #storeOrigin({ chain, origin, reused }: Opening): Promise<void> {
+    await this.#archive.writeOrigin(chain, origin);
+    this.#written = [originPath(chain)];
+    if (reused !== undefined) this.#chainIsComplete(chain);
+  }
+
+  #chainIsComplete({ name }: Chain): void {
+    this.#newStoreUnixMs = undefined;
+    this.#member.report({ type: "backupBegan", chain: name });
   }
 
   async #storeParts({ chain, attempt }: Task & { readonly type: "storeParts" }): Promise<StoredParts> {
@@ -240,18 +285,18 @@ export class Shipper {
     this.#written.push(path);
   }
 
-  async #check(own: Chain): Promise<Finding> {
+  async #check(opening: Opening): Promise<Finding> {
+    const own = opening.chain;
     const written = this.#written.filter((path) => path.startsWith(own.name));
-    const present = await this.#archive.pathsOf(own);
-    if (!written.every((path) => present.has(path))) return "loss";
+    if (await hasLoss(this.#archive, opening, written)) return "loss";
     const chains = await this.#archive.chains(own.storeId);
-    if (chains.some(({ number, writer }) => number >= own.number && writer !== own.writer)) {
+    if (await hasRival(this.#archive, opening, chains)) {
       await this.#member.confirm();
       return "rival";
     }
-    // Deleted chains have come back. A restore takes the highest number, so the next chain must be above them.
+    // Deleted chains have come back. Retention and older releases go by the numbers, so the next chain must be above them.
     if (chains.some(({ name, number }) => number >= own.number && name !== own.name)) return "renumber";
-    await this.#keeper?.check(own, chains);
+    await this.#keeper?.check(opening, chains);
     return undefined;
   }
 }
@@ -276,7 +321,6 @@ async function* inParts(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   yield Buffer.concat(waiting);
 }
 
-const PART_BYTES = 4 * 1024 * 1024;
 /** The first entry may have the time of another member. */
 const CLOCKS_APART_MS = 10_000;
 const NEW_STORE_MS = 600_000;

@@ -28,6 +28,7 @@ import { readNotes, wantedIndex } from "../../protocol/member/member-notes.ts";
 import type { Outcome } from "../../protocol/member/procedures.ts";
 import { SkipPlan } from "../../protocol/member/skip-plan.ts";
 import { encodeEntry } from "../../protocol/replicated/entry-format.ts";
+import { versionsOf } from "../../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import { accountKey } from "../../protocol/server/client-accounts.ts";
 import type { ServerEndpoint } from "../../protocol/server/server-endpoint.ts";
@@ -181,6 +182,9 @@ export class MemberShell {
       options.continuousBackup &&
       new Shipper(options.continuousBackup, {
         replicated,
+        migrator: migratorOf(stateMachine),
+        codeVersion: versionsOf(stateMachine).version,
+        refusesEntries: options.refuseEntries.length > 0,
         confirm: () => this.call({ type: "confirm" }),
         backup: (see) => this.backup(see),
         report: options.onReport,
@@ -537,7 +541,7 @@ export class MemberShell {
     this.step({ type: "entry", entry, byteLength: stored.payload.length });
     if (replicated.appliedIndex < entry.index) return this.#refused.promise;
     this.#updateShipper();
-    ship?.();
+    ship?.(entry);
     this.accessReviews.applied(replicated.service.version === version ? replicated.changes : undefined);
     tracing?.applied(entry.records);
     return this.#reader.reading;

@@ -235,7 +235,7 @@ function isWithinNode(): boolean {
 }
 
 /** A thread can inspect only the main thread, and only in Node without its permission model. */
-function loadInspector(): typeof import("node:inspector") | undefined {
+export function loadInspector(): typeof import("node:inspector") | undefined {
   const isNode = !("bun" in process.versions || "deno" in process.versions);
   if (!isNode || !isMainThread || !process.features.inspector || process.permission !== undefined) return undefined;
   return createRequire(process.execPath)("node:inspector");

@@ -1,4 +1,5 @@
-import type { Chain } from "./names.ts";
+import type { Chain } from "../names.ts";
+import type { HistoryTree } from "./tree.ts";
 
 /** The service's time, as a leader knows it. */
 export interface TimeOfCheck {
@@ -34,4 +35,15 @@ export async function expiredChains(
     return before.filter((chain) => isEarlier(chain) || chain.beganAtUnixMs > unixMs).reverse();
   }
   return [];
+}
+
+/** Leaves out the expired chains that have the snapshot or earlier entries of a chain that stays. */
+export function unneeded({ nodes }: HistoryTree, expired: readonly Chain[]): readonly Chain[] {
+  const removable = new Set(expired.map(({ name }) => name));
+  for (const [position, { chain, origin }] of nodes.entries()) {
+    if (removable.has(chain.name) || origin.base === undefined) continue;
+    const basePosition = nodes.findIndex((node) => node.chain.name === origin.base);
+    for (const needed of nodes.slice(position, basePosition + 1)) removable.delete(needed.chain.name);
+  }
+  return expired.filter(({ name }) => removable.has(name));
 }

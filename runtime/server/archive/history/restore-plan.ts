@@ -1,0 +1,110 @@
+/** Chooses the state and the files of a restore. */
+import type { Position } from "../../../../generated/chain-origin/messages.ts";
+import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import { lastFileOf } from "../names.ts";
+import { ambiguous, broken, endsEarlier, flawed, noSuchState, severalLive, sharedTime } from "./refusals.ts";
+import { claiming, type Period, timelinesOf } from "./timeline.ts";
+import { type Trail, trailsIn } from "./trail.ts";
+import { type Branch, type ChainOrigin, epochAt, type HistoryTree, historyTree } from "./tree.ts";
+
+/** The state to restore. Without `index` and `atUnixMs` it is the newest. */
+export interface Wanted {
+  readonly index?: number | undefined;
+  readonly atUnixMs?: number | undefined;
+  /** Whether a time after the end of the archive gives its last state. */
+  readonly acceptsEnd?: boolean | undefined;
+  /** The name of a chain, or its beginning. Later chains and other writers do not count then. */
+  readonly chain?: string | undefined;
+}
+
+export interface RestorePlan extends Trail {
+  /** Describes the code that has stored the snapshot. */
+  readonly code: ChainOrigin["code"];
+  /** Entries after this time are left out of the last file. */
+  readonly untilUnixMs: number;
+  /** The time of the archive's newest state. The old store has used ids at least until then. */
+  readonly newestUnixMs: number;
+}
+
+/**
+ * Returns `undefined` if the archive has no state. The files and chains in `unusable` are not used, but the plan still ends
+ * where it would with them. Throws `ERR_BACKUP_DAMAGED` or `InvalidArgumentError`.
+ */
+export function planRestore(
+  whole: HistoryTree,
+  wanted: Wanted,
+  unusable: ReadonlySet<string> = new Set(),
+): RestorePlan | undefined {
+  const tree = wanted.chain === undefined ? whole : upTo(whole, wanted.chain);
+  if (new Set(tree.nodes.map(({ chain }) => chain.storeId)).size > 1)
+    throw ambiguous("it has chains of several stores");
+  const period = wanted.atUnixMs === undefined ? undefined : periodAt(tree, wanted.atUnixMs, wanted);
+  const end = period ? { epoch: period.start.epoch, index: period.lastIndex } : entryOf(tree, wanted);
+  const newest = whole.nodes.map(lastFileOf).find((file) => file !== undefined);
+  if (end === undefined || newest === undefined) return undefined;
+  const trail = trailsIn(whole.nodes, unusable)(end, (period?.start ?? end).index);
+  if ("lacking" in trail) throw broken(trail, period ? "that time" : `entry ${end.index}`);
+  const code = whole.nodes.find(({ snapshot }) => snapshot === trail.snapshot)?.origin.code;
+  return { ...trail, code, untilUnixMs: wanted.atUnixMs ?? Number.POSITIVE_INFINITY, newestUnixMs: newest.atUnixMs };
+}
+
+/** The tree in which this chain is the newest, and its branch is the only live one. */
+function upTo({ nodes, branches }: HistoryTree, name: string): HistoryTree {
+  const [chosen, other] = nodes.filter(({ chain }) => chain.name.startsWith(name) || `${chain.number}` === name);
+  if (chosen === undefined || other !== undefined)
+    throw new InvalidArgumentError(
+      `${chosen ? "several chains have" : "no chain has"} the name ${name}; --list shows them`,
+    );
+  const { number, storeId } = chosen.chain;
+  const own = branches.find((branch) => branch.nodes.includes(chosen)) as Branch;
+  const later = new Set(own.nodes.slice(0, own.nodes.indexOf(chosen)));
+  const earlier = nodes.filter(
+    (node) => node.chain.number < number && node.chain.storeId === storeId && !later.has(node),
+  );
+  const tree = historyTree([chosen, ...earlier]);
+  return { ...tree, live: tree.branches.filter((branch) => branch.nodes.some(({ chain }) => chain === chosen.chain)) };
+}
+
+function entryOf({ nodes, live }: HistoryTree, { index, chain }: Wanted): Position | undefined {
+  if (index === undefined) {
+    if (live.length > 1) throw severalLive(live);
+    // The real service may be idle, while a copy adds entries to the same branch.
+    if (chain === undefined && nodes[0]?.origin.cause === "Rival")
+      throw ambiguous(`two servers were writing to it when ${nodes[0].chain.name} began`);
+    return live[0]?.end;
+  }
+  const holders = nodes.flatMap(({ snapshot, logs }): readonly Position[] =>
+    snapshot?.index === index ? [snapshot] : logs.filter((log) => log.firstIndex <= index && index <= log.index),
+  );
+  if (holders.length === 0) throw noSuchState();
+  const [epoch, other] = new Set(
+    holders.map((file) => file.epoch).filter((epoch) => live.some(mayHave({ epoch, index }))),
+  );
+  if (epoch === undefined) throw ambiguous(`only an abandoned history has entry ${index}`);
+  if (other !== undefined) throw ambiguous(`several histories have entry ${index}`);
+  return { epoch, index };
+}
+
+function mayHave({ epoch, index }: Position): (branch: Branch) => boolean {
+  return ({ nodes }) => {
+    const nearest = nodes.findLast(({ history }) => history.index >= index);
+    return nearest !== undefined && (epochAt(nearest.history, index) ?? epoch) === epoch;
+  };
+}
+
+/** Throws unless the archive shows that it has every change up to the time. */
+function periodAt(tree: HistoryTree, atUnixMs: number, { chain, acceptsEnd }: Wanted): Period {
+  const begun = timelinesOf(tree).filter(({ fromUnixMs }) => fromUnixMs <= atUnixMs);
+  const chosen = chain === undefined ? undefined : begun.find(({ branch }) => tree.live.includes(branch));
+  const claims = chosen === undefined ? claiming(begun, atUnixMs) : [chosen];
+  if (claims.length > 1) throw sharedTime(claims);
+  const timeline = claims[0] ?? begun.sort((a, b) => b.toUnixMs - a.toUnixMs)[0];
+  const period = timeline?.periods.findLast(({ start }) => start.atUnixMs <= atUnixMs);
+  if (timeline === undefined || period === undefined) throw noSuchState();
+  if (period.flaw !== undefined) throw flawed(period);
+  if (atUnixMs <= timeline.toUnixMs) return period;
+  const lastIndex = timeline.branch.end?.index ?? 0;
+  if (lastIndex > period.lastIndex) throw flawed({ ...period, lastIndex, flaw: "gap" });
+  if (acceptsEnd && timeline.branch.replacedBy === undefined) return period;
+  throw endsEarlier(timeline);
+}

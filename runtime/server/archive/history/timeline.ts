@@ -1,0 +1,85 @@
+/** Says which entry a service had reached at each time. Within a branch, indexes give the order, and times only select. */
+import type { Point } from "../names.ts";
+import type { Branch, HistoryTree } from "./tree.ts";
+
+/** From the time of the entry `start` until that of the next period, the service was at `start` or an entry up to `lastIndex`. */
+export interface Period {
+  readonly start: Point;
+  readonly lastIndex: number;
+  /** Why the times of the entries after `start` are unknown. Otherwise one file has them all. */
+  readonly flaw: "gap" | "clockAhead" | undefined;
+}
+
+export interface Timeline {
+  readonly branch: Branch;
+  /** Oldest first. There is at least one. */
+  readonly periods: readonly Period[];
+  readonly fromUnixMs: number;
+  /** The last time whose state is known. */
+  readonly toUnixMs: number;
+  /** Until then, the branch's store may have been the one that served. */
+  readonly claimsUntilUnixMs: number;
+}
+
+export function timelinesOf({ branches }: HistoryTree): readonly Timeline[] {
+  const timelines = branches.flatMap((branch) => {
+    const periods = periodsOf(branch);
+    const first = periods[0]?.start;
+    const last = periods.at(-1)?.start;
+    if (first === undefined || last === undefined) return [];
+    // An idle service writes no entries, but it begins chains.
+    const idle = branch.nodes.find(({ origin }) => origin.index === last.index)?.origin;
+    return { branch, periods, fromUnixMs: first.atUnixMs, toUnixMs: Math.max(last.atUnixMs, idle?.atUnixMs ?? 0) };
+  });
+  return timelines.map((timeline) => {
+    const { replacedBy } = timeline.branch;
+    if (replacedBy === undefined) return { ...timeline, claimsUntilUnixMs: Number.POSITIVE_INFINITY };
+    // A store that was still serving after a restore was made may have done so until the restored store started.
+    const next = timelines.find(({ branch }) => branch.nodes.at(-1) === replacedBy);
+    const overlaps = next !== undefined && next.fromUnixMs < timeline.toUnixMs;
+    return { ...timeline, claimsUntilUnixMs: Math.max(timeline.toUnixMs, overlaps ? replacedBy.origin.atUnixMs : 0) };
+  });
+}
+
+export function claiming(timelines: readonly Timeline[], atUnixMs: number): readonly Timeline[] {
+  return timelines.filter(
+    ({ fromUnixMs, claimsUntilUnixMs }) => fromUnixMs <= atUnixMs && atUnixMs <= claimsUntilUnixMs,
+  );
+}
+
+function periodsOf(branch: Branch): readonly Period[] {
+  const periods: { -readonly [Key in keyof Period]: Period[Key] }[] = [];
+  let coveredIndex = 0;
+  for (const mark of marksOf(branch)) {
+    if (mark.index !== periods.at(-1)?.start.index) {
+      // If an operator has set the time back, the entries with later times are no longer found by time.
+      const keptCount = periods.findLastIndex(({ start }) => start.atUnixMs <= mark.atUnixMs) + 1;
+      const wasAhead = periods.splice(keptCount).length > 0;
+      const previous = periods.at(-1);
+      if (previous !== undefined) {
+        previous.lastIndex = mark.index - 1;
+        if (wasAhead) previous.flaw ??= "clockAhead";
+        else if (coveredIndex < previous.lastIndex) previous.flaw = "gap";
+      }
+      periods.push({ start: mark, lastIndex: mark.index, flaw: undefined });
+    }
+    coveredIndex = Math.max(coveredIndex, mark.fileEnd);
+  }
+  return periods;
+}
+
+/** The entries whose times are in the names of files, in their order. `fileEnd` is the last entry of that file. */
+function marksOf({ nodes, firstIndex }: Branch): readonly (Point & { readonly fileEnd: number })[] {
+  const logs = nodes.flatMap((node) => node.logs);
+  const files = [...logs, ...nodes.flatMap(({ snapshot }) => snapshot ?? [])];
+  const marks = [
+    ...logs.map((log) => ({
+      epoch: log.epoch,
+      index: log.firstIndex,
+      atUnixMs: log.firstAtUnixMs,
+      fileEnd: log.index,
+    })),
+    ...files.map(({ epoch, index, atUnixMs }) => ({ epoch, index, atUnixMs, fileEnd: index })),
+  ];
+  return marks.filter(({ fileEnd }) => fileEnd >= firstIndex).sort((a, b) => a.index - b.index);
+}
