@@ -56,10 +56,20 @@ final class WireWriter {
 
   /** Appends a number of up to eight bytes. A negative width means that the lowest byte comes first. */
   void unsigned(long value, int width) {
-    unsignedAt(claim(Math.abs(width)), value, width);
+    int at = claim(Math.abs(width));
+    if (width > 0 && data.length - at >= 8) {
+      // One store is faster than a loop. The bytes after the number stay zero.
+      WireBytes.LONGS.set(data, at, value << (64 - 8 * width));
+    } else {
+      unsignedAt(at, value, width);
+    }
   }
 
   void unsignedAt(int at, long value, int width) {
+    if (width == 4) {
+      WireBytes.INTS.set(data, at, (int) value);
+      return;
+    }
     for (int index = 0; index < Math.abs(width); index++) {
       data[width < 0 ? at + index : at + width - 1 - index] = (byte) (value >>> 8 * index);
     }
