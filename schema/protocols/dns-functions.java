@@ -3,7 +3,6 @@ package dns;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -48,13 +47,21 @@ public final class Functions {
   public record NamingAuthorityData(ByteBuffer bytes) {}
 
   static DomainName readDomainName(ByteBuffer frame) {
-    byte[] labels = expandName(frame);
-    StringJoiner name = new StringJoiner(".");
-    for (int at = 0; labels[at] != 0; at += 1 + labels[at]) {
-      String label = LABELS.text(WireBytes.slice(labels, at + 1, at + 1 + labels[at]));
-      name.add(label.replace("\\", "\\\\").replace(".", "\\."));
+    ByteBuffer labels = expandName(frame);
+    ByteBuffer name = ByteBuffer.allocate(2 * labels.remaining());
+    for (int length = labels.get(); length != 0; length = labels.get()) {
+      if (name.position() > 0) {
+        name.put((byte) '.');
+      }
+      for (int index = 0; index < length; index++) {
+        byte letter = labels.get();
+        if (letter == '.' || letter == '\\') {
+          name.put((byte) '\\');
+        }
+        name.put(letter);
+      }
     }
-    return new DomainName(name.toString());
+    return new DomainName(LABELS.text(take(name.flip(), name.limit())));
   }
 
   /** The memory has the offsets of the names that the frame already contains. */
@@ -165,8 +172,8 @@ public final class Functions {
   }
 
   /** Reads labels with their lengths up to an empty one, and returns them as they would be without pointers. */
-  private static byte[] expandName(ByteBuffer frame) {
-    WireWriter labels = new WireWriter();
+  private static ByteBuffer expandName(ByteBuffer frame) {
+    ByteBuffer labels = ByteBuffer.allocate(255);
     ByteBuffer source = frame;
     int pointers = 0;
     for (int length = source.get() & 0xff; length != 0; length = source.get() & 0xff) {
@@ -177,16 +184,16 @@ public final class Functions {
         require(target < at, "points forward, not to an earlier name");
         // Without a limit, every name could lead through all earlier ones.
         require(++pointers <= 127, "has more than 127 pointers");
-        source = frame.duplicate().limit(at).position(target);
+        source = (source == frame ? frame.duplicate() : source).limit(at).position(target);
       } else {
         require(length <= 63, "has a label of more than 63 bytes");
-        labels.u8(length);
-        labels.bytes(take(source, length));
-        require(labels.size() - 1 <= 253, "has more than 253 characters");
+        require(labels.position() + length <= 253, "has more than 253 characters");
+        labels.put((byte) length);
+        source.get(labels.array(), labels.position(), length);
+        labels.position(labels.position() + length);
       }
     }
-    labels.u8(0);
-    return labels.finish();
+    return labels.put((byte) 0).flip();
   }
 
   private static byte[] take(ByteBuffer frame, int length) {

@@ -50,6 +50,7 @@ test("only a successful run renews the depfile, also if no output changes", asyn
 });
 
 test.each([
+  ["java", ["ntp-functions.java"]],
   ["c,go", ["ntp-functions.go", "ntp-functions.c"]],
   ["vectors", ["ntp-functions.ts"]],
   ["model", []],

@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
 import type { WireError } from "../../../runtime/wire/index.ts";
 import { buildCodec } from "../../../test/support/build-codec.ts";
+import { javaCommand, outputOf } from "../../../test/support/java.ts";
 import { run } from "../run-command.ts";
+import { buildInJava } from "./java/java.ts";
 import { lacks, writePackage } from "./language.ts";
 import { checkedSchema, root } from "./schemas.ts";
 
@@ -112,13 +114,13 @@ writeFileSync(
 );
 
 /** Each line has the outcome of a probe and the bytes that it took. */
-function expectCheap(lines: readonly string[]): void {
+function expectCheap(lines: readonly string[], factor = 1): void {
   const found = lines.map((line) => line.split(" "));
   expect(found.map(([outcome], index) => `${probes[index]?.name}: ${outcome}`)).toEqual(
     probes.map(({ name, outcome }) => `${name}: ${outcome}`),
   );
   for (const [index, { name, bytesMax }] of probes.entries())
-    expect.soft(Number(found[index]?.[1]), name).toBeLessThan(bytesMax);
+    expect.soft(Number(found[index]?.[1]), name).toBeLessThan(factor * bytesMax);
 }
 
 test("TypeScript reserves little", async () => {
@@ -218,4 +220,11 @@ func main() {
   writeFileSync(join(folder, "main.go"), program);
   const { output, errors } = await run(folder, ["go", "run", "-trimpath", "."]);
   expectCheap((output + errors).trim().split("\n"));
+});
+
+test.skipIf(lacks("javac", "--version"))("Java allocates little", async () => {
+  const classPath = await buildInJava(folder, [costly, dns], [join(import.meta.dirname, "java/Costs.java")]);
+  const output = await outputOf(javaCommand(classPath, "Costs", join(folder, "frames")));
+  // Java has no arrays on the stack, so its count includes the temporary ones.
+  expectCheap(output.trim().split("\n"), 2);
 });

@@ -75,13 +75,22 @@ interface WireEncoding {
 
     @Override
     public String text(byte[] bytes) {
+      String plain = WireValues.textOf(bytes);
+      // In UTF-8 each escape begins with the byte f4.
+      if (plain.indexOf(0xfffd) < 0 && !WireBytes.hasByte(bytes, 0xf4)) {
+        return plain;
+      }
       CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
       ByteBuffer input = ByteBuffer.wrap(bytes);
       CharBuffer valid = CharBuffer.allocate(bytes.length);
       StringBuilder text = new StringBuilder(bytes.length);
       while (input.hasRemaining()) {
         boolean isStuck = decoder.decode(input, valid.clear(), true).isError();
-        valid.flip().codePoints().forEach(point -> append(text, point));
+        for (int index = 0; index < valid.position(); ) {
+          int point = Character.codePointAt(valid.array(), index);
+          append(text, point);
+          index += Character.charCount(point);
+        }
         if (isStuck) {
           text.appendCodePoint(BASE + (input.get() & 0xff));
         }
