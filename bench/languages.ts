@@ -11,10 +11,9 @@ const measures = {
   go: () => buildGo()(["-rounds", rounds, "-turn", `${turnMs}ms`]),
   python: () => buildPython()([rounds, turnMs]),
   rust: () => buildRust()([rounds, turnMs]),
-  java: async () => (await buildJava())(quick ? ["-f", "0", "-wi", "0", "-i", "1", "-r", "2ms"] : []),
+  java: () => buildJava()(quick ? ["-f", "0", "-wi", "0", "-i", "1", "-r", "2ms"] : []),
   c: () => buildC()([rounds, turnMs]),
 };
 const names = chosen(only, Object.keys(measures) as (keyof typeof measures)[]);
-const times: Record<string, unknown> = {};
-for (const name of names) times[name] = JSON.parse(await measures[name]());
+const times = Object.fromEntries(names.map((name) => [name, JSON.parse(measures[name]())]));
 report("languages", { ...times, ...(names.includes("c") ? { flash: measureFlash() } : {}) });

@@ -1,6 +1,5 @@
-import { chmodSync, copyFileSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, readFileSync, rmSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { javaSources, mavenJars } from "../../../test/support/java.ts";
 import { hawser, type Program, run } from "../build.ts";
 
 /** A result of JMH. */
@@ -11,21 +10,31 @@ interface Score {
 }
 
 /** Builds the benchmark for Java. The program takes the options of JMH, and prints the median of each measurement. */
-export async function buildJava(): Promise<Program> {
+export function buildJava(): Program {
   const here = import.meta.dirname;
   const generated = join(here, "generated");
   rmSync(generated, { recursive: true, force: true });
   hawser(here, "java");
   const system = `${process.platform === "darwin" ? "osx" : "linux"}-${process.arch === "arm64" ? "aarch_64" : "x86_64"}`;
-  const [download = ""] = await mavenJars(`com.google.protobuf:protoc:${PROTOBUF}:exe:${system}`);
-  const protoc = join(generated, "protoc");
-  copyFileSync(download, protoc);
+  const options = [`-Dsystem=${system}`, "-DoutputDirectory=generated/jars", "-Dmdep.stripVersion"];
+  run(here, "mvn", "--batch-mode", "--quiet", COPY_DEPENDENCIES, ...options);
+  const protoc = join(generated, `jars/protoc-${system}.exe`);
   chmodSync(protoc, 0o755);
   run(here, protoc, "-I", "..", "--java_out=generated", "messages.proto");
-  const jars = await mavenJars(`com.google.protobuf:protobuf-java:${PROTOBUF}`, JMH);
-  const classPath = ["-cp", ["generated/classes", ...jars].join(delimiter)];
+  const classPath = ["-cp", ["generated/classes", "generated/jars/*"].join(delimiter)];
   const processor = ["-processor", "org.openjdk.jmh.generators.BenchmarkProcessor"];
-  run(here, "javac", ...classPath, ...processor, "-d", "generated/classes", ...javaSources(here));
+  run(
+    here,
+    "javac",
+    ...classPath,
+    ...processor,
+    "-d",
+    "generated/classes",
+    "-sourcepath",
+    "generated",
+    "-implicit:class",
+    "Compare.java",
+  );
   return (args) => {
     const results = join(generated, "results.json");
     run(here, "java", ...classPath, "org.openjdk.jmh.Main", "-foe", "true", "-rf", "json", "-rff", results, ...args);
@@ -40,5 +49,4 @@ export async function buildJava(): Promise<Program> {
   };
 }
 
-const PROTOBUF = "4.36.2";
-const JMH = "org.openjdk.jmh:jmh-generator-annprocess:1.37";
+const COPY_DEPENDENCIES = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
