@@ -68,12 +68,13 @@ export class MovingBits {
     const type =
       key === undefined ? this.#typeOf(item) : this.#holder(`${key.notation} ${item.notation}`, { key, value: item });
     const list = { id: fieldId(name), ...docPart(doc), type, repeat: "expr" } as const;
-    if (extent.kind === "part") return [{ ...list, "repeat-expr": this.#known.scaled(extent.part, extent.scale) }];
+    if (extent.kind === "part")
+      return [{ ...list, "repeat-expr": scaledText(asCount(this.#known.number(extent.part)), extent.scale) }];
     if (extent.kind !== "prefix") return [{ ...list, "repeat-expr": extent.kind === "fixed" ? extent.count : 0 }];
     const id = fieldId(name, "num");
     return [
       { id, type: this.#numberType(extent.number) },
-      { ...list, "repeat-expr": scaledText(`${id}.value`, extent.scale) },
+      { ...list, "repeat-expr": scaledText(asCount(`${id}.value`), extent.scale) },
     ];
   }
 
@@ -132,7 +133,7 @@ export class MovingBits {
     if (extent.kind === "fixed") return define(`a_${extent.count}`, [{ ...array, "repeat-expr": extent.count }]);
     if (extent.kind !== "prefix") throw new Error(`${value.notation} cannot begin inside a byte`);
     const length = { id: "len_value", type: this.#orderedType(extent.number, value) };
-    const counted = { ...array, "repeat-expr": "len_value.value" };
+    const counted = { ...array, "repeat-expr": asCount("len_value.value") };
     if (extent.null === undefined) return define(`a_${length.type}`, [length, counted]);
     const none = BigInt.asUintN(extent.number.bits, BigInt(extent.null));
     return define(`a_${length.type}_null_${none}`, [length, withCondition(counted, `len_value.value != ${none}`)]);
@@ -153,6 +154,11 @@ export class MovingBits {
     const type = `b${bits}${this.#order === "little" ? "le" : ""}`;
     return this.#file.type(`number ${type}`, `n_${type}`, () => ({ seq: [{ id: "value", type }] }));
   }
+}
+
+/** C# holds bit fields in an unsigned type, which it cannot compare with the counter of a loop. */
+function asCount(number: string): string {
+  return `${number}.as<s8>`;
 }
 
 /**
