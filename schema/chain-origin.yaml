@@ -78,5 +78,6 @@ messages:
         restores:
           type: "list<u8, u53>"
           example: [81985529216486]
-          doc: The epochs of the last restores that have written to the archive, newest first. They outlive their chains.
+          doc: >-
+            The epochs of the last restores that have written to the archive, newest first. They outlive their chains.
         code: Code

@@ -15,7 +15,7 @@ export async function listArchive(archive: Archive, output: CommandOutput): Prom
     const { chain, logs, origin } = files;
     const lines = [
       chain.name,
-      describeSnapshot(files),
+      describeSnapshot(files, listed),
       describeEntries(logs),
       describeOrigin(origin),
       describeEnd(tree, chain),
@@ -26,9 +26,11 @@ export async function listArchive(archive: Archive, output: CommandOutput): Prom
   return 0;
 }
 
-function describeSnapshot({ snapshot, origin }: ListedChain): string {
+function describeSnapshot({ snapshot, origin }: ListedChain, all: readonly ListedChain[]): string {
   if (snapshot !== undefined) return `snapshot of entry ${snapshot.index}, ${timeOf(snapshot.atUnixMs)}`;
-  return origin?.base === undefined ? "no complete snapshot" : `uses the snapshot in ${origin.base}`;
+  if (origin?.base === undefined) return "no complete snapshot";
+  const isPresent = all.some((other) => other.chain.name === origin.base && other.snapshot !== undefined);
+  return `uses the snapshot in ${origin.base}${isPresent ? "" : ", which is gone"}`;
 }
 
 function describeEntries(logs: readonly LogFile[]): string {
@@ -61,7 +63,7 @@ const REASONS: Readonly<Record<ChainOrigin["cause"], string>> = {
   First: "",
   Unreadable: "",
   Leader: "with a restart or a new leader",
-  Restore: "with a restore",
+  Restore: "with a restore or an accepted divergence",
   Copy: "with a copy of the store",
   Version: "with another version",
   Routine: "because a snapshot was due",

@@ -32,7 +32,7 @@ Options:
   --end-sessions          restore a final backup like any other. Use it if a store has served since the move
   --at TIME|ENTRY         an earlier state: 2026-01-01T12:00:00Z, or the number of the last entry to keep
   --accept-end            a time after the end of the archive gives its last state, as is right for an idle service
-  --chain NAME            choose a history, if several servers have written to the archive
+  --chain NAME            choose a history by its last chain, if several stores have written to the archive
   --list                  show the chains of the archive, with the entries and times that each has
   --verify                read all files of the archive, and show the times whose files are complete. It does not run
                           your code: the flag --replay-archive of your server does

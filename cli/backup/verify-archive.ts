@@ -66,6 +66,8 @@ async function readAll(archive: Archive, output: CommandOutput) {
         damages.push(damage);
         output.print(`damaged: ${damage.problem}`);
       }
+      if (files.origin === undefined)
+        output.print(`no origin: ${files.chain.name}. An older hawser wrote it, or that file is lost or damaged`);
       // A kill just before the mark leaves the same files as a lost mark, so this is no proof of damage.
       if (lacksSnapshot(files))
         output.print(

@@ -3,7 +3,8 @@ import { limits } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
-import { expiredChains } from "../../runtime/server/archive/history/retention.ts";
+import { expiredChains, unneeded } from "../../runtime/server/archive/history/retention.ts";
+import type { HistoryTree } from "../../runtime/server/archive/history/tree.ts";
 import { chainOf } from "../../runtime/server/archive/names.ts";
 import { cleanup, serve } from "../support/admin-stage.ts";
 import { desk } from "../support/desk.ts";
@@ -92,6 +93,27 @@ describe("the chains that expire", () => {
   ])("with %s", async (_, days, today, isSteady, wanted) => {
     expect(await expired(days, today, isSteady)).toEqual(wanted);
   });
+});
+
+test("a chain that stays because its clock was ahead keeps the chains that it builds on", () => {
+  const chains = [5, 4, 3, 2, 1].map((number) => chainOf(number, 0, "store", "writer"));
+  const nodes = chains.map((chain) => ({ chain, origin: { base: chain.number === 4 ? chains[3]?.name : undefined } }));
+  expect(unneeded({ nodes } as unknown as HistoryTree, chains.slice(2))).toEqual(chains.slice(4));
+});
+
+test("after a restore to the state before a wrong clock, times give the restored history", async () => {
+  const first = await start("data");
+  const { index } = await first.ship("a");
+  await first.stop();
+  const move = shiftClock(3 * DAY);
+  await runs("wrong");
+  move(0);
+  await restore(at("archive"), "--data", at("new"), "--at", `${index}`);
+  const { ship, stop } = await start("new");
+  await ship("b");
+  const time = await moment();
+  await stop();
+  expect(await restored("--at", iso(time))).toBe("a,b");
 });
 
 test("after a start with a clock that was ahead, each time gives what the service had", async () => {

@@ -70,6 +70,7 @@ test("a restored store ends the sessions, gives no id again, and goes on in the 
   await renewed.stop();
   expect(await restored()).toBe("kept,work,later");
   expect(await restored("--chain", "1")).toBe("kept,work");
+  expect(await restore(at("archive"), "--check")).toEqual(saying(0, "a history with other entries. --chain 000001-"));
 });
 
 describe("damage", () => {
@@ -334,8 +335,7 @@ test("a restore names the entry before a start whose snapshot is missing", async
 test("a later chain that repeats the first entries of a leader is no sign of a missing snapshot", async () => {
   let entry = "";
   for (const command of ["a", "b", "c"]) {
-    // A server that refuses entries stores a snapshot of its own.
-    const { ship, stop } = await start("data", { snapshotAtStop: false, refuseEntries: [1e6] });
+    const { ship, stop } = await start("data", { snapshotAtStop: false });
     await until(() => files().filter((path) => path.includes("/snapshot-")).length > "abc".indexOf(command));
     const { index } = await ship(command);
     if (command === "b") entry = String(index);

@@ -13,7 +13,8 @@ const ROUNDS = tries(8);
 
 test.each<[string, Faults]>([
   ["restarts, restores and copies", {}],
-  ["wrong clocks and second writers", { clocks: true, rivals: true }],
+  ["wrong clocks", { clocks: true }],
+  ["second writers", { rivals: true }],
   ["changed keys and lost files", { keys: true, losses: true }],
   ["all faults", { clocks: true, rivals: true, keys: true, losses: true }],
 ])(
@@ -88,6 +89,9 @@ async function checkNewest(model: ArchiveModel): Promise<void> {
   const line = lineOf(model.service.last);
   const shown = listed(model);
   if (shown.length === 0) return expect(result).toBeUndefined();
+  const advised = Number(/--at (\d+) gives/.exec(nameOf(result))?.[1] ?? 0);
+  if (advised > 0 && !model.story.some((name) => name === "restoreFile" || name === "elections"))
+    expect(shown.includes(line[advised - 1] as Entry), nameOf(result)).toBe(true);
   // Nothing may show that the very last files are lost.
   const newest = line.findLast((entry) => shown.includes(entry));
   if (result instanceof Error) expectLackOfFiles(model, result, line.slice(newest ? line.indexOf(newest) : 0));
@@ -118,9 +122,14 @@ async function checkTime(model: ArchiveModel, atUnixMs: number, { clocks, rivals
     (store) =>
       shown.filter((entry) => entry.store === store && isPast(entry)).sort((a, b) => b.index - a.index)[0] ?? [],
   );
-  const running = states.filter((state) =>
-    shown.some(({ store, index }) => store === state.store && index > state.index),
-  );
+  // A store with a wrong clock does not hold the times between its replacement and its next file.
+  const hasYielded = (state: Entry) => {
+    const ends = model.uploads.flatMap(({ entries }) => [entries[0]!, entries.at(-1)!]);
+    const own = ends.findLast((entry) => entry.store === state.store && isPast(entry) && shown.includes(entry));
+    return clocks && states.some((other) => other.epoch > state.epoch && other.atUnixMs >= (own?.atUnixMs ?? 0));
+  };
+  const goesOn = (state: Entry) => shown.some(({ store, index }) => store === state.store && index > state.index);
+  const running = states.filter((state) => goesOn(state) && !hasYielded(state));
   if (!(result instanceof Error)) {
     expect(states.map(nameOf), about).toContain(nameOf(result));
     // Several entries can have the last millisecond of a history.
@@ -128,7 +137,7 @@ async function checkTime(model: ArchiveModel, atUnixMs: number, { clocks, rivals
     if (!clocks && result?.atUnixMs !== atUnixMs) expect(next && isPast(next), about).toBeFalsy();
     // A clone of an idle store looks like its successor.
     if (!rivals) expect(running.filter((state) => state !== result).map(nameOf), about).toEqual([]);
-    if (!clocks) expect(result?.atUnixMs, about).toBe(model.entries.findLast(isPast)?.atUnixMs);
+    if (!clocks && !rivals) expect(result?.atUnixMs, about).toBe(model.entries.findLast(isPast)?.atUnixMs);
   } else if (about.includes("both have"))
     expect((clocks && states.length > 1) || model.story.includes("rival"), about).toBe(true);
   else if (about.includes("no state")) expect(states.map(nameOf), about).toEqual([]);

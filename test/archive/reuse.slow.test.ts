@@ -15,7 +15,11 @@ const snapshotCount = () => files().filter((path) => path.includes("/snapshot-")
 
 /** Without a snapshot at the stop, each start replays the whole log. */
 async function run(command: string, more = {}): Promise<void> {
-  const { ship, stop } = await start("data", { snapshotAtStop: false, ...more });
+  const { ship, stop } = await start("data", {
+    snapshotAtStop: false,
+    continuousBackup: { to: at("archive") },
+    ...more,
+  });
   await ship(command);
   await stop();
 }
@@ -26,6 +30,7 @@ test("a server that has replayed all entries since the archive's snapshot upload
   expect((await restore(at("archive"), "--list")).printed).toMatch(
     /000003-.*\n {2}uses the snapshot in 000001-.*\n.*\n {2}began with a restart or a new leader, and continues entry \d+/,
   );
+  expect(await restore(at("archive"), "--check", "--chain", "1")).toEqual(saying(0, "left out. --chain 000003-"));
   for (const flag of ["--verify", "--check"]) {
     const { code, printed } = await restore(at("archive"), flag);
     expect([code, printed]).toEqual([0, expect.not.stringMatching(/no snapshot|missing/)]);
@@ -34,6 +39,7 @@ test("a server that has replayed all entries since the archive's snapshot upload
 
 test.each<[string, () => object]>([
   ["another key", () => ({ continuousBackup: { to: at("archive"), key: KEY } })],
+  ["no verification", () => ({ continuousBackup: { to: at("archive"), verifyBytesPerSecond: 0 } })],
   ["refused entries", () => ({ refuseEntries: [1e6] })],
 ])("a start with %s uploads a snapshot", async (_, options) => {
   await run("a");
@@ -58,7 +64,7 @@ test("entries that the archive has missed need a snapshot", async () => {
 });
 
 test.each([
-  ["lost", (path: string) => rmSync(path), 0],
+  ["lost", (path: string) => rmSync(path), 1],
   ["damaged", (path: string) => writeFileSync(path, "junk"), 2 ** 30],
 ])("a leader replaces a reused snapshot whose part is %s", async (_, damage, verifyBytesPerSecond) => {
   await run("a");
@@ -97,8 +103,9 @@ test("a restored store takes over from an old one that has written more, and has
 });
 
 test("after a clean stop, only an unchanged program uses the archive's snapshot", async () => {
-  writeFileSync(at("fee.cjs"), "module.exports = 1;");
-  const program = `import "./fee.cjs"; import "${import.meta.resolve("./server.child.ts")}"; process.env.SHOP_FEE;`;
+  const fee = "module.exports = process.env.SHOP_FEE; delete process.env.SHOP_FEE;";
+  writeFileSync(at("fee.cjs"), fee);
+  const program = `import "./fee.cjs"; import "${import.meta.resolve("./server.child.ts")}";`;
   writeFileSync(at("main.mjs"), program);
   const variables = { DATA: at("data"), BACKUP_TO: at("archive"), BACKUP_REUSE_SNAPSHOT: "1" };
   const uploadsSnapshot = async (changed = {}) => {
@@ -114,10 +121,10 @@ test("after a clean stop, only an unchanged program uses the archive's snapshot"
   expect(await uploadsSnapshot()).toBe(true);
   // The first process may also have loaded the compiler for TypeScript.
   await uploadsSnapshot();
-  expect(await uploadsSnapshot({ NAMED_BY_NO_MODULE: "1" })).toBe(false);
+  expect(await uploadsSnapshot({ INVOCATION_ID: "1" })).toBe(false);
   expect(await restored()).toBe("a,a,a");
   expect(await uploadsSnapshot({ SHOP_FEE: "2" })).toBe(true);
-  writeFileSync(at("fee.cjs"), "module.exports = 2;");
+  writeFileSync(at("fee.cjs"), `${fee} 1;`);
   expect(await uploadsSnapshot()).toBe(true);
   writeFileSync(at("main.mjs"), `${program} 1;`);
   expect(await uploadsSnapshot()).toBe(true);

@@ -52,7 +52,11 @@ test(
     expect(await shop.run("second", back, "KILL_AT_ITEM=3")).toMatch(/^SIGKILL/);
     for (const program of ["first", "second"] as const)
       expect(await shop.run(program, shop.alone)).toMatch(/^2 .*--roll-back/);
-    for (let run = 0; run < 2; run++) expect(await shop.run("second", back)).toMatch(ROLLED_BACK);
+    const archive = ["--backup-to", new Project("").path("archive")];
+    for (let run = 0; run < 2; run++) {
+      expect(await shop.run("second", [...back, ...archive])).toMatch(ROLLED_BACK);
+      expect(await shop.run("first", [...archive, "--replay-archive"])).toMatch(/^0 /);
+    }
 
     server = await shop.serve("first", shop.alone);
     expect([await priceOf(server, 1), await priceOf(server, 4)]).toEqual([2000, 300]);

@@ -198,6 +198,10 @@ export class ArchiveModel {
     await archive.writeOrigin(chain, origin);
     await this.#ship(store);
     if (reused !== undefined) {
+      const usable = this.uploads.filter(({ key }) => key === this.key).flatMap(({ entries }) => entries);
+      const needed = lineOf(store.last).filter(({ index }) => index >= reused.snapshot.index);
+      if (!needed.every((entry) => usable.includes(entry)))
+        throw new Error("the reused files do not lead to the state");
       const trusted = lineOf(store.last).filter(
         ({ index }) => reused.snapshot.index < index && index <= store.loadedIndex,
       );

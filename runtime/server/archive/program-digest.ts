@@ -1,28 +1,24 @@
 import { createHash, createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { fileURLToPath } from "node:url";
 import { loadInspector } from "../watchdog/watchdog-thread.ts";
 
+/** Programs delete secrets from their environment, or add to it, before they start the server. */
+const variablesAtImport = { ...process.env };
+
 /**
- * A digest of what can decide the outcomes of handlers: the modules that this process has loaded, the environment variables
- * that the application's modules name, its arguments, and the version of Node. Returns `undefined` if the modules cannot be read.
- * `key` keeps readers of the archive from testing guesses at those variables.
+ * A digest of what can decide the outcomes of handlers: the modules that this process has loaded, its environment and arguments,
+ * and the version of Node. Returns `undefined` if the modules cannot be read. `key` keeps readers of the archive from testing
+ * guesses at the variables.
  */
 export function programDigest(key: string | undefined): string | undefined {
   try {
-    const modules = loadedModules();
-    if (modules.size === 0) return undefined;
-    const digests = [...modules.values()];
-    const words = new Set<string>();
-    for (const path of new Set([...modules.keys(), ...Object.keys(createRequire(process.execPath).cache)])) {
-      const bytes = readFileSync(path);
-      digests.push(createHash("sha256").update(bytes).digest("hex"));
-      if (path.includes("node_modules")) continue;
-      for (const [word] of bytes.toString().matchAll(/\w+/g)) words.add(word);
-    }
-    const variables = Object.entries(process.env).filter(([name]) => words.has(name));
-    const program = [digests.sort(), variables.sort(), process.argv.slice(2), process.version];
+    const digests = digestsOfModules();
+    if (digests.length === 0) return undefined;
+    // V8 forgets a CommonJS module that defines no function, and never sees a JSON file.
+    for (const path of Object.keys(createRequire(process.execPath).cache))
+      digests.push(createHash("sha256").update(readFileSync(path)).digest("hex"));
+    const program = [digests.sort(), environment(), process.argv.slice(2), process.version];
     return createHmac("sha256", key ?? "")
       .update(JSON.stringify(program))
       .digest("hex");
@@ -32,21 +28,33 @@ export function programDigest(key: string | undefined): string | undefined {
   }
 }
 
-/** The paths of the ES modules, with V8's digest of the code that runs. A deploy may already have replaced their files. */
-function loadedModules(): ReadonlyMap<string, string> {
-  const modules = new Map<string, string>();
+function environment(): readonly string[] {
+  const atStart = process.platform === "linux" ? readFileSync("/proc/self/environ", "utf8").split("\0") : [];
+  const later = [variablesAtImport, process.env].flatMap((variables) =>
+    Object.entries(variables).map((pair) => pair.join("=")),
+  );
+  return [atStart, later].flatMap((lines) => lines.filter((line) => !PROCESS_VARIABLE.test(line)).sort());
+}
+
+/** V8's digests of the ES modules that run. A deploy may already have replaced their files. */
+function digestsOfModules(): string[] {
+  const digests: string[] = [];
   const inspector = loadInspector();
-  if (inspector === undefined) return modules;
+  if (inspector === undefined) return digests;
   const session = new inspector.Session();
   session.connect();
   try {
     session.on("Debugger.scriptParsed", ({ params: { url, isModule, hash } }) => {
-      if (isModule && url.startsWith("file:")) modules.set(fileURLToPath(url), hash);
+      if (isModule && url.startsWith("file:")) digests.push(hash);
     });
     // The debugger reports the existing scripts before this call returns.
     session.post("Debugger.enable");
   } finally {
     session.disconnect();
   }
-  return modules;
+  return digests;
 }
+
+/** Variables that only name the process or the member. Any other one that differs costs a snapshot, and does no harm. */
+const PROCESS_VARIABLE =
+  /^(_|OLDPWD|SHLVL|HOSTNAME|INVOCATION_ID|JOURNAL_STREAM|(SYSTEMD_EXEC|WATCHDOG|LISTEN)_PID|MEMBER|SNAPSHOTS|((HTTP|ADMIN|SNAPSHOTS)_)?ADDRESS)=/;

@@ -2,10 +2,12 @@
  * Runs a complete restore from an archive: it plans, reads, replaces damaged files by others, and tells the operator
  * what it does.
  */
+
 import { NotLeaderError } from "../../engine/consensus.ts";
+import { hasReached } from "../../protocol/shared/history.ts";
 import type { RestoreTarget } from "../backup/fill-store.ts";
 import type { Archive } from "./archive.ts";
-import { planRestore, type RestorePlan, type Wanted } from "./history/restore-plan.ts";
+import { planRestore, type RestorePlan, upTo, type Wanted } from "./history/restore-plan.ts";
 import type { HistoryTree } from "./history/tree.ts";
 import { readEnds, readTree } from "./read-tree.ts";
 import { type Reached, restorePlan, verifyPlan } from "./restore-archive.ts";
@@ -54,6 +56,7 @@ export async function withIntactFiles<Result>(
     tree = await readTree(archive);
     plan = planRestore(tree, wanted);
   }
+  if (plan !== undefined) sayWhatIsLeftOut(tree, wanted, say);
   let keyError: Error | undefined;
   for (let lostClaimCount = 0; plan !== undefined; ) {
     announce(tree, plan, say);
@@ -83,6 +86,24 @@ export async function withIntactFiles<Result>(
     }
   }
   return undefined;
+}
+
+function sayWhatIsLeftOut(tree: HistoryTree, { chain, index, atUnixMs }: Wanted, say: (line: string) => void): void {
+  if (chain !== undefined) {
+    const chosen = upTo(tree, chain).nodes[0]?.chain;
+    const last = tree.branches.find(({ nodes }) => nodes.some((node) => node.chain === chosen))?.nodes[0].chain;
+    if (last !== chosen) say(`Later chains of this history are left out. --chain ${last?.name} has all of it.`);
+    return;
+  }
+  const [live] = tree.live;
+  if (live === undefined || (index ?? atUnixMs) !== undefined) return;
+  for (const { nodes, end, replacedBy } of tree.branches) {
+    if (end === undefined || replacedBy === undefined || !live.nodes.includes(replacedBy)) continue;
+    if (hasReached({ ...replacedBy.history, restoreIndex: 0 }, end)) continue;
+    say(
+      `${replacedBy.chain.name} has replaced a history with other entries. --chain ${nodes[0].chain.name} gives that one.`,
+    );
+  }
 }
 
 function announce({ nodes }: HistoryTree, { snapshot, logs }: RestorePlan, say: (line: string) => void): void {

@@ -23,6 +23,8 @@ export type ShipperEvent =
   /** The server stops, or its store is retired: what waits is shipped at once, and no other snapshot begins. */
   | { readonly type: "stop" }
   | { readonly type: "deadline" }
+  /** A rollback has ended, whose entries the older code cannot replay. */
+  | { readonly type: "rolledBack" }
   /** A file of this chain was found to be damaged. */
   | { readonly type: "damaged"; readonly chain: Chain }
   | { readonly type: "opened"; readonly task: Task; readonly opening: Opening }
@@ -86,6 +88,7 @@ export class ShipperCore {
     else if (event.type === "role") this.#term = event.isLeading ? new Term(now) : undefined;
     else if (event.type === "stop") this.#isStopping = true;
     else if (event.type === "damaged") this.#term?.damaged(event.chain);
+    else if (event.type === "rolledBack") this.#term?.versionChanged();
     else if (event.type !== "deadline") this.#settle(event, now, effects);
     const term = this.#term;
     if (term === undefined) return effects;
@@ -103,6 +106,10 @@ export class ShipperCore {
   /** The index of the oldest entry that can still be uploaded. */
   get firstQueuedIndex(): number | undefined {
     return this.#queue[this.#head]?.entry.index;
+  }
+
+  get wantsChain(): boolean {
+    return this.#term?.wanted !== undefined;
   }
 
   /** Whether a stop has nothing left to wait for. */
@@ -151,7 +158,7 @@ export class ShipperCore {
       }
       return;
     }
-    if (changesVersion) term.wanted ??= "Version";
+    if (changesVersion) term.versionChanged();
     if (entries !== undefined && this.#queuedBytes <= archiveQueueBytesMax) return;
     const oldest = this.#queue[this.#head];
     term.unsafeSince ??= oldest?.since;
@@ -297,6 +304,10 @@ class Term {
 
   get chain(): Chain | undefined {
     return this.opening?.chain;
+  }
+
+  versionChanged(): void {
+    this.wanted ??= "Version";
   }
 
   takeCause(): Cause {

@@ -143,11 +143,23 @@ export class Shipper {
     });
   }
 
+  /** Resolves when the archive has a snapshot from after the rollback, or has failed. A failure is reported. */
+  rolledBack(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#stepped = () => {
+        if (this.status?.problem !== undefined || (this.#core.isSettled && !this.#core.wantsChain)) resolve();
+      };
+      this.#step({ type: "rolledBack" });
+    });
+  }
+
   /** Ships what waits, for at most `archiveStopTimeoutMs`. */
   async stop(): Promise<void> {
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, limits.archiveStopTimeoutMs);
+      const earlierWaiter = this.#stepped;
       this.#stepped = () => {
+        earlierWaiter();
         if (!this.#core.isSettled) return;
         clearTimeout(timer);
         resolve();
@@ -158,7 +170,7 @@ export class Shipper {
     if (ageMs > 0)
       this.#member.report({
         type: "backupFailed",
-        problem: `the server stops, and the archive may lack its last ${ageMs} ms`,
+        problem: `the server stops, and the archive may lack its last ${ageMs} ms, or more`,
       });
     this.setLeading(false);
     this.#alarm.clear();
@@ -226,13 +238,10 @@ export class Shipper {
     const { history } = this.#member.replicated;
     const atUnixMs = Math.floor(unixMs);
     const leader = { writer, cause, atUnixMs, history, copyIndex: this.#copyIndex, code: this.#code() };
+    // Without verification, a damaged snapshot would be reused unnoticed.
+    const mayReuse = !this.#hasSkipped && this.#options.verifyBytesPerSecond > 0;
     const queuedAfter = (this.#core.firstQueuedIndex ?? history.index + 1) - 1;
-    return openingOf(
-      tree,
-      chain,
-      leader,
-      this.#hasSkipped ? undefined : { appliedAfter: this.#loadedIndex, queuedAfter },
-    );
+    return openingOf(tree, chain, leader, mayReuse ? { appliedAfter: this.#loadedIndex, queuedAfter } : undefined);
   }
 
   #code(): Code {

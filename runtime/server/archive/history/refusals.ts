@@ -1,4 +1,5 @@
-/** The errors of a restore that cannot be planned. */
+/** The errors of a restore that cannot be planned, and of a store that may not write. */
+import { EngineError } from "../../../engine/consensus.ts";
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
 import { damagedArchive } from "../sealing.ts";
 import type { Period, Timeline } from "./timeline.ts";
@@ -14,7 +15,7 @@ export function noSuchState(): Error {
 
 export function ambiguous(problem: string): Error {
   return new InvalidArgumentError(
-    `the archive has no single answer, because ${problem}: see --list, and choose by --chain. The event backupBegan in the log of a server names its chains`,
+    `the archive has no single answer, because ${problem}: see --list, and choose by --chain. The last event backupBegan in a server's log names its newest chain`,
   );
 }
 
@@ -53,6 +54,19 @@ export function broken({ lastKnown, lacking }: BrokenTrail, goal: string): Error
   if (lastKnown === 0) return damagedArchive(`it lacks a snapshot up to ${goal}. --list shows what it has`);
   return damagedArchive(
     `it lacks entry ${lacking} and all back to ${lastKnown + 1}, and any snapshot from there up to ${goal}. --at ${lastKnown} gives the state before them`,
+  );
+}
+
+export function lacksEntries({ nodes }: Branch): Error {
+  const start = nodes.find(({ origin }) => origin.cause === "Copy" || origin.cause === "Restore");
+  const doubt = start
+    ? `. A copied or restored store began that history with ${start.chain.name}: if that was a test, do not restore it`
+    : "";
+  const advice =
+    "if this store is a copy, give it no such backup. If it is the service, as after a restore of etcd, the archive has more: stop it and restore from the archive, or give it another place";
+  return new EngineError(
+    "ERR_STORE_NOT_EMPTY",
+    `this store lacks entries of the chain ${nodes[0].chain.name}: ${advice}${doubt}`,
   );
 }
 

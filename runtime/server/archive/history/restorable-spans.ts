@@ -15,16 +15,17 @@ export interface Span {
 export function restorableSpans(tree: HistoryTree, unusable: ReadonlySet<string>): readonly Span[] {
   const timelines = timelinesOf(tree);
   const findTrail = trailsIn(tree.nodes, unusable);
-  const known = timelines.flatMap((timeline) => spansOf(timeline, findTrail));
+  const known = new Map(timelines.map((timeline) => [timeline, spansOf(timeline, findTrail)]));
   const edges = [
-    ...known.flatMap(({ fromUnixMs, toUnixMs }) => [fromUnixMs, toUnixMs + 1]),
-    ...timelines.flatMap(({ fromUnixMs, claimsUntilUnixMs }) => [fromUnixMs, claimsUntilUnixMs + 1]),
+    ...[...known.values()].flat().flatMap(({ fromUnixMs, toUnixMs }) => [fromUnixMs, toUnixMs + 1]),
+    ...timelines.flatMap(({ claims }) => claims.flatMap(([from, to]) => [from, to + 1])),
   ];
   const times = [...new Set(edges)].sort((a, b) => a - b);
   const pieces = times.flatMap((fromUnixMs, position) => {
-    const span = known.find((found) => found.fromUnixMs <= fromUnixMs && fromUnixMs <= found.toUnixMs);
-    if (span === undefined) return [];
     const claims = claiming(timelines, fromUnixMs);
+    const spans = claims.flatMap((timeline) => known.get(timeline) ?? []);
+    const span = spans.find((found) => found.fromUnixMs <= fromUnixMs && fromUnixMs <= found.toUnixMs);
+    if (span === undefined) return [];
     const refusal = claims.length > 1 ? sharedTime(claims) : span.refusal;
     return { fromUnixMs, toUnixMs: (times[position + 1] as number) - 1, refusal };
   });

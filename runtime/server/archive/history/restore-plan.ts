@@ -49,7 +49,7 @@ export function planRestore(
 }
 
 /** The tree in which this chain is the newest, and its branch is the only live one. */
-function upTo({ nodes, branches }: HistoryTree, name: string): HistoryTree {
+export function upTo({ nodes, branches }: HistoryTree, name: string): HistoryTree {
   const [chosen, other] = nodes.filter(({ chain }) => chain.name.startsWith(name) || `${chain.number}` === name);
   if (chosen === undefined || other !== undefined)
     throw new InvalidArgumentError(
@@ -98,7 +98,8 @@ function periodAt(tree: HistoryTree, atUnixMs: number, { chain, acceptsEnd }: Wa
   const chosen = chain === undefined ? undefined : begun.find(({ branch }) => tree.live.includes(branch));
   const claims = chosen === undefined ? claiming(begun, atUnixMs) : [chosen];
   if (claims.length > 1) throw sharedTime(claims);
-  const timeline = claims[0] ?? begun.sort((a, b) => b.toUnixMs - a.toUnixMs)[0];
+  const timeline =
+    claims[0] ?? begun.filter(({ toUnixMs }) => toUnixMs < atUnixMs).sort((a, b) => b.toUnixMs - a.toUnixMs)[0];
   const period = timeline?.periods.findLast(({ start }) => start.atUnixMs <= atUnixMs);
   if (timeline === undefined || period === undefined) throw noSuchState();
   if (period.flaw !== undefined) throw flawed(period);

@@ -1,8 +1,8 @@
 /** Decides whether a store may add a chain to an archive, and what the chain's origin says. */
 import type { Cause, Code, Origin } from "../../../../generated/chain-origin/messages.ts";
 import type { History } from "../../../../generated/protocol/messages.ts";
-import { EngineError } from "../../../engine/consensus.ts";
 import { hasReached, positionOf } from "../../../protocol/shared/history.ts";
+import { lacksEntries } from "./refusals.ts";
 import { type Branch, type ChainNode, epochAt, type HistoryTree } from "./tree.ts";
 
 /** What a leader knows about itself. */
@@ -52,12 +52,7 @@ function causeOf(tree: HistoryTree, parent: Branch | undefined, leader: Successo
   if (live === undefined) return "First";
   if (cause === "Leader" && parent === undefined) {
     if (isNewlyRestored(tree, history)) return "Restore";
-    const advice =
-      "if this store is a copy, give it no such backup. If it is the service, as after a restore of etcd, the archive has more: stop it and restore from the archive, or give it another place";
-    throw new EngineError(
-      "ERR_STORE_NOT_EMPTY",
-      `this store lacks entries of the chain ${live.nodes[0].chain.name}: ${advice}`,
-    );
+    throw lacksEntries(live);
   }
   if (cause === "Takeover") return cause;
   const isForeign = (branch: Branch) => branch !== parent || !hasReached(history, positionOf(branch.nodes[0].history));
@@ -74,7 +69,9 @@ function isNewlyRestored({ nodes, live }: HistoryTree, history: History): boolea
   // A store that has forgotten the epoch of its restore may only replace a history that it contains.
   if (epoch === undefined)
     return live.some((branch) => hasReached({ ...history, restoreIndex: 0 }, positionOf(branch.nodes[0].history)));
-  return !nodes.some(({ origin }) => origin.restores.includes(epoch) || origin.epochs.some((start) => start.epoch === epoch));
+  return !nodes.some(
+    ({ origin }) => origin.restores.includes(epoch) || origin.epochs.some((start) => start.epoch === epoch),
+  );
 }
 
 const RESTORES_MAX = 255;

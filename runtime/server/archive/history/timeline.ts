@@ -17,8 +17,8 @@ export interface Timeline {
   readonly fromUnixMs: number;
   /** The last time whose state is known. */
   readonly toUnixMs: number;
-  /** Until then, the branch's store may have been the one that served. */
-  readonly claimsUntilUnixMs: number;
+  /** The times at which the branch's store may have been the one that served. Both ends are included. */
+  readonly claims: readonly (readonly [fromUnixMs: number, toUnixMs: number])[];
 }
 
 export function timelinesOf({ branches }: HistoryTree): readonly Timeline[] {
@@ -31,20 +31,26 @@ export function timelinesOf({ branches }: HistoryTree): readonly Timeline[] {
     const idle = branch.nodes.find(({ origin }) => origin.index === last.index)?.origin;
     return { branch, periods, fromUnixMs: first.atUnixMs, toUnixMs: Math.max(last.atUnixMs, idle?.atUnixMs ?? 0) };
   });
-  return timelines.map((timeline) => {
-    const { replacedBy } = timeline.branch;
-    if (replacedBy === undefined) return { ...timeline, claimsUntilUnixMs: Number.POSITIVE_INFINITY };
-    // A store that was still serving after a restore was made may have done so until the restored store started.
-    const next = timelines.find(({ branch }) => branch.nodes.at(-1) === replacedBy);
-    const overlaps = next !== undefined && next.fromUnixMs < timeline.toUnixMs;
-    return { ...timeline, claimsUntilUnixMs: Math.max(timeline.toUnixMs, overlaps ? replacedBy.origin.atUnixMs : 0) };
-  });
+  return timelines.map((timeline) => ({ ...timeline, claims: claimsOf(timeline, timelines) }));
 }
 
 export function claiming(timelines: readonly Timeline[], atUnixMs: number): readonly Timeline[] {
-  return timelines.filter(
-    ({ fromUnixMs, claimsUntilUnixMs }) => fromUnixMs <= atUnixMs && atUnixMs <= claimsUntilUnixMs,
-  );
+  return timelines.filter(({ claims }) => claims.some(([from, to]) => from <= atUnixMs && atUnixMs <= to));
+}
+
+function claimsOf(own: Omit<Timeline, "claims">, all: readonly (typeof own)[]): Timeline["claims"] {
+  const { branch, periods, fromUnixMs, toUnixMs } = own;
+  const { replacedBy } = branch;
+  if (replacedBy === undefined) return [[fromUnixMs, Number.POSITIVE_INFINITY]];
+  const next = all.find((other) => other.branch.nodes.at(-1) === replacedBy);
+  if (next === undefined || next.fromUnixMs >= toUnixMs) return [[fromUnixMs, toUnixMs]];
+  // The store served on after the restore was made, or a clock was wrong. It may have served until its successor started,
+  // and it claims later times only from its next entry on.
+  const resumed = periods.find(({ start }) => start.atUnixMs > next.fromUnixMs)?.start.atUnixMs ?? toUnixMs;
+  return [
+    [fromUnixMs, replacedBy.origin.atUnixMs],
+    [resumed, toUnixMs],
+  ];
 }
 
 function periodsOf(branch: Branch): readonly Period[] {

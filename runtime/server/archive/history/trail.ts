@@ -1,5 +1,6 @@
 import type { Position } from "../../../../generated/chain-origin/messages.ts";
-import { type ChainFiles, type LogFile, logPath, type SnapshotFile, snapshotPathsOf } from "../names.ts";
+import { type LogFile, logPath, type SnapshotFile, snapshotPathsOf } from "../names.ts";
+import { type ChainNode, epochAt } from "./tree.ts";
 
 /** The entries of a file that a restore takes. */
 export interface LogPart {
@@ -24,7 +25,7 @@ export interface BrokenTrail {
 export type FindTrail = (end: Position, snapshotIndexMax: number) => Trail | BrokenTrail;
 
 /** `unusable` has paths of files, and names of whole chains. Any chain may supply an entry, because its epoch identifies it. */
-export function trailsIn(all: readonly ChainFiles[], unusable: ReadonlySet<string>): FindTrail {
+export function trailsIn(all: readonly ChainNode[], unusable: ReadonlySet<string>): FindTrail {
   const usable = all.filter(({ chain }) => !unusable.has(chain.name));
   const snapshots = usable
     .flatMap(({ snapshot }) => snapshot ?? [])
@@ -50,7 +51,17 @@ export function trailsIn(all: readonly ChainFiles[], unusable: ReadonlySet<strin
       snapshot = nearestSnapshot();
     }
     if (snapshot?.index === index) return { snapshot, logs: logs.reverse() };
-    const earlier = [...files, ...snapshots].filter((file) => file.index < index);
-    return { lastKnown: earlier.reduce((last, file) => Math.max(last, file.index), 0), lacking: index };
+    const epochs = all.find(({ history }) => epochAt(history, index) === epoch)?.history.epochs ?? [];
+    return { lastKnown: lastBefore(index, epochs, [...files, ...snapshots]), lacking: index };
   };
+}
+
+/** The last entry before `index` that the files have of the history with these epochs. */
+function lastBefore(index: number, epochs: readonly Position[], files: readonly (LogFile | SnapshotFile)[]): number {
+  const ends = new Map(epochs.map(({ epoch }, position) => [epoch, epochs[position + 1]?.index ?? index]));
+  return files.reduce((last, file) => {
+    const end = Math.min(index, ends.get(file.epoch) ?? epochs[0]?.index ?? index) - 1;
+    const first = "firstIndex" in file ? file.firstIndex : file.index;
+    return first <= end ? Math.max(last, Math.min(file.index, end)) : last;
+  }, 0);
 }
