@@ -140,7 +140,9 @@ async function checkTime(model: ArchiveModel, atUnixMs: number, { clocks, rivals
     if (!clocks && !rivals) expect(result?.atUnixMs, about).toBe(model.entries.findLast(isPast)?.atUnixMs);
   } else if (about.includes("both have"))
     expect((clocks && states.length > 1) || model.story.includes("rival"), about).toBe(true);
-  else if (about.includes("no state")) expect(states.map(nameOf), about).toEqual([]);
+  else if (about.includes("no state"))
+    expect(states.filter((state) => isRestorable(model, state)).map(nameOf), about).toEqual([]);
+  else if (about.includes("an unreadable file")) expect(model.story.join(), about).toContain("/origin");
   else if (about.includes("ends with")) expect(running.map(nameOf), about).toEqual([]);
   else if (about.includes("clock was ahead"))
     expect(

@@ -279,10 +279,19 @@ export class ArchiveModel {
   }
 
   #lose(): void {
-    const path = this.pick([...this.files.keys()].filter((name) => !name.endsWith("/origin")));
+    // Nothing shows that the newest chain is lost. The guess of an origin needs right clocks and a single writer.
+    const { clocks, rivals } = this.#faults;
+    const own = `${this.service.opening?.chain.name}/`;
+    const paths = [...this.files.keys()];
+    const isSpared = (name: string) => name.endsWith("/origin") && (clocks || rivals || name.startsWith(own));
+    const path = this.pick(paths.filter((name) => !isSpared(name)));
+    if (path === undefined) return;
     this.story.push(path);
-    if (this.#random() < 0.5) this.files.delete(path);
-    else if (path !== undefined) this.files.set(path, new Uint8Array());
+    const folder = path.slice(0, path.indexOf("/") + 1);
+    if (folder !== own && this.#random() < 0.3) {
+      for (const name of paths) if (name.startsWith(folder)) this.files.delete(name);
+    } else if (this.#random() < 0.5) this.files.delete(path);
+    else this.files.set(path, new Uint8Array());
   }
 
   async #retain(): Promise<void> {

@@ -28,7 +28,9 @@ export function withGuessedOrigins(listed: readonly ListedChain[], breaks: Break
 function guessedOrigin(files: ChainFiles, last: Point, earlier: readonly ChainNode[], breaks: Breaks): ChainOrigin {
   const { chain, snapshot, logs } = files;
   const history = guessedHistory(files, last, earlier);
-  const restore = logs.findLast((log) => log.epoch !== log.epochBefore && breaks.has(log.epoch));
+  // A leadership stays on one store, so only its first chain can follow a restore.
+  const isFirstOfWriter = !earlier.some((other) => other.chain.writer === chain.writer);
+  const restore = logs.findLast((log) => isFirstOfWriter && log.epoch !== log.epochBefore && breaks.has(log.epoch));
   const [before, beforeThat] = earlier;
   // Two live writers take turns. Two chains in a row from one of them mean that the other has stopped.
   const takesTurns = before?.chain.writer !== chain.writer && beforeThat?.chain.writer === chain.writer;
