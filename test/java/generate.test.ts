@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -29,6 +29,25 @@ test("removes the file of a removed type, and leaves other packages and hand-wri
   expect(readdirSync(folder)).toEqual(expect.arrayContaining(["Kept.java", "Mine.java"]));
   expect(readdirSync(folder)).not.toContain("Gone.java");
   expect(readdirSync(join(out, "usage"))).toContain("Gone.java");
+});
+
+test("a record of the short form takes its fields as they are written, and not as the wire sorts them", async () => {
+  const out = mkdtempSync(join(tmpdir(), "hawser-java-"));
+  onTestFinished(() => rmSync(out, { recursive: true }));
+  const call = "{ args: { source: string, destination: string }, returns: { remaining: int, fee: int } }";
+  writeFileSync(join(out, "bank.yaml"), `service: bank\ncommands:\n  Transfer: ${call}\n`);
+  const { stderr } = await runHawser(["generate", join(out, "bank.yaml"), "--out", out, "--emit", "java"]);
+  expect(stderr).toBe("");
+  const source = readdirSync(join(out, "bank"))
+    .map((name) => readFileSync(join(out, "bank", name), "utf8"))
+    .join();
+  expect(source.match(/record Transfer\w*\(.*?\)|new Transfer\(.*?\)/g)).toMatchInlineSnapshot(`
+    [
+      "record Transfer(String source, String destination)",
+      "record TransferResult(long remaining, long fee)",
+      "new Transfer(source, destination)",
+    ]
+  `);
 });
 
 test.each(["", "../up", "a..b", "com.example.int", "java.mine", "a-b"])("refuses the package %j", async (name) => {

@@ -11,6 +11,7 @@ import { planEncoderProgram } from "../../plan/plan-encoder-program.ts";
 import type { ScalePlan } from "../../plan/scales.ts";
 import { shapesOf } from "../../plan/shapes.ts";
 import { binary, variable } from "../../plan/terms.ts";
+import type { Presentation } from "../../schema/document.ts";
 import { docText, JavaWriter, quoted } from "./java-text.ts";
 import { bytesText, JavaTypes } from "./java-types.ts";
 import { memberName } from "./names.ts";
@@ -29,8 +30,8 @@ export class Codec {
   readonly encoders: Methods = new Methods("WireEncoders");
   readonly #constants = new Map<string, { readonly name: string; readonly type: string; readonly doc: string }>();
 
-  constructor(model: Model) {
-    const types = new JavaTypes(shapesOf(model.all));
+  constructor(model: Model, fieldOrders: Presentation["fieldOrders"]) {
+    const types = new JavaTypes(shapesOf(model.all), fieldOrders);
     this.model = model;
     this.types = types;
     this.decoderPlan = planDecoder(model);

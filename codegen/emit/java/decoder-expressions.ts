@@ -151,7 +151,7 @@ export class DecoderExpressions {
   #record({ step, fields }: ExpressionOf<"record">): string {
     const { types } = this.#codec;
     const given = new Map(fields.map(({ part, value }) => [part.name, value]));
-    const values = types.shapes.declared("record", this.shape(step)).fields.map(({ name, shape }) => {
+    const values = types.components(types.shapes.declared("record", this.shape(step))).map(({ name, shape }) => {
       const value = given.get(name);
       if (value === undefined) return types.empty(shape);
       const isDefault = value.kind === "constant";

@@ -1,6 +1,7 @@
 import type { Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { distinctScales, scalesDoc } from "../../plan/scales.ts";
+import type { SchemaDocument } from "../../schema/document.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
 import { PublicNames } from "../public-names.ts";
@@ -16,9 +17,10 @@ import { constantName, importedTypes, packageName, runtimeClasses, typeName } fr
 export function emitJava(
   model: Model,
   { sourceName, javaPackage, java = {} }: Pick<GenerateOptions, "sourceName" | "javaPackage" | "java">,
+  document?: SchemaDocument,
 ): readonly GeneratedFile[] {
   const name = javaPackage ?? packageName(model.protocol);
-  const codec = new Codec(model);
+  const codec = new Codec(model, document?.shortForm?.presentation?.fieldOrders);
   const about = new JavaWriter();
   about.doc([`The messages of the protocol {@code ${model.protocol}}.`, docText(model.doc)]);
   const sources = new Map([["package-info", `${about}\npackage ${name};`]]);

@@ -29,7 +29,7 @@ interface Component {
 /** Emits a struct, or a message or case of the sealed interface `union`. */
 export function emitRecord(types: JavaTypes, record: RecordDeclaration, union?: string): string {
   const { tags, lifetime } = record;
-  const components = record.fields.map(({ name, shape, part }): Component => {
+  const components = types.components(record).map(({ name, shape, part }): Component => {
     const docs = isTag(part) ? [tagDoc(tags)] : [part.doc, partWireLine(part, lifetime), ...typeNotes(types, shape)];
     const doc = docText(docs.filter((text) => text !== undefined).join(" "));
     if (part.default === undefined)

@@ -1,7 +1,8 @@
 import { ipv6Bytes } from "../../model/ipv6.ts";
 import { pascalCase } from "../../model/naming.ts";
 import type { Literal } from "../../plan/literals.ts";
-import type { AliasDeclaration, Shape, Shapes } from "../../plan/shapes.ts";
+import type { AliasDeclaration, RecordDeclaration, Shape, Shapes } from "../../plan/shapes.ts";
+import type { Presentation } from "../../schema/document.ts";
 import { cannotExpress } from "../unsupported.ts";
 import { quoted } from "./java-text.ts";
 import { constantName, memberName, typeName } from "./names.ts";
@@ -13,9 +14,18 @@ import { floatText, holderOf, integerText } from "./numbers.ts";
  */
 export class JavaTypes {
   readonly shapes: Shapes;
+  readonly #fieldOrders: Presentation["fieldOrders"];
 
-  constructor(shapes: Shapes) {
+  constructor(shapes: Shapes, fieldOrders?: Presentation["fieldOrders"]) {
     this.shapes = shapes;
+    this.#fieldOrders = fieldOrders;
+  }
+
+  /** Constructors take the fields as the schema's author has listed them. Those of older releases follow. */
+  components({ name, fields }: RecordDeclaration): RecordDeclaration["fields"] {
+    const listed = this.#fieldOrders?.[name] ?? [];
+    const rankOf = (field: string) => (listed.includes(field) ? listed.indexOf(field) : listed.length);
+    return fields.toSorted((a, b) => rankOf(a.name) - rankOf(b.name));
   }
 
   /** Resolves aliases, and a field with `by` whose cases all have the same type in Java. */
@@ -131,7 +141,7 @@ export class JavaTypes {
         return `Map.ofEntries(${literal.entries.map(([key, item]) => `Map.entry(${quoted(key)}, ${inner(item)})`).join(", ")})`;
       case "record": {
         const given = new Map(literal.entries);
-        const values = this.shapes.declared("record", shape).fields.map((field) => {
+        const values = this.components(this.shapes.declared("record", shape)).map((field) => {
           const value = given.get(field.name);
           return value === undefined ? this.empty(field.shape) : this.wrapped(this.literal(value), field.shape);
         });

@@ -1,12 +1,15 @@
-/** What a short file says about showing its rows, and its history does not record: which numbers are times. */
+/** What a short file says about showing its records, and its history does not record: times, and the order of fields. */
 import type { Presentation, SchemaDocument } from "../document.ts";
 import type { Declarations, Field, Fields } from "./declarations.ts";
 
 export function declaredPresentation({ types, answers, calls }: Declarations): Presentation {
   const members = new Map<string, Member>();
   const add = (path: string, { form, hasTimes }: Field) => members.set(path, { ...form, hasTimes });
-  const addRecord = (owner: string, { fields }: Fields) => {
-    for (const field of fields) add(`${owner}.${field.name}`, field);
+  const namesOf = ({ fields }: Fields) => fields.map(({ name }) => name);
+  const fieldOrders = Object.fromEntries(calls.map((call) => [call.name, namesOf(call)]));
+  const addRecord = (owner: string, record: Fields) => {
+    fieldOrders[owner] = namesOf(record);
+    for (const field of record.fields) add(`${owner}.${field.name}`, field);
   };
   for (const [name, answer] of answers) addRecord(name, answer);
   for (const call of calls) if (call.kind === "work") addRecord(call.name, call);
@@ -15,7 +18,7 @@ export function declaredPresentation({ types, answers, calls }: Declarations): P
     else if (type.kind === "struct") addRecord(name, type);
     else if (type.kind === "union") for (const record of type.cases) addRecord(name + record.name, record);
   }
-  return { timeUnits: timeUnitsOf(members) };
+  return { fieldOrders, timeUnits: timeUnitsOf(members) };
 }
 
 /**
