@@ -262,9 +262,16 @@ export class RandomMessages {
     if (form === "ipv4") return this.bytes(4).join(".");
     if (form === "ipv6") return `2001:db8::${this.integer(1, 0xffff).toString(16)}`;
     const isFilled = fill !== undefined && extent.kind === "fixed";
-    // A text in ASCII has as many bytes as characters.
-    const lengths = [...checks, ...checks.map(({ characters }) => ({ length: characters }))];
-    const size = isFilled ? this.integer(0, extent.count) : this.#size(extent, lengths, this.#usualMax.bytes, context);
+    // A text in ASCII has one code unit for each character.
+    const unit = isUtf16(encoding) ? 2n : 1n;
+    const ofCharacters = checks
+      .flatMap(({ characters }) => characters ?? [])
+      .map(({ min, max }) => ({ length: { min: min && min * unit, max: max && max * unit } }));
+    const least = Math.max(0, ...ofCharacters.map(({ length }) => Number(length.min ?? 0)));
+    const most = Math.min(...ofCharacters.map(({ length }) => Number(length.max ?? Infinity)));
+    const size = isFilled
+      ? this.integer(least, Math.min(most, extent.count))
+      : this.#size(extent, [...checks, ...ofCharacters], this.#usualMax.bytes, context);
     for (;;) {
       const value = form === "bytes" ? this.bytes(size) : this.#text(size, encoding);
       const bytes = Buffer.from(typeof value === "string" ? (encodeText(value, encoding) ?? []) : value);
