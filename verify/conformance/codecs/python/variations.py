@@ -110,8 +110,8 @@ def is_equal(given: Any, read: Any, scales: Collection[Any] = ()) -> bool:
         return list(given) == list(read) and all(is_equal(given[key], read[key], scales) for key in read)
     if isinstance(read, float) and any(rounded(given, scale) == read for scale in scales):
         return True
-    # Encoders take any buffer as bytes, and this scalar is a buffer of one byte.
-    if isinstance(read, bytes) and isinstance(given, numpy.uint8):
+    # A NumPy scalar passes for a struct with a field `data`, and its view has no dimension to compare.
+    if isinstance(read, bytes) and isinstance(given, memoryview):
         return given.tobytes() == read
     # A changed selector can choose a case of 32 bits for a double.
     if type(given) is float and type(read) is float and abs(given) < 1e38 and float(numpy.float32(given)) == read:
