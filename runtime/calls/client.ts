@@ -36,7 +36,7 @@ export interface CallClientOptions<Types extends CallTypes> {
   readonly version?: Types["version"] | undefined;
   /** Time limit of each call, including its wait to be sent. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
-  /** Calls that are sent and not answered. Further calls wait. Default: 256. */
+  /** Calls that are sent and not answered, even after their timeout. Further calls wait. Default: 256. */
   readonly inFlightMax?: number | undefined;
   /** Calls that wait to be sent. Further calls fail with `ERR_OVERLOADED`. Default: 10,000. */
   readonly waitingMax?: number | undefined;
@@ -47,7 +47,7 @@ export interface CallClientOptions<Types extends CallTypes> {
   readonly lateAnswerMs?: number | undefined;
   /** Gets the messages that answer no call. Default: they are reported to `onError`. */
   onMessage?(message: Types["fromServer"]): unknown;
-  /** Gets bad frames, unexpected messages, and errors of `onMessage`. Default: a warning on standard error. */
+  /** Gets the problems of the connection, such as a possible loss of sent messages. Default: a warning on standard error. */
   onError?(error: PeerError): unknown;
 }
 
@@ -98,11 +98,13 @@ class ClientShell {
       inFlightMax: count("inFlightMax", options.inFlightMax, limits.inFlightMax),
       waitingMax: count("waitingMax", options.waitingMax, limits.waitingMax),
       lateAnswerMs: duration("lateAnswerMs", options.lateAnswerMs, Number.POSITIVE_INFINITY),
+      lostAfterMs: this.#timeoutMs,
     };
     this.#core = new ClientCore(calls, settings, {
       canWrite: () => this.#link.canWrite(),
       write: (frame) => this.#link.write(frame),
       unclaimed: (message) => this.#passOn(message),
+      report: (error) => report(error, options.onError),
       close: () => {
         this.#alarm.clear();
         void this.#link.close().then(this.closed.resolve);
@@ -149,13 +151,21 @@ class ClientShell {
   }
 
   #events(): LinkEvents {
+    let hasFailed = false;
     const lost = (cause?: unknown) => {
       const reason = cause === undefined ? "the connection has ended" : textOfThrown(cause);
       this.#core.close({ code: "ERR_DISCONNECTED", reason, cause });
+      // The promises of these messages have resolved, so only `onError` can tell the program.
+      const { unconfirmed } = this.#core;
+      if (cause === undefined || unconfirmed === 0 || hasFailed) return;
+      hasFailed = true;
+      const problem = `the last ${unconfirmed} of the messages of send() may not have arrived`;
+      report(new PeerError("ERR_PEER_LOST", problem, { cause }), this.#options.onError);
     };
     return {
       received: ({ message }) => this.#core.receive(message),
       badFrame: (cause) => {
+        if (!this.#core.isOpen) return;
         const error = new PeerError("ERR_PEER_FRAME", "the server sent a bad frame", { cause });
         this.#core.close({ code: "ERR_DISCONNECTED", reason: error.message, cause });
         report(error, this.#options.onError);

@@ -9,4 +9,4 @@ export { PeerError, type PeerErrorCode } from "./core/peer-error.ts";
 export type { CallPeer, CallServer, CallServerOptions, FlowContext } from "./server.ts";
 export { type ByteStream, connectStream, serveStream } from "./stream.ts";
 export { connectTransport, type ListeningCallServer, serveTransport } from "./transport.ts";
-export { connectZeromq, type DealerSocket, type RouterSocket, serveZeromq } from "./zeromq.ts";
+export { connectZeromq, type DealerOptions, type DealerSocket, type RouterSocket, serveZeromq } from "./zeromq.ts";

@@ -1,4 +1,6 @@
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { FamilyCodec, VersionedMessage } from "./core/flows.ts";
+import { limits } from "./core/limits.ts";
 
 /** One connection as clients and servers use it. Byte streams, transports and ZeroMQ sockets each implement it. */
 export interface Link {
@@ -8,7 +10,7 @@ export interface Link {
   isFlushed(): boolean;
   write(frame: Uint8Array): void;
   readonly setReading?: (isReading: boolean) => void;
-  /** Closes after the written frames have left, or after a time limit. Never rejects. */
+  /** Closes after the written frames have left, or after a time limit. A failure goes to `LinkEvents.lost`. */
   close(): Promise<void>;
 }
 
@@ -25,6 +27,14 @@ export interface LinkEvents {
 
 export type OpenLink = (events: LinkEvents) => Link;
 
+/** The cause of `LinkEvents.lost` when `Link.close` runs out of time. */
+export const slowClose: string = `the connection was still busy ${limits.closeLingerMs} ms after close()`;
+
+/** Waits before the next look at a queue that has no event. */
+export function pause(): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, limits.pollIntervalMs));
+}
+
 /** Decodes a frame, and passes the message or the error on. */
 export function deliverFrame(frame: Uint8Array, codec: FamilyCodec, events: LinkEvents): void {
   let decoded: VersionedMessage;
@@ -36,3 +46,15 @@ export function deliverFrame(frame: Uint8Array, codec: FamilyCodec, events: Link
   }
   events.received(decoded, frame.length);
 }
+
+/** Throws if the stream or socket has an owner. Two owners would each take the other's messages. */
+export function takeOwnership(socket: object): void {
+  if (owned.has(socket)) {
+    throw new InvalidArgumentError(
+      "this connection belongs to another client or server: share that one, or connect again",
+    );
+  }
+  owned.add(socket);
+}
+
+const owned = new WeakSet<object>();

@@ -117,6 +117,7 @@ export class ServedConnection implements LinkEvents {
   readonly #abort = new AbortController();
   readonly #alarm = new Alarm((asOf) => this.#step(() => this.#core.deadline(asOf)));
   #version = 0;
+  #hasPeerLeft = false;
 
   constructor(server: ServerShell, identity: ClientIdentity, openLink: OpenLink) {
     const link: Link = openLink(this);
@@ -134,13 +135,18 @@ export class ServedConnection implements LinkEvents {
       close: () => {
         this.#alarm.clear();
         this.#abort.abort();
-        void link.close().then(this.closed.resolve);
+        void link.close().then(() => this.#finish());
       },
     });
   }
 
   get isOpen(): boolean {
     return this.#core.isOpen;
+  }
+
+  /** Takes over a peer that was not told about the end of its previous connection. */
+  follow(previous: ServedConnection): void {
+    if (previous.#core.hasGap && !previous.#hasPeerLeft) this.#core.noteGap();
   }
 
   received(decoded: VersionedMessage, frameBytes: number): void {
@@ -150,6 +156,8 @@ export class ServedConnection implements LinkEvents {
 
   badFrame(cause: unknown): void {
     if (!this.isOpen) return;
+    // The frame may have been a request without an id.
+    this.#core.noteGap();
     this.#server.report(new PeerError("ERR_PEER_FRAME", "the peer sent a bad frame", { cause }), this.#peer.identity);
     this.ended();
   }
@@ -163,9 +171,20 @@ export class ServedConnection implements LinkEvents {
   }
 
   lost(cause?: unknown): void {
-    this.#core.close(
-      cause === undefined ? undefined : new PeerError("ERR_PEER_LOST", "the connection failed", { cause }),
-    );
+    const problem =
+      cause === undefined ? undefined : new PeerError("ERR_PEER_LOST", "the connection failed", { cause });
+    this.#hasPeerLeft = cause === undefined;
+    this.#step((now) => this.#core.lose(now, problem));
+    this.#abort.abort();
+  }
+
+  #finish(): void {
+    const { droppedOneWay } = this.#core;
+    if (droppedOneWay > 0) {
+      const problem = `the connection has closed, and ${droppedOneWay} of its messages without an answer got no handler`;
+      this.#server.report(new PeerError("ERR_PEER_DROPPED", problem), this.#peer.identity);
+    }
+    this.closed.resolve();
   }
 
   async #handle(request: Request): Promise<void> {
@@ -177,11 +196,14 @@ export class ServedConnection implements LinkEvents {
       if (handler === undefined) {
         this.#server.report(new PeerError("ERR_PEER_MESSAGE", `${message.type} has no handler`), this.#peer.identity);
       }
-      const answer = await handler?.call(handlers, message, { peer: this.#peer, version, signal });
+      const result = handler?.call(handlers, message, { peer: this.#peer, version, signal });
+      // An `await` would let the next handler change the buffers of this answer before it is encoded.
+      const answer = typeof result?.then === "function" ? await result : result;
       this.#step((now) => this.#core.answer(request, answer, now));
     } catch (error) {
       const hasObeyedSignal = signal.aborted && [error, (error as Error | undefined)?.cause].includes(signal.reason);
-      if (!hasObeyedSignal) this.#step((now) => this.#core.fail(request, error, now));
+      if (hasObeyedSignal) this.#step((now) => this.#core.answer(request, undefined, now));
+      else this.#step((now) => this.#core.fail(request, error, now));
     }
   }
 

@@ -7,7 +7,7 @@ import { type DecoderOptions, type FrameEnd, frameOnLine, StreamDecoder } from "
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
 import type { Calls, CallTypes, FamilyCodec, VersionedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
-import type { Link, LinkEvents } from "./link.ts";
+import { type Link, type LinkEvents, slowClose, takeOwnership } from "./link.ts";
 import { type CallServer, type CallServerOptions, ServerShell } from "./server.ts";
 
 /** The members of Node's `Duplex` that calls use. TCP and TLS sockets and serial ports have them. */
@@ -17,6 +17,8 @@ export interface ByteStream {
   readonly readableEnded: boolean;
   readonly writableLength: number;
   readonly writableNeedDrain: boolean;
+  /** Only sockets have it. */
+  readonly connecting?: boolean;
   readonly remoteAddress?: string | undefined;
   on(event: "data", listener: (chunk: Uint8Array) => void): unknown;
   on(event: "error", listener: (error: Error) => void): unknown;
@@ -68,6 +70,7 @@ class StreamLink implements Link {
 
   constructor(stream: ByteStream, decoder: Decoder, events: LinkEvents) {
     withMethods("stream", stream, ["on", "write", "pause", "resume", "end", "destroy"]);
+    takeOwnership(stream);
     this.#stream = stream;
     this.#events = events;
     // Node would otherwise end this side as soon as the peer ends its own, before the last answers.
@@ -109,15 +112,21 @@ class StreamLink implements Link {
   };
 
   async close(): Promise<void> {
-    this.#isDecoding = false;
     if (this.#stream.destroyed) return;
     // Unread bytes would make the kernel reset the connection, and lose the last frames.
     this.#stream.resume();
     this.#stream.end();
-    const timer = setTimeout(this.#closed.resolve, limits.closeLingerMs);
+    const timer = setTimeout(() => this.#giveUp(), limits.closeLingerMs);
     await this.#closed.promise;
     clearTimeout(timer);
     this.#stream.destroy();
+  }
+
+  #giveUp(): void {
+    // The peer of a socket ends its side when it has read everything. A serial port gives no such sign.
+    const awaitsPeer = this.#stream.connecting !== undefined && !this.#stream.readableEnded;
+    if (awaitsPeer || this.#stream.writableLength > 0) this.#events.lost(slowClose);
+    this.#closed.resolve();
   }
 
   #deliver(read: () => Decoder): void {

@@ -1,10 +1,11 @@
+import { RequestError } from "../protocol/shared/errors.ts";
 import { withMethods } from "../shell/check-options.ts";
 import type { ClientConnection, Listener, RoutingId, Transport } from "../transport/transport.ts";
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
-import type { Calls, CallTypes } from "./core/flows.ts";
+import type { Calls, CallTypes, FamilyCodec } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
-import { deliverFrame, type Link, type LinkEvents } from "./link.ts";
+import { deliverFrame, type Link, type LinkEvents, pause, slowClose } from "./link.ts";
 import { type CallServer, type CallServerOptions, type ServedConnection, ServerShell } from "./server.ts";
 
 export interface ListeningCallServer extends CallServer {
@@ -20,10 +21,13 @@ export function connectTransport<Types extends CallTypes>(
   options: CallClientOptions<NoInfer<Types>> = {},
 ): CallClient<Types> {
   withMethods("transport", transport, ["connect"]);
-  return openClient(calls, options, (events) => {
+  const requests = withSizeLimit(calls.requests, transport);
+  return openClient({ ...calls, requests }, options, (events) => {
     const received = (frame: Uint8Array) => deliverFrame(frame, calls.answers, events);
     const connection = transport.connect(address, { received, lost: events.lost });
-    return new TransportLink(connection, () => connection.waitingBytes, events);
+    const send = (frame: Uint8Array) => connection.send(frame);
+    const close = () => flushAndClose(connection, events);
+    return new TransportLink({ send, close }, () => connection.waitingBytes, events);
   });
 }
 
@@ -42,6 +46,8 @@ export async function serveTransport<Types extends CallTypes>(
   const openLink = (routingId: RoutingId, events: LinkEvents) => {
     const send = (frame: Uint8Array) => listener.send(routingId, frame);
     const close = async () => {
+      // The frames that arrived with the last one are still counted as dropped.
+      await Promise.resolve();
       connections.delete(routingId);
       listener.drop(routingId);
     };
@@ -66,6 +72,30 @@ export async function serveTransport<Types extends CallTypes>(
     },
   });
   return { ...server, address: listener.address };
+}
+
+/** Refuses a request for which the server would end the connection, and all other calls with it. */
+function withSizeLimit(codec: FamilyCodec, { name, requestBytesMax }: Transport): FamilyCodec {
+  if (requestBytesMax === undefined) return codec;
+  const encode: FamilyCodec["encode"] = (message, version) => {
+    const frame = codec.encode(message, version);
+    if (frame.length <= requestBytesMax) return frame;
+    const reason = `it has ${frame.length} bytes, and the transport ${name} allows ${requestBytesMax} (frameBytesMax)`;
+    throw new RequestError("ERR_PAYLOAD_TOO_LARGE", "not-applied", `${message.type} was not sent: ${reason}`);
+  };
+  return { ...codec, encode };
+}
+
+/** A connection reports no failure after its `close`, so the waiting frames must leave first. */
+async function flushAndClose(connection: ClientConnection, events: LinkEvents): Promise<void> {
+  let isLate = false;
+  const timer = setTimeout(() => {
+    isLate = true;
+    events.lost(slowClose);
+  }, limits.closeLingerMs);
+  while ((connection.waitingBytes ?? 0) > 0 && !isLate) await pause();
+  await connection.close();
+  clearTimeout(timer);
 }
 
 /** A transport drops a connection whose queue is full, so this link keeps the queue short. */

@@ -1,16 +1,17 @@
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { withMethods } from "../shell/check-options.ts";
+import { flag, withMethods } from "../shell/check-options.ts";
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
 import type { Calls, CallTypes, FamilyCodec } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
-import { deliverFrame, type Link, type LinkEvents } from "./link.ts";
+import { deliverFrame, type Link, type LinkEvents, pause, slowClose, takeOwnership } from "./link.ts";
 import { type CallServer, type CallServerOptions, type ServedConnection, ServerShell, unknownPeer } from "./server.ts";
 
 /** The members that calls use of a `Dealer` of the package `zeromq`. */
 export interface DealerSocket extends AsyncIterable<Uint8Array[]> {
   readonly type: number;
   readonly closed: boolean;
+  readonly routingId?: string | null;
   linger: number;
   receiveTimeout: number;
   send(parts: Uint8Array[]): Promise<void>;
@@ -23,6 +24,11 @@ export interface RouterSocket extends DealerSocket {
   sendTimeout: number;
 }
 
+export interface DealerOptions {
+  /** Allows a `Dealer` with a `routingId`. You promise that no earlier socket had that id. Default: false. */
+  readonly uniqueRoutingId?: boolean | undefined;
+}
+
 /**
  * Makes calls over a `Dealer`, which the client owns from now on. libzmq reconnects without telling its user, so calls
  * that a lost connection took with it fail only at their timeout.
@@ -30,10 +36,16 @@ export interface RouterSocket extends DealerSocket {
 export function connectZeromq<Types extends CallTypes>(
   calls: Calls<Types>,
   dealer: DealerSocket,
-  options: CallClientOptions<NoInfer<Types>> = {},
+  options: CallClientOptions<NoInfer<Types>> & DealerOptions = {},
 ): CallClient<Types> {
   checkSocket(dealer, "Dealer");
-  return openClient(calls, options, (events) => {
+  const { uniqueRoutingId, ...clientOptions } = options;
+  if (!flag("uniqueRoutingId", uniqueRoutingId) && dealer.routingId) {
+    const remedy = "leave it out, or give each socket a new one and pass uniqueRoutingId: true";
+    throw wrongOption("socket", `has a routingId, so it can get the answers for an earlier socket: ${remedy}`);
+  }
+  return openClient(calls, clientOptions, (events) => {
+    takeOwnership(dealer);
     readAll(dealer, (parts) => deliverParts(parts, calls.answers, events)).then(() => events.lost(), events.lost);
     const send = (frame: Uint8Array) => dealer.send([frame]);
     return new SocketLink(send, () => closeSocket(dealer), events);
@@ -49,6 +61,7 @@ export function serveZeromq<Types extends CallTypes>(
 ): CallServer {
   checkSocket(router, "Router");
   const shell = new ServerShell(calls, handlers, options);
+  takeOwnership(router);
   const server = shell.asServer(() => closeSocket(router));
   const peers = new RouterPeers(router, shell);
   void readAll(router, (parts) => peers.receive(parts))
@@ -80,6 +93,7 @@ class RouterPeers {
     const known = this.#connections.get(key);
     // A ROUTER cannot disconnect a peer, so a peer whose connection has ended starts another one.
     const connection = known?.isOpen ? known : this.#accept(envelope);
+    if (known !== undefined && known !== connection) connection.follow(known);
     this.#connections.delete(key);
     this.#connections.set(key, connection);
     if (this.#connections.size > limits.routerPeersMax) this.#forgetOldest();
@@ -137,6 +151,7 @@ class SocketLink implements Link {
     // The package puts off some sends to a later turn, and closing the socket would lose such a frame.
     const endsAt = performance.now() + limits.closeLingerMs;
     while (this.#isSending && performance.now() < endsAt) await pause();
+    if (this.#isSending) this.#events.lost(slowClose);
     this.#release();
   }
 
@@ -147,8 +162,11 @@ class SocketLink implements Link {
         break;
       } catch (error) {
         const { code } = error as { readonly code?: string };
-        if (code === "EAGAIN") await pause();
-        else this.#events.lost(code === "EHOSTUNREACH" ? undefined : error);
+        if (code !== "EAGAIN") {
+          this.#events.lost(code === "EHOSTUNREACH" ? undefined : error);
+          break;
+        }
+        await pause();
       }
     }
     this.#isSending = false;
@@ -180,10 +198,6 @@ function closeSocket(socket: DealerSocket): void {
   // By default libzmq keeps the process from exiting until every frame is delivered.
   if (socket.linger < 0) socket.linger = limits.closeLingerMs;
   socket.close();
-}
-
-function pause(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, limits.pollIntervalMs));
 }
 
 /** `ZMQ_DEALER` and `ZMQ_ROUTER` of zmq.h. */

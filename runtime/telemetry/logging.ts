@@ -59,6 +59,8 @@ export interface ServerLog {
    * because released programs may fail on either.
    */
   lacksSystemTables(): void;
+  /** Logs why a transport has ended a connection. This too is neither a report nor a warning. */
+  droppedConnection(reason: string): void;
 }
 
 /**
@@ -68,10 +70,22 @@ export interface ServerLog {
  * rate-limited, and a line gives the number of suppressed ones.
  */
 export function serverLog(options: LoggingOptions): ServerLog {
-  const { write, flush } = new Log<ServerReport>(options, serverLines);
+  const { write, flush } = new Log<ServerReport | { readonly type: "connectionDropped"; readonly reason: string }>(
+    options,
+    {
+      ...serverLines,
+      connectionDropped: {
+        level: "info",
+        message: "the transport ended a client's connection",
+        fields: ({ reason }) => ({ reason }),
+        isFrequent: true,
+      },
+    },
+  );
+  const droppedConnection = (reason: string) => write({ type: "connectionDropped", reason });
   const lacksSystemTables = () =>
     safeLogger(options.logger).info({ ...options.fields, event: "systemTablesMissing" }, SYSTEM_TABLES_MISSING);
-  return Object.assign(write, { flush, lacksSystemTables });
+  return Object.assign(write, { flush, lacksSystemTables, droppedConnection });
 }
 
 /** Creates a function that logs a client's statuses, with the same restrictions. */

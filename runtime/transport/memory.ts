@@ -24,6 +24,7 @@ export function createMemoryTransport(): Transport {
   return {
     name: "memory",
     authenticatesClients: true,
+    requestBytesMax: limits.frameBytesMax,
     checkAddress,
     connect(address, handlers) {
       checkAddress(address);

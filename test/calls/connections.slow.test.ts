@@ -1,4 +1,5 @@
 import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import * as calls from "hawser/calls";
 import { createMemoryTransport } from "hawser/transport/memory";
 import { webSocket } from "hawser/transport/websocket";
@@ -75,6 +76,26 @@ describe.each(Object.entries(connections))("%s", (_, serve: Serve) => {
     await Promise.all([converse("a"), converse("b")]);
   });
 
+  test("messages that have arrived are handled after their sender has closed", async () => {
+    const { reports, onError } = reporter();
+    const handled: string[] = [];
+    const Note: ClientHandlers["Note"] = async ({ key }, { peer }) => {
+      await sleep(10);
+      await peer.send({ type: "Changed", key });
+      handled.push(key);
+    };
+    const client = (await serve({ ...shelf, Note }, { inFlightMax: 1, onError }))(clientCalls, {
+      onMessage() {},
+      onError,
+    });
+    await client.sum();
+    const keys = [..."abcdefghij"];
+    for (const key of keys) await client.send({ type: "Note", key });
+    await client.close();
+    await expect.poll(() => handled).toEqual(keys);
+    expect(reports).toEqual([]);
+  });
+
   test("more bytes than a transport may queue pass in each direction", async () => {
     await using client = (await serve(shelf, {}))(clientCalls);
     for (const request of [
@@ -117,7 +138,7 @@ test("a peer that cannot be paused is dropped when too many of its requests wait
   const client = (await connections.zmtp(handlers, { onError, inFlightMax: 1, queueBytesMax: 1000 }))(clientCalls);
   await Promise.all(Array.from({ length: 20 }, () => client.send({ type: "Note", key: "" })));
   await client.closed;
-  expect(reports).toEqual(["ERR_PEER_OVERFLOW"]);
+  expect(reports).toEqual(["ERR_PEER_OVERFLOW", "ERR_PEER_DROPPED"]);
 });
 
 test("a peer is dropped when too many messages wait for it", async () => {
@@ -166,4 +187,71 @@ test("a ROUTER serves a REQ peer beside a DEALER that does not read", async () =
   await until(() => reports.length === 2);
   expect(reports).toEqual(["ERR_PEER_STALLED", "ERR_PEER_FRAME"]);
   expect(() => calls.connectZeromq(clientCalls, request)).toThrow("must be an open Dealer");
+});
+
+test.each(["memory", "zmtp", "zeromq", "webSocket"] as const)(
+  "%s: a request above the limit fails alone",
+  async (name) => {
+    await using client = (await connections[name](shelf, {}))(clientCalls);
+    const innocent = client.sum();
+    await expect(client.load({ size: 0, data: new Uint8Array(2e6) })).rejects.toMatchObject({
+      code: "ERR_PAYLOAD_TOO_LARGE",
+      outcome: "not-applied",
+    });
+    expect((await innocent).total).toBe(2);
+  },
+);
+
+test("a message that no server has taken is reported before close resolves", async () => {
+  const stopped = await calls.serveTransport(clientCalls, zmtp, "tcp://127.0.0.1:0", shelf);
+  await stopped.close();
+  const { address } = stopped;
+  const deafPort = await listen((socket) => void Object.assign(socket, { allowHalfOpen: true }));
+  const dealer = new Dealer({ immediate: true });
+  dealer.connect(address);
+  const dials: Dial[] = [
+    (definition, options) =>
+      calls.connectStream(definition, connect(Number(new URL(address).port), "127.0.0.1"), options),
+    (definition, options) => calls.connectStream(definition, connect(deafPort, "127.0.0.1"), options),
+    (definition, options) => calls.connectTransport(definition, zmtp, address, options),
+    (definition, options) => calls.connectTransport(definition, zeromq, address, options),
+    (definition, options) => calls.connectTransport(definition, webSocket(), address.replace("tcp", "ws"), options),
+    (definition, options) => calls.connectTransport(definition, createMemoryTransport(), "memory://none", options),
+    (definition, options) => calls.connectZeromq(definition, dealer, options),
+  ];
+  const sendAndClose = async (dial: Dial) => {
+    const { reports, onError } = reporter();
+    const client = dial(clientCalls, { onError });
+    await client.send({ type: "Note", key: "" });
+    await client.close();
+    return reports.join();
+  };
+  expect(await Promise.all(dials.map(sendAndClose))).toEqual(dials.map(() => "ERR_PEER_LOST"));
+});
+
+test("a Dealer has one owner, and a routing id only if that is unique", async () => {
+  const dealer = (await serveRouter(shelf, {}))(new Dealer({ routingId: "w1" }));
+  expect(() => calls.connectZeromq(clientCalls, dealer)).toThrow("has a routingId");
+  await using client = calls.connectZeromq(clientCalls, dealer, { uniqueRoutingId: true });
+  expect(() => calls.connectZeromq(clientCalls, dealer, { uniqueRoutingId: true })).toThrow("belongs to another");
+  expect((await client.sum()).total).toBe(2);
+});
+
+test.each([
+  ["a failed handler without an id", encodeClientMessage({ type: "Peek", key: "bug" }, 2), "Total"],
+  ["a bad frame", Uint8Array.of(9), "Total"],
+  ["a failed handler with an id", encodeClientMessage({ type: "Take", id: 1, key: "" }, 2), "Peeked"],
+])("after %s, a ROUTER sends no answer that could pass for the missing one", async (_, frame, next) => {
+  const { reports, onError } = reporter();
+  const peek: ClientHandlers["peek"] = ({ key }) => {
+    if (key === "bug") throw new Error("a bug");
+    return { type: "Peeked", key };
+  };
+  const dealer = (await serveRouter({ ...shelf, peek }, { onError }))(new Dealer());
+  await dealer.send(frame);
+  await until(() => reports.length > 0);
+  await dealer.send(encodeClientMessage({ type: "Peek", key: "a" }, 2));
+  await dealer.send(encodeClientMessage({ type: "Sum", serial: 1 }, 2));
+  expect((await dealer.receive()).map(decodeServerMessage)).toMatchObject([{ message: { type: next } }]);
+  expect(reports.includes("ERR_PEER_DROPPED")).toBe(next === "Total");
 });

@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Call, ClientCore } from "../../runtime/calls/core/client-core.ts";
 import type { TypedMessage } from "../../runtime/calls/core/flows.ts";
-import { limits } from "../../runtime/calls/core/limits.ts";
 import { type Request, ServerCore } from "../../runtime/calls/core/server-core.ts";
 import type { RequestError } from "../../runtime/protocol/shared/errors.ts";
 import { tries } from "../support/effort.ts";
@@ -24,20 +23,33 @@ class Conversation {
   readonly client: ClientCore;
   readonly server: ServerCore;
   isClosed = false;
+  mayDrop = false;
+  /** Messages without an answer that have reached the server, and no handler. */
+  unhandled = 0;
+  #unanswered = 0;
   readonly #dueAt = new Map<string, number>();
 
   constructor(inFlightMax: number, handlersMax: number) {
-    const settings = { version: 2, inFlightMax, waitingMax: 1000, lateAnswerMs: Number.POSITIVE_INFINITY };
+    const settings = {
+      version: 2,
+      inFlightMax,
+      waitingMax: 1000,
+      lateAnswerMs: Number.POSITIVE_INFINITY,
+      lostAfterMs: 1e6,
+    };
     this.client = new ClientCore(clientCalls, settings, {
       canWrite: () => this.toServer.length < 2,
       write: (frame) => {
-        const key = keyOf(clientCalls.requests.decode(frame).message);
+        const { message } = clientCalls.requests.decode(frame);
+        const key = keyOf(message);
+        expect(key).not.toBe("reused");
         expect(this.sent.has(key) || this.outcomes.get(key) === "failed").toBe(false);
         this.sent.add(key);
-        expect([...this.sent].filter((sent) => !this.outcomes.has(sent)).length).toBeLessThanOrEqual(inFlightMax);
+        if (message.type !== "Note") expect(++this.#unanswered).toBeLessThanOrEqual(inFlightMax);
         expect(this.toServer.push(frame)).toBeLessThanOrEqual(2);
       },
       unclaimed: ({ type }) => expect.unreachable(`${type} has no call`),
+      report: ({ message }) => expect.unreachable(message),
       close: () => {},
     });
     const serverSettings = { inFlightMax: handlersMax, queueBytesMax: 1e6, stallTimeoutMs: 1e6 };
@@ -46,7 +58,11 @@ class Conversation {
       write: (frame) => expect(this.toClient.push(frame)).toBeLessThanOrEqual(2),
       isFlushed: () => this.toClient.length === 0,
       setReading: undefined,
-      handle: (request) => expect(this.running.push(request)).toBeLessThanOrEqual(handlersMax),
+      handle: (request) => {
+        if (request.flow === undefined) this.unhandled--;
+        expect(this.running.push(request)).toBeLessThanOrEqual(handlersMax);
+        Reflect.deleteProperty(request.message, "id");
+      },
       report: ({ code }) => expect(code).toBe("ERR_PEER_HANDLER"),
       close: () => {
         this.isClosed = true;
@@ -80,6 +96,12 @@ class Conversation {
     this.#dueAt.set(key, this.now + call.timeoutMs);
     this.calls.push(call);
     this.client.start(call, this.now);
+    message.key = "reused";
+  }
+
+  lose(choice: number): void {
+    if (choice % 20 !== 10) return;
+    this.server.lose(this.now);
   }
 
   abort(choice: number): void {
@@ -95,13 +117,17 @@ class Conversation {
   deliverRequest(): void {
     const frame = this.toServer.shift();
     if (frame === undefined) return;
-    this.server.receive(clientCalls.requests.decode(frame), frame.length, this.now);
+    const decoded = clientCalls.requests.decode(frame);
+    if (decoded.message.type === "Note") this.unhandled++;
+    this.mayDrop ||= !this.server.isOpen && decoded.message.type === "Note";
+    this.server.receive(decoded, frame.length, this.now);
     this.client.sendWaiting();
   }
 
   finishHandler(choice: number): void {
     const [request] = this.running.splice(choice % this.running.length, 1);
     if (request === undefined) return;
+    this.mayDrop ||= choice === failingChoice;
     if (choice === failingChoice) this.server.fail(request, new Error("a bug"), this.now);
     else this.server.answer(request, { type: request.flow?.answers[0], key: keyOf(request.message) }, this.now);
   }
@@ -109,6 +135,7 @@ class Conversation {
   deliverAnswer(): void {
     const frame = this.toClient.shift();
     if (frame === undefined) return;
+    this.#unanswered--;
     this.client.receive(clientCalls.answers.decode(frame).message);
     this.server.advance(this.now);
   }
@@ -118,7 +145,16 @@ const requests = [{ type: "Get" }, { type: "Take" }, { type: "Get", id: 2 }, { t
 const failingChoice = 50;
 
 test("in any order of events, each call ends once, with its own answer or a true error, within all limits", () => {
-  const action = fc.constantFrom("call", "call", "abort", "wait", "deliverRequest", "finishHandler", "deliverAnswer");
+  const action = fc.constantFrom(
+    "call",
+    "call",
+    "abort",
+    "wait",
+    "lose",
+    "deliverRequest",
+    "finishHandler",
+    "deliverAnswer",
+  );
   const steps = fc.array(fc.tuple(action, fc.nat(99)), { maxLength: 150, size: "max" });
   const limit = fc.integer({ min: 1, max: 5 });
   const property = fc.property(limit, limit, steps, (inFlightMax, handlersMax, script) => {
@@ -130,6 +166,8 @@ test("in any order of events, each call ends once, with its own answer or a true
       conversation.finishHandler(0);
       conversation.deliverAnswer();
     }
+    expect(server.droppedOneWay).toBe(conversation.unhandled);
+    if (!conversation.mayDrop) expect(conversation.unhandled).toBe(0);
     expect(conversation.isClosed).toBe(!server.isOpen);
     if (conversation.isClosed) client.close({ code: "ERR_DISCONNECTED", reason: "the server has closed" });
     expect(conversation.outcomes.size).toBe(conversation.calls.length);
@@ -139,11 +177,12 @@ test("in any order of events, each call ends once, with its own answer or a true
 
 function loneClient(lateAnswerMs: number) {
   const events: string[] = [];
-  const settings = { version: 2, inFlightMax: 1e6, waitingMax: 1, lateAnswerMs };
+  const settings = { version: 2, inFlightMax: 4, waitingMax: 1, lateAnswerMs, lostAfterMs: 50 };
   const core = new ClientCore(clientCalls, settings, {
     canWrite: () => true,
     write: () => events.push("write"),
     unclaimed: ({ type }) => events.push(`unclaimed ${type}`),
+    report: ({ code }) => events.push(code),
     close: () => events.push("close"),
   });
   const start = (type: string, timeoutMs: number) => {
@@ -174,14 +213,18 @@ test("an answer of another flow does not end a call with its id", () => {
   expect(events).toEqual(["write", "unclaimed Missing"]);
 });
 
-test("a client closes instead of reserving ids without end", ({ onTestFinished }) => {
-  const before = { ...limits };
-  onTestFinished(() => void Object.assign(limits, before));
-  Object.assign(limits, { lateAnswersMax: 3 });
+test.each([
+  ["Peek", 1],
+  ["Get", 3],
+  ["Sum", 4],
+])("a client closes when %s is blocked by %i lost calls, but not by late ones", (type, count) => {
   const { core, events, start } = loneClient(Number.POSITIVE_INFINITY);
-  for (const timeoutMs of [1, 1, 2]) start("Sum", timeoutMs);
+  for (let index = 0; index < count; index++) start(type, 1);
   core.deadline(1);
-  expect(events).not.toContain("close");
-  core.deadline(2);
-  expect(events).toContain("close");
+  start(type, 50);
+  core.deadline(50);
+  expect(events).toEqual(Array(count).fill("write"));
+  start(type, 51);
+  core.deadline(51);
+  expect(events.slice(count)).toEqual(["close", "ERR_PEER_STALLED"]);
 });

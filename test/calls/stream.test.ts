@@ -134,7 +134,7 @@ test("a busy server stops reading, and the client then keeps its requests", asyn
 });
 
 test("one signal aborts many calls, and keeps no listener", async () => {
-  const client = connectStream(clientCalls, (await serve({ get: never })).dial(), { inFlightMax: 1 });
+  const client = connectStream(clientCalls, (await serve()).dial(), { inFlightMax: 1 });
   const controller = new AbortController();
   const call = () => client.get({ key: "a" }, { signal: controller.signal }).catch((error) => error);
   const calls = [call(), call()];
@@ -170,4 +170,34 @@ test("the compiler and the runtime both refuse wrong use", async () => {
   expect(() => connectStream(clientCalls, new PassThrough(), { onSkip() {} })).toThrow(
     "needs a schema with frame.line",
   );
+});
+
+test("a caller and a synchronous handler can each reuse one buffer", async () => {
+  const scratch = new Uint8Array(1);
+  const { dial } = await serve({ load: ({ data }) => ({ type: "Loaded", data: scratch.fill(Number(data[0])) }) });
+  await using client = connectStream(clientCalls, dial(), { inFlightMax: 3 });
+  const data = new Uint8Array(1);
+  const values = [1, 2, 3, 4, 5, 6];
+  const answers = await Promise.all(values.map((value) => client.load({ size: 0, data: data.fill(value) })));
+  expect(answers.map((answer) => answer.data[0])).toEqual(values);
+});
+
+test("a stream has one owner", async () => {
+  const socket = (await serve()).dial();
+  await using client = connectStream(clientCalls, socket);
+  expect(() => connectStream(clientCalls, socket)).toThrow("belongs to another client or server");
+  expect(() => serveStream(clientCalls, socket, shelf)).toThrow("belongs to another client or server");
+  expect((await client.sum()).total).toBe(2);
+});
+
+test("a failed connection reports the messages whose arrival no answer has shown", async () => {
+  const socket = (await serve({ Note() {} })).dial();
+  const reports: string[] = [];
+  const client = connectStream(clientCalls, socket, { onError: ({ message }) => reports.push(message) });
+  await client.send({ type: "Note", key: "a" });
+  await client.sum();
+  await client.send({ type: "Note", key: "b" });
+  socket.destroy(new Error("cut"));
+  await client.closed;
+  expect(reports).toEqual(["the last 1 of the messages of send() may not have arrived: Error: cut"]);
 });

@@ -167,7 +167,7 @@ test("a peer of another kind is refused before it is let in, and told why", asyn
   dealer.connect(server.listener.address);
   expect(await server.refused.next()).toEqual({
     client: { address: "127.0.0.1", publicKey: alice.publicKey },
-    reason: "a SERVER talks to a CLIENT, not to DEALER",
+    reason: "a SERVER talks to a CLIENT, not to DEALER; set --accept-dealers or acceptDealers",
   });
   expect(server.connected.count).toBe(0);
 });

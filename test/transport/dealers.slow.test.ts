@@ -182,3 +182,20 @@ test("after a silent reconnection a server applies nothing until the dealer cont
   });
   expect([...(await client.query(count()))]).toEqual([1]);
 });
+
+test("a server logs why it drops a dealer", async () => {
+  const lines: object[] = [];
+  const log = (fields: object) => void lines.push(fields);
+  const nothing = () => new Uint8Array();
+  await using server = await startServer({
+    memberId: "a",
+    address: "tcp://127.0.0.1:0",
+    engine: memoryEngine(),
+    stateMachine: { apply: nothing, query: nothing, snapshot: () => [], restore: async () => {} },
+    acceptDealers: true,
+    logger: { debug() {}, info: log, warn: log, error: log },
+  });
+  await attach(new Dealer(), server.address).send(["a", "b", "c"]);
+  const line = { event: "connectionDropped", reason: expect.stringContaining("part") };
+  await expect.poll(() => lines).toContainEqual(expect.objectContaining(line));
+});

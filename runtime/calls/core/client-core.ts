@@ -1,7 +1,8 @@
 import { RequestError, type RequestErrorCode } from "../../protocol/shared/errors.ts";
 import { type Calls, type Flow, idOf, type TypedMessage, withId } from "./flows.ts";
-import { IdTable } from "./id-table.ts";
+import { firstId, IdTable } from "./id-table.ts";
 import { limits } from "./limits.ts";
+import { PeerError } from "./peer-error.ts";
 
 export interface ClientSettings {
   readonly version: number;
@@ -9,6 +10,8 @@ export interface ClientSettings {
   readonly waitingMax: number;
   /** May be infinite. */
   readonly lateAnswerMs: number;
+  /** How long after a timeout or an abort a missing answer counts as lost. */
+  readonly lostAfterMs: number;
 }
 
 export interface ClientEffects {
@@ -16,6 +19,7 @@ export interface ClientEffects {
   write(frame: Uint8Array): void;
   /** A message has arrived that answers no call. */
   unclaimed(message: TypedMessage): void;
+  report(error: PeerError): void;
   close(): void;
 }
 
@@ -34,6 +38,11 @@ interface Progress {
   readonly number: number;
   state: "waiting" | "sent" | "abandoned";
   id: unknown;
+  /** The waiting request, unless the client has yet to choose its id. */
+  frame: Uint8Array | undefined;
+  /** How many messages without an answer were sent before the request. */
+  oneWayBefore: number;
+  lostAt: number;
   /** The size of the request, once it is sent. */
   bytes: number;
   /** When the call times out, or when the id of an abandoned call becomes free. */
@@ -44,8 +53,8 @@ interface Progress {
  * The client's side of one connection, without I/O or a clock.
  *
  * A call is *waiting* until it has an id and the connection has capacity. Then it is *sent*, exactly once. A sent call
- * that times out or is aborted is *abandoned*: its caller has an error, but its id stays reserved, so that its late
- * answer cannot be taken for that of another call.
+ * that times out or is aborted is *abandoned*: its caller has an error, but it stays in flight and keeps its id, so
+ * that its late answer cannot be taken for that of another call.
  */
 export class ClientCore {
   /** When to call `deadline`. It may be earlier than necessary. */
@@ -61,6 +70,8 @@ export class ClientCore {
   readonly #ids = new IdTable<Progress>();
   #started = 0;
   #sentBytes = 0;
+  #oneWaySent = 0;
+  #oneWayArrived = 0;
   #isSending = false;
   #end: Failure | undefined;
 
@@ -74,7 +85,16 @@ export class ClientCore {
     }
   }
 
-  /** Throws, and does not take the call, if the connection has ended, too many calls wait, or the given id is invalid. */
+  get isOpen(): boolean {
+    return this.#end === undefined;
+  }
+
+  /** The number of sent messages without an answer whose arrival no answer to a later request has shown. */
+  get unconfirmed(): number {
+    return this.#oneWaySent - this.#oneWayArrived;
+  }
+
+  /** May throw instead of taking the call. Afterwards the caller is free to change the message and its buffers. */
   start(call: Call, now: number): void {
     const { waitingMax } = this.#settings;
     if (this.#end !== undefined) throw errorOf(call, "waiting", this.#end);
@@ -89,7 +109,9 @@ export class ClientCore {
       call,
       number: this.#started++,
       state: "waiting",
-      id: this.#givenId(call),
+      ...this.#prepare(call),
+      oneWayBefore: 0,
+      lostAt: Number.POSITIVE_INFINITY,
       bytes: 0,
       dueAt,
     };
@@ -98,6 +120,7 @@ export class ClientCore {
     this.#queues.set(call.flow, (this.#queues.get(call.flow) ?? new Set<Progress>()).add(progress));
     this.nextDeadline = Math.min(this.nextDeadline, dueAt);
     this.sendWaiting();
+    if (this.#queues.get(call.flow)?.has(progress)) this.#copyMessage(progress);
   }
 
   receive(message: TypedMessage): void {
@@ -109,6 +132,7 @@ export class ClientCore {
       return;
     }
     this.#forget(progress);
+    this.#oneWayArrived = Math.max(this.#oneWayArrived, progress.oneWayBefore);
     if (progress.state === "sent") progress.call.resolve(message);
     this.sendWaiting();
   }
@@ -125,10 +149,21 @@ export class ClientCore {
 
   deadline(now: number): void {
     this.nextDeadline = Number.POSITIVE_INFINITY;
+    const starved = new Set<Flow>();
     for (const progress of this.#progress.values()) {
-      if (progress.dueAt > now) this.nextDeadline = Math.min(this.nextDeadline, progress.dueAt);
-      else if (progress.state === "abandoned") this.#forget(progress);
-      else this.#giveUp(progress, { code: "ERR_TIMEOUT", reason: this.#timeoutReason(progress) }, now);
+      const { call, state, dueAt } = progress;
+      if (dueAt > now) this.nextDeadline = Math.min(this.nextDeadline, dueAt);
+      else if (state === "abandoned") this.#forget(progress);
+      else {
+        if (state === "waiting" && call.flow !== undefined) starved.add(call.flow);
+        this.#giveUp(progress, { code: "ERR_TIMEOUT", reason: this.#timeoutReason(progress) }, now);
+      }
+    }
+    const blocked = [...starved].find((flow) => this.#isBlockedByLostCalls(flow, now));
+    if (blocked !== undefined) {
+      const reason = `calls whose answers never came block ${blocked.method}(); make a new client, or set lateAnswerMs`;
+      this.close({ code: "ERR_DISCONNECTED", reason });
+      this.#effects.report(new PeerError("ERR_PEER_STALLED", reason));
     }
     this.sendWaiting();
   }
@@ -166,40 +201,79 @@ export class ClientCore {
       if (free !== undefined) oldest = { progress, id: free.id };
     }
     const needsSlot = oldest?.progress.call.flow !== undefined;
-    const isFull = this.#counts.sent >= this.#settings.inFlightMax || this.#sentBytes >= limits.inFlightBytesMax;
-    return needsSlot && isFull ? undefined : oldest;
+    return needsSlot && this.#isFull() ? undefined : oldest;
+  }
+
+  #isFull(): boolean {
+    const { sent, abandoned } = this.#counts;
+    return sent + abandoned >= this.#settings.inFlightMax || this.#sentBytes >= limits.inFlightBytesMax;
+  }
+
+  #isBlockedByLostCalls(flow: Flow, now: number): boolean {
+    if (Number.isFinite(this.#settings.lateAnswerMs)) return false;
+    const expected = [...this.#progress.values()].filter(({ state, lostAt }) => state !== "waiting" && lostAt > now);
+    if (this.#isFull() && expected.length === 0) return true;
+    const hasNoId = this.#ids.findFree(flow, undefined) === undefined;
+    return hasNoId && !expected.some(({ call }) => call.flow?.match === flow.match);
   }
 
   #send(progress: Progress, id: unknown): void {
     const { call } = progress;
     const { flow, message } = call;
-    let frame: Uint8Array;
-    try {
-      frame = this.#calls.requests.encode(flow ? withId(message, flow, id) : message, this.#settings.version);
-    } catch (error) {
-      this.#forget(progress);
-      call.reject(error);
-      return;
-    }
+    const frame = progress.frame ?? this.#attempt(progress, () => this.#encode(call, id));
+    if (frame === undefined) return;
     if (flow === undefined) {
       this.#forget(progress);
+      this.#oneWaySent++;
       call.resolve(undefined);
     } else {
       this.#queues.get(flow)?.delete(progress);
       progress.bytes = frame.length + limits.messageOverheadBytes;
+      this.#sentBytes += progress.bytes;
       this.#move(progress, "sent");
       progress.id = id;
+      progress.frame = undefined;
+      progress.oneWayBefore = this.#oneWaySent;
       call.message = { type: message.type };
       this.#ids.reserve(flow, id, progress);
     }
     this.#effects.write(frame);
   }
 
-  /** The caller's id in the form that an answer has. A decoder may return another spelling, as for a UUID in capitals. */
-  #givenId({ flow, message }: Call): unknown {
-    if (flow?.match === undefined || (flow.ids !== undefined && idOf(message, flow) === undefined)) return undefined;
-    const { requests } = this.#calls;
-    return idOf(requests.decode(requests.encode(message, this.#settings.version)).message, flow);
+  /** Encodes a request at once, unless the client chooses its id. */
+  #prepare(call: Call): Pick<Progress, "id" | "frame"> {
+    const { flow, message } = call;
+    const given = flow && idOf(message, flow);
+    if (flow?.ids !== undefined && given === undefined) return { id: undefined, frame: undefined };
+    const frame = this.#encode(call, given);
+    if (flow?.match === undefined) return { id: undefined, frame };
+    // The answer has the decoder's spelling of the id, which differs for a UUID in capitals.
+    return { id: idOf(this.#calls.requests.decode(frame).message, flow), frame };
+  }
+
+  /** Copies a request that is not encoded yet. Only the codec can copy every value, including those of custom types. */
+  #copyMessage(progress: Progress): void {
+    const { call, frame } = progress;
+    const ids = call.flow?.ids;
+    if (frame !== undefined || ids === undefined) return;
+    this.#attempt(progress, () => {
+      call.message = this.#calls.requests.decode(this.#encode(call, firstId(ids))).message;
+    });
+  }
+
+  #encode({ flow, message }: Call, id: unknown): Uint8Array {
+    return this.#calls.requests.encode(flow ? withId(message, flow, id) : message, this.#settings.version);
+  }
+
+  /** Fails the waiting call if `act` throws. */
+  #attempt<Result>(progress: Progress, act: () => Result): Result | undefined {
+    try {
+      return act();
+    } catch (error) {
+      this.#forget(progress);
+      progress.call.reject(error);
+      return undefined;
+    }
   }
 
   #giveUp(progress: Progress, failure: Failure, now: number): void {
@@ -211,19 +285,17 @@ export class ClientCore {
     this.#move(progress, "abandoned");
     progress.dueAt = now + this.#settings.lateAnswerMs;
     this.nextDeadline = Math.min(this.nextDeadline, progress.dueAt);
-    if (this.#counts.abandoned < limits.lateAnswersMax) return;
-    this.close({ code: "ERR_DISCONNECTED", reason: `the server has left ${limits.lateAnswersMax} calls unanswered` });
+    progress.lostAt = now + this.#settings.lostAfterMs;
   }
 
   #timeoutReason({ call, state }: Progress): string {
     const { abandoned } = this.#counts;
     const passed = `${call.timeoutMs} ms have passed`;
     if (state === "sent" || abandoned === 0) return passed;
-    return `${passed}, and earlier calls still hold their ids for late answers; reconnect, or set lateAnswerMs`;
+    return `${passed}, and earlier calls still wait for their late answers; reconnect, or set lateAnswerMs`;
   }
 
   #move(progress: Progress, state: "sent" | "abandoned"): void {
-    this.#sentBytes += state === "sent" ? progress.bytes : -progress.bytes;
     this.#counts[progress.state]--;
     this.#counts[state]++;
     progress.state = state;
@@ -233,7 +305,7 @@ export class ClientCore {
     const { call, state, id } = progress;
     this.#progress.delete(call);
     this.#counts[state]--;
-    if (state === "sent") this.#sentBytes -= progress.bytes;
+    this.#sentBytes -= progress.bytes;
     if (state === "waiting") this.#queues.get(call.flow)?.delete(progress);
     else if (call.flow !== undefined) this.#ids.release(call.flow, id);
   }

@@ -1,5 +1,5 @@
 import { isBytes } from "../../wire/index.ts";
-import type { Flow } from "./flows.ts";
+import type { Flow, IdRange } from "./flows.ts";
 
 /**
  * The ids that are in use on a connection, each with its call. Flows with the same `match` share their ids, because
@@ -39,6 +39,10 @@ export class IdTable<Call> {
     }
     return undefined;
   }
+}
+
+export function firstId({ type, min }: IdRange): unknown {
+  return idTypes[type](min);
 }
 
 function keyOf({ match = "" }: Flow, id: unknown): string {

@@ -8,8 +8,6 @@ class CallLimits {
   readonly inFlightBytesMax: number = 8 * 1024 * 1024;
   /** Calls that wait in a client to be sent. */
   readonly waitingMax: number = 10_000;
-  /** Ids that stay reserved for late answers. A server that owes more answers is not going to send them. */
-  readonly lateAnswersMax: number = 65_536;
   /** Bytes of requests that wait for a handler, and also bytes of `peer.send` that wait for the peer. */
   readonly queueBytesMax: number = 16 * 1024 * 1024;
   /** What each waiting message counts besides its frame, so that the number of tiny messages is limited too. */

@@ -24,11 +24,14 @@ export interface ServerEffects {
 export interface Request extends VersionedMessage {
   /** `undefined` for a message without an answer. */
   readonly flow: Flow | undefined;
+  /** Kept apart from the message, which a handler may change. */
+  readonly id: unknown;
   readonly bytes: number;
 }
 
 interface Outgoing {
   readonly frame: Uint8Array;
+  readonly flow?: Flow;
   readonly done?: (wasSent: boolean) => void;
 }
 
@@ -38,6 +41,7 @@ interface Outgoing {
  * Handlers start in the order of their requests, and only while the peer reads its answers. So at most `inFlightMax`
  * answers wait. Handlers of flows without `match` run one at a time, because only the order identifies their answers.
  * A connection that is *ending* takes no more requests, and closes after the answers to those that it has.
+ * One that is *lost* cannot send either, but still starts the handlers of the requests that have arrived.
  */
 export class ServerCore {
   readonly #calls: Calls;
@@ -45,11 +49,15 @@ export class ServerCore {
   readonly #effects: ServerEffects;
   readonly #requests = new Fifo<Request>();
   readonly #outgoing = new Fifo<Outgoing>();
-  #phase: "open" | "ending" | "closed" = "open";
+  #phase: "open" | "ending" | "lost" | "closed" = "open";
   #requestBytes = 0;
   #pushedBytes = 0;
   #running = 0;
   #runningInOrder: Request | undefined;
+  #receivedInOrder = 0;
+  #answeredInOrder = 0;
+  #hasGap = false;
+  #droppedOneWay = 0;
   #isAdvancing = false;
   #endsAt = Number.POSITIVE_INFINITY;
   #stallsAt = Number.POSITIVE_INFINITY;
@@ -64,28 +72,60 @@ export class ServerCore {
     return this.#phase === "open";
   }
 
+  /** Whether the peer may lack an answer without an id, and so would take the next such answer for it. */
+  get hasGap(): boolean {
+    if (this.#hasGap || this.#answeredInOrder < this.#receivedInOrder) return true;
+    return this.#answeredInOrder > 0 && this.#canSend && !this.#effects.canWrite();
+  }
+
+  /** The number of received messages without an answer that got no handler. No failed call tells their sender. */
+  get droppedOneWay(): number {
+    return this.#droppedOneWay;
+  }
+
+  get #canSend(): boolean {
+    return this.#phase === "open" || this.#phase === "ending";
+  }
+
   /** When to call `deadline`. */
   get nextDeadline(): number {
     return this.#phase === "closed" ? Number.POSITIVE_INFINITY : Math.min(this.#endsAt, this.#stallsAt);
   }
 
+  /** From now on, requests of flows without `match` are refused. */
+  noteGap(): void {
+    this.#hasGap = true;
+  }
+
   receive({ message, version }: VersionedMessage, frameBytes: number, now: number): void {
-    if (this.#phase !== "open") return;
-    if (this.#effects.setReading === undefined && this.#requestBytes > this.#settings.queueBytesMax) {
-      this.#overflow("of the peer's requests wait for handlers");
+    const flow = this.#calls.flows.find(({ ask, versions }) => ask === message.type && versions.includes(version));
+    if (this.#phase !== "open") {
+      if (flow === undefined) this.#droppedOneWay++;
       return;
     }
-    const flow = this.#calls.flows.find(({ ask, versions }) => ask === message.type && versions.includes(version));
+    if (isInOrder(flow)) {
+      if (this.#hasGap) {
+        const problem = `${message.type} has no id, and its answer would be taken for an earlier one that is missing`;
+        this.#effects.report(
+          new PeerError("ERR_PEER_DROPPED", `${problem}; the peer needs a new socket and routing id`),
+        );
+        return;
+      }
+      this.#receivedInOrder++;
+    }
+    const overflows = this.#effects.setReading === undefined && this.#requestBytes > this.#settings.queueBytesMax;
     const bytes = frameBytes + limits.messageOverheadBytes;
-    this.#requests.push({ message, version, flow, bytes });
+    this.#requests.push({ message, version, flow, id: flow && idOf(message, flow), bytes });
     this.#requestBytes += bytes;
-    this.advance(now);
+    if (overflows) this.#overflow("of the peer's requests wait for handlers");
+    else this.advance(now);
   }
 
   answer(request: Request, answer: unknown, now: number): void {
-    if (this.#phase === "closed") return;
+    const { flow } = request;
     try {
-      if (request.flow !== undefined) this.#outgoing.push({ frame: this.#encode(request, request.flow, answer) });
+      if (flow !== undefined && this.#canSend)
+        this.#outgoing.push({ frame: this.#encode(request, flow, answer), flow });
     } catch (error) {
       this.fail(request, error, now);
       return;
@@ -97,7 +137,7 @@ export class ServerCore {
   /** The protocol has no message for a failed handler, so only the end of the connection can tell the caller. */
   fail(request: Request, cause: unknown, now: number): void {
     // The answer to a waiting request without an id would be taken for the missing one.
-    this.#requests.clear();
+    this.#dropRequests();
     this.#finish(request);
     this.#effects.report(new PeerError("ERR_PEER_HANDLER", `the handler of ${request.message.type} failed`, { cause }));
     this.end(now);
@@ -106,7 +146,7 @@ export class ServerCore {
   /** Sends a frame that answers no request. */
   push(frame: Uint8Array, done: (wasSent: boolean) => void, now: number): void {
     if (this.#pushedBytes > this.#settings.queueBytesMax) this.#overflow("wait for the peer, which reads too slowly");
-    if (this.#phase === "closed") {
+    if (!this.#canSend) {
       done(false);
       return;
     }
@@ -123,9 +163,16 @@ export class ServerCore {
   /** Takes no more requests, and closes after the last answer, or after `withinMs`. */
   end(now: number, withinMs: number = this.#settings.stallTimeoutMs): void {
     if (this.#phase === "closed") return;
-    this.#phase = "ending";
+    if (this.#phase === "open") this.#phase = "ending";
     this.#endsAt = Math.min(this.#endsAt, now + withinMs);
     this.advance(now);
+  }
+
+  /** Call this when nothing more can be sent or received. */
+  lose(now: number, problem?: PeerError): void {
+    if (!this.#canSend) return;
+    this.#stopSending("lost", problem);
+    this.end(now);
   }
 
   deadline(now: number): void {
@@ -133,17 +180,15 @@ export class ServerCore {
     const problem =
       now >= this.#stallsAt
         ? `the peer has not read its answers for ${this.#settings.stallTimeoutMs} ms`
-        : "the connection was ending, and its last answers were not sent in time";
+        : "the connection was ending, and its last requests were not finished in time";
     this.close(new PeerError("ERR_PEER_STALLED", problem));
   }
 
   /** Closes at once. */
   close(problem?: PeerError): void {
     if (this.#phase === "closed") return;
-    this.#phase = "closed";
-    this.#requests.clear();
-    for (const { done } of this.#outgoing.takeAll()) done?.(false);
-    if (problem !== undefined) this.#effects.report(problem);
+    this.#stopSending("closed", problem);
+    this.#dropRequests();
     this.#effects.close();
   }
 
@@ -152,21 +197,35 @@ export class ServerCore {
     // Handlers and writes can call back into the core. The outer loop then does their work.
     if (this.#isAdvancing || this.#phase === "closed") return;
     this.#isAdvancing = true;
-    while (this.#effects.canWrite()) {
+    while (this.#phase === "lost" || this.#effects.canWrite()) {
       this.#stallsAt = Number.POSITIVE_INFINITY;
       if (!this.#writeNext() && !this.#startNext()) break;
     }
     this.#isAdvancing = false;
+    if (this.#phase === "lost" && this.#requests.size === 0) this.close();
+    if (!this.#canSend) return;
     const isFull = !this.#effects.canWrite();
     if (isFull) this.#stallsAt = Math.min(this.#stallsAt, now + this.#settings.stallTimeoutMs);
     this.#effects.setReading?.(this.#requests.size === 0);
     if (this.#phase === "ending" && !isFull && this.#running === 0 && this.#effects.isFlushed()) this.close();
   }
 
+  #stopSending(phase: "lost" | "closed", problem: PeerError | undefined): void {
+    this.#hasGap = this.hasGap;
+    this.#phase = phase;
+    for (const { done } of this.#outgoing.takeAll()) done?.(false);
+    if (problem !== undefined) this.#effects.report(problem);
+  }
+
+  #dropRequests(): void {
+    this.#droppedOneWay += this.#requests.takeAll().filter(({ flow }) => flow === undefined).length;
+  }
+
   #writeNext(): boolean {
     const outgoing = this.#outgoing.shift();
     if (outgoing === undefined) return false;
     this.#effects.write(outgoing.frame);
+    if (isInOrder(outgoing.flow)) this.#answeredInOrder++;
     outgoing.done?.(true);
     return true;
   }
@@ -174,7 +233,7 @@ export class ServerCore {
   #startNext(): boolean {
     const request = this.#requests.first;
     if (request === undefined || this.#running >= this.#settings.inFlightMax) return false;
-    if (request.flow !== undefined && request.flow.match === undefined) {
+    if (isInOrder(request.flow)) {
       if (this.#runningInOrder !== undefined) return false;
       this.#runningInOrder = request;
     }
@@ -190,16 +249,20 @@ export class ServerCore {
     if (request === this.#runningInOrder) this.#runningInOrder = undefined;
   }
 
-  #encode({ message, version }: Request, flow: Flow, result: unknown): Uint8Array {
+  #encode({ id, version }: Request, flow: Flow, result: unknown): Uint8Array {
     const answer = result as TypedMessage | null | undefined;
     if (!answer || !flow.answers.includes(answer.type)) {
       throw new TypeError(`its result has the type ${answer?.type}, it must be ${flow.answers.join(" or ")}`);
     }
-    return this.#calls.answers.encode(withId(answer, flow, idOf(message, flow)), version);
+    return this.#calls.answers.encode(withId(answer, flow, id), version);
   }
 
   #overflow(what: string): void {
     const problem = `more than ${this.#settings.queueBytesMax} bytes ${what} (queueBytesMax)`;
     this.close(new PeerError("ERR_PEER_OVERFLOW", problem));
   }
+}
+
+function isInOrder(flow: Flow | undefined): boolean {
+  return flow !== undefined && flow.match === undefined;
 }

@@ -112,6 +112,7 @@ function numbered(handlers: ListenerHandlers, place: number, count: number): Lis
     progressed: (routingId) => handlers.progressed?.(idOf(routingId)),
     lost: (routingId) => handlers.lost(idOf(routingId)),
     overflowed: (routingId) => handlers.overflowed?.(idOf(routingId)),
+    broke: (routingId, reason) => handlers.broke?.(idOf(routingId), reason),
     dismissed: (routingId) => handlers.dismissed?.(idOf(routingId)),
     failed: (error) => handlers.failed(error),
     ...(tooLong && { tooLong: (routingId, frame) => tooLong.call(handlers, idOf(routingId), frame) }),

@@ -385,6 +385,7 @@ export class MemberShell {
       tooLong: (connectionId, frame) => this.#tooLong(connectionId, frame),
       lost: (connectionId) => this.#lost(connectionId),
       overflowed: (connectionId) => this.#sendBacklogs.overflowed(connectionId),
+      broke: (_, reason) => this.#options.logDroppedConnection?.(reason),
       dismissed: (connectionId) => this.#gated.dismiss(connectionId, false),
       refused: (client, reason) => onReport({ type: "connectionRefused", client, reason }),
       failed: (error) => this.step({ type: "failed", error }),

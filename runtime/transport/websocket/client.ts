@@ -7,6 +7,7 @@ import { platformWebSocket } from "#platform-websocket";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
+import { limits } from "../limits.ts";
 import type { Transport } from "../transport.ts";
 import { parseWebSocketAddress } from "./address.ts";
 import { type SocketClass, WebSocketConnection } from "./connection.ts";
@@ -43,6 +44,7 @@ export function webSocket(options: WebSocketOptions = {}): Transport {
   const tokens = new Tokens(token);
   return {
     name: "websocket",
+    requestBytesMax: limits.frameBytesMax,
     authenticatesClients: false,
     checkAddress(address) {
       parseWebSocketAddress(address);

@@ -56,6 +56,7 @@ export function createZeromqTransport(options: ZeromqOptions = {}): Transport {
   return {
     name: "zeromq",
     authenticatesClients: curve !== undefined,
+    requestBytesMax: options.frameBytesMax ?? limits.frameBytesMax,
     checkAddress(address) {
       check(address, "connect");
       // A server also checks the addresses of other members. It connects to none of them, so it needs no keys for them.

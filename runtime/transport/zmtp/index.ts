@@ -59,6 +59,7 @@ export function createZmtpTransport(options: ZmtpOptions = {}): Transport {
   return {
     name: "zmtp",
     authenticatesClients: curve !== undefined,
+    requestBytesMax: options.frameBytesMax ?? limits.frameBytesMax,
     checkAddress(address) {
       parseTcpAddress(address, "connect");
       // A server also checks the addresses of other members. It connects to none of them, so it needs no keys for them.

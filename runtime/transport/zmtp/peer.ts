@@ -241,14 +241,18 @@ export class Peer {
     const expected: SocketType = own === "CLIENT" ? "SERVER" : "CLIENT";
     const name = socketTypeIn(properties);
     if (name === expected) return;
-    if (!this.#settings.acceptDealers) this.#refuse(`a ${own} talks to a ${expected}, not to ${name}`);
+    if (!this.#settings.acceptDealers) {
+      const remedy = own === "SERVER" && name === "DEALER" ? "; set --accept-dealers or acceptDealers" : "";
+      this.#refuse(`a ${own} talks to a ${expected}, not to ${name}`, remedy);
+    }
     if (name !== "DEALER") this.#refuse(`a SERVER talks to a CLIENT or a DEALER, not to ${name}`);
     this.#envelope = new DealerEnvelope();
   }
 
-  #refuse(reason: string): never {
+  /** The remedy is for the operator of this side, so the peer is not told it. */
+  #refuse(reason: string, remedy = ""): never {
     this.#sendCommands([encodeCommandMessage({ type: "Failure", reason })]);
-    throw new ZmtpError(reason);
+    throw new ZmtpError(reason + remedy);
   }
 
   /** Handles a command after the handshake. Unknown commands belong to a later version and are ignored. */
