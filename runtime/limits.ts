@@ -1,4 +1,5 @@
 import { type AdminLimits, limits as adminLimits } from "./admin/limits.ts";
+import { type CallLimits, limits as callLimits } from "./calls/core/limits.ts";
 import { type ClientLimits, limits as clientLimits } from "./client/limits.ts";
 import { type EtcdLimits, limits as etcdLimits } from "./engine/etcd/limits.ts";
 import { type EngineLimits, limits as engineLimits } from "./engine/limits.ts";
@@ -20,6 +21,7 @@ import { type TransportLimits, limits as transportLimits } from "./transport/lim
  */
 export interface Limits
   extends AdminLimits,
+    CallLimits,
     ClientLimits,
     ClientSessionLimits,
     EngineLimits,
@@ -43,6 +45,7 @@ export const limits: Limits = Object.create(Object.prototype, {
   ...Object.fromEntries(
     [
       adminLimits,
+      callLimits,
       clientLimits,
       clientSessionLimits,
       engineLimits,

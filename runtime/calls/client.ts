@@ -92,11 +92,11 @@ class ClientShell {
     this.#options = options;
     this.#version = numberAmong("version", options.version ?? calls.versions.at(-1), calls.versions);
     this.#flows = calls.flows.filter(({ versions }) => versions.includes(this.#version));
-    this.#timeoutMs = duration("timeoutMs", options.timeoutMs, limits.timeoutMs);
+    this.#timeoutMs = duration("timeoutMs", options.timeoutMs, limits.flowTimeoutMs);
     const settings = {
       version: this.#version,
-      inFlightMax: count("inFlightMax", options.inFlightMax, limits.inFlightMax),
-      waitingMax: count("waitingMax", options.waitingMax, limits.waitingMax),
+      inFlightMax: count("inFlightMax", options.inFlightMax, limits.flowInFlightMax),
+      waitingMax: count("waitingMax", options.waitingMax, limits.flowWaitingMax),
       lateAnswerMs: duration("lateAnswerMs", options.lateAnswerMs, Number.POSITIVE_INFINITY),
       lostAfterMs: this.#timeoutMs,
     };

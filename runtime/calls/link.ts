@@ -28,11 +28,11 @@ export interface LinkEvents {
 export type OpenLink = (events: LinkEvents) => Link;
 
 /** The cause of `LinkEvents.lost` when `Link.close` runs out of time. */
-export const slowClose: string = `the connection was still busy ${limits.closeLingerMs} ms after close()`;
+export const slowClose: string = `the connection was still busy ${limits.flowCloseLingerMs} ms after close()`;
 
 /** Waits before the next look at a queue that has no event. */
 export function pause(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, limits.pollIntervalMs));
+  return new Promise((resolve) => setTimeout(resolve, limits.flowPollIntervalMs));
 }
 
 /** Decodes a frame, and passes the message or the error on. */

@@ -70,9 +70,9 @@ export class ServerShell {
     this.handlers = handlers;
     this.#onError = options.onError;
     this.settings = {
-      inFlightMax: count("inFlightMax", options.inFlightMax, limits.inFlightMax),
-      queueBytesMax: count("queueBytesMax", options.queueBytesMax, limits.queueBytesMax),
-      stallTimeoutMs: duration("stallTimeoutMs", options.stallTimeoutMs, limits.stallTimeoutMs),
+      inFlightMax: count("inFlightMax", options.inFlightMax, limits.flowInFlightMax),
+      queueBytesMax: count("queueBytesMax", options.queueBytesMax, limits.flowQueueBytesMax),
+      stallTimeoutMs: duration("stallTimeoutMs", options.stallTimeoutMs, limits.flowStallTimeoutMs),
     };
   }
 
@@ -100,7 +100,7 @@ export class ServerShell {
 
   async #close(release: () => unknown): Promise<void> {
     this.#isClosing = true;
-    for (const connection of this.#connections) connection.ended(limits.closeLingerMs);
+    for (const connection of this.#connections) connection.ended(limits.flowCloseLingerMs);
     await Promise.all([...this.#connections].map(({ closed }) => closed.promise));
     await release();
   }

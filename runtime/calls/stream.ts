@@ -116,7 +116,7 @@ class StreamLink implements Link {
     // Unread bytes would make the kernel reset the connection, and lose the last frames.
     this.#stream.resume();
     this.#stream.end();
-    const timer = setTimeout(() => this.#giveUp(), limits.closeLingerMs);
+    const timer = setTimeout(() => this.#giveUp(), limits.flowCloseLingerMs);
     await this.#closed.promise;
     clearTimeout(timer);
     this.#stream.destroy();

@@ -92,7 +92,7 @@ async function flushAndClose(connection: ClientConnection, events: LinkEvents): 
   const timer = setTimeout(() => {
     isLate = true;
     events.lost(slowClose);
-  }, limits.closeLingerMs);
+  }, limits.flowCloseLingerMs);
   while ((connection.waitingBytes ?? 0) > 0 && !isLate) await pause();
   await connection.close();
   clearTimeout(timer);
@@ -114,7 +114,7 @@ class TransportLink implements Link {
   }
 
   canWrite(): boolean {
-    return this.#holdsLessThan(limits.transportQueueBytes);
+    return this.#holdsLessThan(limits.flowTransportQueueBytes);
   }
 
   isFlushed(): boolean {
@@ -122,7 +122,7 @@ class TransportLink implements Link {
   }
 
   write(frame: Uint8Array): void {
-    this.#bytesSincePoll += frame.length + limits.messageOverheadBytes;
+    this.#bytesSincePoll += frame.length + limits.flowMessageOverheadBytes;
     this.#connection.send(frame);
   }
 
@@ -138,7 +138,7 @@ class TransportLink implements Link {
       this.#poll = undefined;
       this.#bytesSincePoll = 0;
       this.#events.writable();
-    }, limits.pollIntervalMs);
+    }, limits.flowPollIntervalMs);
     return false;
   }
 }

@@ -96,7 +96,7 @@ class RouterPeers {
     if (known !== undefined && known !== connection) connection.follow(known);
     this.#connections.delete(key);
     this.#connections.set(key, connection);
-    if (this.#connections.size > limits.routerPeersMax) this.#forgetOldest();
+    if (this.#connections.size > limits.flowRouterPeersMax) this.#forgetOldest();
     deliverParts(parts.slice(envelope.length), this.#shell.calls.requests, connection);
   }
 
@@ -149,7 +149,7 @@ class SocketLink implements Link {
   async close(): Promise<void> {
     this.#isClosed = true;
     // The package puts off some sends to a later turn, and closing the socket would lose such a frame.
-    const endsAt = performance.now() + limits.closeLingerMs;
+    const endsAt = performance.now() + limits.flowCloseLingerMs;
     while (this.#isSending && performance.now() < endsAt) await pause();
     if (this.#isSending) this.#events.lost(slowClose);
     this.#release();
@@ -196,7 +196,7 @@ function checkSocket(socket: DealerSocket, kind: keyof typeof socketTypes): void
 function closeSocket(socket: DealerSocket): void {
   if (socket.closed) return;
   // By default libzmq keeps the process from exiting until every frame is delivered.
-  if (socket.linger < 0) socket.linger = limits.closeLingerMs;
+  if (socket.linger < 0) socket.linger = limits.flowCloseLingerMs;
   socket.close();
 }
 

@@ -16,7 +16,19 @@ import { Shipper } from "../../runtime/server/archive/shipper.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { order } from "../support/operator-stage.ts";
 import { until } from "../support/until.ts";
-import { at, files, freshStage, KEY, type Running, removeOrigins, restore, restored, saying, shiftClock, start } from "./stage.ts";
+import {
+  at,
+  files,
+  freshStage,
+  KEY,
+  type Running,
+  removeOrigins,
+  restore,
+  restored,
+  saying,
+  shiftClock,
+  start,
+} from "./stage.ts";
 
 beforeEach(freshStage);
 

@@ -206,7 +206,7 @@ export class ClientCore {
 
   #isFull(): boolean {
     const { sent, abandoned } = this.#counts;
-    return sent + abandoned >= this.#settings.inFlightMax || this.#sentBytes >= limits.inFlightBytesMax;
+    return sent + abandoned >= this.#settings.inFlightMax || this.#sentBytes >= limits.flowInFlightBytesMax;
   }
 
   #isBlockedByLostCalls(flow: Flow, now: number): boolean {
@@ -228,7 +228,7 @@ export class ClientCore {
       call.resolve(undefined);
     } else {
       this.#queues.get(flow)?.delete(progress);
-      progress.bytes = frame.length + limits.messageOverheadBytes;
+      progress.bytes = frame.length + limits.flowMessageOverheadBytes;
       this.#sentBytes += progress.bytes;
       this.#move(progress, "sent");
       progress.id = id;

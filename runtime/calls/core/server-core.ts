@@ -114,7 +114,7 @@ export class ServerCore {
       this.#receivedInOrder++;
     }
     const overflows = this.#effects.setReading === undefined && this.#requestBytes > this.#settings.queueBytesMax;
-    const bytes = frameBytes + limits.messageOverheadBytes;
+    const bytes = frameBytes + limits.flowMessageOverheadBytes;
     this.#requests.push({ message, version, flow, id: flow && idOf(message, flow), bytes });
     this.#requestBytes += bytes;
     if (overflows) this.#overflow("of the peer's requests wait for handlers");
@@ -150,7 +150,7 @@ export class ServerCore {
       done(false);
       return;
     }
-    const bytes = frame.length + limits.messageOverheadBytes;
+    const bytes = frame.length + limits.flowMessageOverheadBytes;
     this.#pushedBytes += bytes;
     const release = (wasSent: boolean) => {
       this.#pushedBytes -= bytes;
