@@ -367,6 +367,16 @@ test("a place that forbids deleting is named as such", async () => {
   await expect(archive.removeParts({ name: "chain" } as Chain)).rejects.toThrow("cannot delete files of chain");
 });
 
+test("an origin that may not be read counts as absent, and one that fails to load does not", async () => {
+  let status = 403;
+  const address = await providerThat((_, response) => response.writeHead(status).end("<Error><Code>No</Code></Error>"));
+  const archive = new Archive(address, undefined);
+  cleanup(() => archive.close());
+  expect(await archive.originOf({ name: "chain" } as Chain)).toBeUndefined();
+  status = 500;
+  await expect(archive.originOf({ name: "chain" } as Chain)).rejects.toThrow("cannot give chain/origin");
+});
+
 test("a copy of the store that writes to the same place is reported", async () => {
   Object.assign(limits, { archiveLookMs: 20 });
   const first = await start("data");
