@@ -54,6 +54,22 @@ test("a restore gives the newest state, that of an entry, and that of a time", a
   expect(await restore(at("archive"), "--check", "--at", inAnHour)).toEqual(saying(2, "in the future"));
 });
 
+test("a stop right after the first command leaves an archive that can be restored", async () => {
+  const { writeOrigin } = Archive.prototype;
+  let isStopping = false;
+  const spy = vi.spyOn(Archive.prototype, "writeOrigin").mockImplementation(async function (this: Archive, ...args) {
+    await writeOrigin.apply(this, args);
+    await until(() => isStopping);
+  });
+  cleanup(() => spy.mockRestore());
+  const { client, server } = await start("data");
+  await order(client, "a");
+  await client.close();
+  isStopping = true;
+  await server.stop();
+  expect(await restored()).toBe("a");
+});
+
 test("a restored store ends the sessions, gives no id again, and goes on in the same archive", async () => {
   const old = await start("data");
   const { index } = await old.ship("kept");

@@ -43,7 +43,9 @@ class World {
     project.rewrite(service.text());
     const long = await project.run("expand");
     project.rewrite(service.text());
-    expect((await project.run("expand")).stdout, "another order").toBe(long.stdout);
+    // The written order is kept only for the constructors of Java.
+    const withoutOrders = (text: string) => text.replace(/^ +fieldOrders: .*$/m, "");
+    expect(withoutOrders((await project.run("expand")).stdout), "another order").toBe(withoutOrders(long.stdout));
     await project.release("--bump");
     service.isReleased = true;
     expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0, printed: "" });

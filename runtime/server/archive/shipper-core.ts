@@ -108,6 +108,11 @@ export class ShipperCore {
     return this.#queue[this.#head]?.entry.index;
   }
 
+  /** Whether the entries lack a snapshot that is on its way. */
+  get awaitsSnapshot(): boolean {
+    return !this.#isStopping && this.#term?.unsafeSince !== undefined && this.#term.problem === undefined;
+  }
+
   get wantsChain(): boolean {
     return this.#term?.wanted !== undefined;
   }

@@ -67,7 +67,8 @@ export class Shipper {
   #hasSkipped: boolean;
   /** The paths of the files that were stored since the last chain began. */
   #written: string[] = [];
-  #stepped = (): void => {};
+  /** Called after each step. */
+  readonly #waiters = new Set<() => void>();
 
   constructor(options: CheckedContinuousBackup, member: ShippingMember) {
     this.#archive = options.archive;
@@ -145,27 +146,23 @@ export class Shipper {
 
   /** Resolves when the archive has a snapshot from after the rollback, or has failed. A failure is reported. */
   rolledBack(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#stepped = () => {
-        if (this.status?.problem !== undefined || (this.#core.isSettled && !this.#core.wantsChain)) resolve();
-      };
-      this.#step({ type: "rolledBack" });
-    });
+    this.#step({ type: "rolledBack" });
+    return this.#until(() => this.status?.problem !== undefined || (this.#core.isSettled && !this.#core.wantsChain));
+  }
+
+  /**
+   * A stopping member can no longer copy its state, and entries without their snapshot cannot be restored. So a stop right
+   * after a start first waits a moment for the result. It is `undefined` if no snapshot is missing.
+   */
+  missingSnapshot(): Promise<void> | undefined {
+    if (!this.#core.awaitsSnapshot) return undefined;
+    return this.#until(() => !this.#core.awaitsSnapshot, Math.min(limits.archiveStopTimeoutMs, SNAPSHOT_WAIT_MS));
   }
 
   /** Ships what waits, for at most `archiveStopTimeoutMs`. */
   async stop(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, limits.archiveStopTimeoutMs);
-      const earlierWaiter = this.#stepped;
-      this.#stepped = () => {
-        earlierWaiter();
-        if (!this.#core.isSettled) return;
-        clearTimeout(timer);
-        resolve();
-      };
-      this.#step({ type: "stop" });
-    });
+    this.#step({ type: "stop" });
+    await this.#until(() => this.#core.isSettled, limits.archiveStopTimeoutMs);
     const ageMs = this.status?.ageMs ?? 0;
     if (ageMs > 0)
       this.#member.report({
@@ -177,13 +174,27 @@ export class Shipper {
     this.#archive.close();
   }
 
+  #until(isDone: () => boolean, timeoutMs?: number): Promise<void> {
+    return new Promise((resolve) => {
+      const end = () => {
+        clearTimeout(timer);
+        this.#waiters.delete(check);
+        resolve();
+      };
+      const check = () => isDone() && end();
+      const timer = timeoutMs === undefined ? undefined : setTimeout(end, timeoutMs);
+      this.#waiters.add(check);
+      check();
+    });
+  }
+
   #step(event: ShipperEvent): void {
     for (const effect of this.#core.step(event, performance.now())) {
       if (effect.type === "backupFailed" || effect.type === "backupResumed") this.#member.report(effect);
       else void this.#perform(effect);
     }
     this.#alarm.set(this.#core.nextDeadline);
-    this.#stepped();
+    for (const check of this.#waiters) check();
   }
 
   async #perform(task: Task): Promise<void> {
@@ -332,4 +343,5 @@ async function* inParts(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
 
 /** The first entry may have the time of another member. */
 const CLOCKS_APART_MS = 10_000;
+const SNAPSHOT_WAIT_MS = 1_000;
 const NEW_STORE_MS = 600_000;
