@@ -18,6 +18,7 @@ import { positionText } from "../arithmetic-text.ts";
 import type { Codec, Method } from "./codec.ts";
 import { DecoderExpressions } from "./decoder-expressions.ts";
 import { casesPerMethod, type JavaWriter, listText, quoted } from "./java-text.ts";
+import { lastUsesBy } from "./last-uses.ts";
 import { typeName } from "./names.ts";
 import { converted, integerText, lengthText, readText, type Typed } from "./numbers.ts";
 
@@ -79,7 +80,7 @@ class DecoderPrinter {
 
   /** Returns false if the operations need more locals than a method can have parameters. */
   #continueWith(body: readonly Operation[]): boolean {
-    const used = usedLocals(body);
+    const used = lastUsesIn(body);
     const parameters = [...this.#planned.parameters, ...this.#defined].filter(({ id }) => used.has(id));
     const shapes = parameters.map(({ type }) => this.#values.shape(type));
     if (!this.#codec.types.fitsParameters(shapes, 2)) return false;
@@ -367,3 +368,5 @@ class DecoderPrinter {
 }
 
 export const catchHead = "catch (WireException refusal)";
+
+const lastUsesIn = lastUsesBy((operation: Operation) => usedLocals([operation]));

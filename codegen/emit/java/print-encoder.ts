@@ -16,6 +16,7 @@ import { unary } from "../../plan/terms.ts";
 import { type Codec, type Method, nullTerm } from "./codec.ts";
 import { EncoderTerms } from "./encoder-terms.ts";
 import { type Branch, casesPerMethod, enclosed, type JavaWriter, listText, quoted } from "./java-text.ts";
+import { lastUsesBy } from "./last-uses.ts";
 import { writeText } from "./numbers.ts";
 import { catchHead } from "./print-decoder.ts";
 
@@ -58,8 +59,10 @@ class EncoderPrinter {
     if (usesMemory && kind === "type") parameters.push(memory);
     this.#writer.block(listText(`static void ${this.#method.name}(`, parameters, ")"), () => {
       if (usesMemory && kind === "message") this.#writer.line(`${memory} = new HashMap<>();`);
-      const variables = [...inherited];
+      const lastUses = lastUsesIn(body);
+      let variables = [...inherited];
       for (const [index, statement] of body.entries()) {
+        variables = variables.filter((variable) => (lastUses.get(variable) ?? -1) >= index);
         if (this.#writer.isFull && this.#continueWith(body.slice(index), variables)) return;
         this.#statement(statement, body);
         if (statement.op === "let" || statement.op === "raw" || statement.op === "encodeText")
@@ -69,10 +72,7 @@ class EncoderPrinter {
   }
 
   /** Calls another method for the last statements. Returns false if they need more variables than it can have parameters. */
-  #continueWith(body: Block, variables: readonly Variable[]): boolean {
-    const used = new Set<unknown>();
-    withoutUnused(body, used);
-    const inherited = variables.filter((variable) => used.has(variable));
+  #continueWith(body: Block, inherited: readonly Variable[]): boolean {
     const shapes = inherited.map(({ shape }) => shape);
     if (!this.#codec.types.fitsParameters(shapes, 3)) return false;
     const rest = { ...this.#planned, kind: "type", inherited, body } as const;
@@ -302,3 +302,10 @@ function fixedSizeOf(statement: Statement): number {
   if (statement.op !== "number" || statement.at !== undefined) return 0;
   return statement.step.kind === "float" ? statement.step.bits / 8 : reservedSizeOf(statement.step);
 }
+
+const lastUsesIn = lastUsesBy((statement: Statement) => {
+  // The plan has no unused `let`, so the variables in its value count.
+  const read = new Set<unknown>(statement.op === "let" ? [statement.into] : []);
+  withoutUnused([statement], read);
+  return read;
+});
