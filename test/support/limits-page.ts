@@ -72,7 +72,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
   Server: ["server", "engine", "telemetry"],
   LMDB: ["engine/lmdb"],
   etcd: ["engine/etcd"],
-  Transport: ["transport"],
+  Transport: ["transport", "calls/core"],
   "Admin endpoint": ["admin"],
   "HTTP API, JWTs and certificates": ["http", "run"],
 };
