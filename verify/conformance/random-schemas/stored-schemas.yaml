@@ -98,3 +98,18 @@ only one version has a required field:
         fields:
           added: { type: u8, since: 2, default: 1, example: 1, doc: d }
           required: { type: bool, since: 2, elsewhere: absent, doc: d }
+
+a removed field is absent in spite of its default:
+  versions:
+    "1": { status: draft, packing: byte, doc: d }
+    "2": { status: draft, packing: byte, doc: d }
+    "3": { status: draft, packing: byte, doc: d }
+  frame: { version: u8, tag: u8 }
+  messages:
+    m:
+      M:
+        tag: 1
+        doc: d
+        fields:
+          first: { type: u8, removed: 2, elsewhere: absent, default: 1, example: 1, doc: d }
+          between: { type: u8, since: 2, removed: 3, elsewhere: absent, default: 1, example: 1, doc: d }

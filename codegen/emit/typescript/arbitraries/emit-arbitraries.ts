@@ -269,7 +269,7 @@ class ArbitrariesFile {
       const uses = needed.has(name) || part.place === "head" ? usesOfField(name, parts, this.#model.all) : undefined;
       if (uses === undefined || !(needed.has(name) || uses.isSize)) continue;
       const present = () => this.#needed(part, uses, this.#context(family, parts));
-      const lacking = () => `fc.constant(${this.#fallback(part, family)})`;
+      const lacking = () => `fc.constant(${this.#fallback(part, owner, family)})`;
       const condition = this.#condition(part, owner);
       if (condition === "always") draw(name, step, present());
       else draw(name, step, condition === "never" ? lacking() : `fc.oneof(${condition} ? ${present()} : ${lacking()})`);
@@ -304,7 +304,7 @@ class ArbitrariesFile {
   ): string {
     const fitting = new DependentParts(parts, this.#model.all, this.#drawn, {
       condition: (part) => this.#condition(part, owner),
-      fallback: (part) => this.#fallback(part, family),
+      fallback: (part) => this.#fallback(part, owner, family),
     });
     const known = (name = "") => (this.#drawn.has(name) ? `fc.constant(${variableOf(name)})` : undefined);
     const dependents = new Set(fitting.dependents.map(({ part }) => part));
@@ -337,16 +337,21 @@ class ArbitrariesFile {
     const condition = this.#condition(part, owner);
     if (condition === "always") return present();
     const isDependent = fitting.dependents.some((dependent) => dependent.part === part);
-    const lacking = isDependent ? unwritable : `fc.constant(${this.#fallback(part, context.family)})`;
+    const lacking = isDependent ? unwritable : `fc.constant(${this.#fallback(part, owner, context.family)})`;
     return condition === "never" ? lacking : `${condition} ? ${present()} : ${lacking}`;
   }
 
   /** The value of a field in a version that lacks it. */
-  #fallback({ step, default: given }: Part, family: Family | undefined): string {
-    if (given === undefined) return "undefined";
+  #fallback(part: Part, owner: Lifetime, family: Family | undefined): string {
+    const { step, default: given, isAbsentElsewhere, since, removed } = part;
+    // With `elsewhere: absent`, the default is only for the versions before the field was added.
+    const hasEnd = given !== undefined && isAbsentElsewhere && removed !== undefined;
+    const hasDefault = hasEnd ? this.#condition({ since: 1, removed: since }, owner) : "always";
+    if (given === undefined || hasDefault === "never") return "undefined";
     const shapes = shapesOf(this.#model.all);
     const text = literalText(literalOf(given, shapes.of(step, family), shapes), shapes);
-    return `${text} as ${this.#typeText(step, family)}`;
+    const value = `${text} as ${this.#typeText(step, family)}`;
+    return hasDefault === "always" ? value : `${hasDefault} ? (${value}) : undefined`;
   }
 
   #typeText(step: Step, family?: Family): string {
