@@ -440,6 +440,17 @@ test("the indexes that the restore of a backup file skips are no gap", async () 
   expect([code, await expectTrue(printed)]).toEqual([0, [true, true]]);
 });
 
+test("an index that the restore of a backup file has skipped gives the earlier history's entry", async () => {
+  const old = await start("data");
+  await old.ship("a");
+  await writeFile(at("file"), old.server.backup());
+  await old.stop();
+  const index = await shipOnce("data", "b");
+  await restore(at("file"), "--data", at("new"));
+  await shipOnce("new", "x");
+  expect(await restored("--at", `${index}`)).toBe("a,b");
+});
+
 test("the lost last chain of an abandoned history is damage", async () => {
   const [first] = await threeChains();
   await restore(at("archive"), "--data", at("new"), "--at", `${first}`);

@@ -77,9 +77,12 @@ function entryOf({ nodes, live }: HistoryTree, { index, chain }: Wanted): Positi
     snapshot?.index === index ? [snapshot] : logs.filter((log) => log.firstIndex <= index && index <= log.index),
   );
   if (holders.length === 0) throw noSuchState();
-  const [epoch, other] = new Set(
-    holders.map((file) => file.epoch).filter((epoch) => live.some(mayHave({ epoch, index }))),
-  );
+  // A store from a backup file begins above all earlier indexes, so those can only mean the other histories.
+  const hasSkipped = ({ firstIndex, nodes: own }: Branch) =>
+    index < firstIndex && nodes.every((node) => own.includes(node) || node.history.index < firstIndex - 1);
+  const all = holders.map((file) => file.epoch);
+  const ofLive = all.filter((epoch) => live.some(mayHave({ epoch, index })));
+  const [epoch, other] = new Set(ofLive.length === 0 && live.every(hasSkipped) ? all : ofLive);
   if (epoch === undefined) throw ambiguous(`only an abandoned history has entry ${index}`);
   if (other !== undefined) throw ambiguous(`several histories have entry ${index}`);
   return { epoch, index };
