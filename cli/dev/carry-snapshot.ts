@@ -118,7 +118,7 @@ class Carry {
     const successor = rewoundTables.includes(name) ? name : this.#frames.successorOf("row", name);
     const versionMax = rewoundTables.includes(successor ?? "") ? this.#schemaVersion : undefined;
     const table = this.#new.stored.find(({ definition }) => definition.name === successor);
-    for (const [key, text] of old.rows.tree.entries()) {
+    for (const [key, text] of old.rows.tree.walk()) {
       const place = { id: `row ${old.definition.tag} ${key}`, versionMax };
       if (table === undefined) this.#changes.add(`rows of ${name} are dropped with their table`);
       else
@@ -134,7 +134,7 @@ class Carry {
     checkRowLength(table, bytes);
     const row = table.decodeBytes(bytes);
     const key = table.keyOf(row);
-    if (table.rows.tree.has(key)) throw new Error("another row has the same new key");
+    if (table.rows.get(key) !== undefined) throw new Error("another row has the same new key");
     for (const unique of table.uniques) if (unique.holdsIn(this.#schemaVersion)) unique.check(row, undefined);
     table.replace(key, undefined, textOf(bytes), row);
   }
@@ -167,7 +167,7 @@ class Carry {
 
   #carrySystemTable(old: StoredTable): void {
     const table = this.#new.system?.stored.find(({ definition }) => definition.tag === old.definition.tag);
-    for (const text of old.rows.tree.values()) {
+    for (const text of old.rows.walk({})) {
       const row = this.#systemRow(systemRowIn(bytesOf(text)) as SystemMessage);
       if (row === undefined) continue;
       if (table === undefined) this.#misfits.add(`rows of the system table ${row.type} need systemTables`);

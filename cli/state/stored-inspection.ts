@@ -46,7 +46,7 @@ export class StoredInspection extends ServiceInspection {
 
   #releasesIn(table: StoredTable): readonly number[] {
     const known = this.#releases.get(table);
-    const releases = known ?? [...new Set(Array.from(table.rows.tree.values(), (text) => table.versionOf(text)))];
+    const releases = known ?? [...new Set(Array.from(table.rows.walk({}), (text) => table.versionOf(text)))];
     this.#releases.set(table, releases);
     return releases;
   }

@@ -92,13 +92,16 @@ export class CarriedRows {
         const row = rowName(table, table.decode(tree.get(key) as RowText));
         return `${row} would be deleted, although versionChanged ${why}: copy or delete each row there; ${ACCEPT_LOSS}`;
       });
-    const unread = [...tree.keys()].filter((key) => !read.has(key));
+    const unread = Array.from(tree.walk(), ([key]) => key).filter((key) => !read.has(key));
     for (const key of unread) lost(key, "has not read it");
     if (unread.length > 0 || this.#writes >= tree.size) return;
     // The lost row is probably one that the handler read without writing anything afterwards.
     const marks = [...read.values(), this.#writes];
-    const skipped = [...read.keys()].find((key, at) => marks[at] === marks[at + 1] && tree.has(key));
-    lost(skipped ?? (tree.minKey() as TreeKey), `writes only ${this.#writes} rows for the ${tree.size} of this table`);
+    const skipped = [...read.keys()].find((key, at) => marks[at] === marks[at + 1] && tree.get(key) !== undefined);
+    lost(
+      skipped ?? (tree.after(undefined)?.[0] as TreeKey),
+      `writes only ${this.#writes} rows for the ${tree.size} of this table`,
+    );
   }
 
   /**

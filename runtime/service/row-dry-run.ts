@@ -107,7 +107,7 @@ export class RowDryRun {
 /** Reports the rows of a table that is newer than the version of a rollback. */
 export function findStranded(table: StoredTable, version: number, findings: Findings): void {
   const { name, since } = table.definition;
-  for (const text of since > version ? table.rows.tree.values() : []) {
+  for (const text of since > version ? table.rows.walk({}) : []) {
     findings.add(
       `stranded ${name}`,
       () =>

@@ -98,7 +98,7 @@ export function rowName({ definition }: Pick<StoredTable, "definition">, row: Ro
 /** Visits the rows that the table has now, and yields to the event loop meanwhile. */
 export async function visitRows({ rows }: StoredTable, visit: (text: RowText, key: TreeKey) => void): Promise<void> {
   let count = 0;
-  for (const [key, text] of rows.tree.clone().entries()) {
+  for (const [key, text] of rows.tree.walk()) {
     visit(text, key);
     count += 1;
     if (count % ROWS_PER_TURN === 0) await nextTurn();

@@ -86,7 +86,7 @@ function* placesAfter({ stored, rewrittenUpTo }: Database, codec: FamilyCodec): 
 
 function pageFrom({ rows }: StoredTable, from: TreeKey | undefined): readonly (readonly [TreeKey, RowText])[] {
   const page: [TreeKey, RowText][] = [];
-  for (const pair of rows.tree.entries(from)) if (page.push(pair) === PAGE_ROWS) break;
+  rows.tree.visit({ low: from }, (key, text) => page.push([key, text]) < PAGE_ROWS);
   return page;
 }
 

@@ -5,6 +5,7 @@ import { sortByText } from "../../runtime/service/radix-sort.ts";
 import { RowSums } from "../../runtime/service/row-sums.ts";
 import { textOf } from "../../runtime/service/row-text.ts";
 import { type Row, StoredTable } from "../../runtime/service/stored-table.ts";
+import type { MemoryTree } from "../../runtime/state/memory-tree.ts";
 import { buildService } from "../support/build-service.ts";
 import { tries } from "../support/effort.ts";
 
@@ -41,7 +42,7 @@ async function loaded(rows: Iterable<Row>) {
 }
 
 function contentOf({ table, sums }: ReturnType<typeof emptyTable>) {
-  return { heapBytes: sums.heapBytes, indexes: [...table.indexes.values()].map(({ tree }) => tree.toArray()) };
+  return { heapBytes: sums.heapBytes, indexes: [...table.indexes.values()].map(({ tree }) => [...tree.walk()]) };
 }
 
 const text = fc.string({ unit: fc.constantFrom("\0", "\x01", "a", "b", "ÿ", "€", "\uffff", "😀"), maxLength: 5 });
@@ -86,7 +87,7 @@ test("an index that was joined from several parts is whole, and its copy keeps i
   const { table, write } = await loaded(rows);
   const copy = emptyTable().table;
   copy.copyFrom(table);
-  const indexOf = ({ indexes }: StoredTable) => indexes.get("byText")?.tree;
+  const indexOf = ({ indexes }: StoredTable) => (indexes.get("byText")!.tree as MemoryTree).pairs;
   for (const { id } of rows) if (id % 1_000 !== 0) write(id, undefined);
   for (const one of [table, copy]) indexOf(one)?.checkValid(true);
   expect([indexOf(table)?.size, indexOf(copy)?.size]).toEqual([132, count]);

@@ -223,7 +223,7 @@ export class Migrations {
       if (migrationStep === undefined) this.#endSteps(own, closed);
       const { tree } = table.rows;
       const last = at === 0 ? lastKey(migration, table) : undefined;
-      for (let pair = tree.nextHigherPair(last); pair !== undefined; pair = tree.nextHigherPair(pair[0])) {
+      for (let pair = tree.after(last); pair !== undefined; pair = tree.after(pair[0])) {
         if (step.type === "Forget") database.deleteAt(table, pair[0]);
         else if (migrationStep === undefined) this.#rewrite(table, pair[0], pair[1]);
         else runStep(this.#calls, migrationStep, pair[0], own, close);

@@ -3,13 +3,14 @@ import type { DryRunInput } from "../../protocol/replicated/migrator.ts";
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
+import type { Tree } from "../../state/tree.ts";
 import type { Database } from "../database.ts";
 import { existsIn } from "../definition.ts";
 import { Findings, lineOfFault } from "../findings.ts";
 import type { TreeKey } from "../keys.ts";
 import { findStranded } from "../row-dry-run.ts";
 import { ACCEPT_LOSS, fitOf, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
-import { bytesOf, type RowText } from "../row-text.ts";
+import { bytesOf } from "../row-text.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
 import type { StoredTable } from "../stored-table.ts";
 import { Transactions } from "../transactions.ts";
@@ -315,11 +316,8 @@ function tableOf(database: Database, { table }: StepDefinition): StoredTable {
 }
 
 /** The tree may change meanwhile. */
-function* keysOf(tree: {
-  nextHigherPair(key: TreeKey | undefined): [TreeKey, RowText] | undefined;
-}): Generator<TreeKey> {
-  for (let pair = tree.nextHigherPair(undefined); pair !== undefined; pair = tree.nextHigherPair(pair[0]))
-    yield pair[0];
+function* keysOf(tree: Tree): Generator<TreeKey> {
+  for (let pair = tree.after(undefined); pair !== undefined; pair = tree.after(pair[0])) yield pair[0];
 }
 
 const UNDO = new Error("the transaction is undone");

@@ -36,14 +36,14 @@ const ofTables: readonly Mutation[] = [
     name: "view-is-no-clone",
     doc: "a snapshot has rows of later entries",
     file: "../service/table-snapshots.ts",
-    original: "rows.tree.clone().values()",
-    mutated: "({ [Symbol.iterator]: () => rows.tree.values() })",
+    original: "rows.walk({})",
+    mutated: "({ [Symbol.iterator]: () => rows.walk({}) })",
   },
   {
     name: "index-keeps-old-entry",
     doc: "an index keeps a row at its former place",
     file: storedTable,
-    original: "        index.set(from, undefined);\n",
+    original: "        index.set(from, old, undefined);\n",
     mutated: "",
   },
   {
@@ -58,7 +58,7 @@ const ofTables: readonly Mutation[] = [
     doc: "a watch of a full page does not depend on its last row",
     file: "../service/row-order.ts",
     original: "else high = key;",
-    mutated: "else high = this.tree.nextLowerKey(key) ?? low;",
+    mutated: "else high = this.tree.visit({ high: key, reverse: true }, () => false) ?? low;",
   },
   {
     name: "rows-not-rewritten",

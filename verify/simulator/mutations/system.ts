@@ -174,15 +174,15 @@ const bugs: readonly Mutation[] = [
     doc: "a migration step starts after the last key of the previous step",
     file: migrations,
     original: "const last = at === 0 ? lastKey(migration, table) : undefined;",
-    mutated: "const last = at === 0 ? lastKey(migration, table) : migration.after && tree.minKey();",
+    mutated: "const last = at === 0 ? lastKey(migration, table) : migration.after && tree.after(undefined)?.[0];",
   },
   {
     name: "batch-passes-row-again",
     doc: "a batch begins with the last row of the one before it",
     file: migrations,
-    original: "for (let pair = tree.nextHigherPair(last);",
+    original: "for (let pair = tree.after(last);",
     mutated:
-      "for (let pair = last && count > 1 && migrationStep ? tree.getPairOrNextHigher(last) : tree.nextHigherPair(last);",
+      "for (let pair = last && count > 1 && migrationStep ? [...tree.walk({ low: last })][0] : tree.after(last);",
   },
   {
     name: "field-dropped-before-pass",
