@@ -3,6 +3,7 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   changed: () => import("./runs/changed.ts"),
   conformance: () => import("./conformance/main.ts"),
   coverage: () => import("./coverage/main.ts"),
+  disk: () => import("./runs/disk.ts"),
   full: () => import("./runs/full.ts"),
   fuzz: () => import("./fuzz/main.ts"),
   "fuzz-c": () => import("./conformance/codecs/c/fuzz.ts"),

@@ -23,7 +23,10 @@ Runs the tests and simulators of the gate, and lists the lines in runtime, cli a
 const root = join(import.meta.dirname, "../..");
 const savedPath = join(import.meta.dirname, ".measurement");
 const product = ["runtime", "cli", "codegen"];
-const gate: Plan = { ...gatePlan, together: gatePlan.together.filter((step) => /vitest|-- simulate/.test(step)) };
+const gate: Plan = {
+  ...gatePlan,
+  together: gatePlan.together.filter((step) => /vitest|-- (disk|simulate)/.test(step)),
+};
 
 const options = await readOptions(usage, () => {
   const { values, positionals } = parseArgs({

@@ -73,6 +73,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/conform/": [...toolkit, "examples/python-client"],
   "test/dev/": [...projects, ...admin],
   "test/device-example": [...toolkit, "runtime/calls", "examples/device"],
+  "test/disk/": servers,
   "test/dissector/": [...toolkit, "generated", "runtime/transport"],
   "test/dissector/traffic": [...toolkit, ...core],
   "test/doctor/": [...core, ...commandLine, "cli/doctor"],

@@ -73,7 +73,7 @@ export function isTestFile(name: string): boolean {
 }
 
 export function isInFullRun(check: Check): boolean {
-  return fullCommands.includes(check) || /\.(slow|isolated)\.test\.ts$/.test(check.name);
+  return fullCommands.includes(check) || /\.(slow|isolated|disk-slow)\.test\.ts$/.test(check.name);
 }
 
 function testCheck(file: string): Check {

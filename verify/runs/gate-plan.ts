@@ -8,5 +8,9 @@ import type { Plan } from "./steps.ts";
 export const gatePlan: Plan = {
   alone: ["npm test"],
   // These tests often wait for etcd, so the other steps run beside them.
-  together: ["npx vitest run --project gate", ...gateCommands.map(({ name }) => name)],
+  together: [
+    "npx vitest run --project gate",
+    "npm run verify -- disk --project disk",
+    ...gateCommands.map(({ name }) => name),
+  ],
 };

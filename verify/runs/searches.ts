@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { isDiskTest } from "./on-disk.ts";
 import type { Step } from "./steps.ts";
 
 interface Search {
@@ -42,7 +43,7 @@ function randomTests(): readonly string[] {
   const root = join(import.meta.dirname, "../..");
   return readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" })
     .map((name) => `test/${name}`)
-    .filter((file) => file.endsWith(".test.ts") && !file.includes("/tmp-"))
+    .filter((file) => file.endsWith(".test.ts") && !isDiskTest(file) && !file.includes("/tmp-"))
     .filter((file) => /\banySeed\(|"fast-check"/.test(readFileSync(join(root, file), "utf8")))
     .sort();
 }
