@@ -805,6 +805,7 @@ messages:
           type: bool?
           since: 4
           doc: True if the member's code cannot run beside the code of the version before.
+        isOnDisk: { type: bool?, since: 4, doc: "True if the member keeps its rows and keys on disk." }
 
     StuckCalls:
       tag: 10

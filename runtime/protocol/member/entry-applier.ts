@@ -32,6 +32,7 @@ export class EntryApplier {
       member.report({ type: "logFormatChanged", index: entry.index, logFormat: replicated.service.format });
       this.#leadership.formatChanged();
     }
+    if (formatBefore !== replicated.service.format) this.#changedFormat();
     changes.applied(entry, effects, isPast);
     if (refuseEntries?.includes(entry.index)) this.#refused(entry.index, effects);
     if (entry.skips !== undefined) this.#skipped(entry.index);
@@ -54,6 +55,14 @@ export class EntryApplier {
     member.indexBase = member.replicated.appliedIndex - engineIndex;
     snapshots.restored();
     this.#noteRetirement();
+  }
+
+  /** On a cluster's member with its state on disk, the format decides the note, and whether snapshots are checkpoints. */
+  #changedFormat(): void {
+    const { member, notes, snapshots } = this.#parts;
+    if (member.options.isStateOnDisk !== true || !notes.isShared) return;
+    if (member.phase === "serving") notes.post();
+    snapshots.request();
   }
 
   #noteRetirement(): void {

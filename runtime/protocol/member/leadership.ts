@@ -178,7 +178,8 @@ export class Leadership {
     if (!service.isRetired) {
       if (notes.isShared && member.replicated.guard?.tenantOf !== undefined) yield* this.#askAboutTenants(term);
       if (notes.isShared && member.replicated.appliedIndex === 0) yield* this.#askAboutFirstFormat();
-      if (notes.isShared && aheadCodeOf(member)?.mode === "Shared") yield* this.#readNotes(term);
+      const needsNotes = aheadCodeOf(member)?.mode === "Shared" || member.options.isStateOnDisk === true;
+      if (notes.isShared && needsNotes) yield* this.#readNotes(term);
       if (!changes.lacksVersion) changes.led();
       const isOwed = service.owedGap !== undefined || guard.hasAccepted || this.#wasCopy;
       if (changes.lacksVersion || isOwed || beginsFormat3(member) || this.#exceedsFormat) yield* this.#changeLog(term);
@@ -195,7 +196,7 @@ export class Leadership {
     if (this.refusedIndex > 0) yield* outcomeOf(snapshots.save(this.refusedIndex));
   }
 
-  /** The notes decide by which rules the leader's first calls are applied. */
+  /** The notes decide by which rules and limits the leader's first calls are applied. */
   *#readNotes(term: Term): Procedure {
     while (!term.isOver() && "error" in (yield* outcomeOf(this.#parts.notes.read())))
       yield* until(term.isOver, this.#member.now + RETRY_MS);

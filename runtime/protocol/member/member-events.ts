@@ -53,6 +53,8 @@ export interface MemberOptions extends MemberState {
   readonly zones?: ZoneData;
   readonly limits: MemberLimits;
   readonly logFormatMax: LogFormat;
+  /** Whether this member keeps its rows and keys on disk. */
+  readonly isStateOnDisk?: boolean | undefined;
   /** For a member without an endpoint: the decisions about jobs for the entry with these records. */
   readonly decide?: (records: readonly LogRecord[]) => JobDecisions | undefined;
   readonly snapshotEntries: number;

@@ -47,6 +47,21 @@ export class MemberNotes {
     return this.isShared || this.areMissing;
   }
 
+  /**
+   * Whether all members keep their state on disk, by the notes that were read last. A stopped member counts, because it
+   * must load the state when it returns. Without a list of members, all notes count.
+   */
+  get areAllOnDisk(): boolean {
+    const { options, memberIds } = this.#member;
+    if (options.isStateOnDisk !== true) return false;
+    if (!this.isCluster) return true;
+    const notes = this.lastRead;
+    if (notes === undefined) return false;
+    return (memberIds.length > 0 ? memberIds : [...notes.keys()]).every(
+      (memberId) => memberId === options.endpoint?.memberId || notes.get(memberId)?.isOnDisk === true,
+    );
+  }
+
   /** Reports once that notes are missing. Call this at the start, and when the role or the members have changed. */
   checkMembers(): void {
     const { role, options } = this.#member;
@@ -72,9 +87,11 @@ export class MemberNotes {
     const skipped = this.#problem.divergedIndex === undefined ? replicated.skipped.stored : [];
     const skips = skipped.length > 0 ? skipped.map(({ call }) => call) : undefined;
     const isExclusive = migratorOf(this.#member.options.stateMachine)?.ahead?.mode === "Exclusive" || undefined;
+    // A member that cannot read format 4 would ignore the whole note.
+    const isOnDisk = (this.#member.options.isStateOnDisk && replicated.service.format >= 4) || undefined;
     const note = encodeStoreMessage(
-      { type: "MemberNote", ...fields, skips, isExclusive },
-      skips || isExclusive ? 4 : (formatMin ?? 2),
+      { type: "MemberNote", ...fields, skips, isExclusive, isOnDisk },
+      skips || isExclusive || isOnDisk ? 4 : (formatMin ?? 2),
     );
     this.#lastWrite = procedures.start(this.#write(note, this.#lastWrite));
   }
