@@ -367,7 +367,7 @@ export const mutations: readonly Mutation[] = [
     edits: [
       {
         file: "core/snapshot-search.ts",
-        original: "index >= goneIndex && copies.some((copy) => isCopyOf(copy, digest))",
+        original: "index >= goneIndex && records.some((record) => record.digest === digest)",
         mutated: "index >= goneIndex && digest.length > 0",
       },
     ],

@@ -47,6 +47,7 @@ export class EtcdCore {
   readonly #appender: LogAppender;
   readonly #hosts: ServiceHosts;
   readonly #name: MemberName;
+  readonly #lastResorts: Map<string, SnapshotFile>;
   readonly #keeper: SnapshotKeeper | undefined;
   readonly #cutter: LogTruncator | undefined;
   #handOver: HandOver | undefined;
@@ -72,11 +73,14 @@ export class EtcdCore {
       this.#keeper = new SnapshotKeeper({ ...parts, ...snapshots, memberId, files });
       this.#cutter = new LogTruncator({ ...parts, ...snapshots });
     }
+    this.#lastResorts = new Map(snapshots?.lastResorts?.map((file) => [file.digest, file]));
     this.#follower = new LogFollower({
       ...parts,
       memberId,
       files,
-      fileFound: (file, formerIndex) => this.#keeper?.has(file, file.index, formerIndex),
+      lastResorts: this.#lastResorts,
+      source: snapshots?.source,
+      fileFound: (file, formerIndex) => this.#keeper?.has(file, file.index, { formerIndex }),
       refusedIndex: options.refusedIndex ?? 0,
       newStoreId: options.newStoreId,
       mustExist: options.mustExist === true,
@@ -251,19 +255,20 @@ export class EtcdCore {
   #handleDisk(event: DiskEvent): void {
     switch (event.type) {
       case "snapshotWritten":
-        this.#keeper?.has(event.file, event.file.index + (event.needsEntry ? 1 : 0));
+        this.#keeper?.has(event.file, event.file.index + (event.needsEntry ? 1 : 0), { keptIndex: event.keptIndex });
         return;
       case "fetching":
         this.#follower.fetching();
         return;
       case "fetched":
         this.#keeper?.fetched(event.file);
-        this.#follower.fetched();
+        this.#follower.fetched(event.file);
         return;
       case "fetchFailed":
         this.#follower.fetchFailed(event.failure, event.isOwnDisk);
         return;
       case "fileLost":
+        this.#lastResorts.delete(event.digest);
         this.#keeper?.lost(event.digest);
         return;
       case "readFailed":

@@ -71,9 +71,14 @@ export type EtcdEvent =
 export type DiskEvent =
   /**
    * A snapshot of the application's state is on this member's disk, flushed and complete. `needsEntry`: it counts only
-   * when an entry follows it.
+   * when an entry follows it. `keptIndex`: the log should keep the entries after this one, even if the previous snapshot has them.
    */
-  | { readonly type: "snapshotWritten"; readonly file: SnapshotFile; readonly needsEntry: boolean }
+  | {
+      readonly type: "snapshotWritten";
+      readonly file: SnapshotFile;
+      readonly needsEntry: boolean;
+      readonly keptIndex?: number | undefined;
+    }
   /** The last `fetch` has made more progress than any earlier one since the application last restored a snapshot. */
   | { readonly type: "fetching" }
   /**
@@ -129,7 +134,12 @@ export type EtcdEffect =
    * Copy this snapshot from another member's disk to this one's, and report `fetched` or `fetchFailed`. `promised`: the
    * digest in this member's own record. Older snapshots may be deleted to make room.
    */
-  | { readonly type: "fetch"; readonly copy: SnapshotCopy; readonly promised: string | undefined }
+  | {
+      readonly type: "fetch";
+      readonly holder: string;
+      readonly copy: SnapshotCopy;
+      readonly promised: string | undefined;
+    }
   /**
    * Ask the holder at its address whether it has this snapshot, and report `probed`. `isThorough`: the holder reads the
    * whole file and compares its digests.
@@ -217,6 +227,10 @@ export interface MemberSnapshots {
   readonly place: CopyPlace;
   /** The complete snapshots on the disk when the member starts, whichever store they belong to. */
   readonly files: readonly SnapshotFile[];
+  /** Further snapshots, which may be damaged. They are loaded only if neither etcd nor another member has the state. */
+  readonly lastResorts?: readonly SnapshotFile[];
+  /** Returns the member from which this one last fetched a checkpoint. Only that member's checkpoints share its files. */
+  readonly source?: () => string | undefined;
   /**
    * Whether snapshots are also stored in etcd. `false`: the leader stops storing them there as soon as two members have
    * promised their own. `true`: the leader stores them there again. `undefined`: no change.

@@ -43,6 +43,9 @@ export interface LogFollowerOptions {
   readonly memberId: string;
   /** The snapshots on this member's disk, by digest; `undefined` if it keeps none there. */
   readonly files: ReadonlyMap<string, SnapshotFile> | undefined;
+  /** See `MemberSnapshots`. */
+  readonly lastResorts: ReadonlyMap<string, SnapshotFile>;
+  readonly source: (() => string | undefined) | undefined;
   /** Called before the application gets a snapshot of this member's disk. */
   readonly fileFound: (file: SnapshotFile, formerIndex: number) => void;
 }
@@ -183,8 +186,8 @@ export class LogFollower {
   }
 
   /** Notes that another member's snapshot is on this one's disk. */
-  fetched(): void {
-    this.#finder?.fetched();
+  fetched(file: SnapshotFile): void {
+    this.#finder?.fetched(file);
   }
 
   fetchFailed(failure: string, isOwnDisk: boolean): void {

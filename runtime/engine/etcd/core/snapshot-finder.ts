@@ -1,6 +1,6 @@
 import type { RequestFailure, TransactionResult } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
-import type { SnapshotFile } from "../store/copy-records.ts";
+import type { SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
 import { copiesOf, type StoreTransactions, type StoreView, viewOf } from "../store/store-transactions.ts";
 import type { EtcdOutput, Reply } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
@@ -16,6 +16,9 @@ export interface SnapshotFinderOptions {
   readonly refusedIndex: number;
   /** The snapshots on this member's disk, by digest. */
   readonly files: ReadonlyMap<string, SnapshotFile>;
+  /** See `MemberSnapshots`. */
+  readonly lastResorts: ReadonlyMap<string, SnapshotFile>;
+  readonly source: (() => string | undefined) | undefined;
   /** Handles a view of the store. Throws if it is a view of another store. */
   readonly viewed: (view: StoreView, mark: KnowledgeMark) => void;
   /** Called when the member can load a snapshot, or continue with the log. */
@@ -44,6 +47,9 @@ export class SnapshotFinder {
   #state: "off" | "asking" | "fetching" | { readonly untilMs: number } = "off";
   /** The member whose copy is fetched. */
   #holder = "";
+  /** The record of that copy. */
+  #wanted: SnapshotCopy | undefined;
+  #fetched: SnapshotCopy | undefined;
 
   constructor(options: SnapshotFinderOptions) {
     this.#options = options;
@@ -67,8 +73,9 @@ export class SnapshotFinder {
   }
 
   /** Notes that the last `fetch` has succeeded. */
-  fetched(): void {
+  fetched(file: SnapshotFile): void {
     if (this.#state !== "fetching") return;
+    this.#fetched = this.#wanted && { ...this.#wanted, ...file };
     this.#avoided.clear();
     this.begin();
   }
@@ -95,7 +102,13 @@ export class SnapshotFinder {
     const copies = copiesOf(result, transactions.keys);
     const { committedIndex, storeId = "" } = known;
     const grounds = { view, copies, memberId, files: files.values(), committedIndex, avoided: this.#avoided };
-    const way = nextRecoveryStep({ ...grounds, refusedIndex: this.#options.refusedIndex });
+    const way = nextRecoveryStep({
+      ...grounds,
+      refusedIndex: this.#options.refusedIndex,
+      lastResorts: this.#options.lastResorts.values(),
+      source: this.#options.source?.(),
+      fetched: this.#fetched,
+    });
     switch (way.type) {
       case "announce":
       case "correct": {
@@ -116,8 +129,9 @@ export class SnapshotFinder {
       case "fetch":
         this.#state = "fetching";
         this.#holder = way.from.memberId;
+        this.#wanted = way.from.record;
         this.#options.fetches();
-        output.push({ type: "fetch", copy: way.from.record, promised: way.promised });
+        output.push({ type: "fetch", holder: this.#holder, copy: way.from.record, promised: way.promised });
         return;
       case "none":
         // Holders may have come back, so all are asked again.
@@ -129,6 +143,7 @@ export class SnapshotFinder {
         this.#state = "off";
         this.#avoided.clear();
         this.#reported.clear();
+        this.#fetched = undefined;
         found(way, result);
     }
   }

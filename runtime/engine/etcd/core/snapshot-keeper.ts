@@ -67,15 +67,19 @@ export class SnapshotKeeper {
 
   /**
    * Notes a file that was written and flushed. It is promised when entry `dueIndex` is applied. `formerIndex` defaults
-   * to the index of the promised file.
+   * to the index of the promised file. `keptIndex`: see the event `snapshotWritten`.
    */
-  has(file: SnapshotFile, dueIndex: number, formerIndex?: number): void {
+  has(
+    file: SnapshotFile,
+    dueIndex: number,
+    { formerIndex, keptIndex }: Partial<Pick<Promised, "formerIndex" | "keptIndex">>,
+  ): void {
     this.#options.files.set(file.digest, file);
     // A snapshot that took long must not replace a newer one, which was fetched meanwhile.
     const newest = this.#next ?? this.#promised;
     const isLate = file.index < this.#highestIndex || (newest !== undefined && file.index <= newest.file.index);
     if (isLate) this.#keep();
-    else this.#next = { file, dueIndex, formerIndex: formerIndex ?? this.#promised?.file.index ?? 0 };
+    else this.#next = { file, dueIndex, keptIndex, formerIndex: formerIndex ?? this.#promised?.file.index ?? 0 };
   }
 
   /** Notes a file that another member has promised. This member promises the file too, once it has loaded it. */
@@ -108,7 +112,8 @@ export class SnapshotKeeper {
 
   #promise(next: Promised): void {
     const { known, transactions, memberId, place } = this.#options;
-    const record: SnapshotCopy = { type: "copy", ...next.file, formerIndex: next.formerIndex, isLost: false, place };
+    const formerIndex = Math.min(next.formerIndex, next.keptIndex ?? next.formerIndex);
+    const record: SnapshotCopy = { type: "copy", ...next.file, formerIndex, isLost: false, place };
     const [newer] = this.#recorded
       .filter(({ index, digest }) => index >= record.index && digest !== record.digest)
       .toSorted((one, other) => other.index - one.index);
@@ -184,4 +189,5 @@ interface Promised {
   readonly file: SnapshotFile;
   readonly dueIndex: number;
   readonly formerIndex: number;
+  readonly keptIndex: number | undefined;
 }

@@ -8,6 +8,12 @@ export interface SearchInputs {
   readonly memberId: string;
   /** The snapshots on this member's own disk. */
   readonly files: Iterable<SnapshotFile>;
+  /** See `MemberSnapshots`. */
+  readonly lastResorts?: Iterable<SnapshotFile> | undefined;
+  /** The record of the snapshot that this search has fetched, with the digest of the file on this member's disk. */
+  readonly fetched?: SnapshotCopy | undefined;
+  /** The member from which this one has some files of a checkpoint. */
+  readonly source?: string | undefined;
   /** Index of the newest entry that this member has received. */
   readonly committedIndex: number;
   /** An entry that an earlier process of this member could not apply, or 0. */
@@ -39,7 +45,8 @@ export type RecoveryStep =
 
 /**
  * Chooses the next step. A file counts only if etcd has a record with its digest. So the file of another store, or of a
- * log that was replaced by an older backup, is never loaded. A copy of any member's file counts, too.
+ * log that was replaced by an older backup, is never loaded. A copy of any member's file counts, too. So does
+ * the file that was just fetched, because a busy holder replaces its record during the transfer.
  */
 export function nextRecoveryStep(grounds: SearchInputs): RecoveryStep {
   const { view, copies, memberId, committedIndex } = grounds;
@@ -50,18 +57,26 @@ export function nextRecoveryStep(grounds: SearchInputs): RecoveryStep {
   if (correction !== undefined) return correction;
   if (committedIndex > 0 && committedIndex >= goneIndex) return { type: "log" };
 
-  const [file] = files
-    .filter(({ index, digest }) => index >= goneIndex && copies.some((copy) => isCopyOf(copy, digest)))
-    .toSorted((one, other) => other.index - one.index);
-  if (file !== undefined && file.index > committedIndex) {
-    const formerIndexes = copies.map(({ record }) =>
-      record.type === "copy" && record.digest === file.digest ? record.formerIndex : 0,
-    );
-    return { type: "file", file, formerIndex: Math.max(...formerIndexes) };
-  }
+  const fromFile = stepFromFiles(grounds, goneIndex, files);
+  if (fromFile !== undefined) return fromFile;
   if (view.snapshot?.index === goneIndex) return { type: "etcd", snapshot: view.snapshot };
   if (goneIndex === 0) return { type: "log" };
-  return stepFromOtherMembers(grounds, goneIndex, own);
+  const lastResorts = usableCopies(copies, goneIndex).length === 0 ? [...(grounds.lastResorts ?? [])] : [];
+  return stepFromFiles(grounds, goneIndex, lastResorts) ?? stepFromOtherMembers(grounds, goneIndex, own);
+}
+
+function stepFromFiles(
+  { copies, fetched, committedIndex }: SearchInputs,
+  goneIndex: number,
+  files: readonly SnapshotFile[],
+): RecoveryStep | undefined {
+  const records = [...copies.map(({ record }) => record), fetched].filter((record) => record?.type === "copy");
+  const [file] = files
+    .filter(({ index, digest }) => index >= goneIndex && records.some((record) => record.digest === digest))
+    .toSorted((first, second) => second.index - first.index);
+  if (file === undefined || file.index <= committedIndex) return undefined;
+  const formerIndexes = records.filter(({ digest }) => digest === file.digest).map(({ formerIndex }) => formerIndex);
+  return { type: "file", file, formerIndex: Math.max(...formerIndexes) };
 }
 
 /**
@@ -82,8 +97,11 @@ function stepFromOtherMembers(grounds: SearchInputs, goneIndex: number, own: See
   const begunIndex = copies.find((copy) => copy.memberId === memberId && copy.isBeside && copy.record.type === "fetch")
     ?.record.index;
   // Prefers a snapshot that is partly fetched. The leader comes last, because it is the busiest.
-  const rank = ({ memberId: holderId, record }: SeenCopy) =>
-    record.index === begunIndex ? 0 : holderId === view.leader?.memberId ? 2 : 1;
+  const rank = ({ memberId: holderId, record }: SeenCopy) => {
+    if (holderId === grounds.source) return 0;
+    if (record.index === begunIndex) return 1;
+    return holderId === view.leader?.memberId ? 3 : 2;
+  };
   const [from] = holders
     .filter((holder) => !avoided.has(holder.memberId))
     .toSorted((one, other) => rank(one) - rank(other) || other.record.index - one.record.index);
