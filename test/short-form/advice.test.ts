@@ -1,6 +1,6 @@
 /** Mistakes in a short file that get one error, which says what to write. */
 import { expect, test } from "vitest";
-import { Project } from "./project.ts";
+import { Project } from "../support/short-project.ts";
 import { tracker } from "./tracker.ts";
 
 test.each([

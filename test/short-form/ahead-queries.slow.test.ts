@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
-import { Project } from "./project.ts";
+import { Project } from "../support/short-project.ts";
 
 test("before the upgrade, a JSON query is served although its answer has lost a field", async () => {
   const project = await Project.released(

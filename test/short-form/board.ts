@@ -1,7 +1,7 @@
 import type { Client } from "hawser/client";
 import { onTestFinished } from "vitest";
 import { Deployment } from "../support/deployment.ts";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 
 /** A service with a list whose rows come, go and move. */
 export const board = `service: board

@@ -3,7 +3,7 @@ import { SignJWT } from "jose";
 import { expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 
 const secret = "0123456789abcdef0123456789abcdef";
 

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
-import { Project } from "./project.ts";
+import { Project } from "../support/short-project.ts";
 
 const guide = readFileSync(join(import.meta.dirname, "../../docs/services/new-versions.md"), "utf8");
 const [schema = "", functions = ""] = [...guide.matchAll(/```(?:yaml|js)\n(.*?)```/gs)].map(([, text]) => text);

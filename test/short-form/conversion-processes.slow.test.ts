@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { Child } from "../support/child-process.ts";
 import { post } from "../support/post.ts";
-import { Project } from "./project.ts";
+import { Project } from "../support/short-project.ts";
 
 const schemaWith = (field: string) => `service: shop
 strict: true

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Untyped } from "./project.ts";
+import type { Untyped } from "../support/short-project.ts";
 import { Shop, shopBuild, shopHandlers, toCents } from "./shop.ts";
 
 const ann = { name: "Ann van Lee" };

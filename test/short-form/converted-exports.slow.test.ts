@@ -7,7 +7,7 @@ import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { textOf } from "../../runtime/service/row-text.ts";
 import { ServiceInspection } from "../../runtime/service/service-inspection.ts";
 import { ServiceMessages } from "../../runtime/service/service-messages.ts";
-import type { Untyped } from "./project.ts";
+import type { Untyped } from "../support/short-project.ts";
 import { shopBuild, shopHandlers } from "./shop.ts";
 
 const rows = {

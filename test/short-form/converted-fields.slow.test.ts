@@ -1,6 +1,6 @@
 import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 
 /** A service whose rows, calls, answers and jobs all have one record with these fields. */
 function schemaWith(state: string): string {

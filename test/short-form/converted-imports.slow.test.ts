@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { operatorToken } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { Project } from "./project.ts";
+import { Project } from "../support/short-project.ts";
 import { Shop, toCents } from "./shop.ts";
 
 const refused = (text: RegExp, exitCode = 1) => ({ exitCode, stderr: expect.stringMatching(text) });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 
 test("a key recognizes a converted retry after a later release has removed the field", async () => {
   const project = await Project.released(

@@ -1,6 +1,6 @@
 import { expect, onTestFinished } from "vitest";
 import { Deployment } from "../support/deployment.ts";
-import { type Build, Project, type Untyped } from "./project.ts";
+import { type Build, Project, type Untyped } from "../support/short-project.ts";
 import { handlers, issue, tracker } from "./tracker.ts";
 
 interface Deployed {

@@ -11,7 +11,7 @@ import { freePort } from "../support/child-server.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { Shop, type ShopServer, twoMembers } from "../support/shop-releases.ts";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { handlers, issue, tracker } from "./tracker.ts";
 
 const TIMEOUT_MS = 240_000;

@@ -9,7 +9,7 @@ import { backupFrames } from "../../runtime/server/backup/backup-file.ts";
 import { snapshotChunks, viewOf } from "../../runtime/server/snapshots/snapshot.ts";
 import { replayed } from "../../runtime/testing/replay.ts";
 import { beginTest } from "../../runtime/testing/test-machine.ts";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { splitName, toCents } from "./shop.ts";
 
 const NAME = "name: string";

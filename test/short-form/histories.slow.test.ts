@@ -5,7 +5,7 @@ import { tries } from "../support/effort.ts";
 import { post } from "../support/post.ts";
 import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { type Field, RandomService, type State, type Stored, type Table } from "./random-service.ts";
 
 const seeds = Array.from({ length: tries(2) }, (_, at) => anySeed() * 1_000 + at);

@@ -12,8 +12,8 @@ import { buildService } from "../support/build-service.ts";
 import { operatorToken } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { serveThings } from "../support/served-things.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { fullRow, ISO, MS, schemas, typeCases } from "../support/type-cases.ts";
-import { Project, type Untyped } from "./project.ts";
 
 const FORMS = ["short", "long"] as const;
 const built = { short: await buildService<Untyped>(schemas.short), long: await buildService<Untyped>(schemas.long) };

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
-import { type Build, Project, type Untyped } from "./project.ts";
+import { type Build, Project, type Untyped } from "../support/short-project.ts";
 
 const SCHEMA = `service: office
 caller: { role: string }

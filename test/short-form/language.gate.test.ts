@@ -10,7 +10,7 @@ import { loadSchema } from "../../codegen/schema/load.ts";
 import { metaSchema } from "../../codegen/schema/shape.ts";
 import { longType, shortType } from "../../codegen/schema/short/translation.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { Project } from "./project.ts";
+import { Project } from "../support/short-project.ts";
 import { tracker } from "./tracker.ts";
 
 const ping = "commands: { Ping: {} }";

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { root } from "../support/run-program.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { deployed } from "./deployed.ts";
-import { Project, type Untyped } from "./project.ts";
 import { tracker } from "./tracker.ts";
 
 const MIGRATION = ["jobs:", "migrations: { shout: issues }\n\njobs:"];

@@ -8,8 +8,8 @@ import { encodeCursorMessage } from "../../generated/page-cursor/codec.ts";
 import { Random } from "../../verify/shared/random.ts";
 import { post } from "../support/post.ts";
 import { anySeed } from "../support/seed.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { board, boardHandlers, type Card, card, startBoard } from "./board.ts";
-import { Project, type Untyped } from "./project.ts";
 
 const idsOf = (rows: readonly Card[]) => rows.map(({ id }) => id);
 const cards = (count: number, first = 1) => Array.from({ length: count }, (_, at) => card(first + at));

@@ -1,6 +1,6 @@
 /** A service whose every kind of handler reads the price of item 1, and releases that change where that price is. */
 import { testService } from "hawser/testing";
-import { type Build, Project, type Untyped } from "./project.ts";
+import { type Build, Project, type Untyped } from "../support/short-project.ts";
 
 const ITEMS = "items: { row: Item, fields: { id: id, euros: int, parts: list<Part> } }";
 

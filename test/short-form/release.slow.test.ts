@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { release } from "../../cli/short-form/release.ts";
 import { plain } from "../../codegen/paint.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { Project } from "./project.ts";
+import { Project } from "../support/short-project.ts";
 import { handlers, tracker } from "./tracker.ts";
 
 const files = (project: Project) =>

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
-import { Project } from "./project.ts";
+import { Project } from "../support/short-project.ts";
 
 const schema = `service: notes
 tables:

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { tracker } from "./tracker.ts";
 
 const schema = "service: prices\nstrict: true\ncommands: { Pay: { args: { euros: int } } }\n";

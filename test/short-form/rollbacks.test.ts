@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { deployed } from "./deployed.ts";
-import { Project, type Untyped } from "./project.ts";
 import { handlers, issue, tracker } from "./tracker.ts";
 
 const MANUAL = { upgrade: "manual" } as const;

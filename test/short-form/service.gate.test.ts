@@ -6,8 +6,8 @@ import { service } from "hawser/service";
 import { testService } from "hawser/testing";
 import { describe, expect, test } from "vitest";
 import { post } from "../support/post.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { deployed } from "./deployed.ts";
-import { Project, type Untyped } from "./project.ts";
 import { handlers, issue, tracker } from "./tracker.ts";
 
 test("a client is refused a job type that the service lacks, and an address without a scheme", async () => {

@@ -1,6 +1,6 @@
 import { expect, onTestFinished } from "vitest";
 import { Deployment } from "../support/deployment.ts";
-import { type Build, Project, type Untyped } from "./project.ts";
+import { type Build, Project, type Untyped } from "../support/short-project.ts";
 
 /** A shop whose second release has cents in place of euros, and whose third splits the buyer's name. */
 export function shopSchema(release: number): string {

@@ -3,7 +3,7 @@ import { startService } from "hawser";
 import { expect, onTestFinished, test } from "vitest";
 import { operatorToken } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { type Build, Project } from "./project.ts";
+import { type Build, Project } from "../support/short-project.ts";
 import { handlers, issue, tracker } from "./tracker.ts";
 
 /** Starts a build on the store in the folder `data` of a project. */

@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { service } from "hawser/service";
 import { expect, test } from "vitest";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 
 const schema = "service: shop\ncommands: { Put: { args: { price: number } } }\n";
 const strictSchema = `${schema}strict: true\n`;

@@ -1,8 +1,8 @@
 /** Watches that show a client's own writes, change together, and recover. */
 import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
+import type { Untyped } from "../support/short-project.ts";
 import { boardHandlers, card, startBoard } from "./board.ts";
-import type { Untyped } from "./project.ts";
 
 const nothing = () => {};
 

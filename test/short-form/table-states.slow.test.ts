@@ -4,9 +4,9 @@ import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { deployed } from "./deployed.ts";
 import { beforeUpgrade, buildOf, CENTS, changes, handlersOf, ITEM_COUNT } from "./prices.ts";
-import { Project, type Untyped } from "./project.ts";
 import { handlers, issue } from "./tracker.ts";
 
 type Use = (session: Untyped, machine: Untyped) => Promise<unknown>;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
+import type { Untyped } from "../support/short-project.ts";
 import { beforeUpgrade, buildOf, changes, handlersOf } from "./prices.ts";
-import type { Untyped } from "./project.ts";
 
 test("no handler takes the fallback of a replaced field for its value", async () => {
   const change = changes["a replaced field"]!;

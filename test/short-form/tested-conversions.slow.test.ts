@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { testService, testSession } from "hawser/testing";
 import { expect, test } from "vitest";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { shopBuild, shopHandlers, shopSchema, toCents } from "./shop.ts";
 
 const order = { id: 1, buyer: { name: "Ann" }, euros: 19.99 };

@@ -1,4 +1,4 @@
-import type { Untyped } from "./project.ts";
+import type { Untyped } from "../support/short-project.ts";
 
 /** The first release of a small issue tracker. It is formatted. */
 export const tracker = `service: tracker ## A team's issues.

@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { Project, type Untyped } from "./project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 
 const schema = `service: shop
 strict: true

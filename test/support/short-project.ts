@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { ApiDefinition } from "hawser/http";
 import type { Service, ShortServiceOptions } from "hawser/service";
 import { expect, onTestFinished } from "vitest";
-import { type Outcome, runHawser } from "../support/run-hawser.ts";
+import { type Outcome, runHawser } from "./run-hawser.ts";
 
 /** The compiler does not know the schemas of these tests. */
 // biome-ignore lint/suspicious/noExplicitAny: see above.
