@@ -626,6 +626,15 @@ types:
         since: 4
         doc: A call that was skipped, and that no operator has cleared. Its chunk has this format in any log.
         fields: { call: CallPosition, at: Timestamp, input: SkippedInput }
+      Checkpoint:
+        tag: 18
+        since: 4
+        doc: >-
+          The rows and idempotency keys are not in this snapshot, but in a directory beside it. The record follows
+          Service, in the first chunk, which has this format in any log.
+        fields:
+          name: { type: string<u8>, example: checkpoint-7-5f1c2a0e3f5b4d0c, doc: "The name of the directory." }
+          digest: { type: string<u8>, example: e3b0c44298fc1c14, doc: "The SHA-256 of its file `manifest`, in hex." }
       Timer:
         tag: 12
         since: 2

@@ -115,6 +115,8 @@ export interface ConsensusEngine {
   readonly isSingleMember?: boolean | undefined;
   /** @internal Distinguishes a copy of the store from the original. */
   readonly home?: StoreHome | undefined;
+  /** @internal Where a service can keep its rows and keys on disk. */
+  readonly stateHome?: StateHome | undefined;
   /**
    * One short note of each member, outside the log. The leader learns from them what the other members can run, so a
    * cluster without notes refuses upgrades. An engine of one member leaves the property out.
@@ -124,6 +126,14 @@ export interface ConsensusEngine {
   readonly queryNotes?: QueryNoteStore | undefined;
   /** Settles outstanding proposals, resigns, and releases every resource. You may call it twice. */
   stop(): Promise<void>;
+}
+
+/** @internal A place for the state on disk. */
+export interface StateHome {
+  /** It need not exist. The engine keeps other processes from it, from its first call of the application on. */
+  readonly directory: string;
+  /** Whether a snapshot may name a checkpoint in place of its rows and keys. */
+  readonly takesCheckpoints: boolean;
 }
 
 /** @internal The location in which a store was last served. A store that is found in another location is a copy. */

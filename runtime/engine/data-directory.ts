@@ -1,7 +1,8 @@
 import { constants, type StatsFs, statfsSync } from "node:fs";
-import { access, mkdir, open, stat } from "node:fs/promises";
+import { access, mkdir, stat } from "node:fs/promises";
 import { constants as systemConstants } from "node:os";
 import { dirname, resolve } from "node:path";
+import { syncDirectory } from "../shell/sync-directory.ts";
 import { EngineError } from "./consensus.ts";
 
 /**
@@ -18,17 +19,7 @@ export async function prepareDataDirectory(directory: string): Promise<void> {
   }
 }
 
-/** Makes the names of files in `directory` durable, because flushing a file does not include its name. */
-export async function syncDirectory(directory: string): Promise<void> {
-  // Windows has no such operation, because its file systems log names by themselves.
-  if (process.platform === "win32") return;
-  const handle = await open(directory, "r");
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-}
+export { syncDirectory };
 
 /** Number of bytes that this user can still write to the disk of `directory`. */
 export function freeBytes(directory: string): number {

@@ -1,6 +1,8 @@
 import { randomUUID } from "node:crypto";
+import { join } from "node:path";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { nextTurn } from "../shell/next-turn.ts";
+import { STATE_FOLDER } from "../state/files/checkpoint-files.ts";
 import {
   AmbiguousCommitError,
   type Application,
@@ -41,6 +43,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   readonly logId: string = randomUUID();
   readonly isSingleMember = true;
   readonly home: OwnHome | undefined;
+  readonly stateHome: ConsensusEngine["stateHome"];
   readonly proposeFromReserve?: (payload: Uint8Array) => Promise<LogPosition>;
   readonly #store: LogStore;
   readonly #delivery: EntryDelivery = new EntryDelivery(
@@ -70,6 +73,8 @@ export class SingleMemberEngine implements ConsensusEngine {
   constructor(store: LogStore, home?: OwnHome) {
     this.#store = store;
     this.home = home;
+    if (home?.directory !== undefined)
+      this.stateHome = { directory: join(home.directory, STATE_FOLDER), takesCheckpoints: true };
     if (store.hasReserve) this.proposeFromReserve = (payload) => this.#propose(payload, true);
   }
 

@@ -66,6 +66,7 @@ const LATER_SETTINGS: readonly SettingName[] = [
   "backupSameDisk",
   "backupVerifyRate",
   "createUntil",
+  "stateStorage",
   "autoRestore",
   "httpJwtPlainKeys",
   "httpJwtProviders",

@@ -215,6 +215,8 @@ export function optionsFrom(settings: Settings, program: ProgramOptions): Partia
     limits,
     acceptDealers: settings.isOn("acceptDealers") ?? program.acceptDealers,
     insecure: settings.isOn("insecure"),
+    // `createServer` refuses any other text.
+    stateStorage: (settings.text("stateStorage") as ServerOptions["stateStorage"]) ?? program.stateStorage,
     continuousBackup: continuousBackupOf(settings),
     // `createServer` refuses any other number.
     logFormatMax: settings.number("logFormatMax") as OlderLogFormat | undefined,

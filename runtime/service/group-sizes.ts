@@ -1,7 +1,7 @@
 import { weightOf } from "./row-sums.ts";
 import type { RowText } from "./row-text.ts";
 
-/** The size of each group of a table's rows. It depends only on the rows, so no snapshot stores it, and an undo restores it. */
+/** The size of each group of a table's rows. It depends only on the rows, so an undo restores it. */
 export class GroupSizes {
   readonly #groupOf: (row: object) => string;
   #bytes = new Map<string, number>();
@@ -18,6 +18,14 @@ export class GroupSizes {
   count(row: object, text: RowText, sign: 1 | -1): void {
     const group = this.#groupOf(row);
     this.#bytes.set(group, this.bytesOf(group) + sign * weightOf(text));
+  }
+
+  get summary(): Readonly<Record<string, number>> {
+    return Object.fromEntries(this.#bytes);
+  }
+
+  set summary(bytes: Readonly<Record<string, number>>) {
+    this.#bytes = new Map(Object.entries(bytes));
   }
 
   copyFrom(other: GroupSizes): void {

@@ -2,6 +2,7 @@ import { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { ServerEvent } from "../server/server-events.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
 import { AdminCommands } from "./admin-commands.ts";
+import { afterFault } from "./after-fault.ts";
 import { type StoppingParts, shutDownCleanly } from "./clean-shutdown.ts";
 import { clearSkipped } from "./clear-skipped.ts";
 import { foreignLeaderError } from "./code-ahead.ts";
@@ -147,13 +148,20 @@ export class MemberCore {
   /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
   step(event: MemberEvent, now: number): MemberEffect[] {
     const { member, commits } = this.#parts;
+    const { stateFault } = member.options;
     member.now = now;
-    this.#handle(event);
-    // Timeouts fire only on a `deadline` event, because the shell first reads everything that has arrived.
-    const dueAt = event.type === "deadline" ? now : Number.NEGATIVE_INFINITY;
-    do commits.stepEnded();
-    while (member.procedures.resumeOne(dueAt));
-    return member.take();
+    try {
+      this.#handle(event);
+      // Timeouts fire only on a `deadline` event, because the shell first reads everything that has arrived.
+      const dueAt = event.type === "deadline" ? now : Number.NEGATIVE_INFINITY;
+      do commits.stepEnded();
+      while (member.procedures.resumeOne(dueAt));
+    } catch (error) {
+      if (stateFault?.error === undefined) throw error;
+    }
+    if (stateFault?.error === undefined) return member.take();
+    if (member.failure === undefined) member.fail(stateFault.error);
+    return afterFault(member.take(), stateFault.error);
   }
 
   #handle(event: MemberEvent): void {

@@ -59,6 +59,8 @@ export interface MemberOptions extends MemberState {
   readonly decide?: (records: readonly LogRecord[]) => JobDecisions | undefined;
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
+  /** Has the error, once the state on disk could not be read or written. The shell must then deliver no further entry. */
+  readonly stateFault?: { readonly error: Error | undefined } | undefined;
   /** The greatest factor by which a large state raises `snapshotEntries`. */
   readonly snapshotStretchMax: number;
   /** The same for `snapshotBytes`. Default: 1. */
@@ -209,6 +211,8 @@ export type MemberEffect =
 
 /** Something that takes time. `ConsensusEngine` and `Migrator` explain most of these. Indexes are the engine's. */
 export type MemberRequest =
+  /** Replaces a request that must not be made. It fails with this error. */
+  | { readonly type: "reject"; readonly error: Error }
   | { readonly type: "append"; readonly entry: LogEntry; readonly format: LogFormat; readonly usesReserve?: true }
   | { readonly type: "readBarrier" }
   | { readonly type: "followerBarrier" }

@@ -22,7 +22,7 @@ export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
 /** Encodes a chunk of a snapshot. Like an entry, a chunk is written in a later format only if its content needs that format. */
 export function encodeChunk(records: readonly SnapshotRecord[], format: LogFormat): Uint8Array {
   const needsFormat3 = format < 3 && records.some(isSnapshotRecordOfFormat3);
-  const needsFormat4 = records.some(({ type }) => type === "SkippedCall");
+  const needsFormat4 = records.some(({ type }) => type === "SkippedCall" || type === "Checkpoint");
   const frameVersion = laterFormat(needsFormat3 ? 3 : format, needsFormat4 ? 4 : 1);
   return encodeSnapshotMessage({ type: "SnapshotChunk", records }, frameVersion);
 }

@@ -78,6 +78,10 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.leaderHeardAt;
   }
 
+  get stateHome(): ConsensusEngine["stateHome"] {
+    return this.#engine.stateHome;
+  }
+
   get home(): ConsensusEngine["home"] {
     return this.#engine.home;
   }

@@ -52,6 +52,23 @@ export class ScopedName {
   }
 }
 
+/** The text that sorts like the `ScopedName` of a key. */
+export function scopedText(owner: string, name: string, tenant: string | undefined): string {
+  const start = tenant === undefined ? "" : String.fromCharCode(TENANT_MARK + tenant.length) + tenant;
+  // V8 would keep the result of `+` as a tree of its parts, which is slower to compare.
+  return [start, String.fromCharCode(owner.length), owner, name].join("");
+}
+
+export function partsOfScoped(text: string): Pick<KeyRecord, "owner" | "name" | "tenant"> {
+  const tenantEnd = Math.max(0, 1 + text.charCodeAt(0) - TENANT_MARK);
+  const ownerEnd = tenantEnd + 1 + text.charCodeAt(tenantEnd);
+  return {
+    owner: text.slice(tenantEnd + 1, ownerEnd),
+    name: text.slice(ownerEnd),
+    tenant: tenantEnd === 0 ? undefined : text.slice(1, tenantEnd),
+  };
+}
+
 /**
  * The records of idempotency keys, one after the other in blocks of bytes. As objects, millions of keys would cost the
  * garbage collector more time than their commands take.
@@ -98,13 +115,11 @@ export class KeyRecords {
     const at = offsetOf(address);
     const nameEnd = at + NAME + view.getUint32(at + NAME_LENGTH, true);
     const resultLength = view.getInt32(at + RESULT_LENGTH, true);
-    const text = textOf(bytes, at + NAME, nameEnd);
-    const tenantEnd = Math.max(0, 1 + text.charCodeAt(0) - TENANT_MARK);
-    const ownerEnd = tenantEnd + 1 + text.charCodeAt(tenantEnd);
+    const { owner, name, tenant } = partsOfScoped(textOf(bytes, at + NAME, nameEnd));
     return {
-      owner: text.slice(tenantEnd + 1, ownerEnd),
-      name: text.slice(ownerEnd),
-      tenant: tenantEnd === 0 ? undefined : text.slice(1, tenantEnd),
+      owner,
+      name,
+      tenant,
       fingerprint: view.getFloat64(at + FINGERPRINT, true),
       index: view.getFloat64(at + INDEX, true),
       result: resultLength < 0 ? undefined : bytes.subarray(nameEnd, nameEnd + resultLength),

@@ -1,0 +1,184 @@
+import { link, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { EngineError, type SnapshotRef, type StateHome } from "../../engine/consensus.ts";
+import { prepareDataDirectory, unusableDirectory } from "../../engine/data-directory.ts";
+import type { MemberState } from "../../protocol/member/member-events.ts";
+import {
+  type CheckpointRef,
+  findCheckpoints,
+  removeDirectory,
+  storeFault,
+} from "../../state/files/checkpoint-files.ts";
+import { checkpointOf, withRows } from "../../state/files/with-rows.ts";
+import { removeTemporaryStores, WorkingStore } from "../../state/files/working-store.ts";
+import { type StoredState, tableStorageOf } from "../../state/stored-state.ts";
+import { limits } from "../limits.ts";
+import { restoreSnapshot, type SnapshotView, viewBeside } from "../snapshots/snapshot.ts";
+
+export interface StorageOptions {
+  readonly home: StateHome;
+  /** `undefined` means memory, but refuses a state that is on disk. */
+  readonly wanted: "memory" | "disk" | undefined;
+  readonly state: MemberState;
+  /** Stops the member. It is called in the middle of a step. */
+  onFault(error: Error): void;
+  requestSnapshot(): void;
+}
+
+/**
+ * Keeps a service's rows and keys where the operator wants them, and moves them there at a start.
+ *
+ * The engine's replacement of its snapshot is the only commit. A checkpoint is durable before a snapshot names it, and is
+ * deleted only after a snapshot of a later entry. So a kill at any moment, also in a conversion, leaves one whole state.
+ */
+export class StateStorage {
+  /** Once this is set, the state may be wrong. */
+  error: Error | undefined;
+  readonly isOnDisk: boolean;
+  readonly #options: StorageOptions;
+  readonly #directory: string;
+  #working: WorkingStore | undefined;
+  #opening: Promise<unknown> | undefined;
+  #isClosed = false;
+  #hasSnapshot = false;
+
+  constructor(options: StorageOptions) {
+    this.#options = options;
+    this.#directory = options.home.directory;
+    this.isOnDisk = options.wanted === "disk";
+  }
+
+  /** If this returns a promise, the next entry must wait for it. */
+  ready(): Promise<void> | undefined {
+    if (this.error !== undefined) return Promise.reject(this.error);
+    if (!this.isOnDisk) return undefined;
+    return this.#working === undefined ? this.#startEmpty() : this.#working.room();
+  }
+
+  /** Replaces the state. `watch` wraps the chunks that are really loaded. */
+  async restore({ index, chunks }: SnapshotRef, watch: (snapshot: SnapshotRef) => SnapshotRef): Promise<void> {
+    const { state } = this.#options;
+    this.#hasSnapshot = true;
+    const checked = this.#checked(chunks);
+    if (this.isOnDisk)
+      await restoreSnapshot(state, watch({ index, chunks: checked }), (checkpoint) => this.#open(checkpoint));
+    else await restoreSnapshot(state, watch({ index, chunks: withRows(checked, this.#directory) }));
+    if (this.error !== undefined) throw this.error;
+  }
+
+  /** Stores the present state. `store` gets no view if the snapshot must have all rows and keys. */
+  async save(store: (view?: SnapshotView) => Promise<void>): Promise<void> {
+    const { state, home } = this.#options;
+    const { appliedIndex } = state.replicated;
+    const working = this.#working;
+    if (working === undefined || !home.takesCheckpoints) await store();
+    else {
+      const { view, summary } = viewBeside(state, working.state);
+      try {
+        await store({ ...view, checkpoint: await working.checkpoint(appliedIndex, this.#storeId, summary) });
+      } finally {
+        view.sessions.return();
+      }
+    }
+    if (working === undefined) await removeTemporaryStores(this.#directory);
+    // An engine may keep its snapshot of the same entry and still resolve.
+    for (const { name, index, manifest } of await findCheckpoints(this.#directory))
+      if (index < appliedIndex && !this.#isForeign(manifest?.storeId))
+        await removeDirectory(join(this.#directory, name));
+  }
+
+  /** The error for a store that has lost its log, and would start as an empty service beside the only copy of its rows. */
+  async lostLog(): Promise<Error | undefined> {
+    if (this.#hasSnapshot) return undefined;
+    const found = (await findCheckpoints(this.#directory)).find(({ manifest }) => this.#isForeign(manifest?.storeId));
+    if (found === undefined) return undefined;
+    const problem = `${join(this.#directory, found.name)} has the rows of the store ${found.manifest?.storeId}, but the log beside it is new or another store's`;
+    const advice = `put back the whole data directory, or restore a backup into an empty one. To do without these rows, move ${this.#directory} away`;
+    return new EngineError("ERR_STORE_REPLACED", `${problem}: ${advice}`);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#opening;
+    await this.#working?.close();
+  }
+
+  get #storeId(): string | undefined {
+    return this.#options.state.replicated.service.identity?.storeId;
+  }
+
+  #isForeign(storeId: string | undefined): boolean {
+    return storeId !== undefined && storeId !== this.#storeId;
+  }
+
+  /** Notices a snapshot of the other kind, and lets the loading wait for the disk. */
+  async *#checked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    let isFirst = true;
+    for await (const chunk of chunks) {
+      if (isFirst && (checkpointOf(chunk) !== undefined) !== this.isOnDisk) this.#beginConversion();
+      isFirst = false;
+      yield chunk;
+      await this.#working?.room();
+    }
+  }
+
+  #beginConversion(): void {
+    const { wanted, home, requestSnapshot } = this.#options;
+    if (wanted === undefined) {
+      const advice = "set STATE_STORAGE (the option stateStorage) to disk, or to memory to move them back";
+      throw new EngineError("ERR_STORE_UNSUITABLE", `this store keeps its rows in ${this.#directory}: ${advice}`);
+    }
+    if (home.takesCheckpoints) requestSnapshot();
+  }
+
+  async #startEmpty(): Promise<void> {
+    const { replicated, stateMachine } = this.#options.state;
+    const stored = await this.#open(undefined);
+    replicated.keys.reset(stored.keys);
+    tableStorageOf(stateMachine)?.startIn(stored);
+  }
+
+  #open(checkpoint: CheckpointRef | undefined): Promise<StoredState> {
+    const opened = this.#replaceWorkingStore(checkpoint).catch((error: unknown) => {
+      throw error instanceof EngineError ? error : unusableDirectory(this.#directory, error);
+    });
+    this.#opening = opened.catch(() => {});
+    return opened;
+  }
+
+  /** Only the engine's calls lead here, so the engine has locked the directory. */
+  async #replaceWorkingStore(checkpoint: CheckpointRef | undefined): Promise<StoredState> {
+    if (this.#isClosed) throw new EngineError("ERR_STORE_UNAVAILABLE", "the server has stopped");
+    const directory = this.#directory;
+    this.#options.state.replicated.keys.reset();
+    await this.#working?.close();
+    await prepareDataDirectory(directory);
+    await removeTemporaryStores(directory);
+    await checkHardLinks(directory);
+    const onFault = (cause: unknown) => {
+      this.error ??= storeFault(directory, cause);
+      this.#options.onFault(this.error);
+      return this.error;
+    };
+    const options = { directory, memoryBytes: limits.stateHeapBytes, onFault, isNearlyFull: () => false };
+    this.#working = await WorkingStore.open(options, checkpoint);
+    return this.#working.state;
+  }
+}
+
+/** Without hard links RocksDB would silently copy the whole state for each checkpoint. */
+async function checkHardLinks(directory: string): Promise<void> {
+  const original = join(directory, "link-test");
+  const linked = `${original}-2`;
+  await rm(linked, { force: true });
+  await writeFile(original, "");
+  try {
+    await link(original, linked);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === "ENOSPC") throw cause;
+    const problem = `state on disk needs a local file system with hard links, and that of ${directory} has none`;
+    throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", problem, { cause });
+  } finally {
+    for (const path of [original, linked]) await rm(path, { force: true });
+  }
+}

@@ -1,0 +1,28 @@
+import type { ConsensusEngine } from "../../engine/consensus.ts";
+import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
+import { wrongOption } from "../../protocol/shared/option-errors.ts";
+import { describe } from "../../shell/check-options.ts";
+import { loadBinding } from "../../state/files/rocks-binding.ts";
+import { tableStorageOf } from "../../state/stored-state.ts";
+
+interface GivenStorage {
+  readonly stateStorage?: unknown;
+  readonly engine: ConsensusEngine;
+  readonly stateMachine: StateMachine;
+}
+
+/** Throws `InvalidArgumentError` before anything is opened, if this server cannot keep its state where the option says. */
+export function checkStateStorage({ stateStorage, engine, stateMachine }: GivenStorage): "memory" | "disk" | undefined {
+  if (stateStorage === undefined || stateStorage === "memory") return stateStorage;
+  if (stateStorage !== "disk")
+    throw wrongOption("stateStorage", `is ${describe(stateStorage)}, it must be memory or disk`);
+  if (tableStorageOf(stateMachine) === undefined)
+    throw wrongOption("stateStorage", "is disk, which needs a state machine that service() has made");
+  if (engine.stateHome === undefined)
+    throw wrongOption(
+      "stateStorage",
+      "is disk, which needs a data directory, or in a cluster a directory for snapshots",
+    );
+  loadBinding();
+  return stateStorage;
+}

@@ -1,0 +1,60 @@
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { requireInstalled } from "../../shell/optional-package.ts";
+import type { Key } from "../tree.ts";
+import type { StoredKey } from "./key-bytes.ts";
+
+/** The part of the package that hawser uses. Its own types are missing wherever the package is. */
+export interface Binding {
+  readonly RocksDatabase: { config(options: object): void; open(directory: string, options: object): Database };
+  readonly Transaction: new (store: unknown) => Source & { abort(): void };
+  readonly versions: { readonly "rocksdb-js": string };
+}
+
+export interface Source {
+  /** An empty value is returned as a buffer, without being decoded. */
+  getSync(key: StoredKey): string | Buffer | undefined;
+  getRange(options: object): Iterable<{ readonly key: Key; readonly value: string | Buffer }>;
+}
+
+export interface Database extends Source {
+  readonly store: unknown;
+  putSync(key: StoredKey, value: string): void;
+  removeSync(key: StoredKey): void;
+  isOpen(): boolean;
+  isWriteStalled(): boolean;
+  getLastError(): Error | null;
+  resume(): void;
+  createCheckpoint(directory: string): Promise<void>;
+  close(): void;
+}
+
+/** Throws `InvalidArgumentError` if Node is too old, or the package is missing or has another version. */
+export function loadBinding(): Binding {
+  if (loaded !== undefined) return loaded;
+  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+  if (major < 24 && !(major === 22 && minor >= 18))
+    throw new InvalidArgumentError(
+      `${NEEDED_BY} needs Node 22.18 or 24 and later, and this is ${process.versions.node}. Under that Node, run ${INSTALL}`,
+    );
+  let binding: Binding;
+  try {
+    binding = requireInstalled(NAME) as Binding;
+  } catch (cause) {
+    const problem = `${NEEDED_BY} needs the package ${NAME}, which is missing or was installed under an older Node`;
+    throw new InvalidArgumentError(`${problem}: ${INSTALL}`, { cause });
+  }
+  // An earlier version ended a range silently at a damaged block, so only a tested one is trusted.
+  const version = binding.versions["rocksdb-js"];
+  if (version !== BINDING_VERSION)
+    throw new InvalidArgumentError(`${NEEDED_BY} is not tested with ${NAME} ${version}: ${INSTALL}`);
+  // A working store is never used again, so an exit need not wait for its flush.
+  binding.RocksDatabase.config({ blockCacheSize: 128 * 2 ** 20, shutdownOnExit: false });
+  loaded = binding;
+  return binding;
+}
+
+export const BINDING_VERSION = "2.15.0";
+const NAME = "@harperfast/rocksdb-js";
+const NEEDED_BY = "state on disk";
+const INSTALL = `npm install --save-exact ${NAME}@${BINDING_VERSION}`;
+let loaded: Binding | undefined;

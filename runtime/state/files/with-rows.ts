@@ -1,0 +1,114 @@
+import { join } from "node:path";
+import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
+import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import type { TablesSummary } from "../../../generated/state/messages.ts";
+import { decodeTablesMessage } from "../../../generated/tables/codec.ts";
+import { encodeChunk } from "../../protocol/replicated/entry-format.ts";
+import { keySnapshot } from "../../protocol/replicated/keys/idempotency-keys.ts";
+import type { LogFormat } from "../../protocol/replicated/log-formats.ts";
+import { nextTurn } from "../../shell/next-turn.ts";
+import { WireError } from "../../wire/index.ts";
+import { FaultLatch } from "../fault-latch.ts";
+import { ownRowChunks, systemRowChunks } from "../row-chunks.ts";
+import { StoredState } from "../stored-state.ts";
+import { valuesOf } from "../tree.ts";
+import { type CheckpointRef, openManifest, storeFault } from "./checkpoint-files.ts";
+import { loadBinding } from "./rocks-binding.ts";
+import { openRocksStore } from "./rocks-store.ts";
+
+/** The checkpoint that the first chunk of a snapshot names. A chunk that cannot be read is left for its reader to report. */
+export function checkpointOf(firstChunk: Uint8Array): CheckpointRef | undefined {
+  try {
+    return decodeSnapshotMessage(firstChunk).message.records.find((record) => record.type === "Checkpoint");
+  } catch (error) {
+    if (error instanceof WireError) return undefined;
+    throw error;
+  }
+}
+
+/** Opens a checkpoint for reading. Close it with `store.reader.close()`. */
+export async function readCheckpoint(stateDirectory: string, checkpoint: CheckpointRef): Promise<StoredState> {
+  loadBinding();
+  const { state } = await openManifest(stateDirectory, checkpoint);
+  const fault = new FaultLatch((cause) => storeFault(stateDirectory, cause));
+  const files = fault.attempt(() => openRocksStore(join(stateDirectory, checkpoint.name), "read"));
+  // Nothing changes, so the store is its own pin.
+  const store = { ...files, pin: () => ({ ...files, close() {} }) };
+  const openScratch = () => {
+    throw new Error("a checkpoint cannot be changed");
+  };
+  return new StoredState({ store, fault, memoryBytes: 2 ** 24, openScratch }, state);
+}
+
+/** Yields a snapshot with the rows and keys of its checkpoint, as a member in memory writes it. Other snapshots pass unchanged. */
+export async function* withRows(chunks: AsyncIterable<Uint8Array>, stateDirectory: string): AsyncGenerator<Uint8Array> {
+  let stored: StoredState | undefined;
+  let isFirst = true;
+  let format: LogFormat = 1;
+  /** The state machine's chunks, which are few without the rows. */
+  const own: Uint8Array[] = [];
+  try {
+    for await (const chunk of chunks) {
+      const checkpoint = isFirst ? checkpointOf(chunk) : undefined;
+      isFirst = false;
+      if (checkpoint !== undefined) stored = await readCheckpoint(stateDirectory, checkpoint);
+      if (stored === undefined) {
+        yield chunk;
+        continue;
+      }
+      const { records } = decodeSnapshotMessage(chunk).message;
+      const kept: SnapshotRecord[] = [];
+      for (const record of records) {
+        if (record.type === "Service") format = (record.format ?? 2) as LogFormat;
+        if (record.type === "State") own.push(new Uint8Array(record.chunk));
+        else if (record.type !== "Checkpoint" && record.type !== "End") kept.push(record);
+      }
+      if (kept.length > 0) yield encodeChunk(kept, format);
+      const end = records.at(-1);
+      if (end?.type === "End") yield* lastChunks(storedRecords(stored, own), end.recordCount - own.length - 1, format);
+    }
+  } finally {
+    stored?.store.reader.close();
+  }
+}
+
+function* storedRecords(stored: StoredState, own: readonly Uint8Array[]): Generator<SnapshotRecord> {
+  const { tables, systemFormat } = stored.tables as TablesSummary;
+  const rowsOf = (isSystem: boolean) =>
+    tables.filter((table) => table.isSystem === isSystem).map(({ tree }) => valuesOf(stored.store.tree(tree).walk()));
+  const rewriting = own.filter((chunk) => decodeTablesMessage(chunk).message.type === "Rewriting");
+  const catalog = own.filter((chunk) => !rewriting.includes(chunk));
+  yield* keySnapshot(stored.keys.view());
+  for (const part of [
+    catalog,
+    ownRowChunks(rowsOf(false)),
+    rewriting,
+    systemRowChunks(rowsOf(true), systemFormat as 2 | 3),
+  ])
+    for (const chunk of part) yield { type: "State", chunk };
+}
+
+async function* lastChunks(
+  records: Iterable<SnapshotRecord>,
+  countBefore: number,
+  format: LogFormat,
+): AsyncGenerator<Uint8Array> {
+  const packed: SnapshotRecord[] = [];
+  let recordCount = countBefore;
+  let packedBytes = 0;
+  for (const record of records) {
+    const bytes = record.type === "Key" ? KEY_BYTES + (record.result?.length ?? 0) : CHUNK_BYTES;
+    if (packed.length > 0 && packedBytes + bytes > CHUNK_BYTES) {
+      yield encodeChunk(packed.splice(0), format);
+      packedBytes = 0;
+      await nextTurn();
+    }
+    packed.push(record);
+    packedBytes += bytes;
+    recordCount += 1;
+  }
+  yield encodeChunk([...packed, { type: "End", recordCount }], format);
+}
+
+const CHUNK_BYTES = 128 * 1024;
+const KEY_BYTES = 256;

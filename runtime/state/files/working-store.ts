@@ -1,0 +1,200 @@
+import { randomBytes } from "node:crypto";
+import { rmSync } from "node:fs";
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { CheckpointFile, Manifest, StateSummary } from "../../../generated/state/messages.ts";
+import { nextTurn } from "../../shell/next-turn.ts";
+import { FaultLatch } from "../fault-latch.ts";
+import { NoSpaceError, type OrderedStore } from "../ordered-store.ts";
+import { StoredState } from "../stored-state.ts";
+import {
+  type CheckpointRef,
+  describeFiles,
+  ignoreMissing,
+  linkCheckpoint,
+  newCheckpointName,
+  openManifest,
+  removeDirectory,
+  writeManifest,
+} from "./checkpoint-files.ts";
+import { type FileStore, openRocksStore } from "./rocks-store.ts";
+
+export interface WorkingOptions {
+  /** The folder for the state. It exists, and no other process writes to it. */
+  readonly directory: string;
+  readonly memoryBytes: number;
+  /** Called at the first fault, before a handler can catch it. Returns the error to throw. */
+  onFault(cause: unknown): Error;
+  /** Whether the disk is so full that a dry run must end. */
+  isNearlyFull(): boolean;
+}
+
+/**
+ * The RocksDB in which a running member keeps its state, and the loop that writes to it. No start trusts these files: it
+ * links a checkpoint to a new directory, and replays the log. So the store needs no log, batches or applied index of its own.
+ */
+export class WorkingStore {
+  readonly state: StoredState;
+  /** The files of the last checkpoint. */
+  files: readonly CheckpointFile[];
+  readonly #options: WorkingOptions;
+  readonly #path: string;
+  readonly #rocks: FileStore;
+  readonly #fault: FaultLatch;
+  readonly #scratch = new Set<OrderedStore>();
+  #noSpace: NoSpaceError | undefined;
+  #checkpointing: Promise<unknown> | undefined;
+  /** Resolves after the next slice of writes; `undefined` if nothing can be written. */
+  #slice: Promise<unknown> | undefined;
+
+  /** Opens an empty store, or one that continues from a checkpoint. */
+  static async open(options: WorkingOptions, checkpoint?: CheckpointRef): Promise<WorkingStore> {
+    const path = temporaryPath(options.directory, "work");
+    if (checkpoint === undefined) return new WorkingStore(options, path, undefined);
+    const manifest = await openManifest(options.directory, checkpoint);
+    await linkCheckpoint(join(options.directory, checkpoint.name), manifest, path);
+    return new WorkingStore(options, path, manifest);
+  }
+
+  private constructor(options: WorkingOptions, path: string, manifest: Manifest | undefined) {
+    this.#options = options;
+    this.#path = path;
+    this.files = manifest?.files ?? [];
+    this.#fault = new FaultLatch(options.onFault);
+    this.#rocks = this.#fault.attempt(() => openRocksStore(path, "work"));
+    const parts = {
+      store: this.#rocks,
+      fault: this.#fault,
+      memoryBytes: options.memoryBytes,
+      openScratch: () => this.#openScratch(),
+      onFrozen: () => this.#write(),
+    };
+    this.state = new StoredState(parts, manifest?.state);
+  }
+
+  /** If this returns a promise, further changes should wait for it, so that the unwritten ones fit the heap. It never rejects. */
+  room(): Promise<void> | undefined {
+    if (!this.state.store.isBehind || this.#noSpace !== undefined || this.#fault.error !== undefined) return undefined;
+    return (this.#slice ?? sleep(WAIT_MS)).then(() => this.room());
+  }
+
+  /** Completes the checkpoint that the store has begun. It is durable when this resolves. */
+  checkpoint(index: number, storeId: string | undefined, state: StateSummary): Promise<CheckpointRef> {
+    const made = this.#makeCheckpoint(newCheckpointName(index), storeId, state);
+    this.#checkpointing = made.catch(() => {});
+    return made;
+  }
+
+  /** Deletes the store. Its checkpoints stay. */
+  async close(): Promise<void> {
+    this.#fault.error ??= new Error("the state on disk was closed or replaced");
+    await this.#checkpointing;
+    for (const scratch of this.#scratch) scratch.close();
+    this.#rocks.close();
+    await removeDirectory(this.#path);
+  }
+
+  async #makeCheckpoint(name: string, storeId: string | undefined, state: StateSummary): Promise<CheckpointRef> {
+    const directory = join(this.#options.directory, name);
+    try {
+      await this.#linkFiles(directory);
+      this.files = await describeFiles(directory, this.files);
+      const digest = await writeManifest(directory, { type: "Manifest", storeId, files: this.files, state });
+      return { type: "Checkpoint", name, digest };
+    } catch (error) {
+      await removeDirectory(directory);
+      throw error;
+    }
+  }
+
+  async #linkFiles(directory: string): Promise<void> {
+    const { store } = this.state;
+    try {
+      do {
+        await this.#slice;
+        this.#fault.check();
+        if (this.#noSpace !== undefined) throw this.#noSpace;
+      } while (!store.isAtCheckpoint);
+      await this.#rocks.checkpoint(directory);
+    } catch (error) {
+      this.#failed(error);
+      throw this.#fault.error ?? error;
+    } finally {
+      store.endCheckpoint();
+      this.#write();
+    }
+  }
+
+  #write(): void {
+    this.#slice ??= this.#writeSlice();
+  }
+
+  /** A slice lasts as long as the other work of its turn, so that writing keeps up with a busy server and barely delays an idle one. */
+  async #writeSlice(): Promise<void> {
+    const pausedAt = performance.now();
+    await (this.#noSpace === undefined ? nextTurn() : sleep(RETRY_MS));
+    let hasMore = true;
+    try {
+      this.#fault.check();
+      if (this.#noSpace !== undefined) this.#rocks.resume();
+      this.#noSpace = undefined;
+      const now = performance.now();
+      const endsAt = now + Math.min(SLICE_MAX_MS, Math.max(SLICE_MS, now - pausedAt));
+      if (this.#rocks.isStalled()) await sleep(WAIT_MS);
+      else
+        do hasMore = this.state.store.write(KEYS_PER_STEP);
+        while (hasMore && performance.now() < endsAt);
+    } catch (error) {
+      this.#failed(error);
+      hasMore = error instanceof NoSpaceError;
+    }
+    this.#slice = hasMore ? this.#writeSlice() : undefined;
+  }
+
+  #failed(error: unknown): void {
+    if (error instanceof NoSpaceError) this.#noSpace = error;
+    else this.#fault.caught(error);
+  }
+
+  #openScratch(): OrderedStore {
+    const path = temporaryPath(this.#options.directory, "scratch");
+    const rocks = openRocksStore(path, "scratch");
+    const scratch: OrderedStore = {
+      ...rocks,
+      put: (tree, key, value) => {
+        if (this.#options.isNearlyFull())
+          throw new NoSpaceError("the disk has no room for the rows that the dry run changes: free some space");
+        rocks.put(tree, key, value);
+      },
+      close: () => {
+        if (!this.#scratch.delete(scratch)) return;
+        rocks.close();
+        try {
+          rmSync(path, { recursive: true, force: true });
+        } catch (error) {
+          this.#fault.caught(error);
+        }
+      },
+    };
+    this.#scratch.add(scratch);
+    return scratch;
+  }
+}
+
+/** Deletes what a killed process has left, apart from its checkpoints. RocksDB prepares those under the ending `.tmp`. */
+export async function removeTemporaryStores(directory: string): Promise<void> {
+  for (const name of (await readdir(directory).catch(ignoreMissing)) ?? [])
+    if (/^((work|scratch)-[0-9a-f]{16}|checkpoint-\d+-[0-9a-f]{16}\.tmp)$/.test(name))
+      await removeDirectory(join(directory, name));
+}
+
+function temporaryPath(directory: string, purpose: "work" | "scratch"): string {
+  return join(directory, `${purpose}-${randomBytes(8).toString("hex")}`);
+}
+
+const KEYS_PER_STEP = 32;
+const SLICE_MS = 0.2;
+const SLICE_MAX_MS = 8;
+const WAIT_MS = 5;
+const RETRY_MS = 1_000;

@@ -1,0 +1,91 @@
+import { type HeapTree, newHeapTree } from "../heap-tree.ts";
+import type { OrderedReader } from "../ordered-store.ts";
+import type { Key, Tree } from "../tree.ts";
+import { heapBytesOf, heapLayer, storedLayer } from "./layer.ts";
+import { type Journal, LayeredTree } from "./layered-tree.ts";
+import type { Pins } from "./shared.ts";
+import { type ScratchSpace, TreeCopy } from "./tree-copy.ts";
+
+/** What a tree needs of its `StateStore`. */
+export interface TreeOwner extends ScratchSpace {
+  readonly reader: OrderedReader;
+  readonly pins: Pins;
+  /** Notes that the top layer has grown by this much heap. */
+  changed(bytes: number): void;
+  /** Notes that the cache has grown by this much heap. */
+  cached(bytes: number): void;
+}
+
+/** A tree of the present state. Its layers are the latest changes, the frozen changes that are being written, and the store. */
+export class StoredTree extends LayeredTree {
+  readonly id: number;
+  readonly #owner: TreeOwner;
+  /** Two generations of the values that were read. The older one is dropped when the younger one is full. */
+  #young = new Map<Key, string>();
+  #old = new Map<Key, string>();
+
+  constructor(owner: TreeOwner, id: number) {
+    super();
+    this.id = id;
+    this.#owner = owner;
+    this.lower = [storedLayer(owner.reader, id)];
+    this.journal = {};
+  }
+
+  override get(key: Key): string | undefined {
+    const cached = this.#young.get(key);
+    if (cached !== undefined) return cached;
+    const value = this.#old.get(key) ?? super.get(key);
+    if (value === undefined) return undefined;
+    this.#young.set(key, value);
+    this.#owner.cached(heapBytesOf(key, value));
+    return value;
+  }
+
+  replace(key: Key, old: string | undefined, value: string | undefined): void {
+    const bytes = this.change(key, old, value);
+    if (old !== undefined && this.#young.size + this.#old.size > 0) this.#updateCache(key, old, value);
+    this.#owner.changed(bytes);
+  }
+
+  copy(isCompared = false): Tree {
+    const pin = this.#owner.pins.take();
+    const base = this.lower.with(-1, storedLayer(pin.reader, this.id));
+    const journal = isCompared ? this.journal : undefined;
+    return new TreeCopy(this.#owner, this, { top: this.top.clone(), spilled: [], base, journal, held: [pin] });
+  }
+
+  release(): void {}
+
+  /** Starts a new top layer. The old one hides the store's values until `written`, so it can be written in any steps. */
+  freeze(): HeapTree | undefined {
+    const changes = this.top;
+    if (changes.size === 0) return undefined;
+    this.top = newHeapTree();
+    this.lower = [heapLayer(changes), ...this.lower];
+    const link = this.journal as Journal;
+    link.keys = changes.keysArray();
+    link.next = {};
+    this.journal = link.next;
+    return changes;
+  }
+
+  /** Notes that the store has the oldest frozen layer. */
+  written(): void {
+    this.lower = this.lower.toSpliced(-2, 1);
+  }
+
+  ageCache(): void {
+    this.#old = this.#young;
+    this.#young = new Map();
+  }
+
+  #updateCache(key: Key, old: string, value: string | undefined): void {
+    this.#old.delete(key);
+    if (value === undefined) this.#young.delete(key);
+    else if (this.#young.has(key)) {
+      this.#young.set(key, value);
+      this.#owner.cached(value.length - old.length);
+    }
+  }
+}

@@ -1,0 +1,99 @@
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { expect, test } from "vitest";
+import { checkpointsIn, ledger, newDirectory, startLedger } from "./ledger.ts";
+
+async function filled() {
+  const directory = newDirectory();
+  const first = await startLedger(directory);
+  await first.add(3_000, "first");
+  await first.stop();
+  const [checkpoint = ""] = checkpointsIn(directory);
+  const file = (pattern: RegExp) => join(checkpoint, readdirSync(checkpoint).find((name) => pattern.test(name))!);
+  return { directory, file };
+}
+
+function flipBit(path: string): void {
+  const bytes = readFileSync(path);
+  bytes[bytes.length >> 1]! ^= 1;
+  writeFileSync(path, bytes);
+}
+
+test("rows, indexes and keys move to disk and back, and each kind replays the log of the other", async () => {
+  const directory = newDirectory();
+  for (const [round, stateStorage] of (["memory", "disk", "disk", "memory", undefined, "disk"] as const).entries()) {
+    const { server, add, count, stop, reports } = await startLedger(directory, { stateStorage, snapshotAtStop: false });
+    expect(await count()).toBe(round * 1_001);
+    await add(1_000, `key ${round}`);
+    await server.snapshot();
+    await add(1);
+    expect(await add(1_000, "key 0")).toBe(1_000);
+    await stop();
+    if (round > 0) expect(checkpointsIn(directory)).toHaveLength(stateStorage === "disk" ? 1 : 0);
+    expect(reports.filter(({ type }) => type === "snapshotFailed")).toEqual([]);
+  }
+});
+
+test("a start and a stop without a call complete a move", async () => {
+  const { directory } = await filled();
+  for (const stateStorage of ["memory", "disk"] as const) {
+    const options = { memberId: "a", address: "tcp://127.0.0.1:*", stateMachine: ledger(), stateStorage };
+    await (await startServer({ ...options, engine: lmdbEngine({ directory }) })).stop();
+    expect(checkpointsIn(directory)).toHaveLength(stateStorage === "disk" ? 1 : 0);
+  }
+});
+
+test("a forgotten setting moves nothing into the heap", async () => {
+  const { directory } = await filled();
+  await expect(startLedger(directory, { stateStorage: undefined })).rejects.toThrow(/set STATE_STORAGE/);
+  expect(await (await startLedger(directory)).count()).toBe(3_000);
+});
+
+test("a copy of a stopped store has everything", async () => {
+  const copy = newDirectory();
+  cpSync((await filled()).directory, copy, { recursive: true });
+  expect(await (await startLedger(copy)).add(3_000, "first")).toBe(3_000);
+});
+
+test.for([
+  [/\.sst$/, rmSync],
+  [/^manifest$/, rmSync],
+  [/^manifest$/, flipBit],
+  [/^MANIFEST/, flipBit],
+] as const)("a start names a file %s that is missing or damaged", async ([pattern, damage]) => {
+  const { directory, file } = await filled();
+  const path = file(pattern);
+  damage(path);
+  await expect(startLedger(directory)).rejects.toMatchObject({
+    code: "ERR_STORE_CORRUPT",
+    message: expect.stringContaining(path),
+  });
+});
+
+test("a store that has lost its log never starts empty, and keeps its rows", async () => {
+  const directory = newDirectory();
+  cpSync(join((await filled()).directory, "state"), join(directory, "state"), { recursive: true });
+  const before = checkpointsIn(directory);
+  for (const stateStorage of ["disk", "disk", undefined] as const)
+    await expect(startLedger(directory, { stateStorage })).rejects.toMatchObject({ code: "ERR_STORE_REPLACED" });
+  expect(checkpointsIn(directory)).toEqual(expect.arrayContaining(before));
+});
+
+test.for(["query", "command"])("a %s that catches an error of the disk is never answered", async (kind) => {
+  const { directory, file } = await filled();
+  const path = file(/\.sst$/);
+  flipBit(path);
+  const { server, count, submit, stop } = await startLedger(directory);
+  const call = kind === "query" ? count() : submit({ type: "Audit" }, "audit");
+  const outcome = call.catch(({ code }) => code);
+  await expect(server.stopped).rejects.toMatchObject({
+    code: "ERR_STORE_FAILED",
+    message: expect.stringContaining(".sst"),
+  });
+  await stop();
+  expect(await outcome).toBe("ERR_CLIENT_CLOSED");
+  flipBit(path);
+  expect(await (await startLedger(directory)).submit({ type: "Audit" }, "audit")).toBe(3_000);
+});
