@@ -42,7 +42,7 @@ export function observedTime(what: string, realUnixMs: number, wrapper: Wrapper)
   return shared.observer?.readsClock(what, realUnixMs, wrapper) ?? realUnixMs;
 }
 
-export function unobserved(read: () => number): number {
+export function unobserved<Value>(read: () => Value): Value {
   const { observer } = shared;
   shared.observer = undefined;
   try {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CheckpointFile, Manifest, StateSummary } from "../../../generated/state/messages.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
+import { unobserved } from "../../shell/platform.ts";
 import { FaultLatch } from "../fault-latch.ts";
 import { NoSpaceError, type OrderedStore } from "../ordered-store.ts";
 import { StoredState } from "../stored-state.ts";
@@ -67,7 +68,8 @@ export class WorkingStore {
       store: this.#rocks,
       fault: this.#fault,
       memoryBytes: options.memoryBytes,
-      openScratch: () => this.#openScratch(),
+      // This runs within a handler, which `strict` would blame for the random name.
+      openScratch: () => unobserved(() => this.#openScratch()),
       onFrozen: () => this.#write(),
     };
     this.state = new StoredState(parts, manifest?.state);
