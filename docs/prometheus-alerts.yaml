@@ -317,6 +317,13 @@ groups:
           severity: critical
         annotations:
           description: Commands that add rows, jobs or timers are refused. hawser status says whether to raise a limit or the heap.
+      - alert: StateIsDamaged
+        expr: max by (job, problem) (hawser_server_status_problems{problem="state_damaged"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          description: A file of the state on disk is damaged, and no member can replace it. hawser status names the file, and says how to restore.
       - alert: JobsCannotRun
         expr: max by (job, problem) (hawser_server_status_problems{problem="jobs_cannot_run"}) == 1
         for: 5m

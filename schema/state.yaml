@@ -113,3 +113,34 @@ messages:
       fields:
         tail: { type: bytes<v32>, example: { hex: "61 00" }, doc: "In UTF-16, little-endian." }
         value: { type: bytes<v32>, example: { hex: "01 01" }, doc: "The value itself." }
+
+  note:
+    Checked:
+      tag: 1
+      doc: The file `checked`, with the position of the background check.
+      fields:
+        last: { type: u53, example: 12, doc: "The number of the file that was checked last." }
+        end: { type: u53, example: 40, doc: "The number of the last file of this round." }
+
+    Damage:
+      tag: 2
+      doc: The file `damage` of a cluster's member, which must fetch its state again.
+      fields: { problem: { type: string<v32>, example: 000012.sst is damaged, doc: "For the operator." } }
+
+    Source:
+      tag: 3
+      doc: The file `source`, which names the member from which this one last fetched a checkpoint.
+      fields:
+        memberId: { type: string<v32>, example: a, doc: "That member's name." }
+        isAvoided: { type: bool, doc: "Whether a read has failed here since." }
+
+  transfer:
+    ChunkHead:
+      tag: 1
+      doc: Precedes each chunk of the full snapshot that a member makes from its checkpoint for a member in memory.
+      fields:
+        byteLength: { type: u32, range: ..268435456, example: 5, doc: "An empty chunk ends the snapshot." }
+        digest:
+          type: bytes[32]
+          example: { hex: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855 }
+          doc: The chunk's SHA-256.

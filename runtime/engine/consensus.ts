@@ -1,5 +1,6 @@
 import type { Member, MemberId } from "../protocol/index.ts";
 import type { EngineReport } from "../protocol/server/engine-report.ts";
+import type { CheckpointRef } from "../state/files/checkpoint-files.ts";
 import type { QueryNoteStore } from "./query-notes.ts";
 
 export * from "../protocol/member/engine-errors.ts";
@@ -134,6 +135,23 @@ export interface StateHome {
   readonly directory: string;
   /** Whether a snapshot may name a checkpoint in place of its rows and keys. */
   readonly takesCheckpoints: boolean;
+  /** Given in a cluster, from the engine's first call of the application on. */
+  readonly shared?: SharedCheckpoints | undefined;
+}
+
+/** @internal The checkpoints of a cluster's member. Only the engine deletes them, because other members rely on them. */
+export interface SharedCheckpoints {
+  /** The checkpoint that this member has promised to the others. */
+  readonly checkpoint: CheckpointRef | undefined;
+  /** The damage that this process has found, and that for which it has fetched its state again. */
+  readonly repair: { readonly damage: string | undefined; readonly formerDamage: string | undefined };
+  /** Deletes a checkpoint that the application has made, unless a snapshot names it. Never rejects. */
+  dropCheckpoint(name: string): Promise<void>;
+  /**
+   * Notes that the state is damaged. The member no longer gives it out, stops once another member can replace it, and
+   * fetches it at its next start.
+   */
+  damaged(problem: string, foundBy: "check" | "read"): void;
 }
 
 /** @internal The location in which a store was last served. A store that is found in another location is a copy. */
@@ -192,6 +210,8 @@ export interface Application {
    * not detected.
    */
   readonly watchesHome?: boolean | undefined;
+  /** @internal The server's option. With it, a snapshot may replace one of the same entry, as after a conversion. */
+  readonly stateStorage?: "memory" | "disk" | undefined;
   /** Called when another process already runs under this member's name, and again when it no longer does. */
   onNameTaken?(isTaken: boolean): void;
   /**

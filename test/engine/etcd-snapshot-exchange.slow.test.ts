@@ -9,16 +9,10 @@ import { promisify } from "node:util";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
 import { type CheckedSnapshotOptions, checkEtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
-import {
-  fetchSnapshot,
-  probeSnapshot,
-  SnapshotExchange,
-} from "../../runtime/engine/etcd/snapshots/snapshot-exchange.ts";
-import {
-  type FileObserver,
-  isHoldersFault,
-  SnapshotFiles,
-} from "../../runtime/engine/etcd/snapshots/snapshot-files.ts";
+import { isHoldersFault } from "../../runtime/engine/etcd/snapshots/snapshot-errors.ts";
+import { SnapshotExchange } from "../../runtime/engine/etcd/snapshots/snapshot-exchange.ts";
+import { type FileObserver, SnapshotFiles } from "../../runtime/engine/etcd/snapshots/snapshot-files.ts";
+import { fetchSnapshot, probeSnapshot } from "../../runtime/engine/etcd/snapshots/snapshot-requests.ts";
 import type { SnapshotCopy } from "../../runtime/engine/etcd/store/copy-records.ts";
 import { limits } from "../../runtime/limits.ts";
 import { Certificates } from "../support/certificates.ts";

@@ -647,6 +647,7 @@ export const alertScenarios: readonly AlertScenario[] = [
     silentAt: [9, 10.5, 16],
   },
   listed("ServiceIsFull", "tables_full", "impaired"),
+  listed("StateIsDamaged", "state_damaged", "problem"),
   listed("JobsCannotRun", "jobs_cannot_run", "problem"),
   listed("ProblemPersists", "snapshots_fail", "impaired"),
 ];

@@ -414,6 +414,15 @@ export const alerts: readonly Alert[] = [
       "Commands that add rows, jobs or timers are refused. hawser status says whether to raise a limit or the heap.",
   },
   {
+    name: "StateIsDamaged",
+    severity: "critical",
+    metric: "hawser.server.status.problems",
+    expression: 'max by (job, problem) (hawser_server_status_problems{problem="state_damaged"}) == 1',
+    for: "1m",
+    meaning:
+      "A file of the state on disk is damaged, and no member can replace it. hawser status names the file, and says how to restore.",
+  },
+  {
     name: "JobsCannotRun",
     severity: "warning",
     metric: "hawser.server.status.problems",

@@ -1,6 +1,7 @@
 import { EngineError } from "../consensus.ts";
 import type { EtcdEngineOptions } from "../etcd/options.ts";
-import { DamagedSnapshotError, SnapshotFiles } from "../etcd/snapshots/snapshot-files.ts";
+import { DamagedSnapshotError } from "../etcd/snapshots/snapshot-errors.ts";
+import { SnapshotFiles } from "../etcd/snapshots/snapshot-files.ts";
 import type { Finding } from "./findings.ts";
 import { surveySnapshot } from "./survey.ts";
 import type { TextSearch } from "./text-search.ts";

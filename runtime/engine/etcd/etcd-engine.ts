@@ -1,9 +1,11 @@
 import { randomUUID } from "node:crypto";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Member, MemberId } from "../../protocol/index.ts";
 import type { EngineReport } from "../../protocol/server/engine-report.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { Alarm } from "../../shell/alarm.ts";
+import { STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
 import {
   type Application,
   type ConsensusEngine,
@@ -15,6 +17,7 @@ import {
   type MemberNotes,
   NotLeaderError,
   type SnapshotRef,
+  type StateHome,
   type StoreHome,
   UnavailableError,
 } from "../consensus.ts";
@@ -27,11 +30,13 @@ import { EtcdRequestError } from "./client/etcd-failure.ts";
 import type { EtcdWatch } from "./client/etcd-watch.ts";
 import { EtcdCore } from "./core/etcd-core.ts";
 import type { EtcdEffect, EtcdEvent } from "./core/etcd-events.ts";
+import { usableCopies } from "./core/snapshot-search.ts";
 import { EndpointSurvey } from "./endpoint-survey.ts";
 import { limits } from "./limits.ts";
 import type { CheckedEtcdEngineOptions, CheckedSnapshotOptions } from "./options.ts";
 import { PendingAnswers } from "./pending-answers.ts";
 import { HistoryCompaction } from "./snapshots/history-compaction.ts";
+import { LogWindow } from "./snapshots/log-window.ts";
 import { OwnSnapshots } from "./snapshots/own-snapshots.ts";
 import { RetryingRequests } from "./snapshots/retrying-requests.ts";
 import { readSnapshot } from "./snapshots/snapshot-reader.ts";
@@ -39,7 +44,7 @@ import { collectChunks, SnapshotWriter } from "./snapshots/snapshot-writer.ts";
 import { StorageMonitor } from "./storage-monitor.ts";
 import type { SnapshotFile } from "./store/copy-records.ts";
 import { StoreKeys } from "./store/store-keys.ts";
-import { goneIndexOf, StoreTransactions, viewOf } from "./store/store-transactions.ts";
+import { copiesOf, goneIndexOf, type SeenCopy, StoreTransactions, viewOf } from "./store/store-transactions.ts";
 import { unavailable } from "./store/unavailable.ts";
 import { type CheckedStore, checkStore, homeOf } from "./store-check.ts";
 import { storedNotes, storedQueryNotes } from "./stored-notes.ts";
@@ -58,6 +63,9 @@ export class EtcdEngine implements ConsensusEngine {
   readonly notes: MemberNotes;
   /** @internal */
   readonly queryNotes: QueryNoteStore;
+  /** @internal */
+  readonly stateHome: StateHome | undefined;
+  readonly #logWindow: LogWindow;
   readonly #options: CheckedEtcdEngineOptions;
   readonly #client: EtcdClient;
   readonly #transactions: StoreTransactions;
@@ -119,6 +127,8 @@ export class EtcdEngine implements ConsensusEngine {
     this.queryNotes = storedQueryNotes(this.#client, noting);
     const onReport = (report: EngineReport) => this.#report(report);
     this.#isInEtcd = snapshots?.inEtcd !== false;
+    this.stateHome = snapshots && this.#newStateHome(snapshots);
+    this.#logWindow = new LogWindow(storageQuotaBytes * limits.etcdLagQuotaFraction);
     const client = this.#client;
     const compaction = new HistoryCompaction(client, onReport);
     this.#compaction = compaction;
@@ -221,7 +231,7 @@ export class EtcdEngine implements ConsensusEngine {
     this.#assertSaving();
     checkSnapshot(index, {
       isSaving: this.#isSavingSnapshot,
-      snapshotIndex: this.#snapshotIndex,
+      snapshotIndex: this.#replacesSnapshots ? Math.max(0, this.#snapshotIndex - 1) : this.#snapshotIndex,
       deliveredIndex: this.#delivery.deliveredIndex,
     });
     this.#isSavingSnapshot = true;
@@ -387,6 +397,7 @@ export class EtcdEngine implements ConsensusEngine {
 
   #apply(entry: Entry): void | Promise<void> {
     this.#storageMonitor.logged(entry.payload.length);
+    this.#logWindow.logged(entry.index, entry.payload.length);
     const applied = this.#application?.onEntry(entry);
     if (applied !== undefined) return applied.then(() => this.#step({ type: "applied", index: entry.index }));
     this.#step({ type: "applied", index: entry.index });
@@ -533,6 +544,7 @@ export class EtcdEngine implements ConsensusEngine {
     await this.#application?.onSnapshot(snapshot);
     this.#snapshotIndex = snapshot.index;
     this.#lastIndex = snapshot.index;
+    this.#logWindow.restored();
     this.#delivery.restored(snapshot.index);
     this.#step({ type: "restored" });
   }
@@ -562,10 +574,51 @@ export class EtcdEngine implements ConsensusEngine {
 
   // ---------------------------------------------------------------- snapshots
 
+  #newStateHome({ directory, inEtcd }: CheckedSnapshotOptions): StateHome {
+    const engine = this;
+    return {
+      directory: join(directory, STATE_FOLDER),
+      get takesCheckpoints() {
+        return inEtcd === undefined ? engine.#core?.isCut === true : !inEtcd;
+      },
+      get shared() {
+        return engine.#own;
+      },
+    };
+  }
+
+  get #replacesSnapshots(): boolean {
+    return this.savesOnEveryMember && this.#application?.stateStorage !== undefined;
+  }
+
+  /** The records about the snapshots of the other members, without those of members that were removed. */
+  async #readOthers(): Promise<{ readonly copies: readonly SeenCopy[]; readonly goneIndex: number }> {
+    const read = this.#transactions.readViewAndCopies(this.#core?.storeId ?? "");
+    const result = await this.#client.transact(read, limits.etcdAttemptTimeoutMs);
+    const members = (this.#application?.members?.() ?? NOBODY).map(({ memberId }) => memberId);
+    const copies = copiesOf(result, this.#transactions.keys).filter(
+      ({ memberId }) => memberId !== this.#options.memberId && (members.length === 0 || members.includes(memberId)),
+    );
+    return { copies, goneIndex: goneIndexOf(viewOf(result)) };
+  }
+
+  /** The entry after which a member that is behind still needs the log. Without an answer from etcd, all entries stay for now. */
+  #keptIndex(): Promise<number | undefined> {
+    return this.#readOthers().then(
+      ({ copies, goneIndex }) => this.#logWindow.keptIndex(copies, goneIndex),
+      () => 0,
+    );
+  }
+
   #openOwn(snapshots: CheckedSnapshotOptions): Promise<OwnSnapshots> {
     return OwnSnapshots.open(snapshots, {
       signal: this.#ending.signal,
+      stateStorage: this.#application?.stateStorage,
       step: (event) => this.#step(event),
+      otherCopies: async () => {
+        const { copies, goneIndex } = await this.#readOthers();
+        return usableCopies(copies, goneIndex).map(({ record }) => record);
+      },
       damaged: ({ index }) => {
         // The snapshot that replaces this one may have the same index.
         this.#snapshotIndex = Math.min(this.#snapshotIndex, index - 1);
@@ -598,7 +651,8 @@ export class EtcdEngine implements ConsensusEngine {
     const storeId = this.#core?.storeId ?? "";
     const needsEntry = this.#application?.snapshotNeedsEntry?.() ?? true;
     const watched = each(chunks, () => this.#assertSaving());
-    const file = await own.write(storeId, index, watched, needsEntry);
+    const keptIndex = this.#application?.stateStorage === "disk" ? await this.#keptIndex() : undefined;
+    const file = await own.write(storeId, index, watched, { needsEntry, keptIndex, replaces: this.#replacesSnapshots });
     // A divergence may have been detected while the file was flushed.
     if (this.#wrongIndex !== undefined) await this.quarantine(this.#wrongIndex);
     if (!needsEntry) await this.#promised(index);

@@ -55,6 +55,10 @@ export class EtcdLimits {
   readonly etcdFetchPatienceMs: number = 600_000;
   /** How long the connection over which a member fetches a snapshot may be silent. */
   readonly etcdFetchSilenceMaxMs: number = 10_000;
+  /** @internal How long a member keeps an old checkpoint after the last request of a member that fetches it. */
+  readonly etcdCheckpointLeaseMs: number = 30_000;
+  /** @internal The part of etcd's quota that members with checkpoints let the log take, for a member that is behind. */
+  readonly etcdLagQuotaFraction: number = 1 / 8;
   /** Pause before a member tries again to record its own snapshot in etcd, or to find that of another member. */
   readonly etcdCopyRetryMs: number = 1_000;
   /** No effect: the engine appends one entry at a time. The name remains for programs that set it. */

@@ -32,6 +32,9 @@ export interface ProblemFacts extends ServerStatus {
   /** The handler of each skipped call. */
   readonly skippedHandlers?: readonly string[];
   readonly hasSnapshotFailed?: boolean;
+  readonly stateDamage?: string | undefined;
+  readonly formerStateDamage?: string | undefined;
+  readonly checkpointAdvice?: string | undefined;
   readonly lacksCopies?: boolean | undefined;
   readonly certificateWarnings?: readonly string[] | undefined;
 }
@@ -118,6 +121,7 @@ const RULES: readonly Rule[] = [
       hasSnapshotFailed &&
       "snapshots fail, so the log grows and a new release may not start: the event snapshotFailed in the server's log says why, and POST /api/snapshot tries again",
   },
+  { name: "state_damaged", ...OF_MEMBER, code: "snapshots", find: ({ stateDamage }) => stateDamage },
   { name: "certificate_expires", ...OF_MEMBER, code: "warning", find: (facts) => facts.certificateWarnings },
   { name: "storage_fills_up", ...OF_MEMBER, code: "warning", find: storageProblem },
   { name: "keys_full", ...OF_MEMBER, code: "keysFull", find: keysProblem },
@@ -151,6 +155,22 @@ const RULES: readonly Rule[] = [
   },
   { name: "backup_was_empty", ...BACKUP, severity: "warning", find: backupRisk("was_empty") },
   { name: "backup_same_disk", ...BACKUP, severity: "warning", find: backupRisk("same_disk") },
+  {
+    name: "state_was_damaged",
+    ...OF_MEMBER,
+    severity: "warning",
+    code: "snapshots",
+    find: ({ formerStateDamage: damage }) =>
+      damage && `it has restarted because of a damaged state, so check its disk: ${damage}`,
+  },
+  {
+    name: "state_rewritten",
+    ...OF_MEMBER,
+    severity: "warning",
+    code: "snapshots",
+    find: ({ checkpointAdvice: advice }) =>
+      advice && `its state is on disk, but each snapshot and each start rewrites all of it: ${advice}`,
+  },
   {
     name: "copies_missing",
     ...OF_SERVICE,

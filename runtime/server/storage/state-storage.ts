@@ -6,6 +6,8 @@ import type { MemberState } from "../../protocol/member/member-events.ts";
 import {
   type CheckpointRef,
   findCheckpoints,
+  indexOfCheckpoint,
+  REFETCH_ADVICE,
   removeDirectory,
   storeFault,
 } from "../../state/files/checkpoint-files.ts";
@@ -14,6 +16,7 @@ import { removeTemporaryStores, WorkingStore } from "../../state/files/working-s
 import { type StoredState, tableStorageOf } from "../../state/stored-state.ts";
 import { limits } from "../limits.ts";
 import { restoreSnapshot, type SnapshotView, viewBeside } from "../snapshots/snapshot.ts";
+import { FileCheck } from "./file-check.ts";
 
 export interface StorageOptions {
   readonly home: StateHome;
@@ -22,6 +25,7 @@ export interface StorageOptions {
   readonly state: MemberState;
   /** Stops the member. It is called in the middle of a step. */
   onFault(error: Error): void;
+  onProblem(problem: string): void;
   requestSnapshot(): void;
 }
 
@@ -37,6 +41,9 @@ export class StateStorage {
   readonly isOnDisk: boolean;
   readonly #options: StorageOptions;
   readonly #directory: string;
+  readonly #check: FileCheck;
+  /** The checkpoint that the snapshot of a single server names. */
+  #checkpoint: CheckpointRef | undefined;
   #working: WorkingStore | undefined;
   #opening: Promise<unknown> | undefined;
   #isClosed = false;
@@ -46,6 +53,32 @@ export class StateStorage {
     this.#options = options;
     this.#directory = options.home.directory;
     this.isOnDisk = options.wanted === "disk";
+    const { home, onProblem } = options;
+    this.#check = new FileCheck({
+      directory: this.#directory,
+      checkpoint: () => (home.shared === undefined ? this.#checkpoint : home.shared.checkpoint),
+      onDamage: (problem) => this.#foundDamage(problem),
+      onError: (error) => onProblem(`the files in ${this.#directory} cannot be checked: ${error}`),
+    });
+  }
+
+  /** Names a damaged file, and says what to do. */
+  get damage(): string | undefined {
+    const { shared } = this.#options.home;
+    const problem = shared === undefined ? this.#check.damage : shared.repair.damage;
+    return problem && `${problem}. ${shared === undefined ? RESTORE_ADVICE : WAIT_ADVICE}`;
+  }
+
+  /** What the operator must do before this member on disk can store checkpoints in place of full snapshots. */
+  get checkpointAdvice(): string | undefined {
+    const { home, state } = this.#options;
+    if (!this.isOnDisk) return undefined;
+    if (!home.takesCheckpoints) return "set SNAPSHOTS_IN_ETCD=false on all members";
+    // An older format admits members that can only fetch full snapshots.
+    const mayHaveOlderMembers = home.shared !== undefined && state.replicated.service.format < 4;
+    return mayHaveOlderMembers
+      ? "run this hawser on all members without LOG_FORMAT_MAX, and then hawser upgrade"
+      : undefined;
   }
 
   /** If this returns a promise, the next entry must wait for it. */
@@ -71,16 +104,21 @@ export class StateStorage {
     const { state, home } = this.#options;
     const { appliedIndex } = state.replicated;
     const working = this.#working;
-    if (working === undefined || !home.takesCheckpoints) await store();
+    if (working === undefined || this.checkpointAdvice !== undefined) await store();
     else {
       const { view, summary } = viewBeside(state, working.state);
+      let checkpoint: CheckpointRef | undefined;
       try {
-        await store({ ...view, checkpoint: await working.checkpoint(appliedIndex, this.#storeId, summary) });
+        checkpoint = await working.checkpoint(appliedIndex, this.#storeId, summary);
+        await store({ ...view, checkpoint });
+        if (indexOfCheckpoint(this.#checkpoint?.name ?? "") !== appliedIndex) this.#checkpoint = checkpoint;
       } finally {
         view.sessions.return();
+        if (checkpoint !== undefined) await home.shared?.dropCheckpoint(checkpoint.name);
       }
     }
     if (working === undefined) await removeTemporaryStores(this.#directory);
+    if (home.shared !== undefined) return;
     // An engine may keep its snapshot of the same entry and still resolve.
     for (const { name, index, manifest } of await findCheckpoints(this.#directory))
       if (index < appliedIndex && !this.#isForeign(manifest?.storeId))
@@ -100,6 +138,7 @@ export class StateStorage {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#opening;
+    await this.#check.stop();
     await this.#working?.close();
   }
 
@@ -109,6 +148,14 @@ export class StateStorage {
 
   #isForeign(storeId: string | undefined): boolean {
     return storeId !== undefined && storeId !== this.#storeId;
+  }
+
+  #foundDamage(problem: string): void {
+    const { home, onProblem, requestSnapshot } = this.#options;
+    // The working store has its own links, and its own copies of the small files, so a new checkpoint may be intact.
+    if (home.shared === undefined) requestSnapshot();
+    else home.shared.damaged(problem, "check");
+    onProblem(this.damage ?? problem);
   }
 
   /** Notices a snapshot of the other kind, and lets the loading wait for the disk. */
@@ -128,7 +175,7 @@ export class StateStorage {
       const advice = "set STATE_STORAGE (the option stateStorage) to disk, or to memory to move them back";
       throw new EngineError("ERR_STORE_UNSUITABLE", `this store keeps its rows in ${this.#directory}: ${advice}`);
     }
-    if (home.takesCheckpoints) requestSnapshot();
+    if (home.takesCheckpoints || !this.isOnDisk) requestSnapshot();
   }
 
   async #startEmpty(): Promise<void> {
@@ -156,12 +203,16 @@ export class StateStorage {
     await removeTemporaryStores(directory);
     await checkHardLinks(directory);
     const onFault = (cause: unknown) => {
-      this.error ??= storeFault(directory, cause);
+      const { shared } = this.#options.home;
+      this.error ??= storeFault(directory, cause, shared && REFETCH_ADVICE);
+      shared?.damaged(cause instanceof Error ? cause.message : String(cause), "read");
       this.#options.onFault(this.error);
       return this.error;
     };
     const options = { directory, memoryBytes: limits.stateHeapBytes, onFault, isNearlyFull: () => false };
     this.#working = await WorkingStore.open(options, checkpoint);
+    this.#checkpoint = checkpoint;
+    this.#check.start();
     return this.#working.state;
   }
 }
@@ -182,3 +233,8 @@ async function checkHardLinks(directory: string): Promise<void> {
     for (const path of [original, linked]) await rm(path, { force: true });
   }
 }
+
+const RESTORE_ADVICE =
+  "The server stops if it reads the damaged part. Stop it, keep its directory, and run hawser restore BACKUP --data NEW_DIRECTORY on a sound disk";
+const WAIT_ADVICE =
+  "This member stops as soon as another one has an intact copy, and fetches that at its next start. If none has, restore a backup";

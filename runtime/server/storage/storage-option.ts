@@ -21,7 +21,7 @@ export function checkStateStorage({ stateStorage, engine, stateMachine }: GivenS
   if (engine.stateHome === undefined)
     throw wrongOption(
       "stateStorage",
-      "is disk, which needs a data directory, or in a cluster a directory for snapshots",
+      "is disk, which needs a data directory. In a cluster set SNAPSHOTS, SNAPSHOTS_ADDRESS and SNAPSHOTS_IN_ETCD=false (the option snapshots of etcdEngine)",
     );
   loadBinding();
   return stateStorage;

@@ -65,8 +65,8 @@ export async function openManifest(stateDirectory: string, { name, digest }: Che
   const directory = join(stateDirectory, name);
   const path = join(directory, MANIFEST_FILE);
   const bytes = indexOfCheckpoint(name) === undefined ? undefined : await readFile(path).catch(ignoreMissing);
-  if (bytes === undefined) throw damagedFile(path, "is missing");
-  if (digestOf(bytes) !== digest) throw damagedFile(path, "is damaged");
+  if (bytes === undefined) throw new DamagedFileError(path);
+  if (digestOf(bytes) !== digest) throw new DamagedFileError(path, "is damaged");
   const manifest = decodeManifest(bytes);
   if (manifest === undefined)
     throw new EngineError(
@@ -116,10 +116,35 @@ export function ignoreMissing(error: NodeJS.ErrnoException): undefined {
 async function checkFile(directory: string, { name, byteLength, digest }: CheckpointFile): Promise<void> {
   const path = join(directory, name);
   const size = (await stat(path).catch(ignoreMissing))?.size;
-  if (size === undefined) throw damagedFile(path, "is missing");
-  if (size !== byteLength) throw damagedFile(path, `has ${size} bytes instead of ${byteLength}`);
-  if (!isImmutable(name) && (await describeFile(directory, name)).digest !== digest)
-    throw damagedFile(path, "is damaged");
+  if (size === undefined) throw new DamagedFileError(path);
+  if (size !== byteLength) throw new DamagedFileError(path, `has ${size} bytes instead of ${byteLength}`);
+  if (!isImmutable(name)) await checkContent(directory, { name, byteLength, digest });
+}
+
+/** Reads a whole file of the checkpoint in `directory`. Throws `DamagedFileError`. */
+export async function checkContent(directory: string, { name, digest }: CheckpointFile): Promise<void> {
+  const path = join(directory, name);
+  const found = await describeFile(directory, name).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === "EIO") throw new DamagedFileError(path, "cannot be read from the disk");
+    return ignoreMissing(error);
+  });
+  if (found?.digest !== digest) throw new DamagedFileError(path, found && "is damaged");
+}
+
+/** Returns the problem that `openManifest` finds, or that the content of the file `fileName` has. */
+export async function findDamage(
+  stateDirectory: string,
+  checkpoint: CheckpointRef,
+  fileName?: string,
+): Promise<string | undefined> {
+  try {
+    const file = (await openManifest(stateDirectory, checkpoint)).files.find(({ name }) => name === fileName);
+    if (file !== undefined) await checkContent(join(stateDirectory, checkpoint.name), file);
+    return undefined;
+  } catch (error) {
+    if (error instanceof DamagedFileError) return error.problem;
+    throw error;
+  }
 }
 
 /** A manifest may come from another member, so it must not name a file outside its directory. */
@@ -133,21 +158,38 @@ export function decodeManifest(bytes: Uint8Array): Manifest | undefined {
   }
 }
 
-function damagedFile(path: string, problem: string): EngineError {
-  const advice = "put back the whole directory as it was after a stop, or restore a backup into an empty one";
-  return new EngineError("ERR_STORE_CORRUPT", `the store keeps its rows on disk, and ${path} ${problem}: ${advice}`);
+/** A file of a checkpoint is not as its manifest says. */
+export class DamagedFileError extends EngineError {
+  /** Names the file, without advice. */
+  readonly problem: string;
+  readonly isMissing: boolean;
+
+  /** Without `defect` the file is missing. */
+  constructor(path: string, defect?: string) {
+    const problem = `${path} ${defect ?? "is missing"}`;
+    const advice = "put back the whole directory as it was after a stop, or restore a backup into an empty one";
+    super("ERR_STORE_CORRUPT", `the store keeps its rows on disk, and ${problem}: ${advice}`);
+    this.problem = problem;
+    this.isMissing = defect === undefined;
+  }
 }
 
 function digestOf(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
-export function storeFault(directory: string, cause: unknown): EngineError {
+export function storeFault(
+  directory: string,
+  cause: unknown,
+  advice = "Check the disk. If a file is damaged, restore a backup into an empty directory",
+): EngineError {
   const problem = cause instanceof Error ? cause.message : String(cause);
-  const advice = "Check the disk. If a file is damaged, restore a backup into an empty directory";
   return new EngineError(
     "ERR_STORE_FAILED",
     `the state in ${directory} cannot be read or written: ${problem}. ${advice}`,
     { cause },
   );
 }
+
+export const REFETCH_ADVICE =
+  "Check the disk, and start this member again: it then fetches the state. If no member has an intact copy, restore a backup";

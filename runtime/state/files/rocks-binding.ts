@@ -53,6 +53,15 @@ export function loadBinding(): Binding {
   return binding;
 }
 
+export function hasBinding(): boolean {
+  try {
+    loadBinding();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 export const BINDING_VERSION = "2.15.0";
 const NAME = "@harperfast/rocksdb-js";
 const NEEDED_BY = "state on disk";

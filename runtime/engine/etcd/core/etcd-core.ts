@@ -37,6 +37,8 @@ import { SnapshotKeeper } from "./snapshot-keeper.ts";
  * settled once.
  */
 export class EtcdCore {
+  /** Whether only the members' disks had snapshots, in the last view of the store. */
+  isCut = false;
   readonly #options: EtcdCoreOptions;
   readonly #output: EtcdOutput;
   readonly #known: KnownStore = new KnownStore();
@@ -255,7 +257,7 @@ export class EtcdCore {
   #handleDisk(event: DiskEvent): void {
     switch (event.type) {
       case "snapshotWritten":
-        this.#keeper?.has(event.file, event.file.index + (event.needsEntry ? 1 : 0), { keptIndex: event.keptIndex });
+        this.#keeper?.has(event.file, event.file.index + (event.needsEntry ? 1 : 0), event);
         return;
       case "fetching":
         this.#follower.fetching();
@@ -334,6 +336,7 @@ export class EtcdCore {
   /** Handles a view of the store. Throws if it is a view of another store. */
   #viewed(view: StoreView, mark: KnowledgeMark): void {
     this.#known.check(view, mark);
+    this.isCut = view.cut !== undefined;
     if (view.cut !== undefined && this.#options.snapshots === undefined) {
       const problem = "the members of this service keep snapshots on their own disks, and none are in etcd";
       const buildMessage: MessageBuilder = (_, the) => `${problem}; give this member ${the("snapshots")} as well`;

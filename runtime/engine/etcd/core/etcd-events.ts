@@ -10,6 +10,7 @@ import type {
 import type { ClusterSnapshot } from "../../stored-records.ts";
 import type { RequestFailure, Transaction, TransactionResult, WatchEvent } from "../client/etcd-api.ts";
 import type { CopyPlace, SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
+import type { FetchSource } from "./snapshot-search.ts";
 
 /** An event that the shell reports to a member. Events with an id that the member no longer waits for are ignored. */
 export type EtcdEvent =
@@ -72,12 +73,14 @@ export type DiskEvent =
   /**
    * A snapshot of the application's state is on this member's disk, flushed and complete. `needsEntry`: it counts only
    * when an entry follows it. `keptIndex`: the log should keep the entries after this one, even if the previous snapshot has them.
+   * `replaces`: it takes the place of a snapshot of the same entry, as after a conversion.
    */
   | {
       readonly type: "snapshotWritten";
       readonly file: SnapshotFile;
       readonly needsEntry: boolean;
       readonly keptIndex?: number | undefined;
+      readonly replaces?: boolean;
     }
   /** The last `fetch` has made more progress than any earlier one since the application last restored a snapshot. */
   | { readonly type: "fetching" }
@@ -230,7 +233,7 @@ export interface MemberSnapshots {
   /** Further snapshots, which may be damaged. They are loaded only if neither etcd nor another member has the state. */
   readonly lastResorts?: readonly SnapshotFile[];
   /** Returns the member from which this one last fetched a checkpoint. Only that member's checkpoints share its files. */
-  readonly source?: () => string | undefined;
+  readonly source?: () => FetchSource | undefined;
   /**
    * Whether snapshots are also stored in etcd. `false`: the leader stops storing them there as soon as two members have
    * promised their own. `true`: the leader stores them there again. `undefined`: no change.

@@ -17,6 +17,7 @@ import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LogWatch } from "./log-watch.ts";
 import type { ServiceHosts } from "./service-hosts.ts";
 import { type FinalRecoveryStep, SnapshotFinder } from "./snapshot-finder.ts";
+import type { FetchSource } from "./snapshot-search.ts";
 import { type Need, StartTimeouts } from "./start-timeouts.ts";
 
 /** Options of `LogFollower`. */
@@ -45,7 +46,7 @@ export interface LogFollowerOptions {
   readonly files: ReadonlyMap<string, SnapshotFile> | undefined;
   /** See `MemberSnapshots`. */
   readonly lastResorts: ReadonlyMap<string, SnapshotFile>;
-  readonly source: (() => string | undefined) | undefined;
+  readonly source: (() => FetchSource | undefined) | undefined;
   /** Called before the application gets a snapshot of this member's disk. */
   readonly fileFound: (file: SnapshotFile, formerIndex: number) => void;
 }

@@ -4,7 +4,7 @@ import type { SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
 import { copiesOf, type StoreTransactions, type StoreView, viewOf } from "../store/store-transactions.ts";
 import type { EtcdOutput, Reply } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
-import { nextRecoveryStep, type RecoveryStep } from "./snapshot-search.ts";
+import { type FetchSource, nextRecoveryStep, type RecoveryStep } from "./snapshot-search.ts";
 
 /** Options of `SnapshotFinder`. */
 export interface SnapshotFinderOptions {
@@ -18,7 +18,7 @@ export interface SnapshotFinderOptions {
   readonly files: ReadonlyMap<string, SnapshotFile>;
   /** See `MemberSnapshots`. */
   readonly lastResorts: ReadonlyMap<string, SnapshotFile>;
-  readonly source: (() => string | undefined) | undefined;
+  readonly source: (() => FetchSource | undefined) | undefined;
   /** Handles a view of the store. Throws if it is a view of another store. */
   readonly viewed: (view: StoreView, mark: KnowledgeMark) => void;
   /** Called when the member can load a snapshot, or continue with the log. */

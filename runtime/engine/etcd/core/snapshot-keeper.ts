@@ -67,16 +67,16 @@ export class SnapshotKeeper {
 
   /**
    * Notes a file that was written and flushed. It is promised when entry `dueIndex` is applied. `formerIndex` defaults
-   * to the index of the promised file. `keptIndex`: see the event `snapshotWritten`.
+   * to the index of the promised file. The event `snapshotWritten` explains the other facts.
    */
-  has(
-    file: SnapshotFile,
-    dueIndex: number,
-    { formerIndex, keptIndex }: Partial<Pick<Promised, "formerIndex" | "keptIndex">>,
-  ): void {
+  has(file: SnapshotFile, dueIndex: number, { formerIndex, keptIndex, replaces }: FileFacts): void {
     this.#options.files.set(file.digest, file);
     // A snapshot that took long must not replace a newer one, which was fetched meanwhile.
     const newest = this.#next ?? this.#promised;
+    if (replaces && file.index === newest?.file.index) {
+      this.#next = { ...newest, file, dueIndex };
+      return;
+    }
     const isLate = file.index < this.#highestIndex || (newest !== undefined && file.index <= newest.file.index);
     if (isLate) this.#keep();
     else this.#next = { file, dueIndex, keptIndex, formerIndex: formerIndex ?? this.#promised?.file.index ?? 0 };
@@ -177,7 +177,8 @@ export class SnapshotKeeper {
     if (this.#promised === undefined) return;
     const { file, formerIndex } = this.#promised;
     for (const { index, digest } of files.values()) {
-      const isKept = index > file.index || digest === file.digest || index === formerIndex;
+      const isKept =
+        index > file.index || digest === file.digest || digest === this.#next?.file.digest || index === formerIndex;
       if (!isKept) files.delete(digest);
     }
     const others = [...files.keys()].filter((digest) => digest !== file.digest);
@@ -190,4 +191,10 @@ interface Promised {
   readonly dueIndex: number;
   readonly formerIndex: number;
   readonly keptIndex: number | undefined;
+}
+
+interface FileFacts {
+  readonly formerIndex?: number;
+  readonly keptIndex?: number | undefined;
+  readonly replaces?: boolean;
 }

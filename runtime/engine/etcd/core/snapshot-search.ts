@@ -13,13 +13,19 @@ export interface SearchInputs {
   /** The record of the snapshot that this search has fetched, with the digest of the file on this member's disk. */
   readonly fetched?: SnapshotCopy | undefined;
   /** The member from which this one has some files of a checkpoint. */
-  readonly source?: string | undefined;
+  readonly source?: FetchSource | undefined;
   /** Index of the newest entry that this member has received. */
   readonly committedIndex: number;
   /** An entry that an earlier process of this member could not apply, or 0. */
   readonly refusedIndex: number;
   /** Members whose copy could not be fetched, with the reason. */
   readonly avoided: ReadonlyMap<string, string>;
+}
+
+export interface FetchSource {
+  readonly memberId: string;
+  /** Whether its files could not be read here, so that any other holder is better. */
+  readonly isAvoided: boolean;
 }
 
 /** A complete snapshot on a member's disk. */
@@ -98,7 +104,7 @@ function stepFromOtherMembers(grounds: SearchInputs, goneIndex: number, own: See
     ?.record.index;
   // Prefers a snapshot that is partly fetched. The leader comes last, because it is the busiest.
   const rank = ({ memberId: holderId, record }: SeenCopy) => {
-    if (holderId === grounds.source) return 0;
+    if (holderId === grounds.source?.memberId) return grounds.source.isAvoided ? 4 : 0;
     if (record.index === begunIndex) return 1;
     return holderId === view.leader?.memberId ? 3 : 2;
   };

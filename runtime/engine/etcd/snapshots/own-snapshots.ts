@@ -1,17 +1,26 @@
-import type { LoadProgress } from "../../consensus.ts";
-import { unusableDirectory } from "../../data-directory.ts";
+import { type CheckpointRef, findDamage, REFETCH_ADVICE } from "../../../state/files/checkpoint-files.ts";
+import { hasBinding } from "../../../state/files/rocks-binding.ts";
+import { withRows } from "../../../state/files/with-rows.ts";
+import { type Application, EngineError, type LoadProgress, type SharedCheckpoints } from "../../consensus.ts";
+import { syncDirectory, unusableDirectory } from "../../data-directory.ts";
 import type { DiskEvent, EtcdEffect, MemberSnapshots } from "../core/etcd-events.ts";
 import { limits } from "../limits.ts";
 import type { CheckedSnapshotOptions } from "../options.ts";
-import type { SnapshotFile } from "../store/copy-records.ts";
-import { fetchSnapshot, probeSnapshot, SnapshotExchange } from "./snapshot-exchange.ts";
-import { isHoldersFault, type OpenSnapshot, SnapshotFiles } from "./snapshot-files.ts";
+import type { SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
+import { isHoldersFault } from "./snapshot-errors.ts";
+import { SnapshotExchange } from "./snapshot-exchange.ts";
+import { type OpenSnapshot, SnapshotFiles } from "./snapshot-files.ts";
+import { fetchSnapshot, probeSnapshot } from "./snapshot-requests.ts";
+import { StateRepair } from "./state-repair.ts";
 
 /** What `OwnSnapshots` needs from the engine. */
 export interface SnapshotOwner {
   /** Ends transfers and checks. */
   readonly signal: AbortSignal;
-  step(event: DiskEvent): void;
+  readonly stateStorage: Application["stateStorage"];
+  step(event: DiskEvent | { readonly type: "broken"; readonly error: Error }): void;
+  /** The snapshots of the other members that are recent enough for the remaining log. */
+  otherCopies(): Promise<readonly SnapshotCopy[]>;
   damaged(file: SnapshotFile): void;
   problem(problem: string): void;
   progress(progress: LoadProgress): void;
@@ -21,7 +30,8 @@ export interface SnapshotOwner {
  * Manages the snapshots in a member's directory, and their exchange with the other members. It checks the promised file
  * and the free space regularly, so a member learns of a lost file while it can still write a new one.
  */
-export class OwnSnapshots {
+export class OwnSnapshots implements SharedCheckpoints {
+  readonly repair: StateRepair;
   readonly #options: CheckedSnapshotOptions;
   readonly #owner: SnapshotOwner;
   readonly #files: SnapshotFiles;
@@ -42,6 +52,7 @@ export class OwnSnapshots {
     this.#owner = owner;
     this.#files = files;
     this.#exchange = exchange;
+    this.repair = new StateRepair(files.stateDirectory);
   }
 
   /**
@@ -64,7 +75,16 @@ export class OwnSnapshots {
       },
     });
     try {
-      const own = new OwnSnapshots(options, owner, files, await SnapshotExchange.listen(options, files));
+      const exchange = await SnapshotExchange.listen(options, files, {
+        confirm: (digest, file) => own.#confirm(digest, file),
+        readFailed: ({ message }) => own.#foundDamage(message, "read"),
+      });
+      const own: OwnSnapshots = new OwnSnapshots(options, owner, files, exchange);
+      const { formerDamage, notePath } = own.repair;
+      if (formerDamage !== undefined)
+        owner.problem(
+          `this member fetches its state again, unless it has the only copy, because ${notePath} says: ${formerDamage}`,
+        );
       await own.#measure();
       return own;
     } catch (error) {
@@ -75,7 +95,22 @@ export class OwnSnapshots {
 
   /** What `EtcdCore` needs to know about the snapshots. */
   get known(): MemberSnapshots {
-    return { place: this.#exchange.place, files: this.#files.all, inEtcd: this.#options.inEtcd };
+    const { all } = this.#files;
+    const lastResorts = all.filter(
+      ({ digest }) => this.#files.checkpointOf(digest) !== undefined && !this.#mayLoadCheckpoints,
+    );
+    const files = all.filter((file) => !lastResorts.includes(file));
+    return {
+      place: this.#exchange.place,
+      files,
+      lastResorts,
+      source: () => this.repair.source,
+      inEtcd: this.#options.inEtcd,
+    };
+  }
+
+  get checkpoint(): CheckpointRef | undefined {
+    return this.#files.checkpointOf(this.#files.promised?.digest ?? "");
   }
 
   /** The largest snapshot for which the disk had space at the last check. */
@@ -87,20 +122,21 @@ export class OwnSnapshots {
     storeId: string,
     index: number,
     chunks: AsyncIterable<Uint8Array>,
-    needsEntry: boolean,
+    facts: Omit<DiskEvent & { readonly type: "snapshotWritten" }, "type" | "file">,
   ): Promise<SnapshotFile> {
     try {
       const file = await this.#files.write(storeId, index, chunks);
       // The member must know the file before anything is awaited. Otherwise its next `keepFiles` could delete the file.
-      this.#owner.step({ type: "snapshotWritten", file, needsEntry });
+      this.#owner.step({ type: "snapshotWritten", file, ...facts });
       return file;
     } finally {
       await this.#measure();
     }
   }
 
+  /** The chunks of a snapshot, with all rows. */
   chunks(file: SnapshotFile): AsyncIterable<Uint8Array> {
-    return this.#files.chunks(file);
+    return withRows(this.#files.chunks(file), this.#files.stateDirectory);
   }
 
   /** Checks and opens a file for the member's `restore`. On failure it tells the member why, and returns `undefined`. */
@@ -109,9 +145,9 @@ export class OwnSnapshots {
     try {
       const opened = await this.#files.openChecked(file.digest, (doneBytes) => {
         this.#owner.signal.throwIfAborted();
-        this.#advance("checking", doneBytes, file);
+        this.#advance("checking", doneBytes, file.byteLength);
       });
-      if (opened !== undefined) {
+      if (opened !== undefined && (await this.#hasCheckpoint(file, opened))) {
         this.#furthest = { fetching: 0, checking: 0 };
         return opened;
       }
@@ -124,12 +160,15 @@ export class OwnSnapshots {
   }
 
   /** Copies another member's snapshot, and tells the member the outcome. */
-  async fetch({ copy, promised = "" }: EtcdEffect & { readonly type: "fetch" }): Promise<void> {
+  async fetch({ holder, copy, promised = "" }: EtcdEffect & { readonly type: "fetch" }): Promise<void> {
     const owner = this.#owner;
     try {
       await this.#files.freeSpace(promised);
-      const file = await fetchSnapshot(copy, this.#files, owner.signal, (doneBytes) => {
-        if (this.#advance("fetching", doneBytes, copy)) owner.step({ type: "fetching" });
+      const file = await fetchSnapshot(copy, this.#files, owner.signal, {
+        progressed: (doneBytes, totalBytes) => {
+          if (this.#advance("fetching", doneBytes, totalBytes)) owner.step({ type: "fetching" });
+        },
+        onCheckpoint: owner.stateStorage === "disk" ? () => this.repair.fetchesFrom(holder) : undefined,
       });
       owner.step({ type: "fetched", file });
     } catch (error) {
@@ -145,8 +184,24 @@ export class OwnSnapshots {
     this.#owner.step({ type: "probed", probeId, failure });
   }
 
-  keep(storeId: string, digests: readonly string[]): Promise<void> {
-    return this.#files.keep(storeId, digests);
+  async keep(storeId: string, digests: readonly string[]): Promise<void> {
+    await this.#files.keep(storeId, digests);
+    if (this.repair.formerDamage === undefined) return;
+    await syncDirectory(this.#options.directory);
+    this.repair.replaced();
+  }
+
+  dropCheckpoint(name: string): Promise<void> {
+    return this.#files.dropCheckpoint(name);
+  }
+
+  damaged(problem: string, foundBy: "check" | "read"): void {
+    try {
+      this.repair.found(problem, foundBy);
+    } catch (error) {
+      const advice = "start this member with an empty directory, and it fetches the state";
+      this.#owner.problem(`${this.repair.notePath} cannot be written (${messageOf(error)}): ${advice}`);
+    }
   }
 
   deleteFrom(storeId: string, index: number): Promise<void> {
@@ -159,8 +214,51 @@ export class OwnSnapshots {
     await this.#files.close();
   }
 
+  get #mayLoadCheckpoints(): boolean {
+    return this.repair.formerDamage === undefined && (this.#owner.stateStorage !== "memory" || hasBinding());
+  }
+
+  /** Whether the checkpoint that a snapshot may name is complete. Otherwise this closes the snapshot, but deletes nothing. */
+  async #hasCheckpoint(file: SnapshotFile, opened: OpenSnapshot): Promise<boolean> {
+    const damage = await this.#damageOf(file.digest).catch(async (error: unknown) => {
+      await opened.close();
+      throw error;
+    });
+    if (damage === undefined) return true;
+    await opened.close();
+    this.#owner.problem(`${damage}, so this member fetches its state again`);
+    this.#owner.step({ type: "fileLost", digest: file.digest });
+    return false;
+  }
+
+  async #confirm(digest: string, file?: string): Promise<boolean> {
+    const damage = await this.#damageOf(digest, file);
+    // A checkpoint that this member has deleted during the check is not damaged.
+    if (!this.#files.has(digest)) return false;
+    if (damage !== undefined) this.#foundDamage(damage, "check");
+    return this.repair.damage === undefined;
+  }
+
+  async #damageOf(digest: string, file?: string): Promise<string | undefined> {
+    const checkpoint = this.#files.checkpointOf(digest);
+    return checkpoint && findDamage(this.#files.stateDirectory, checkpoint, file);
+  }
+
+  #foundDamage(problem: string, foundBy: "check" | "read"): void {
+    if (this.repair.damage !== undefined) return;
+    this.#owner.problem(problem);
+    this.damaged(problem, foundBy);
+  }
+
+  /** A member with a damaged state goes on until another one can replace that state. Rejects if none can. */
+  async #stopForRepair(damage: string): Promise<void> {
+    const owner = this.#owner;
+    await Promise.any((await owner.otherCopies()).map((copy) => probeSnapshot(copy, false, owner.signal)));
+    owner.step({ type: "broken", error: new EngineError("ERR_STORE_FAILED", `${damage}. ${REFETCH_ADVICE}`) });
+  }
+
   /** Reports progress, and returns whether there was any. */
-  #advance(step: "fetching" | "checking", doneBytes: number, { byteLength: totalBytes }: SnapshotFile): boolean {
+  #advance(step: "fetching" | "checking", doneBytes: number, totalBytes: number | undefined): boolean {
     if (doneBytes <= this.#furthest[step]) return false;
     this.#furthest[step] = doneBytes;
     this.#owner.progress({ step, doneBytes, totalBytes });
@@ -174,6 +272,8 @@ export class OwnSnapshots {
     const goesOn = () => this.#owner.signal.throwIfAborted();
     // The observer of the files reports what the check finds, and why it fails.
     if (promised !== undefined) await this.#files.check(promised.digest, false, goesOn).catch(() => {});
+    if (this.repair.damage !== undefined) await this.#stopForRepair(this.repair.damage).catch(() => {});
+    if (!this.#owner.signal.aborted) await this.#files.dropReturned();
     await this.#measure();
     this.#isInspecting = false;
   }

@@ -1,8 +1,15 @@
-import { createHash, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import { type FileHandle, open, readdir, readFile, rename, rm, stat, statfs } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { decodeFileMessage, encodeFileMessage } from "../../../../generated/member-snapshots/codec.ts";
 import type { Part, SnapshotManifest } from "../../../../generated/member-snapshots/messages.ts";
+import {
+  type CheckpointRef,
+  findCheckpoints,
+  indexOfCheckpoint,
+  STATE_FOLDER,
+} from "../../../state/files/checkpoint-files.ts";
+import { checkpointOf } from "../../../state/files/with-rows.ts";
 import {
   errorCodeOf,
   freeBytesOf,
@@ -11,7 +18,10 @@ import {
   unusableDirectory,
 } from "../../data-directory.ts";
 import { type DirectoryLock, lockDirectory } from "../../directory-lock.ts";
+import { limits } from "../limits.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
+import { FETCHED_FOLDER } from "./checkpoint-copies.ts";
+import { DamagedSnapshotError, digestOf, isHoldersFault, sha256 } from "./snapshot-errors.ts";
 
 /** Is notified of the results of file checks, whoever requested them. */
 export interface FileObserver {
@@ -36,6 +46,9 @@ export type Progressed = (doneBytes: number) => void;
  * the digest of every part. The manifest is written last, so a snapshot with a manifest is complete. Files of other stores
  * remain, because they may be the last copy of a lost state.
  *
+ * A snapshot may name a checkpoint, which has its rows and keys. That is deleted once no snapshot names it, but only while
+ * a promised snapshot is here, because it may be the last copy too.
+ *
  * A write that fails leaves nothing behind. After a failed flush the system's cache may show bytes that the disk lacks,
  * and after a full disk the space is needed.
  *
@@ -43,18 +56,23 @@ export type Progressed = (doneBytes: number) => void;
  * errors.
  */
 export class SnapshotFiles {
+  /** The folder that has the checkpoints. */
+  readonly stateDirectory: string;
   readonly #directory: string;
   readonly #lock: DirectoryLock;
   readonly #observer: FileObserver | undefined;
   readonly #stored = new Map<string, StoredFile>();
   /** Paths of useless files that are not deleted yet. */
   readonly #leftovers = new Set<string>();
+  /** The names of all checkpoints except one that the application is still making. */
+  readonly #checkpoints = new Set<string>();
   /** The digest of the snapshot that the other members rely on. */
   #promised = "";
   #isCopying = false;
 
   private constructor(directory: string, lock: DirectoryLock, observer: FileObserver | undefined) {
     this.#directory = directory;
+    this.stateDirectory = join(directory, STATE_FOLDER);
     this.#lock = lock;
     this.#observer = observer;
   }
@@ -118,22 +136,62 @@ export class SnapshotFiles {
   /** Deletes the snapshots of a store that are older than this one. */
   async freeSpace(digest: string): Promise<void> {
     const kept = this.#stored.get(digest);
-    this.#drop(({ storeId, file }) => storeId === kept?.storeId && file.index < kept.file.index);
+    this.#retire(({ storeId, file }) => storeId === kept?.storeId && file.index < kept.file.index);
+    if (kept !== undefined) this.#dropUnnamed(this.#checkpoints);
     await this.#discard();
   }
 
   /** Deletes the snapshots of a store except these. The first one is promised to the other members. */
   async keep(storeId: string, digests: readonly string[]): Promise<void> {
     this.#promised = digests[0] ?? "";
-    this.#drop((stored) => stored.storeId === storeId && !digests.includes(stored.file.digest));
+    this.#retire((stored) => stored.storeId === storeId && !digests.includes(stored.file.digest));
+    if (this.promised !== undefined) this.#dropUnnamed(this.#checkpoints);
     await this.#deleteLeftovers();
     const names = await readdir(this.#directory);
-    if (!this.#isCopying) await this.#discard(...this.#fetchedPaths(names));
+    if (!this.#isCopying) await this.#discard(...this.#fetchedPaths(names), join(this.stateDirectory, FETCHED_FOLDER));
+  }
+
+  /** The checkpoint that a snapshot names, if any. */
+  checkpointOf(digest: string): CheckpointRef | undefined {
+    return this.#stored.get(digest)?.checkpoint;
+  }
+
+  /** Keeps a snapshot with a checkpoint while `use` runs, and until the next request of the same fetch is overdue. */
+  async lend(digest: string, use: () => Promise<void>): Promise<void> {
+    const stored = this.#stored.get(digest);
+    if (stored?.checkpoint === undefined) return use();
+    stored.borrowers += 1;
+    try {
+      await use();
+    } finally {
+      stored.borrowers -= 1;
+      stored.lentUntilMs = performance.now() + limits.etcdCheckpointLeaseMs;
+    }
+  }
+
+  /** Deletes the snapshots that were kept only for a fetch that has ended. */
+  async dropReturned(): Promise<void> {
+    this.#retire(() => false);
+    if (this.promised !== undefined) this.#dropUnnamed(this.#checkpoints);
+    await this.#discard();
+  }
+
+  /** Deletes a checkpoint that the application has made, unless a snapshot names it. */
+  async dropCheckpoint(name: string): Promise<void> {
+    this.#checkpoints.add(name);
+    this.#dropUnnamed([name]);
+    await this.#discard();
   }
 
   /** Deletes every file that is not part of a complete snapshot, durably. Rejects if one cannot be deleted. */
   async dropIncomplete(): Promise<void> {
-    await this.#discard(...this.#fetchedPaths(await readdir(this.#directory)));
+    // A damaged snapshot does not say which checkpoint it needs.
+    const known = [...this.#stored.values()].map(({ isHeadIntact }) => isHeadIntact);
+    if (known.length > 0 && known.every(Boolean)) this.#dropUnnamed(this.#checkpoints);
+    await this.#discard(
+      ...this.#fetchedPaths(await readdir(this.#directory)),
+      join(this.stateDirectory, FETCHED_FOLDER),
+    );
     await this.#deleteLeftovers();
     await syncDirectory(this.#directory);
   }
@@ -180,6 +238,7 @@ export class SnapshotFiles {
       const { count } = await intactParts(opened, parts, progressed);
       if (count < parts.length) throw new DamagedSnapshotError(`part ${count} has another digest`);
       if (fingerprint !== stored.fingerprint) await this.#flush(digest, opened);
+      if (!stored.isHeadIntact) Object.assign(stored, await headOf(this.partsPath(digest), parts));
       stored.fingerprint = fingerprint;
       return { chunks: chunksOf(opened, parts, this.partsPath(digest)), close: () => opened.close() };
     } catch (error) {
@@ -191,7 +250,7 @@ export class SnapshotFiles {
   }
 
   /** Yields the chunks as they were given to `write`. Throws `DamagedSnapshotError` if a part is damaged. */
-  async *chunks({ digest }: SnapshotFile): AsyncGenerator<Uint8Array> {
+  async *chunks({ digest }: Pick<SnapshotFile, "digest">): AsyncGenerator<Uint8Array> {
     const { parts } = decodeManifest(await readFile(this.manifestPath(digest)), digest);
     const handle = await open(this.partsPath(digest));
     try {
@@ -216,15 +275,17 @@ export class SnapshotFiles {
 
   /**
    * Continues a copy of another member's snapshot, or begins it. Parts that are here already are kept. `partsFrom`: yields
-   * the file's bytes from an offset on, and throws only `TransferError`.
+   * the file's bytes from an offset on, and throws only `TransferError`. `getRows`: called if the snapshot names a checkpoint.
+   * It either copies the checkpoint, or returns the chunks of a full snapshot, which is then stored instead.
    */
   async copy(
     digest: string,
     manifestBytes: Uint8Array,
     partsFrom: (offset: number) => AsyncIterable<Uint8Array>,
-    progressed?: Progressed,
+    progressed: Progressed | undefined,
+    getRows: (checkpoint: CheckpointRef) => Promise<AsyncIterable<Uint8Array> | undefined>,
   ): Promise<SnapshotFile> {
-    const { parts } = decodeManifest(manifestBytes, digest);
+    const { parts, storeId, index } = decodeManifest(manifestBytes, digest);
     const path = this.#path(`${digest}${FETCHED}`);
     this.#isCopying = true;
     try {
@@ -237,7 +298,13 @@ export class SnapshotFiles {
         if (count < parts.length) await appendParts(handle, parts, count, partsFrom(byteLength), progressed);
         await handle.sync();
       });
-      return await this.#finish(path, manifestBytes);
+      const { checkpoint } = await headOf(path, parts);
+      if (checkpoint === undefined) return await this.#finish(path, manifestBytes);
+      this.#checkpoints.add(checkpoint.name);
+      // A deletion that is still due would hit the new files.
+      await this.#deleteLeftovers();
+      const full = await getRows(checkpoint);
+      return await (full === undefined ? this.#finish(path, manifestBytes) : this.write(storeId, index, full));
     } catch (error) {
       if (!isHoldersFault(error)) await this.#discard(path);
       throw error;
@@ -251,6 +318,8 @@ export class SnapshotFiles {
     const digest = digestOf(manifest);
     const unfinished = this.#path(`${randomUUID()}.unfinished`);
     const paths = this.#pathsOf(digest);
+    const decoded = decodeManifest(manifest, digest);
+    const head = await headOf(path, decoded.parts);
     // A damaged snapshot with the same names may still await its deletion.
     await this.#discard();
     for (const own of paths) this.#leftovers.delete(own);
@@ -267,7 +336,7 @@ export class SnapshotFiles {
       await this.#discard(unfinished, ...(this.has(digest) ? [] : paths));
       throw error;
     }
-    return this.#remember(digest, decodeManifest(manifest, digest), await this.#fingerprintOf(digest));
+    return this.#remember(digest, decoded, head, await this.#fingerprintOf(digest));
   }
 
   /** Flushes files that another program has put here, such as the copy of a backup. */
@@ -305,6 +374,25 @@ export class SnapshotFiles {
     return undefined;
   }
 
+  /** Like `drop`, but waits for the members that are fetching a snapshot. */
+  #retire(isUseless: (stored: StoredFile) => boolean): void {
+    for (const stored of this.#stored.values()) stored.isRetired ||= isUseless(stored);
+    this.#drop(
+      ({ isRetired, borrowers, lentUntilMs }) => isRetired && borrowers === 0 && lentUntilMs <= performance.now(),
+    );
+  }
+
+  /** Marks those of these checkpoints for deletion that no snapshot names. */
+  #dropUnnamed(names: Iterable<string>): void {
+    if (this.#isCopying) return;
+    const named = new Set([...this.#stored.values()].map(({ checkpoint }) => checkpoint?.name));
+    for (const name of names) {
+      if (named.has(name)) continue;
+      this.#checkpoints.delete(name);
+      if (indexOfCheckpoint(name) !== undefined) this.#leftovers.add(join(this.stateDirectory, name));
+    }
+  }
+
   /** Forgets snapshots, and marks their files for deletion. */
   #drop(isUseless: (stored: StoredFile) => boolean): void {
     for (const [digest, stored] of this.#stored) {
@@ -326,7 +414,7 @@ export class SnapshotFiles {
   async #deleteLeftovers(): Promise<void> {
     const errors: unknown[] = [];
     for (const path of this.#leftovers) {
-      await rm(path, { force: true }).then(
+      await rm(path, { force: true, recursive: dirname(path) === this.stateDirectory }).then(
         () => this.#leftovers.delete(path),
         (error: unknown) => errors.push(error),
       );
@@ -344,12 +432,15 @@ export class SnapshotFiles {
       const [, digest] = /^([0-9a-f]{64})\.manifest$/.exec(name) ?? [];
       if (digest !== undefined) await this.#load(digest);
     }
+    for (const { name } of await findCheckpoints(this.stateDirectory)) this.#checkpoints.add(name);
   }
 
   /** Notes a snapshot of an earlier process. Its parts are checked when it is used. */
   async #load(digest: string): Promise<void> {
     try {
-      this.#remember(digest, decodeManifest(await readFile(this.manifestPath(digest)), digest), undefined);
+      const manifest = decodeManifest(await readFile(this.manifestPath(digest)), digest);
+      const head = await headOf(this.partsPath(digest), manifest.parts).catch(() => ({ isHeadIntact: false }));
+      this.#remember(digest, manifest, head, undefined);
     } catch (error) {
       if (!(error instanceof DamagedSnapshotError) && errorCodeOf(error) !== "ENOENT") throw error;
       for (const path of this.#pathsOf(digest)) this.#leftovers.add(path);
@@ -359,10 +450,12 @@ export class SnapshotFiles {
   #remember(
     digest: string,
     { storeId, index, parts }: SnapshotManifest,
+    head: Head,
     fingerprint: string | undefined,
   ): SnapshotFile {
     const file = { index, digest, byteLength: lengthOf(parts) };
-    this.#stored.set(digest, { storeId, file, fingerprint });
+    this.#stored.set(digest, { storeId, file, fingerprint, ...head, isRetired: false, borrowers: 0, lentUntilMs: 0 });
+    if (head.checkpoint !== undefined) this.#checkpoints.add(head.checkpoint.name);
     return file;
   }
 
@@ -380,26 +473,21 @@ export class SnapshotFiles {
   }
 }
 
-interface StoredFile {
+/** The content of a snapshot's first chunk. */
+interface Head {
+  readonly isHeadIntact: boolean;
+  readonly checkpoint?: CheckpointRef | undefined;
+}
+
+interface StoredFile extends Head {
   readonly storeId: string;
   readonly file: SnapshotFile;
   /** The fingerprint of the files when they were last known to be intact and flushed. */
   fingerprint: string | undefined;
-}
-
-/** The bytes do not match their digest. */
-export class DamagedSnapshotError extends Error {
-  override readonly name = "DamagedSnapshotError";
-}
-
-/** The holder of a snapshot cannot be reached, or does not send it. */
-export class TransferError extends Error {
-  override readonly name = "TransferError";
-}
-
-/** Whether a fetch has failed because of the other member, and not because of this member's disk. */
-export function isHoldersFault(error: unknown): boolean {
-  return error instanceof TransferError || error instanceof DamagedSnapshotError;
+  /** Whether it is kept only for the members that fetch it. */
+  isRetired: boolean;
+  borrowers: number;
+  lentUntilMs: number;
 }
 
 /** Whether a name is that of a file of a snapshot, complete or not. */
@@ -407,15 +495,20 @@ export function isSnapshotFile(name: string): boolean {
   return /^([0-9a-f]{64}\.(manifest|parts|fetched)|[0-9a-f-]{36}\.unfinished)$/.test(name);
 }
 
-/** The digest of the snapshot that this manifest describes. */
-export function digestOf(manifest: Uint8Array): string {
-  return sha256(manifest).toString("hex");
-}
-
 async function withFile(path: string, flags: string, use: (handle: FileHandle) => Promise<void>): Promise<void> {
   const handle = await open(path, flags);
   try {
     await use(handle);
+  } finally {
+    await handle.close();
+  }
+}
+
+async function headOf(path: string, parts: readonly Part[]): Promise<Head> {
+  const handle = await open(path);
+  try {
+    const first = await chunksOf(handle, parts, path).next();
+    return { isHeadIntact: true, checkpoint: first.done ? undefined : checkpointOf(first.value) };
   } finally {
     await handle.close();
   }
@@ -516,10 +609,6 @@ async function appendParts(
 
 function lengthOf(parts: readonly Part[]): number {
   return parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
-}
-
-function sha256(bytes: Uint8Array): Buffer {
-  return createHash("sha256").update(bytes).digest();
 }
 
 /** The suffix of a file that is not completely fetched. */
