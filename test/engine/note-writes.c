@@ -33,6 +33,8 @@ __attribute__((constructor)) static void begin(void) {
 static const char *name_in(const char *path) {
   size_t length = strlen(directory);
   if (strncmp(path, directory, length) != 0) return NULL;
+  /* The state on disk has a model of its own, in verify/nemesis/power-cut.ts. */
+  if (strncmp(path + length, "/state/", strlen("/state/")) == 0) return NULL;
   return path[length] == '/' ? path + length + 1 : path[length] == 0 ? "." : NULL;
 }
 

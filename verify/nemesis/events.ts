@@ -15,6 +15,8 @@ export interface Event {
   readonly times?: number;
   /** The engine on which the event can occur. Default: both. */
   readonly engine?: "lmdb" | "etcd";
+  /** Whether the event occurs only in runs with state on disk. */
+  readonly needsDisk?: true;
   /** Whether the event keeps all servers and their state, so that it does not disturb a measurement of memory. */
   readonly keepsServers?: true;
   run(context: EventContext): Promise<void>;

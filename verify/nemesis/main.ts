@@ -5,7 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { findEtcd } from "../../examples/cluster/etcd-process.ts";
+import { diskEnvironment } from "../../test/support/disk-environment.ts";
 import { anySeed } from "../../test/support/seed.ts";
+import { runNodeForDisk } from "../runs/on-disk.ts";
 import { editsFit } from "../shared/mutated-copy.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
 import { commonEvents } from "./events.ts";
@@ -23,6 +25,7 @@ Runs a service that uses every feature, in real processes, while it kills and pa
 rolls back, imports and restores. Then it checks all that callers and workers have seen.
 
 --engine lmdb|etcd   one server, or three on three members of etcd. Default: one run of each
+--state PLACE        memory, disk or mixed: where the servers keep their rows. The last two install Node 24 and RocksDB
 --seed N             the order of the events. With an even seed the servers on etcd keep their own snapshots
 --seconds N          how long the events of a run go on. Default: until each has come
 --only A,B           draws only from these events
@@ -39,6 +42,19 @@ Exit codes: 0 all checks have passed; 1 one has failed; 2 a wrong option, or etc
 
 const options = await readOptions(help, parseOptions);
 if (options !== undefined) {
+  if (options.state !== "memory" && process.env["NODE_PATH"] !== (await diskEnvironment()).NODE_PATH) {
+    // The child gets Ctrl+C too, and ends the run with its checks.
+    process.on("SIGINT", () => {});
+    process.exit(
+      await runNodeForDisk([
+        "--conditions=hawser-source",
+        "--import",
+        "tsx",
+        import.meta.filename,
+        ...process.argv.slice(2),
+      ]),
+    );
+  }
   const directory = mkdtempSync(join(tmpdir(), "hawser-nemesis-"));
   const isGood = await main(options, directory);
   // Runs in a copy of the repository keep their own files, so this directory is not needed then.
@@ -91,7 +107,7 @@ function parseOptions() {
   const [text, flag] = [{ type: "string" }, { type: "boolean", default: false }] as const;
   const { values } = parseArgs({
     options: {
-      ...{ engine: text, seed: text, seconds: text, only: text, pace: text, patience: text, commit: text },
+      ...{ engine: text, state: text, seed: text, seconds: text, only: text, pace: text, patience: text, commit: text },
       ...{ soak: flag, planted: flag, keep: flag, help: { ...flag, short: "h" } },
     },
   });
@@ -99,6 +115,8 @@ function parseOptions() {
   const { soak: isSoak, engine = isSoak ? "lmdb" : undefined } = values;
   const engines = (["lmdb", "etcd"] as const).filter((name) => name === (engine ?? name));
   if (engines.length === 0) throw new Error(`--engine is "${engine}", it must be lmdb or etcd`);
+  const state = (["memory", "disk", "mixed"] as const).find((name) => name === (values.state ?? "memory"));
+  if (state === undefined) throw new Error(`--state is "${values.state}", it must be memory, disk or mixed`);
   const only = values.only?.split(",");
   const unknown = only?.find((name) => !eventNames.includes(name));
   if (unknown !== undefined) throw new Error(`--only has "${unknown}", which is no event`);
@@ -107,6 +125,7 @@ function parseOptions() {
   return {
     ...values,
     engines,
+    state,
     only,
     isSoak,
     seed: wholeNumber("--seed", values.seed, anySeed()),

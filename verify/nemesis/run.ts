@@ -13,6 +13,7 @@ import { type Profile, World } from "./world.ts";
 
 export interface RunOptions extends Profile {
   readonly seed: number;
+  readonly state: Testbed["state"];
   /** `undefined` for one round of all events. */
   readonly seconds: number | undefined;
   /** The names of the events to draw from. Default: all. */
@@ -22,7 +23,7 @@ export interface RunOptions extends Profile {
 
 /** Runs the service through events, prints what has happened, and returns the names of the checks that have failed. */
 export async function run(engine: "lmdb" | "etcd", directory: string, options: RunOptions): Promise<readonly string[]> {
-  const { seed, only, patienceMs } = options;
+  const { seed, only, patienceMs, state } = options;
   mkdirSync(directory);
   // A conversion rules out rolling deploys, so most runs on a cluster have none.
   chooseCode(only?.includes("change-format") ?? seed % 3 === 2, engine === "lmdb" || seed % 4 === 2);
@@ -36,7 +37,10 @@ export async function run(engine: "lmdb" | "etcd", directory: string, options: R
   };
   const parts = features.map((feature) => ({ feature, seen: feature.nothingSeen() }));
   const events = [...commonEvents, ...parts.flatMap(({ feature, seen }) => feature.events?.(seen) ?? [])].filter(
-    (event) => (event.engine ?? engine) === engine && (only?.includes(event.name) ?? true),
+    (event) =>
+      (event.engine ?? engine) === engine &&
+      (state !== "memory" || !event.needsDisk) &&
+      (only?.includes(event.name) ?? true),
   );
   const violations = new Map<string, readonly Finding[]>();
   const gaveUp = (error: unknown) => {
@@ -50,7 +54,8 @@ export async function run(engine: "lmdb" | "etcd", directory: string, options: R
       directory,
       releases,
       etcd,
-      keepsSnapshots: seed % 2 === 0,
+      keepsSnapshots: seed % 2 === 0 || state !== "memory",
+      state,
       patienceMs,
       trouble,
     });

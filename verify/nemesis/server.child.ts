@@ -15,6 +15,9 @@ const { release, variables, snapshotEntries }: ServerSettings = JSON.parse(proce
 Object.assign(process.env, variables);
 // New leaders often reuse the archive's snapshot, and some events need several.
 Object.assign(limits, { archiveChainMs: 15_000 });
+// The state is small. With these limits it is still read from the files, and a member that is behind still has to fetch it.
+if (variables["STATE_STORAGE"] === "disk")
+  Object.assign(limits, { stateHeapBytes: 2 ** 18, stateCheckPauseMs: 1_000, etcdLagQuotaFraction: 2 ** -12 });
 
 let clockOffsetMs = 0;
 const trueNow = Date.now;

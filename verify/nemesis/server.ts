@@ -42,6 +42,8 @@ export class Server {
   readonly links: ServerLinks;
   /** The code with which the next process starts. */
   release: ServerSettings["release"] = "old";
+  /** Where the next process keeps its rows. */
+  storage: "memory" | "disk" = "memory";
   /** The code of an error with which the present process may end. */
   mayFailWith: string | undefined;
   /** The end of the output of the last process that has ended. */
@@ -135,6 +137,11 @@ export class Server {
     }, STOP_TIMEOUT_MS);
     await child?.exited;
     clearTimeout(hang);
+  }
+
+  /** Lets the present process kill itself. */
+  expectKill(): void {
+    this.#isEnding = true;
   }
 
   pause(): void {

@@ -14,6 +14,8 @@ export interface TestbedOptions {
   readonly etcd: EtcdCluster | undefined;
   /** Whether the members of a cluster keep their snapshots on their own disks, and not in etcd. */
   readonly keepsSnapshots: boolean;
+  /** Where the servers keep their rows. In a mixed run some servers are on disk, and events convert them. */
+  readonly state: "memory" | "disk" | "mixed";
   /** How long the nemesis waits for anything that must happen. */
   readonly patienceMs: number;
   trouble(text: string): void;
@@ -46,6 +48,7 @@ export class Testbed implements ServerOwner, AsyncDisposable {
   readonly releases: Releases;
   readonly etcd: EtcdCluster | undefined;
   readonly servers: Server[] = [];
+  readonly state: TestbedOptions["state"];
   readonly archive: string;
   readonly trouble: (text: string) => void;
   readonly #options: TestbedOptions;
@@ -61,6 +64,8 @@ export class Testbed implements ServerOwner, AsyncDisposable {
     writeFileSync(join(testbed.directory, "claims.json"), JSON.stringify(claims));
     for (const name of options.etcd === undefined ? ["node-1"] : ["a", "b", "c"])
       testbed.servers.push(await Server.create(name, options.etcd?.clientPorts ?? [], testbed));
+    const onDisk = { memory: 0, mixed: 2, disk: 3 }[options.state];
+    for (const server of testbed.servers.slice(0, onDisk)) server.storage = "disk";
     return testbed;
   }
 
@@ -68,6 +73,7 @@ export class Testbed implements ServerOwner, AsyncDisposable {
     this.#options = options;
     this.directory = options.directory;
     this.releases = options.releases;
+    this.state = options.state;
     this.etcd = options.etcd;
     this.archive = join(options.directory, "archive");
     this.trouble = options.trouble;
@@ -119,11 +125,15 @@ export class Testbed implements ServerOwner, AsyncDisposable {
     return (await this.until("a server leads", () => this.findLeader())).version;
   }
 
-  /** Reads a path of the admin endpoint. A path with `.jsonl` gives an array. */
-  async ask<Answer>(server: Server, path: string): Promise<Answer | undefined> {
+  /** Asks a path of the admin endpoint. A path with `.jsonl` gives an array. */
+  async ask<Answer>(server: Server, path: string, method: "GET" | "POST" = "GET"): Promise<Answer | undefined> {
     try {
       const headers = { authorization: `Bearer ${tokenOf("operator")}` };
-      const response = await fetch(local(server.ports.admin) + path, { headers, signal: AbortSignal.timeout(10_000) });
+      const response = await fetch(local(server.ports.admin) + path, {
+        method,
+        headers,
+        signal: AbortSignal.timeout(10_000),
+      });
       const text = await response.text();
       if (!response.ok) return undefined;
       return path.includes(".jsonl") ? (jsonLines(text) as Answer) : JSON.parse(text);
@@ -212,6 +222,7 @@ export class Testbed implements ServerOwner, AsyncDisposable {
       HTTP_JWT_AUDIENCE: JWT.audience,
       CALLER_CLAIMS: join(this.directory, "claims.json"),
       HAWSER_OPERATOR_TOKEN: tokenOf("operator"),
+      ...(this.state !== "memory" && { STATE_STORAGE: server.storage }),
       BACKUP_TO: this.archive,
       MUST_EXIST: this.#hasStore ? "1" : "",
       // Longer than the nemesis repeats a command. Keys that stay for a day would look like a leak.

@@ -14,6 +14,7 @@ const simulator = [...services, "verify/simulator"];
 const etcdSimulator = [...core, ...etcd, "verify/etcd-simulation"];
 const nemesis = [...servers, "verify/nemesis"];
 const releases = [...servers, "verify/releases"];
+const diskEvents = "kill-in-checkpoint,kill-in-conversion,flip-state-bit";
 const benchPackages = "npm run bench -- packages";
 const sitePackages = "npm ci --prefix site --loglevel error";
 
@@ -52,6 +53,8 @@ const fullCommands: readonly Check[] = [
   // With an odd seed etcd keeps the snapshots, and with an even one the servers do.
   verify("nemesis --seed 1", nemesis),
   verify("nemesis --seed 2 --engine etcd --seconds 120", nemesis),
+  verify(`nemesis --seed 1 --engine lmdb --state disk --only ${diskEvents},cut-power,change-version`, nemesis),
+  verify(`nemesis --seed 1 --engine etcd --state mixed --only ${diskEvents},kill-in-fetch,lose-store`, nemesis),
   verify("nemesis --seed 1 --planted", ["runtime/engine", "verify/nemesis"]),
   { name: "npx --yes knip@6.44.2", inputs: "everything", needs: [benchPackages, sitePackages] },
   { name: "npx tsc -p bench", inputs: "everything", needs: [benchPackages] },

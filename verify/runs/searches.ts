@@ -25,6 +25,18 @@ export class Searches {
     { seconds: 200, step: (seed) => `npm run verify -- releases --seed ${seed} --seeds 6` },
     { seconds: 80, step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine lmdb --seconds 45` },
     { seconds: 180, step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine etcd --seconds 120` },
+    {
+      seconds: 120,
+      step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine lmdb --state disk --seconds 90`,
+    },
+    {
+      seconds: 240,
+      step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine etcd --state disk --seconds 180`,
+    },
+    {
+      seconds: 240,
+      step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine etcd --state mixed --seconds 180`,
+    },
     // A shorter soak says nothing about memory.
     { seconds: 3_720, step: (seed) => `npm run verify -- nemesis --seed ${seed} --soak` },
   ];

@@ -1,11 +1,12 @@
 /** The data directory of a single server: power cuts, damaged and lost files, and second processes. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MadeUpDisk } from "../../../test/support/made-up-disk.ts";
 import type { EventContext } from "../events.ts";
 import type { Feature } from "../feature.ts";
 import { finding, now } from "../history.ts";
+import { PowerCut } from "../power-cut.ts";
 
 interface Seen {
   /** Server starts that must be refused with an error code, and must change no file. */
@@ -72,12 +73,14 @@ async function cutPower({ testbed, random, last }: EventContext): Promise<void> 
   execFileSync("gcc", ["-shared", "-fPIC", "-o", library, source, "-ldl"]);
   await server.end("SIGKILL");
   const before = filesOf(data);
-  server.start({ LD_PRELOAD: library, NOTED: data, NOTES: notes, UV_USE_IO_URING: "0" });
+  const cut = testbed.state === "memory" ? undefined : new PowerCut(join(data, "state"), testbed.directory);
+  const LD_PRELOAD = [library, cut?.environment.LD_PRELOAD].join(" ");
+  server.start({ ...cut?.environment, LD_PRELOAD, NOTED: data, NOTES: notes, UV_USE_IO_URING: "0" });
   await testbed.recover();
   await last(1_000, 4_000);
   await server.end("SIGKILL");
-  testbed.wipe(server);
-  mkdirSync(data);
+  for (const name of readdirSync(data)) if (name !== "state") rmSync(join(data, name), { recursive: true });
+  cut?.loseUnflushed(random);
   const written = new MadeUpDisk(notes);
   written.write(data, written.length, random.next, before);
 }

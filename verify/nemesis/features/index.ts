@@ -1,6 +1,7 @@
 import type { Feature } from "../feature.ts";
 import { access } from "./access.ts";
 import { accounts } from "./accounts.ts";
+import { checkpoints } from "./checkpoints.ts";
 import { commands } from "./commands.ts";
 import { disk } from "./disk.ts";
 import { faultyHandlers } from "./faulty-handlers.ts";
@@ -32,6 +33,7 @@ export const features: readonly Feature[] = [
   commands,
   faultyHandlers,
   disk,
+  checkpoints,
   stores,
   journal,
 ];
