@@ -92,9 +92,14 @@ export class CarriedRows {
         const row = rowName(table, table.decode(tree.get(key) as RowText));
         return `${row} would be deleted, although versionChanged ${why}: copy or delete each row there; ${ACCEPT_LOSS}`;
       });
-    const unread = Array.from(tree.walk(), ([key]) => key).filter((key) => !read.has(key));
-    for (const key of unread) lost(key, "has not read it");
-    if (unread.length > 0 || this.#writes >= tree.size) return;
+    const unread = tree.visit({}, (key) => read.has(key));
+    if (unread !== undefined) {
+      const readCount = [...read.keys()].filter((key) => tree.get(key) !== undefined).length;
+      lost(unread, "has not read it");
+      this.#findings.addOthers(`lost ${table.definition.name}`, tree.size - readCount - 1);
+      return;
+    }
+    if (this.#writes >= tree.size) return;
     // The lost row is probably one that the handler read without writing anything afterwards.
     const marks = [...read.values(), this.#writes];
     const skipped = [...read.keys()].find((key, at) => marks[at] === marks[at + 1] && tree.get(key) !== undefined);
@@ -137,9 +142,13 @@ export class CarriedRows {
       if (row !== undefined) see(row);
       return row;
     };
-    const { range, page } = trackingReads({ range: plain.range, page: plain.page }, see);
+    const { range, page, iterate } = trackingReads(
+      { range: plain.range, page: plain.page, iterate: plain.iterate },
+      see,
+    );
     const edits = {
       page,
+      iterate,
       insert: (row: Row) => this.#put(use, row, plain.insert),
       patch: (...given: [...unknown[], Row]) => {
         get(...given.slice(0, -1));
@@ -185,14 +194,15 @@ export class CarriedRows {
   }
 }
 
-type AnyIndex = Index<Row, unknown[]> & Pages<Row, unknown[]> & { get?(...fields: unknown[]): Row | undefined };
+type AnyIndex = Index<Row, unknown[]> &
+  Pages<Row, unknown[]> & { get?(...fields: unknown[]): Row | undefined; iterate(range?: object): Iterable<Row> };
 
 /**
  * Wraps an index to track reads. A row of a range counts as read when the handler first takes it from the array, so an
  * error can name the row that the handler was at.
  */
 function trackingReads(index: AnyIndex, see: (row: Row) => void): AnyIndex {
-  const { range, page, get } = index;
+  const { range, page, get, iterate } = index;
   const getSeen = (...fields: unknown[]) => {
     const row = get?.(...fields);
     if (row !== undefined) see(row);
@@ -201,6 +211,7 @@ function trackingReads(index: AnyIndex, see: (row: Row) => void): AnyIndex {
   return {
     ...index,
     ...(get && { get: getSeen }),
+    iterate: (bounds) => seeing(iterate(bounds), see),
     page(request, bounds) {
       const { map = (row: Row) => row as never } = bounds ?? {};
       const seen = (row: Row) => {
@@ -221,4 +232,11 @@ function trackingReads(index: AnyIndex, see: (row: Row) => void): AnyIndex {
       });
     },
   };
+}
+
+function* seeing(rows: Iterable<Row>, see: (row: Row) => void): Generator<Row> {
+  for (const row of rows) {
+    see(row);
+    yield row;
+  }
 }

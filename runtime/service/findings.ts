@@ -4,6 +4,11 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { placeOf } from "../telemetry/error-location.ts";
 import type { ServiceDefinition, TableDefinition } from "./definition.ts";
 
+export interface Finding {
+  readonly kind: string;
+  readonly text: () => string;
+}
+
 /**
  * The problems that block a version change or a start. Each kind is listed once, with its first case and the number of
  * further cases.
@@ -16,6 +21,12 @@ export class Findings {
     const known = this.#kinds.get(kind);
     if (known === undefined) this.#kinds.set(kind, { text: text(), others: 0 });
     else known.others += 1;
+  }
+
+  /** Counts further cases of a kind, if that kind is listed. */
+  addOthers(kind: string, count: number): void {
+    const known = this.#kinds.get(kind);
+    if (known !== undefined) known.others += count;
   }
 
   get isEmpty(): boolean {

@@ -4,7 +4,7 @@ import { nextTurn } from "../shell/next-turn.ts";
 import { ConversionError } from "./conversions/conversion-error.ts";
 import { checkRowLength } from "./database.ts";
 import { existsIn, type FamilyCodec, type ServiceDefinition } from "./definition.ts";
-import { shown } from "./findings.ts";
+import { type Findings, shown } from "./findings.ts";
 import type { TreeKey } from "./keys.ts";
 import { fieldsLost, firstLost, versionsFrom } from "./lost-fields.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
@@ -88,6 +88,20 @@ export function lostInPut(
       !isDeepStrictEqual(row[name], stored[name]) &&
       row[name] !== undefined,
   );
+}
+
+/** Reports the rows of a table that is newer than the version of a rollback. */
+export function findStranded(table: StoredTable, version: number, findings: Findings): void {
+  const { name, since } = table.definition;
+  const first = since > version ? table.rows.tree.after(undefined) : undefined;
+  if (first === undefined) return;
+  findings.add(
+    `stranded ${name}`,
+    () =>
+      `${rowName(table, table.decode(first[1]))} is in a table that version ${version} of the schema lacks: let ` +
+      "versionChanged or a migration's down copy what is needed, and delete the rows",
+  );
+  findings.addOthers(`stranded ${name}`, table.rows.tree.size - 1);
 }
 
 /** Names a row in a message. */

@@ -1,16 +1,17 @@
 import type { EventJob } from "../../generated/tables/messages.ts";
 import type { StoredMessages } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.ts";
-import { DATE_MS_MAX } from "../protocol/shared/limits.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { ConversionError } from "./conversions/conversion-error.ts";
-import type { FamilyCodec, ServiceDefinition, TimerDefinition } from "./definition.ts";
-import { Findings, shown } from "./findings.ts";
+import type { Database } from "./database.ts";
+import type { FamilyCodec, TimerDefinition } from "./definition.ts";
+import { RowChecks } from "./dry-run/row-checks.ts";
+import { type Finding, Findings } from "./findings.ts";
 import { ACCEPT_LOSS } from "./row-fit.ts";
 import type { ServiceCode } from "./service-code.ts";
 import type { ServiceMessages } from "./service-messages.ts";
 import type { StoredCatalog } from "./system/stored-catalog.ts";
-import type { SystemTables } from "./system/system-tables.ts";
+import type { SystemRow, SystemTables } from "./system/system-tables.ts";
 import { sinceOfKey } from "./timer-names.ts";
 
 /** What the service itself stores besides its rows. */
@@ -31,50 +32,65 @@ export interface Rollback {
 }
 
 /** The version change that is in its dry run. A start without a change has none. */
-export interface StoredMessagesDryRun {
-  /** The context that `versionChanged` has used. What the handler has cancelled cannot be cancelled again. */
-  readonly context: ApplyContext;
+export interface TriedChange {
   readonly rollback: Rollback | undefined;
   /** Whether the operator accepts that a conversion rounds a value. */
   readonly acceptsLoss?: boolean;
   readonly isUpgrade?: boolean;
 }
 
+export interface StoredMessagesDryRun extends TriedChange {
+  /** The context that `versionChanged` has used. What the handler has cancelled cannot be cancelled again. */
+  readonly context: ApplyContext;
+}
+
+/** Checks the jobs of ordered queues, which can be as many as the rows. */
+export function queuedJobChecks(code: ServiceCode, database: Database, change?: TriedChange): RowChecks {
+  const { system, storedCatalog } = database;
+  return new RowChecks(database, system ? [system.queued.stored] : [], (table, text) => {
+    const { workId, piece } = table.decode(text) as SystemRow<"Queued">;
+    const finding = jobFinding(code, storedCatalog, change, { family: "work", workId, frame: piece });
+    if (finding !== undefined || !change?.isUpgrade || !code.definition.unhandledJobs?.size)
+      return { growth: 0, finding };
+    const capability = code.jobNames.capability(code.messages.asWritten("work", piece)?.message.type ?? "");
+    return { growth: 0, finding: strandedJob(code, workId, capability) };
+  });
+}
+
 /**
- * Lists the stored jobs, timers and idempotency keys that would be lost because the code that runs next cannot read them.
+ * Lists the stored jobs and timers that would be lost because the code that runs next cannot read them. `queued` comes from
+ * `queuedJobChecks`.
  */
 export function storedMessageProblems(
   code: ServiceCode,
   kept: StoredMessages,
   { system, storedCatalog }: StoredByService,
+  queued: RowChecks,
   dryRun?: StoredMessagesDryRun,
 ): readonly string[] {
-  const { definition, messages, handlers, jobNames } = code;
+  const { definition, handlers, jobNames } = code;
   const findings = new Findings();
-  const checksRounding = dryRun !== undefined && dryRun.rollback === undefined && !dryRun.acceptsLoss;
-  const check = (family: JobFamily, workId: WorkId, frame: Uint8Array, capability?: string, isReported = false) => {
-    const problem =
-      unreadableJob(messages, storedCatalog, family, frame, capability) ??
-      (checksRounding ? roundedJob(messages, family, frame) : undefined) ??
-      (dryRun?.rollback && jobLoss(messages, frame, dryRun.rollback, family, isReported));
-    if (problem === undefined || (capability !== undefined && dryRun?.context.work.cancel(workId) === false)) return;
-    const name =
-      family === "callerClaims" ? undefined : (capability ?? messages.asWritten(family, frame)?.message.type);
-    const subject = `${PARTS[family]}job ${workId}${name ? ` of the type ${name}` : ""}`;
-    findings.add(`${family} ${name}`, () => `${subject} ${problem}`);
+  const check = (family: JobFamily, workId: WorkId, frame: Uint8Array, isReported = false) => {
+    const finding = jobFinding(code, storedCatalog, dryRun, { family, workId, frame, isReported });
+    if (finding !== undefined) findings.add(finding.kind, finding.text);
   };
-  for (const { workId, capability, payload } of kept.work())
-    check("work", workId, payload, jobNames.current(capability));
-  for (const { workId, piece } of system?.queued.all() ?? []) check("work", workId, piece);
+  for (const { workId, capability, payload } of kept.work()) {
+    const job = { family: "work", workId, frame: payload, jobType: jobNames.current(capability) } as const;
+    const finding =
+      jobFinding(code, storedCatalog, dryRun, job) ??
+      (dryRun?.isUpgrade ? strandedJob(code, workId, capability) : undefined);
+    if (finding !== undefined && dryRun?.context.work.cancel(workId) !== false)
+      findings.add(finding.kind, finding.text);
+  }
+  queued.report(findings);
   // An operator can only act on the combined job.
   for (const { line, workId, piece } of system?.jobParts.all() ?? [])
     check("work", system?.heads.get(line)?.workId ?? workId, piece);
   const waiting = [...(system?.waiting.all() ?? [])];
   const checkEnded = ({ workId, piece, end }: Pick<EventJob, "workId" | "piece" | "end">, isReported: boolean) => {
-    check("work", workId, piece, undefined, isReported);
-    if (end.type === "Done") check("workResult", workId, end.result, undefined, isReported);
-    if (end.type === "Done" && end.claims !== undefined)
-      check("callerClaims", workId, end.claims, undefined, isReported);
+    check("work", workId, piece, isReported);
+    if (end.type === "Done") check("workResult", workId, end.result, isReported);
+    if (end.type === "Done" && end.claims !== undefined) check("callerClaims", workId, end.claims, isReported);
   };
   for (const job of system?.failedJobs.all() ?? []) checkEnded(job, false);
   for (const { event } of waiting) if (event.type === "Job") checkEnded(event, true);
@@ -91,35 +107,48 @@ export function storedMessageProblems(
     if (problem === undefined || (!waitingNames.has(name) && dryRun?.context.timers.cancel(name) === false)) continue;
     findings.add(`timer ${kind}`, () => `the timer ${name} ${problem}`);
   }
-  const stranded = dryRun?.isUpgrade ? strandedJobs(code, kept, system, dryRun.context) : [];
-  return [...findings.texts, ...stranded, ...keyProblems(definition, messages, kept, dryRun?.rollback)];
+  return findings.texts;
+}
+
+interface StoredJob {
+  readonly family: JobFamily;
+  readonly workId: WorkId;
+  readonly frame: Uint8Array;
+  readonly jobType?: string;
+  readonly isReported?: boolean;
+}
+
+function jobFinding(
+  { messages }: ServiceCode,
+  catalog: StoredCatalog | undefined,
+  change: TriedChange | undefined,
+  { family, workId, frame, jobType, isReported = false }: StoredJob,
+): Finding | undefined {
+  const checksRounding = change !== undefined && change.rollback === undefined && !change.acceptsLoss;
+  const problem =
+    unreadableJob(messages, catalog, family, frame, jobType) ??
+    (checksRounding ? roundedJob(messages, family, frame) : undefined) ??
+    (change?.rollback && jobLoss(messages, frame, change.rollback, family, isReported));
+  if (problem === undefined) return undefined;
+  const name = family === "callerClaims" ? undefined : (jobType ?? messages.asWritten(family, frame)?.message.type);
+  const subject = `${PARTS[family]}job ${workId}${name ? ` of the type ${name}` : ""}`;
+  return { kind: `${family} ${name}`, text: () => `${subject} ${problem}` };
 }
 
 /**
- * Lists the unfinished jobs of removed types that have no handler. They stop only an upgrade: a store whose active release
- * has stranded them must start, so that an operator can cancel them.
+ * Reports an unfinished job of a removed type that has no handler. It stops only an upgrade: a store whose active release
+ * has stranded such jobs must start, so that an operator can cancel them.
  */
-function strandedJobs(
-  { definition: { unhandledJobs }, messages, jobNames }: ServiceCode,
-  kept: StoredMessages,
-  system: SystemTables | undefined,
-  context: ApplyContext,
-): readonly string[] {
-  if (!unhandledJobs?.size) return [];
-  const findings = new Findings();
-  const add = (workId: WorkId, capability: string) => {
-    const type = jobNames.current(capability);
-    const missing = unhandledJobs.get(capability)?.lacksRule ? `jobs.${type} and allow.${type}` : `jobs.${type}`;
-    const advice = `keep ${missing} ${UNTIL_ENDED}, or cancel them with hawser jobs under the former code`;
-    findings.add(type, () => `job ${workId} of the removed type ${type} could never end: ${advice}`);
+function strandedJob({ definition, jobNames }: ServiceCode, workId: WorkId, capability: string): Finding | undefined {
+  const unhandled = definition.unhandledJobs?.get(capability);
+  if (unhandled === undefined) return undefined;
+  const type = jobNames.current(capability);
+  const missing = unhandled.lacksRule ? `jobs.${type} and allow.${type}` : `jobs.${type}`;
+  const advice = `keep ${missing} ${UNTIL_ENDED}, or cancel them with hawser jobs under the former code`;
+  return {
+    kind: `stranded ${type}`,
+    text: () => `job ${workId} of the removed type ${type} could never end: ${advice}`,
   };
-  for (const { workId, capability } of kept.work())
-    if (unhandledJobs.has(capability) && context.work.cancel(workId)) add(workId, capability);
-  for (const { workId, piece } of system?.queued.all() ?? []) {
-    const capability = jobNames.capability(messages.asWritten("work", piece)?.message.type ?? "");
-    if (unhandledJobs.has(capability)) add(workId, capability);
-  }
-  return findings.texts;
 }
 
 function* concat<First, Second>(first: Iterable<First>, second: Iterable<Second>): Generator<First | Second> {
@@ -210,43 +239,13 @@ function timerProblem(
   return `${what} that version ${version} of the schema lacks: cancel such timers ${isUndo ? "" : "in versionChanged or "}with hawser timers`;
 }
 
-function keyProblems(
-  { versions, shortForm }: ServiceDefinition,
-  messages: ServiceMessages,
-  kept: StoredMessages,
-  rollback: Rollback | undefined,
-): readonly string[] {
-  const [oldest = 1] = versions;
-  const isAsked = rollback !== undefined && !rollback.acceptsLoss;
-  if (oldest === 1 && !isAsked) return [];
-  const findings = new Findings();
-  let retiredUntil: number | undefined;
-  for (const { name, result, expiresAt } of kept.keys()) {
-    if (result === undefined) continue;
-    if (messages.lacksVersion("result", result)) {
-      retiredUntil = Math.max(retiredUntil ?? 0, expiresAt);
-    } else if (isAsked) {
-      const loss = lossOf(messages, "result", result, rollback.version);
-      // In the long form the author has accepted a partial loss, by writing `ignorable` or `olderAs`.
-      if (loss === undefined || (loss === "some" && shortForm === undefined)) continue;
-      const problem = `does not fit version ${rollback.version} of the schema, so a retry would get ${loss === "all" ? "an error" : "other values"}`;
-      findings.add(
-        "keys",
-        () => `the answer that the idempotency key ${shown(name)} stores ${problem}; ${ACCEPT_LOSS}`,
-      );
-    }
-  }
-  if (retiredUntil === undefined) return findings.texts;
-  const until = new Date(Math.min(retiredUntil, DATE_MS_MAX)).toISOString();
-  const advice = shortForm ? "run the release before the one that has raised oldest" : "keep that version";
-  return [
-    `idempotency keys store answers in a version of the schema that this code lacks: ${advice} until ${until}. Each further key of that version moves this time, so let the handlers throw for its callVersion`,
-    ...findings.texts,
-  ];
-}
-
 /** How much of a message would be lost in an older version. */
-function lossOf(messages: ServiceMessages, family: JobFamily | "result", frame: Uint8Array, version: number): Loss {
+export function lossOf(
+  messages: ServiceMessages,
+  family: JobFamily | "result",
+  frame: Uint8Array,
+  version: number,
+): Loss {
   const older = messages.atMost(family, frame, version);
   if (older === undefined) return "all";
   return older === frame || messages.transcoded(family, frame, version) !== undefined ? undefined : "some";

@@ -58,7 +58,13 @@ export class MemoryTree implements Tree {
     visitDifferences((earlier as MemoryTree).pairs, this.pairs, visit);
   }
 
-  release(): void {}
+  scratch(): Tree {
+    return new MemoryTree();
+  }
+
+  release(): void {
+    this.pairs = newHeapTree();
+  }
 }
 
 function* pairsIn(tree: HeapTree, span: Span): Generator<Pair> {

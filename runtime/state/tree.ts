@@ -29,7 +29,9 @@ export interface Tree {
   copy(isCompared?: boolean): Tree;
   /** Visits, in order, the keys at which an earlier copy differs. The time grows with the changes, not with the size. */
   differences(earlier: Tree, visit: (key: Key) => unknown): void;
-  /** Frees the disk space that a copy holds. The copy must not be used afterwards. */
+  /** An empty tree for temporary data, which is stored like the changes of a copy. */
+  scratch(): Tree;
+  /** Frees the memory and disk space that a copy holds. The copy must not be used afterwards. */
   release(): void;
 }
 
@@ -51,4 +53,9 @@ export function isBeyond({ low, high, reverse }: Span, key: Key): boolean {
 
 export function* valuesOf(pairs: Iterable<Pair>): Generator<string> {
   for (const pair of pairs) yield pair[1];
+}
+
+/** The tree may change meanwhile. */
+export function* keysOf(tree: Tree): Generator<Key> {
+  for (let pair = tree.after(undefined); pair !== undefined; pair = tree.after(pair[0])) yield pair[0];
 }

@@ -78,7 +78,8 @@ test("a rollback is not refused for an idempotency key that stores no answer", a
   const { machine, log } = await begin();
   await machine.upgrade(2);
   const keys = () => [{ name: "k", result: undefined, expiresAt: 1 } as never];
-  vi.spyOn(log.member.replicated, "storedMessages").mockReturnValue({ work: () => [], timerNames: () => [], keys });
+  const stored = log.member.replicated.storedMessages(0);
+  vi.spyOn(log.member.replicated, "storedMessages").mockReturnValue({ ...stored, keys });
   await expect(machine.upgrade(1)).resolves.toBeUndefined();
 });
 

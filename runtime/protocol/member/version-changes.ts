@@ -142,7 +142,7 @@ export class VersionChanges {
     if (this.#migrator === undefined) throw new InvalidArgumentError("only a service supports a dry run");
     yield* this.#earlierChange(to);
     const change = { to, acceptsLoss: call.acceptsLoss, mode: this.#modeOf(to) };
-    return yield* this.#parts.commits.alone(this.#afterDryRun(change, yield* this.#startDryRun(change), undefined));
+    return yield* this.#withDryRun(change, undefined);
   }
 
   /** Activates the oldest version that this code has. */
@@ -162,10 +162,8 @@ export class VersionChanges {
   /** Throws `EngineError`, and changes nothing, if the dry run fails. `roll`: what the other members have answered. */
   *change({ to, acceptsLoss }: VersionChange, roll?: Roll, before: readonly ServiceRecord[] = []): Procedure<Upgraded> {
     const change = { to, acceptsLoss, mode: this.#modeOf(to, roll) };
-    // The dry run checks most rows while the service keeps serving.
-    const dryRun = yield* this.#startDryRun(change);
     const record = { type: "Version", version: to, ...(change.mode && { mode: change.mode }) } as const;
-    const upgraded = yield* this.#parts.commits.alone(this.#afterDryRun(change, dryRun, [...before, record]));
+    const upgraded = yield* this.#withDryRun(change, [...before, record]);
     for (const { name: step, rowsRead, rowsChanged } of upgraded.steps ?? [])
       if (rowsRead > 0 && rowsChanged === 0) this.#member.report({ type: "migrationStepIdle", step, rowsRead });
     return upgraded;
@@ -228,12 +226,32 @@ export class VersionChanges {
     return isAccepted || mode === "Undo" ? mode : undefined;
   }
 
+  /** Does the dry run, and proposes the records if there are any. */
+  *#withDryRun(change: VersionChange, records: readonly ServiceRecord[] | undefined): Procedure<Upgraded> {
+    const { heap } = this.#member.options;
+    const forgetCollections = heap?.budget.markCollections();
+    // The dry run checks most rows while the service keeps serving.
+    const dryRun = yield* this.#startDryRun(change);
+    try {
+      return yield* this.#parts.commits.alone(this.#afterDryRun(change, dryRun, records));
+    } finally {
+      dryRun?.release?.();
+      heap?.changed();
+      forgetCollections?.();
+    }
+  }
+
   *#startDryRun(change: VersionChange): Procedure<VersionDryRun | undefined> {
     const { member, entries, time } = this.#parts;
     const { replicated } = member;
     if (!this.#needsDryRun(change)) return undefined;
     const context = dryRunContext({ replicated, limits: entries.limits }, change.to, time.read());
-    return yield* member.ask({ type: "startDryRun", change: { ...change, from: replicated.service.version, context } });
+    const kept = replicated.storedMessages(context.atUnixMs);
+    const heap = member.options.heap?.budget.forDryRun;
+    return yield* member.ask({
+      type: "startDryRun",
+      change: { ...change, from: replicated.service.version, context, kept, heap },
+    });
   }
 
   #needsDryRun({ to }: VersionChange): boolean {
@@ -268,16 +286,19 @@ export class VersionChanges {
     if (records !== undefined) this.#completion = undefined;
     const dryRun = this.#needsDryRun(change) ? (begun ?? (yield* this.#startDryRun(change))) : undefined;
     const announces = dryRun !== undefined && engine.expectsPauses === true && engine.hasNotes === true;
-    if (announces) yield* commits.commit(...DRY_RUN_STARTS);
     try {
+      if (announces) yield* commits.commit(...DRY_RUN_STARTS);
       const refusal =
         dryRun && refusalOfVersion(dryRun, { replicated, limits: entries.limits }, change.to, time.read());
+      // The change itself needs the heap that the copies take.
+      dryRun?.release?.();
       if (refusal !== undefined) throw errorOf(refusal);
       // Another upgrade may have raised the format meanwhile. Only `rollBackFormat` may lower it, after its checks.
       const due = records?.filter((record) => record.type !== "Format" || record.format > replicated.service.format);
       const index = due === undefined ? replicated.appliedIndex : yield* commits.commit(...due);
       return { index, version: change.to, ...(dryRun?.steps.length && { steps: dryRun.steps }) };
     } finally {
+      dryRun?.release?.();
       // Any further entry ends the pause.
       if (announces) yield* outcomeOf(commits.commit());
     }

@@ -33,7 +33,7 @@ type Change =
       readonly payload: Uint8Array;
       readonly plan: JobPlan | undefined;
     }
-  | { readonly type: "reserve" }
+  | { readonly type: "reserve"; count: number }
   | { readonly type: "resume"; readonly job: ResumedJob }
   | { readonly type: "end"; readonly workId: WorkId }
   | { readonly type: "reschedule"; readonly workId: WorkId; readonly delayMs: number }
@@ -104,7 +104,10 @@ export class StagedChanges {
 
   reserveWorkId(): WorkId {
     this.#idsTaken += 1;
-    this.#changes.push({ type: "reserve" });
+    const last = this.#changes.at(-1);
+    // A dry run never commits, and may queue a job for each row.
+    if (last?.type === "reserve") last.count += 1;
+    else this.#changes.push({ type: "reserve", count: 1 });
     return this.#parts.work.lastWorkId + this.#idsTaken;
   }
 
@@ -190,7 +193,7 @@ export class StagedChanges {
         digest.workAdded(change.job.capability, change.job.payload, change.job);
         work.resume(change.job);
       } else if (change.type === "reschedule") work.reschedule(change.workId, change.delayMs);
-      else work.skipIds(1);
+      else work.skipIds(change.count);
     }
     this.drop();
   }

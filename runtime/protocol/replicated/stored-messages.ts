@@ -20,6 +20,11 @@ export function storedMessages({ work, timers, keys }: KeepingParts, nowUnixMs: 
       for (const record of timers.view()) if (record.type === "Timer") yield record.name;
     },
     keys: () => liveKeys(keys, nowUnixMs),
+    nowUnixMs,
+    watchKeys(listener) {
+      keys.watchers.add(listener);
+      return () => keys.watchers.delete(listener);
+    },
   };
 }
 

@@ -2,14 +2,15 @@ import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
 import type { DryRunInput } from "../../protocol/replicated/migrator.ts";
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import { nextTurn } from "../../shell/next-turn.ts";
-import type { Tree } from "../../state/tree.ts";
+import { keysOf } from "../../state/tree.ts";
 import type { Database } from "../database.ts";
 import { existsIn } from "../definition.ts";
+import { BATCH_ITEMS, type BackgroundCheck, runAtOnce, type Work } from "../dry-run/background-checks.ts";
+import { sampledHeapProblem } from "../dry-run/step-sample.ts";
+import { TrackedCopy } from "../dry-run/tracked-copy.ts";
 import { Findings, lineOfFault } from "../findings.ts";
 import type { TreeKey } from "../keys.ts";
-import { findStranded } from "../row-dry-run.ts";
-import { ACCEPT_LOSS, fitOf, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
+import { ACCEPT_LOSS, findStranded, fitOf, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
 import { bytesOf } from "../row-text.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
 import type { StoredTable } from "../stored-table.ts";
@@ -18,9 +19,6 @@ import { plansBetween } from "../unfilled/plans.ts";
 import { rowVersionsAt } from "./migrated-rows.ts";
 import type { StepDefinition } from "./migration-steps.ts";
 import { type PutListener, runStep } from "./run-step.ts";
-
-/** A task that processes some rows at each step. */
-type Work = Generator<undefined, void, undefined>;
 
 /**
  * The dry run of the migration steps of a version change. It runs the steps on a copy of the tables while commands
@@ -32,9 +30,11 @@ type Work = Generator<undefined, void, undefined>;
  * the same reason `finish` repeats the full run if the rows depend on each other, and are few enough for commands to
  * wait.
  */
-export class StepDryRun {
+export class StepDryRun implements BackgroundCheck {
   /** The result of the last full run. */
   steps: readonly MigrationStep[] = [];
+  /** Set if the heap is too small for the steps. */
+  heapProblem: string | undefined;
   readonly #code: ServiceCode;
   readonly #steps: readonly StepDefinition[];
   readonly #change: DryRunInput;
@@ -45,7 +45,7 @@ export class StepDryRun {
   /** The names of the tables that `versionChanged` has used. */
   readonly #usedByHandler = new Set<string>();
   /** The tables as the dry run has last read them. */
-  #seen: Database;
+  #seen: TrackedCopy;
   /** The same tables after the migration steps. */
   #tried: Transactions;
   /** By how many bytes the rows of the migrated tables grow when they are rewritten. */
@@ -62,37 +62,63 @@ export class StepDryRun {
     this.#steps = migrationSteps;
     this.#change = change;
     this.#target = target;
-    this.#seen = database.copy();
-    this.#tried = new Transactions(code, database.copy());
+    this.#seen = new TrackedCopy(database, database.stored);
+    this.#tried = new Transactions(code, database.copyForDryRun(change.heap));
   }
 
-  async prepare(present: () => Database): Promise<void> {
-    for (const _ of this.#wholeRun(present())) await nextTurn();
-    for (let round = 0; round < ROUNDS_MAX && !this.#isRefused && !this.#repeatsWholeRun; round++) {
-      let turns = 0;
-      for (const _ of this.#untilThrown(this.#catchUp(present()))) {
-        turns += 1;
-        await nextTurn();
-      }
-      if (!this.#findings.isEmpty) for (const _ of this.#wholeRun(present())) await nextTurn();
-      else if (turns <= 1) return;
-    }
+  *scan(): Work {
+    this.heapProblem = yield* sampledHeapProblem(this.#startOver(), this.#steps, this.#change.context);
+    if (this.heapProblem === undefined) yield* this.#wholeRun();
+    else this.#isRefused = true;
+  }
+
+  *catchUp(): Work {
+    if (this.#isRefused || this.#repeatsWholeRun) return;
+    yield* this.#untilThrown(this.#runChanged());
+    if (!this.#findings.isEmpty) yield* this.#wholeRun();
+  }
+
+  release(): void {
+    this.#seen.release();
+    this.#tried.database.release();
   }
 
   /** The problems of the migration steps, and by how many bytes the steps grow the tables of the new version. */
-  finish(database: Database): { readonly problems: readonly string[]; readonly growth: number } {
-    if (!this.#isRefused && !isSame(database, this.#seen)) {
-      const isComplete = this.#repeatsWholeRun || this.#strandedIn(database).length > 0;
-      if (!isComplete) Array.from(this.#untilThrown(this.#catchUp(database)));
-      if (isComplete || !this.#findings.isEmpty) Array.from(this.#wholeRun(database));
-    }
+  finish(): { readonly problems: readonly string[]; readonly growth: number } {
+    const database = this.#seen.source;
+    if (!this.#isRefused && !isSame(database, this.#seen.database)) this.#runLastChanges();
     const bytesOf = ({ stored }: Database) =>
       stored.reduce((sum, { bytes, definition }) => sum + (existsIn(this.#target.version, definition) ? bytes : 0), 0);
     const growth = bytesOf(this.#tried.database) - bytesOf(database) + this.#growth;
     // The change itself needs the heap that the copies take.
-    this.#seen = database;
-    this.#tried = new Transactions(this.#code, database.copy());
+    this.release();
     return { problems: this.#findings.texts, growth };
+  }
+
+  #runLastChanges(): void {
+    const { source } = this.#seen;
+    const [stranded] = this.#strandedIn(source);
+    if (stranded === undefined && !this.#repeatsWholeRun) {
+      runAtOnce(this.#untilThrown(this.#runChanged()));
+      if (this.#findings.isEmpty) return;
+    }
+    // The heap bounds the time of a full run in memory. On disk it could keep commands waiting for hours.
+    if (!source.isOnDisk || this.#rowsRead <= REPEATED_ROWS_MAX) {
+      runAtOnce(this.#wholeRun());
+      return;
+    }
+    const advice = stranded
+      ? `give ${stranded.definition.name} a migration step of its own, or try again without commands`
+      : "try again";
+    this.#findings.add(
+      "changed",
+      () =>
+        `rows have changed at the end of the dry run, and the tables are too large to repeat it while commands wait: ${advice}`,
+    );
+  }
+
+  get #rowsRead(): number {
+    return this.steps.reduce((sum, { rowsRead }) => sum + rowsRead, 0);
   }
 
   /** The tables that a rollback leaves behind, and that have no step of their own. Other steps must empty them. */
@@ -107,16 +133,24 @@ export class StepDryRun {
 
   get #repeatsWholeRun(): boolean {
     // Catching up would miss a row that a changed row's step no longer deletes.
-    if (this.#strandedIn(this.#seen).length > 0) return true;
+    if (this.#strandedIn(this.#seen.database).length > 0) return true;
     const { readCount, stored } = this.#tried.database;
     const hasRun = this.steps.some(({ rowsRead }) => rowsRead > 0);
     const mayDepend = !hasRun || readCount > 0 || stored.some((table) => table.isFollowed || table.uniques.length > 0);
-    return mayDepend && this.steps.reduce((sum, { rowsRead }) => sum + rowsRead, 0) <= REPEATED_ROWS_MAX;
+    return mayDepend && this.#rowsRead <= REPEATED_ROWS_MAX;
   }
 
-  *#wholeRun(database: Database): Work {
-    this.#seen = database.copy();
-    this.#tried = new Transactions(this.#code, database.copy());
+  *#wholeRun(): Work {
+    this.#startOver();
+    yield* this.#untilThrown(this.#runAllSteps());
+    this.#isRefused = !this.#findings.isEmpty;
+  }
+
+  #startOver(): Transactions {
+    this.release();
+    this.#seen = this.#seen.next();
+    this.#tried = new Transactions(this.#code, this.#seen.source.copyForDryRun(this.#change.heap));
+    this.heapProblem = undefined;
     const { unfilled, definition } = this.#tried.database;
     if (unfilled !== undefined)
       unfilled.tried = plansBetween(definition.migrationPlans, this.#change.from, this.#change.to);
@@ -124,8 +158,7 @@ export class StepDryRun {
     this.#growth = 0;
     // The jobs and timers of an earlier run would count against the limits.
     this.#change.context.discard();
-    yield* this.#untilThrown(this.#runAllSteps());
-    this.#isRefused = !this.#findings.isEmpty;
+    return this.#tried;
   }
 
   *#runAllSteps(): Work {
@@ -136,6 +169,7 @@ export class StepDryRun {
     }));
     this.steps = steps.map(({ counts }) => counts);
     this.#callVersionChanged();
+    database.dryRunMemory?.allowBatches();
     for (const { migrationStep, counts } of steps) {
       this.#checkOrder(migrationStep, migrationStep.table.name);
       yield* this.#inBatches(keysOf(tableOf(database, migrationStep).rows.tree), (key, own) => {
@@ -166,7 +200,9 @@ export class StepDryRun {
         );
       });
     } catch (cause) {
-      throw new Error(`versionChanged throws: ${textOfThrown(cause)}`, { cause });
+      throw new Error(`versionChanged throws: ${database.dryRunMemory?.handlerProblem() ?? textOfThrown(cause)}`, {
+        cause,
+      });
     }
   }
 
@@ -176,7 +212,11 @@ export class StepDryRun {
    */
   #checkOrder(migrationStep: StepDefinition, name: string): void {
     // A new store has only the rows that `versionChanged` has written.
-    if (migrationStep.active === this.#change.to || !this.#usedByHandler.has(name) || this.#seen.sums.bytes === 0)
+    if (
+      migrationStep.active === this.#change.to ||
+      !this.#usedByHandler.has(name) ||
+      this.#seen.database.sums.bytes === 0
+    )
       return;
     const advice = `go to version ${migrationStep.active} first, with oldestVersion and hawser upgrade --to ${migrationStep.active}`;
     this.#findings.add(
@@ -185,37 +225,48 @@ export class StepDryRun {
     );
   }
 
+  *#runChanged(): Work {
+    const earlier = this.#seen;
+    this.#seen = earlier.next();
+    try {
+      yield* this.#runChangedSince(earlier);
+    } finally {
+      earlier.release();
+    }
+  }
+
   /** Undoes what the migration steps wrote for the old value of each changed row, and runs them on the new value. */
-  *#catchUp(present: Database): Work {
-    const earlier = new Transactions(this.#code, this.#seen);
-    const [now, tried] = [present.copy(), this.#tried.database];
-    this.#seen = now;
+  *#runChangedSince(seen: TrackedCopy): Work {
+    seen.database.startDryRun(this.#change.heap).allowBatches();
+    const earlier = new Transactions(this.#code, seen.database);
+    const now = this.#seen.database;
+    const tried = this.#tried.database;
     // What `changed` has written for the old value of a row cannot be undone, so it would count twice.
     for (const table of tried.stored) table.isFollowed = false;
     const reset = (tag: number, key: TreeKey) => {
       const table = tried.tableTagged(tag) as StoredTable;
       table.replace(key, table.rows.tree.get(key), now.tableTagged(tag)?.rows.tree.get(key));
     };
-    const changed = new Map<number, TreeKey[]>();
-    for (const [position, { rows, definition }] of now.stored.entries()) {
-      const keys: TreeKey[] = [];
-      rows.differences((earlier.database.stored[position] as StoredTable).rows, (key) => keys.push(key));
-      changed.set(definition.tag, keys);
-    }
-    for (const [tag, keys] of changed) {
+    const eachChanged = (table: StoredTable, visit: (key: TreeKey, own: Context) => void) => {
+      const before = seen.database.counterpartOf(table).rows.tree;
+      const after = now.counterpartOf(table).rows.tree;
+      return this.#inBatches(seen.changedKeys(table), (key, own) => {
+        if (before.get(key) !== after.get(key)) visit(key, own);
+      });
+    };
+    for (const changed of now.stored) {
+      const { tag } = changed.definition;
       const migrationSteps = this.#steps.filter(({ table }) => table.tag === tag);
-      yield* this.#inBatches(keys, (key) => {
+      yield* eachChanged(changed, (key) => {
         reset(tag, key);
         for (const migrationStep of migrationSteps)
           this.#probe(earlier, migrationStep, key, (table, written) => reset(table.definition.tag, written));
       });
     }
     for (const migrationStep of this.#steps)
-      yield* this.#inBatches(changed.get(migrationStep.table.tag) ?? [], (key, own) =>
-        this.#runStep(migrationStep, key, own),
-      );
+      yield* eachChanged(tableOf(now, migrationStep), (key, own) => this.#runStep(migrationStep, key, own));
     for (const table of new Set(this.#steps.map((migrationStep) => tableOf(tried, migrationStep))))
-      yield* this.#inBatches(changed.get(table.definition.tag) ?? [], (key) => this.#checkFit(table, key));
+      yield* eachChanged(table, (key) => this.#checkFit(table, key));
   }
 
   /** Finds the rows that a migration step writes for a row, and changes nothing. */
@@ -248,7 +299,7 @@ export class StepDryRun {
       runStep(this.#tried, migrationStep, key, context, check);
     } catch (error) {
       // Each further row would probably use up its budget too, which can take hours.
-      if ((error as Error).cause instanceof HandlerFault) throw error;
+      if ((error as Error).cause instanceof HandlerFault || this.#tried.database.dryRunMemory?.isShort) throw error;
       this.#findings.add(migrationStep.name, () => (error as Error).message);
     }
   }
@@ -277,7 +328,7 @@ export class StepDryRun {
     let next = left.next();
     const batch = (own: Context): void => {
       this.#tried.database.skipChangedBetween(this.#change.from, this.#change.to);
-      for (let count = 0; count < ROWS_PER_TURN && next.done !== true; count++, next = left.next())
+      for (let count = 0; count < BATCH_ITEMS && next.done !== true; count++, next = left.next())
         visit(next.value, own);
     };
     for (let count = 0; next.done !== true; count++) {
@@ -291,8 +342,15 @@ export class StepDryRun {
       yield* work;
     } catch (error) {
       const text = error instanceof Error ? error.message + lineOfFault(error.cause ?? error) : textOfThrown(error);
-      this.#findings.add("thrown", () => text);
+      this.heapProblem = this.#tried.database.dryRunMemory?.stepProblem(this.#progress);
+      this.#findings.add("thrown", () => this.heapProblem ?? text);
     }
+  }
+
+  /** The share of the steps' rows that the last full run has reached. */
+  get #progress(): number {
+    const total = this.#steps.reduce((sum, step) => sum + tableOf(this.#seen.database, step).rows.tree.size, 0);
+    return Math.min(1, (this.#rowsRead + 1) / total);
   }
 }
 
@@ -315,13 +373,6 @@ function tableOf(database: Database, { table }: StepDefinition): StoredTable {
   return database.tableTagged(table.tag) as StoredTable;
 }
 
-/** The tree may change meanwhile. */
-function* keysOf(tree: Tree): Generator<TreeKey> {
-  for (let pair = tree.after(undefined); pair !== undefined; pair = tree.after(pair[0])) yield pair[0];
-}
-
 const UNDO = new Error("the transaction is undone");
-const ROWS_PER_TURN = 500;
-const ROUNDS_MAX = 8;
 /** This many rows keep commands waiting for about half a second. */
 const REPEATED_ROWS_MAX = 50_000;

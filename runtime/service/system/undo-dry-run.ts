@@ -2,10 +2,12 @@ import type { DryRunInput, VersionDryRun } from "../../protocol/replicated/migra
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import { existsIn } from "../definition.ts";
-import { RowDryRun } from "../row-dry-run.ts";
+import type { BackgroundChecks } from "../dry-run/background-checks.ts";
+import { KeyChecks } from "../dry-run/key-checks.ts";
+import { fitJudge, RowChecks } from "../dry-run/row-checks.ts";
+import { Findings } from "../findings.ts";
 import { ACCEPT_LOSS, type RowTarget } from "../row-fit.ts";
-import { storedMessageProblems } from "../stored-message-checks.ts";
-import type { StoredTable } from "../stored-table.ts";
+import { queuedJobChecks, storedMessageProblems } from "../stored-message-checks.ts";
 import { Transactions } from "../transactions.ts";
 import { rowsLeftIn } from "./change-checks.ts";
 import type { SystemRules } from "./system-rules.ts";
@@ -15,52 +17,79 @@ import type { SystemRules } from "./system-rules.ts";
  * others, so their rows, jobs and timers must fit the former version as in any rollback.
  */
 export async function tryUndo(
-  present: () => Transactions,
-  { from, to, context, acceptsLoss }: DryRunInput,
+  calls: Transactions,
+  input: DryRunInput,
   target: RowTarget,
+  checks: BackgroundChecks,
 ): Promise<VersionDryRun> {
-  const { code, database } = present();
-  const undone = new Transactions(code, database.copy());
-  const { undoLog } = (undone.system as SystemRules).migrations;
-  const { newestBatch } = undoLog;
+  const { code, database } = calls;
+  const { to, acceptsLoss } = input;
+  const system = calls.system as SystemRules;
+  const { newestBatch } = system.migrations.undoLog;
+  // The added tables have been locked all the time, so only `changed` can have left rows in them.
+  const former = database.stored.filter(({ definition }) => existsIn(target.version, definition));
+  const open = former.filter(({ isClosed }) => !isClosed);
+  const undone = database.copyForDryRun(input.heap);
+  const locked = former.filter(({ isClosed }) => isClosed).map((table) => undone.counterpartOf(table));
+  const findings = new Findings();
   try {
-    for (let isLeft = true; isLeft; await nextTurn()) {
-      undone.run(context, (own) => {
-        undone.database.opensAll = true;
-        undone.database.skipChangedBetween(from, to);
-        isLeft = undoLog.undoBatch();
-        undone.followChanges(own);
-        undone.database.opensAll = false;
-      });
-    }
-  } catch (error) {
-    return { steps: [], finish: () => [`a handler changed throws when the rows are put back: ${textOfThrown(error)}`] };
+    const problem = await undoAll(new Transactions(code, undone), input);
+    if (problem !== undefined) return { steps: [], finish: () => [problem] };
+    await reportOnce(new RowChecks(undone, locked, fitJudge(target)), findings);
+  } finally {
+    undone.release();
   }
-  // These tables have been locked all the time, so only `changed` can have left rows in them.
-  const added = code.definition.tables.filter((table) => !existsIn(target.version, table));
-  const rows = new RowDryRun(undone.database, target, new Set(added.map(({ name }) => name)));
-  await rows.prepare();
+  const rollback = target.version < target.from ? { version: target.version, acceptsLoss, isUndo: true } : undefined;
+  const rows = await checks.scan(new RowChecks(database, open, fitJudge(target)));
+  const queued = await checks.scan(queuedJobChecks(code, database, { rollback }));
+  const keys = await checks.scan(new KeyChecks(code, input.kept, rollback));
   return {
     steps: [],
     finish({ context, kept }) {
-      const { database } = present();
-      const system = present().system as SystemRules;
       if (system.migrations.undoesTo !== to || system.migrations.undoLog.newestBatch !== newestBatch)
         return ["the migration has advanced during the dry run: try again"];
-      const copy = database.copy();
-      for (const [position, table] of copy.stored.entries())
-        if (database.stored[position]?.isClosed) table.copyFrom(undone.database.stored[position] as StoredTable);
-      const change = { from: target.from, to: target.version, isRewriting: false };
-      const rollback = change.to < change.from ? { version: change.to, acceptsLoss, isUndo: true } : undefined;
+      rows.report(findings);
       const cancelledJobs = acceptsLoss ? 0 : (system.migrations.present?.cancelledJobs ?? 0);
       return [
         ...(cancelledJobs > 0
           ? [`the migration has cancelled jobs (${cancelledJobs}), which would stay lost; ${ACCEPT_LOSS}`]
           : []),
-        ...rows.finish(copy, change, Number.POSITIVE_INFINITY, 0, () => {}),
+        ...findings.texts,
         ...(to < system.since ? rowsLeftIn(system) : []),
-        ...storedMessageProblems(code, kept, database, { context, rollback }),
+        ...storedMessageProblems(code, kept, database, queued, { context, rollback }),
+        ...keys.problems(kept.nowUnixMs),
       ];
     },
   };
+}
+
+/** Applies the undo log to a copy, and returns the problem if that fails. */
+async function undoAll(calls: Transactions, { from, to, context }: DryRunInput): Promise<string | undefined> {
+  const { database } = calls;
+  const { undoLog } = (calls.system as SystemRules).migrations;
+  database.dryRunMemory?.allowBatches();
+  try {
+    for (let isLeft = true; isLeft; await nextTurn()) {
+      calls.run(context, (own) => {
+        database.opensAll = true;
+        database.skipChangedBetween(from, to);
+        isLeft = undoLog.undoBatch();
+        calls.followChanges(own);
+        database.opensAll = false;
+      });
+    }
+    return undefined;
+  } catch (error) {
+    return `a handler changed throws when the rows are put back: ${textOfThrown(error)}`;
+  }
+}
+
+/** Checks rows that no command can change. */
+async function reportOnce(rows: RowChecks, findings: Findings): Promise<void> {
+  try {
+    for (const _ of rows.scan()) await nextTurn();
+    rows.report(findings);
+  } finally {
+    rows.release();
+  }
 }

@@ -1,0 +1,129 @@
+import type { DryRunInput, DryRunStage, VersionDryRun } from "../../protocol/replicated/migrator.ts";
+import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { CarriedRows } from "../carried-rows.ts";
+import type { Database } from "../database.ts";
+import { existsIn } from "../definition.ts";
+import { Findings, lineOfFault } from "../findings.ts";
+import { findStranded, type RowTarget } from "../row-fit.ts";
+import { queuedJobChecks, storedMessageProblems, type TriedChange } from "../stored-message-checks.ts";
+import { changeProblems, rowsLeftIn } from "../system/change-checks.ts";
+import { migrationStepsOf } from "../system/migration-steps.ts";
+import { StepDryRun } from "../system/step-dry-run.ts";
+import { Transactions } from "../transactions.ts";
+import type { BackgroundChecks } from "./background-checks.ts";
+import { KeyChecks } from "./key-checks.ts";
+import { fitJudge, RowChecks } from "./row-checks.ts";
+
+/** Starts the dry run of an upgrade or a rollback. */
+export async function tryChange(
+  calls: Transactions,
+  input: DryRunInput,
+  target: RowTarget,
+  checks: BackgroundChecks,
+): Promise<VersionDryRun> {
+  const { code, database } = calls;
+  const { from, to, acceptsLoss } = input;
+  const { version } = target;
+  const obstacles = changeProblems(calls, from, to);
+  if (obstacles.length > 0) return { steps: [], finish: () => obstacles };
+  const migrationSteps = migrationStepsOf(code, from, to);
+  const migrated = new Set(migrationSteps.map(({ table }) => table.name));
+  const rewritten = database.stored.filter(
+    ({ definition }) => existsIn(version, definition) && !migrated.has(definition.name),
+  );
+  const rollback = version < target.from ? { version, acceptsLoss } : undefined;
+  const change = { rollback, acceptsLoss, isUpgrade: to > from };
+  // The steps come first, because they may need more heap than there is.
+  const steps =
+    migrated.size > 0 ? await checks.scan(new StepDryRun(code, database, migrationSteps, input, target)) : undefined;
+  const { heapProblem } = steps ?? {};
+  if (heapProblem !== undefined) return { steps: [], finish: () => [heapProblem] };
+  const rows = await checks.scan(new RowChecks(database, rewritten, fitJudge(target)));
+  const queued = await checks.scan(queuedJobChecks(code, database, change));
+  const keys = await checks.scan(new KeyChecks(code, input.kept, rollback));
+  return new ChangeDryRun({ calls, input, target, change, migrated, steps, rows, queued, keys });
+}
+
+interface Parts {
+  readonly calls: Transactions;
+  readonly input: DryRunInput;
+  readonly target: RowTarget;
+  readonly change: TriedChange;
+  /** The names of the tables that have migration steps. */
+  readonly migrated: ReadonlySet<string>;
+  readonly steps: StepDryRun | undefined;
+  readonly rows: RowChecks;
+  readonly queued: RowChecks;
+  readonly keys: KeyChecks;
+}
+
+/** The verdict of a dry run. It calls `versionChanged` on a copy of the tables, because that handler may fix what the checks have found. */
+class ChangeDryRun implements VersionDryRun {
+  readonly #parts: Parts;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  get steps(): readonly MigrationStep[] {
+    return this.#parts.steps?.steps ?? [];
+  }
+
+  finish(stage: DryRunStage): readonly string[] {
+    const { calls, input, change, steps, rows, queued, keys } = this.#parts;
+    const { from, context, kept } = stage;
+    if (from !== input.from) return [`version ${from} was activated during the dry run`];
+    const { problems: ofSteps = [], growth = 0 } = steps?.finish() ?? {};
+    const copy = calls.database.copyForDryRun(input.heap);
+    try {
+      rows.moveTo(copy);
+      queued.moveTo(copy);
+      const after = new Transactions(calls.code, copy);
+      const findings = this.#callHandler(after, stage);
+      const stored = { system: copy.system, storedCatalog: calls.database.storedCatalog };
+      return [
+        ...ofSteps,
+        ...this.#rowProblems(copy, findings, growth, stage.tablesBytesMax),
+        ...(after.system && input.to < after.system.since ? rowsLeftIn(after.system) : []),
+        ...storedMessageProblems(calls.code, kept, stored, queued, { ...change, context }),
+        ...keys.problems(kept.nowUnixMs),
+      ];
+    } finally {
+      copy.release();
+    }
+  }
+
+  #callHandler(calls: Transactions, { from, context, isRewriting }: DryRunStage): Findings {
+    const { target, migrated } = this.#parts;
+    const { database, code } = calls;
+    const findings = new Findings();
+    const change = { from: target.from, to: target.version, isRewriting };
+    const carried = new CarriedRows(database, change, migrated, findings);
+    try {
+      calls.run(context, (own) => calls.call(code.functions.versionChanged, from, { ...own, tables: carried.tables }));
+      database.dryRunMemory?.rethrow();
+    } catch (cause) {
+      const problem = database.dryRunMemory?.handlerProblem() ?? textOfThrown(cause) + lineOfFault(cause);
+      throw new Error(`versionChanged throws${carried.place}: ${problem}`, { cause });
+    }
+    if (target.acceptsLoss) return new Findings();
+    carried.check();
+    return findings;
+  }
+
+  /** `stepGrowth`: the bytes that migration steps add to the tables of the new version. */
+  #rowProblems(copy: Database, findings: Findings, stepGrowth: number, bytesMax: number): readonly string[] {
+    const { calls, target, migrated, rows } = this.#parts;
+    rows.report(findings);
+    let bytes = copy.sums.bytes + rows.growth + stepGrowth;
+    for (const table of copy.stored) {
+      if (existsIn(target.version, table.definition)) continue;
+      bytes -= table.bytes;
+      // The dry run of the steps knows which rows they leave.
+      if (migrated.size === 0) findStranded(table, target.version, findings);
+    }
+    if (bytes <= Math.max(bytesMax, calls.database.sums.bytes)) return findings.texts;
+    return [...findings.texts, `the tables would grow to ${bytes} bytes: raise limits.tablesBytesMax (${bytesMax})`];
+  }
+}
