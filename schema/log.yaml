@@ -257,6 +257,24 @@ types:
       Ordered: { tag: 1, doc: "Events that meet a closed table wait in their order, and the migration can be undone." }
       Undo: { tag: 2, doc: "Calls off the migration that is under way, and returns to the version before it." }
 
+  KeyRollback:
+    since: 4
+    doc: The progress of a rollback through the idempotency keys, in the order of their expiry.
+    struct:
+      from: { type: MachineVersion, doc: "The version that has written the answers. Only its code can continue." }
+      index: { type: LogIndex, doc: "The entry of the rollback. Only the keys of earlier entries are rewritten." }
+      after: { type: f64, example: 1767225600000, doc: "The keys that expire up to this time are done." }
+      until: { type: f64, example: 1767312000000, doc: "No key of an earlier entry expires later." }
+      marked: { type: MarkedKeys?, doc: "Absent if the older version can encode the commands of all keys so far." }
+
+  MarkedKeys:
+    since: 4
+    doc: The idempotency keys whose commands only a rolled-back version can encode.
+    struct:
+      firstIndex: { type: LogIndex, doc: "The first entry with such a key." }
+      lastIndex: { type: LogIndex, doc: "The last entry with such a key." }
+      version: { type: u32, example: 2, doc: "The newest such version of the service's schema." }
+
   LogFormat:
     type: u8
     since: 3
@@ -365,6 +383,10 @@ types:
         fields:
           version: MachineVersion
           mode: { type: MigrationMode?, since: 3, doc: "If absent, events that meet a closed table count as failed." }
+          isInBatches:
+            type: bool?
+            since: 4
+            doc: A rollback rewrites rows and the answers of keys in this and later entries. If absent, it does so at once.
       RollCall: { tag: 2, doc: "Every member posts a note that says what it can run." }
       EndSessions:
         tag: 3
@@ -521,6 +543,7 @@ types:
           restoreIndex: { type: LogIndex?, doc: "The last entry with EndSessions." }
           limits: { type: LimitValues?, doc: "The values of the last record Limits." }
           format: { type: LogFormat?, since: 3, doc: "Absent in format 2." }
+          keyRollback: { type: KeyRollback?, since: 4, doc: "Present while a rollback rewrites the answers of keys." }
       Session:
         tag: 2
         doc: One session; its answers and server requests follow.

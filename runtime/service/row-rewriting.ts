@@ -36,7 +36,9 @@ export function rewriteRows(
     if (countMax === Number.POSITIVE_INFINITY) database.keepChanges();
     count += 1;
     if (count < countMax) continue;
-    database.rewrittenUpTo = place.text;
+    // Code without the newer version may continue a rollback, once the rows of that version are gone.
+    const isNewer = place.table.versionOf(place.text) > version;
+    database.rewrittenUpTo = (isNewer ? place.table.rows.get(place.key) : undefined) ?? place.text;
     return problem;
   }
   database.rewrittenUpTo = undefined;

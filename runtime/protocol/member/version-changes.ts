@@ -162,7 +162,9 @@ export class VersionChanges {
   /** Throws `EngineError`, and changes nothing, if the dry run fails. `roll`: what the other members have answered. */
   *change({ to, acceptsLoss }: VersionChange, roll?: Roll, before: readonly ServiceRecord[] = []): Procedure<Upgraded> {
     const change = { to, acceptsLoss, mode: this.#modeOf(to, roll) };
-    const record = { type: "Version", version: to, ...(change.mode && { mode: change.mode }) } as const;
+    // `hawser/testing` calls no roll. Its rollback is complete at once, because further entries would move its clock.
+    const batches = roll && this.#rollsBackInBatches(to, roll) && { isInBatches: true };
+    const record = { type: "Version", version: to, ...(change.mode && { mode: change.mode }), ...batches } as const;
     const upgraded = yield* this.#withDryRun(change, [...before, record]);
     for (const { name: step, rowsRead, rowsChanged } of upgraded.steps ?? [])
       if (rowsRead > 0 && rowsChanged === 0) this.#member.report({ type: "migrationStepIdle", step, rowsRead });
@@ -224,6 +226,14 @@ export class VersionChanges {
     const mode = appliedIndex === 0 ? undefined : this.#migrator?.system?.modeOf(service.version, to);
     const isAccepted = commonFormat(this.#member.options.logFormatMax, roll?.answers ?? new Map()) >= 3;
     return isAccepted || mode === "Undo" ? mode : undefined;
+  }
+
+  /** A state on disk may be too large for one entry, so it uses format 4 for this record even in an older log. */
+  #rollsBackInBatches(to: number, { answers }: Roll): boolean {
+    const { replicated, isStateOnDisk, logFormatMax } = this.#member.options;
+    if (this.#migrator === undefined || to >= replicated.service.version) return false;
+    if (replicated.service.format >= 4) return true;
+    return isStateOnDisk === true && commonFormat(logFormatMax, answers) >= 4;
   }
 
   /** Does the dry run, and proposes the records if there are any. */
@@ -345,11 +355,12 @@ export class VersionChanges {
 
   *#complete(version: number): Procedure<readonly string[]> {
     if (this.#migrator === undefined) return [];
+    const mayBeRollback = this.#member.replicated.isRewriting && version < this.#member.options.versions.version;
     yield* this.#rewritten();
     // A cancelled change leaves no problems.
     if (this.#member.replicated.service.version !== version) return [];
     // After a rollback in batches older code needs this snapshot, and tools need its catalog.
-    if (this.#migrator.system !== undefined) yield* this.#parts.snapshots.saveAnswered();
+    if (mayBeRollback || this.#migrator.system !== undefined) yield* this.#parts.snapshots.saveAnswered();
     const problems = yield* this.#remainingProblems(version);
     if (problems.length === 0) this.#member.report({ type: "versionComplete", version });
     return problems;

@@ -38,9 +38,9 @@ export class MachineEvents {
     );
   }
 
-  versionChanged(from: number, migrationMode: MigrationMode | undefined): void {
+  versionChanged(from: number, migrationMode: MigrationMode | undefined, isInBatches: boolean | undefined): void {
     this.#notify({ event: "versionChanged" }, undefined, (context) =>
-      this.#machine.versionChanged?.(from, Object.assign(context, migrationMode && { migrationMode })),
+      this.#machine.versionChanged?.(from, Object.assign(context, migrationMode && { migrationMode }, isInBatches && { isInBatches })),
     );
   }
 

@@ -1,4 +1,4 @@
-import type { EpochStart, SnapshotRecord } from "../../../generated/log/messages.ts";
+import type { EpochStart, KeyRollback, SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EPOCHS_MAX } from "../shared/history.ts";
 import { formatOfSnapshot, type LogFormat } from "./log-formats.ts";
 import { OutcomeChecks } from "./outcome-checks.ts";
@@ -28,6 +28,8 @@ export class ServiceState {
   limits: Readonly<Record<string, number>> | undefined;
   /** @internal */
   keyMarks: KeyMarks | undefined;
+  /** @internal */
+  keyRollback: KeyRollback | undefined;
   readonly checks: OutcomeChecks = new OutcomeChecks();
   #format: LogFormat = 1;
   #lastId = 0;
@@ -136,6 +138,7 @@ export class ServiceState {
       restoreIndex,
       limits,
       ...(this.#format > 2 && { format: this.#format }),
+      ...(this.keyRollback && { keyRollback: this.keyRollback }),
     };
   }
 
@@ -151,6 +154,7 @@ export class ServiceState {
     this.limits = record?.limits && limits;
     this.#identity = identityIn(this.limits);
     this.keyMarks = from && to && version ? [from, to, version] : undefined;
+    this.keyRollback = record?.keyRollback;
     this.checks.restore(record?.checkedIndex ?? 0, record?.unchecked ?? []);
   }
 }

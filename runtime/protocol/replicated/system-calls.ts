@@ -68,6 +68,8 @@ export interface WithSystemCalls {
   readonly dueAtUnixMs?: number;
   /** Only in `versionChanged`. */
   readonly migrationMode?: MigrationMode | undefined;
+  /** Only in `versionChanged`: the field of the record `Version`. */
+  readonly isInBatches?: boolean;
   /** Only in `workDone` and `workFailed`. */
   readonly policy?: WorkPolicy | undefined;
 }

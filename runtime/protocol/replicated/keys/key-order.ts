@@ -28,22 +28,8 @@ export class KeyOrder {
   }
 
   /** Yields the addresses in the order of expiry, in a time that depends only on how many are taken. Change nothing meanwhile. */
-  *ascending(): Generator<KeyAddress> {
-    const heap = this.#heap;
-    const rules = {
-      isBefore: (one: number, other: number) =>
-        this.#records.isBefore(heap[one] as KeyAddress, heap[other] as KeyAddress),
-      setPosition() {},
-    };
-    // The positions whose parents were yielded, as a heap of their own.
-    const next = heap.length > 0 ? [0] : [];
-    for (let position = next[0]; position !== undefined; position = next[0]) {
-      yield heap[position] as KeyAddress;
-      const last = next.pop() as number;
-      if (next.length > 0) sift(next, last, 0, rules);
-      for (const child of [2 * position + 1, 2 * position + 2])
-        if (child < heap.length) sift(next, child, next.length, rules);
-    }
+  ascending(): Generator<KeyAddress> {
+    return ascendingIn(this.#heap, this.#records, Number.NEGATIVE_INFINITY);
   }
 
   add(address: KeyAddress, replaced: KeyAddress | undefined): void {
@@ -54,5 +40,35 @@ export class KeyOrder {
   dropFirst(): void {
     const last = this.#heap.pop() as KeyAddress;
     if (this.#heap.length > 0) sift(this.#heap, last, 0, this.#records);
+  }
+}
+
+/** Yields the addresses of a heap in their order, without those that expire before `fromUnixMs`. */
+export function* ascendingIn(
+  heap: readonly KeyAddress[],
+  records: Pick<KeyRecords, "isBefore" | "expiresAt">,
+  fromUnixMs: number,
+): Generator<KeyAddress> {
+  const rules = {
+    isBefore: (first: number, second: number) => records.isBefore(heap[first] as KeyAddress, heap[second] as KeyAddress),
+    setPosition() {},
+  };
+  // The positions whose parents were yielded or skipped, as a heap of their own.
+  const next: number[] = [];
+  const add = (position: number) => {
+    if (position >= heap.length) return;
+    if (records.expiresAt(heap[position] as KeyAddress) >= fromUnixMs) sift(next, position, next.length, rules);
+    else addChildren(position);
+  };
+  const addChildren = (position: number) => {
+    add(2 * position + 1);
+    add(2 * position + 2);
+  };
+  add(0);
+  for (let position = next[0]; position !== undefined; position = next[0]) {
+    yield heap[position] as KeyAddress;
+    const last = next.pop() as number;
+    if (next.length > 0) sift(next, last, 0, rules);
+    addChildren(position);
   }
 }

@@ -160,7 +160,7 @@ export class KeyRecords {
   }
 
   /** A view of the current records, which can still read them after they are deleted. */
-  frozen(): Pick<KeyRecords, "read"> {
+  frozen(): Pick<KeyRecords, "read" | "isBefore" | "expiresAt"> {
     const records = new KeyRecords();
     records.#blocks = this.#blocks.slice();
     return records;

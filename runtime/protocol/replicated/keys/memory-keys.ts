@@ -1,5 +1,5 @@
 import { KeyIndex } from "./key-index.ts";
-import { KeyOrder } from "./key-order.ts";
+import { ascendingIn, KeyOrder } from "./key-order.ts";
 import { type KeyAddress, type KeyRecord, KeyRecords, ScopedName } from "./key-records.ts";
 import type { KeyStore, KeySums } from "./key-store.ts";
 import { MemorySums } from "./memory-sums.ts";
@@ -7,6 +7,7 @@ import { MemorySums } from "./memory-sums.ts";
 /** Idempotency keys in memory, almost entirely outside the heap. */
 export class MemoryKeys implements KeyStore {
   readonly sums: KeySums = new MemorySums();
+  lastExpiry = 0;
   readonly #records = new KeyRecords();
   readonly #order = new KeyOrder(this.#records);
   readonly #index: KeyIndex;
@@ -39,6 +40,7 @@ export class MemoryKeys implements KeyStore {
     const { scoped, hash } = this.#seek(record.owner, record.name, record.tenant);
     const replaced = this.#index.find(scoped, hash);
     const address = this.#records.add(scoped, record);
+    if (record.expiresAt > this.lastExpiry) this.lastExpiry = record.expiresAt;
     this.#order.add(address, replaced);
     const old = replaced === undefined ? undefined : this.#forget(replaced);
     this.#index.add(address, hash);
@@ -54,6 +56,11 @@ export class MemoryKeys implements KeyStore {
 
   ascending(): Iterable<KeyRecord> {
     return recordsAt(this.#records, this.#order.ascending());
+  }
+
+  expiringFrom(unixMs: number): Iterable<KeyRecord> {
+    const records = this.#records.frozen();
+    return recordsAt(records, ascendingIn(this.#order.addresses(), records, unixMs));
   }
 
   view(): Iterable<KeyRecord> {
