@@ -1,3 +1,5 @@
+import { SimulatedDisk } from "./disk.ts";
+import { tableStorageOf } from "../../runtime/state/stored-state.ts";
 import { decodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { LogEntry, SnapshotRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
@@ -87,6 +89,7 @@ export interface MemberWorld extends Simulation {
   readonly consensus: Consensus<MemberProcess>;
   readonly checks: MemberChecks;
   readonly oracle: SessionOracle;
+  readonly hasDisks: boolean;
   newApplication(): SimulatedApplication;
   newEndpoint?(member: MemberProcess): MemberEndpoint;
   revive(member: MemberProcess): void;
@@ -104,6 +107,7 @@ export class MemberProcess extends SimulatedProcess {
   stored: StoredSnapshot | undefined;
   application!: SimulatedApplication;
   replicated!: ReplicatedState;
+  readonly #disk: SimulatedDisk | undefined;
   #shell!: MemberShell;
   #endpoint: MemberEndpoint | undefined;
   #rates: RateWatch | undefined;
@@ -143,6 +147,7 @@ export class MemberProcess extends SimulatedProcess {
     this.versionMax = versionMax;
     this.leases = new Leases(this);
     this.wallClock = new MemberClock(this);
+    this.#disk = world.hasDisks && memberId !== "m2" ? new SimulatedDisk(world) : undefined;
     this.#boot();
   }
 
@@ -229,6 +234,7 @@ export class MemberProcess extends SimulatedProcess {
     this.#startIndex = consensus.committedIndex;
     this.wallClock.booted(consensus.newestUnixMs > 0);
     const host = {
+      disk: this.#disk,
       now: () => this.nowMs,
       request: (request: MemberRequest, settle: Settle) => this.#request(request, settle),
       perform: (effect: MemberEffect) => this.#perform(effect),
@@ -396,6 +402,7 @@ export class MemberProcess extends SimulatedProcess {
     while (
       this.isUp &&
       !this.#isApplying &&
+      !this.#disk?.hasFailed &&
       this.replicated.appliedIndex < Math.min(this.#knownIndex, this.#fenceIndex)
     ) {
       if (!isCalm && random.happens(profile.applySlow)) {
@@ -424,7 +431,7 @@ export class MemberProcess extends SimulatedProcess {
 
   #apply(): void {
     const entry = this.world.consensus.entryAfter(this.replicated.appliedIndex);
-    if (entry === undefined) return;
+    if (entry === undefined || this.#disk?.hasFailed) return;
     const { index } = entry;
     this.#shell.apply(index, entry.bytes, () => {
       const isApplied = this.replicated.appliedIndex === index && this.core.divergedIndex === undefined;
@@ -455,12 +462,15 @@ export class MemberProcess extends SimulatedProcess {
     const application = this.application.view();
     const view = this.replicated.snapshot();
     const records: SnapshotRecord[] = [];
+    const completeCheckpoint = this.#disk?.beginCheckpoint();
     const write = () => {
+      if (this.#disk?.hasFailed) return;
       for (let next = view.next(); next.done !== true; next = view.next()) {
         if (records.push(next.value) % RECORDS_AT_ONCE > 0) continue;
         this.after(this.world.profile.commitMs, write);
         return;
       }
+      completeCheckpoint?.();
       const sessions = encodeChunk(records, format);
       // A snapshot in format 1 lacks the time, so an engine loads it only if an entry follows it.
       if (format > 1 || this.world.consensus.committedIndex > index)
@@ -471,16 +481,26 @@ export class MemberProcess extends SimulatedProcess {
     this.after(0, write);
   }
 
-  #load({ index, sessions, application }: StoredSnapshot, then?: () => void): void {
+  #load(snapshot: StoredSnapshot, then?: () => void): void {
+    const { index } = snapshot;
     this.step({ type: "restoring" });
-    this.replicated.restore(index, decodeSnapshotMessage(sessions).message.records);
     this.#knownIndex = Math.max(this.#knownIndex, index);
-    this.world.afterPromise(this.application.load(application), () => {
+    this.world.afterPromise(this.#restore(snapshot), () => {
       this.world.checks.loaded(this, index);
       this.step({ type: "restored", engineIndex: index });
       this.#endpoint?.applied(undefined);
       then?.();
     });
+  }
+
+  #restore(snapshot: StoredSnapshot): Promise<void> | undefined {
+    if (this.#disk !== undefined && snapshot === this.stored) return this.#disk.restoreCheckpoint();
+    const stored = this.#disk?.open();
+    const restoring = this.replicated.restoring(snapshot.index, stored?.keys);
+    for (const record of decodeSnapshotMessage(snapshot.sessions).message.records) restoring.add(record);
+    restoring.end();
+    if (stored !== undefined) tableStorageOf(this.application.machine)?.restoreInto(stored);
+    return this.application.load(snapshot.application);
   }
 
   // ---------------------------------------------------------------- what the core wants
@@ -541,8 +561,7 @@ export class MemberProcess extends SimulatedProcess {
         this.#wakeUnixMs = 0;
         return;
       case "stopped":
-        this.crash();
-        this.world.after(this.world.random.around(100), () => this.world.revive(this));
+        this.#exit();
         return;
       case "drop": {
         const link = this.links.get(effect.connectionId);
@@ -566,10 +585,16 @@ export class MemberProcess extends SimulatedProcess {
     }
   }
 
+  #exit(): void {
+    this.crash();
+    this.world.after(this.world.random.around(100), () => this.world.revive(this));
+  }
+
   #reported(report: ServerReport): void {
     if (report.type === "rateLimited") this.#limited.push(report);
     if ("error" in report && report.error instanceof Violation) throw report.error;
-    if (report.type === "failed") throw report.error;
+    if (report.type === "failed" && this.#disk?.hasFailed) this.after(0, () => this.#exit());
+    else if (report.type === "failed") throw report.error;
     if (report.type === "versionChanged") this.world.count("upgrade of a service");
     if (report.type === "overloaded") this.world.count("overload");
     if (report.type === "rateLimited") this.world.count(`over ${report.rate}`);

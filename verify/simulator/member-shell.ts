@@ -1,3 +1,4 @@
+import type { SimulatedDisk } from "./disk.ts";
 import { readLogEntry } from "../../runtime/engine/log-reading.ts";
 import { limits } from "../../runtime/limits.ts";
 import { MemberCore } from "../../runtime/protocol/member/member-core.ts";
@@ -16,6 +17,8 @@ export type Settle = (outcome: Outcome) => void;
 
 /** What a world provides to a member: its clock, its engine, and the observers of its effects. */
 export interface MemberHost {
+  /** Absent if the member has its state in memory. */
+  readonly disk?: SimulatedDisk | undefined;
   now(): number;
   /** Performs a request of the core. It must settle it later, and not within this call. */
   request(request: MemberRequest, settle: Settle): void;
@@ -36,7 +39,9 @@ export class MemberShell {
   /** By default the member is alone, its clocks are the host's, and it takes no snapshots by itself. */
   constructor(host: MemberHost, options: Pick<MemberOptions, Required> & Partial<MemberOptions>) {
     this.#host = host;
+    host.disk?.boot(options);
     this.core = new MemberCore({
+      stateFault: host.disk?.fault,
       memberIds: () => [],
       engine: {},
       clocks: () => [host.now(), host.now()],
@@ -52,7 +57,7 @@ export class MemberShell {
   }
 
   step(event: MemberEvent): void {
-    this.#perform(this.core.step(event, this.#host.now()));
+    this.#perform(this.#step(event));
   }
 
   call(call: MemberCall, answered?: Settle): void {
@@ -71,9 +76,14 @@ export class MemberShell {
     inspect?: (entry: AppliedEntry, effects: readonly MemberEffect[]) => void,
   ): void {
     const entry = readLogEntry({ index, term: 1, payload: new Uint8Array(bytes) });
-    const effects = this.core.step({ type: "entry", entry, byteLength: bytes.length }, this.#host.now());
-    inspect?.(entry, effects);
+    const effects = this.#step({ type: "entry", entry, byteLength: bytes.length });
+    if (!this.#host.disk?.hasFailed) inspect?.(entry, effects);
     this.#perform(effects);
+  }
+
+  #step(event: MemberEvent): readonly MemberEffect[] {
+    const step = () => this.core.step(event, this.#host.now());
+    return this.#host.disk === undefined ? step() : this.#host.disk.withFaults(step);
   }
 
   #perform(effects: readonly MemberEffect[]): void {

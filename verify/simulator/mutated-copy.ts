@@ -25,6 +25,7 @@ const copied = [
   "generated/page-cursor",
   "test/support/deployed-client.ts",
   "test/support/deployed-server.ts",
+  "test/support/heap-store.ts",
   "test/support/seeded-random.ts",
   "verify/shared",
   "verify/simulator",

@@ -33,8 +33,8 @@ type Trace = (line: string) => void;
 
 /**
  * Runs the worlds of a seed: that of registers, two short ones of releases and of a copied store, and that of a
- * service, which for even seeds is the world of jobs in format 3. Four seeds in ten each add one more kind: system
- * tables, callers, a cluster, or consistent watches. `trace` gets every event as a line, and does not change the
+ * service, which for even seeds is the world of jobs in format 3. Five seeds in ten each add one more kind: system
+ * tables, callers, a cluster, consistent watches, or disks. `trace` gets every event as a line, and does not change the
  * worlds.
  */
 export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult> {
@@ -46,7 +46,7 @@ export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult
   });
   if (first.violation !== undefined) return first;
   const both = joined(first, await singleWorlds[seed % 2 === 0 ? "jobs" : "service"](seed, trace));
-  const last = ({ 0: "system", 3: "cluster", 5: "callers", 7: "groups" } as const)[seed % 10];
+  const last = ({ 0: "system", 3: "cluster", 5: "callers", 7: "groups", 9: "disk" } as const)[seed % 10];
   if (both.violation !== undefined || last === undefined) return both;
   return joined(both, await singleWorlds[last](seed, trace));
 }
@@ -67,15 +67,23 @@ function joined(first: WorldResult, second: WorldResult): WorldResult {
 
 /** The worlds that can run without the others of their seed. */
 export const singleWorlds: Readonly<
-  Record<"service" | "jobs" | "system" | "callers" | "cluster" | "groups", typeof runWorld>
+  Record<"service" | "jobs" | "system" | "callers" | "cluster" | "groups" | "disk", typeof runWorld>
 > = {
   service: (seed, trace) => run(seed, new ServiceWorld(seed, trace), trace),
   jobs: runJobWorlds,
   groups: (seed, trace) => run(seed, new GroupWorld(seed, trace), trace),
   system: runSystemWorld,
+  disk: runDiskWorlds,
   cluster: runClusterWorlds,
   callers: (seed, trace) => run(seed, new CallerWorld(seed, trace), trace),
 };
+
+async function runDiskWorlds(seed: number, trace?: Trace): Promise<WorldResult> {
+  const world = seed % 4 === 1 ? new JobWorld(seed, trace) : new ServiceWorld(seed, trace);
+  world.hasDisks = true;
+  const first = await run(seed, world, trace);
+  return first.violation === undefined ? joined(first, await runSystemWorld(seed, trace, true)) : first;
+}
 
 function runClusterWorlds(seed: number, trace?: Trace): Promise<WorldResult> {
   const world = new ClusterWorld(seed, trace);
@@ -95,12 +103,13 @@ function observerOf(world: World): Observer {
   return { count: (what) => world.count(what), note: (text) => world.note(text) };
 }
 
-async function runSystemWorld(seed: number, trace?: Trace): Promise<WorldResult> {
+async function runSystemWorld(seed: number, trace?: Trace, hasDisk = false): Promise<WorldResult> {
   const counts = new Map<string, number>();
-  const world = new SystemWorld(seed, {
+  const observer: Observer = {
     count: (what) => void counts.set(what, (counts.get(what) ?? 0) + 1),
     note: (text) => trace?.(text()),
-  });
+  };
+  const world = new SystemWorld(seed, observer, hasDisk);
   const violation = await violationOf(() => world.run(), trace);
   const [steps, simulatedMs] = [world.log.length, world.nowMs - START];
   return { seed, operations: steps, steps, serverRequests: 0, counts, violation, simulatedMs };

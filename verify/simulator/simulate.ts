@@ -24,6 +24,7 @@ const usage = `npm run verify -- simulate [options]
   --callers        does the same for the worlds of callers
   --cluster        does the same for the worlds with moves of the leadership and queries on followers
   --groups         does the same for the worlds of clients with consistent watches
+  --disk           does the same for the worlds in which some members keep their state on disk
   --mutation NAME  puts a bug into a copy of the sources first: ${mutations.map(({ name }) => name).join(", ")}
 `;
 
@@ -58,6 +59,7 @@ async function parseOptions(): Promise<Options | undefined> {
       callers: { type: "boolean" },
       cluster: { type: "boolean" },
       groups: { type: "boolean" },
+      disk: { type: "boolean" },
       mutation: { type: "string" },
       help: { type: "boolean", short: "h" },
     },
@@ -67,7 +69,7 @@ async function parseOptions(): Promise<Options | undefined> {
   const mutation = mutations.find(({ name }) => name === values.mutation);
   if (values.mutation !== undefined && mutation === undefined)
     throw new Error(`there is no mutation ${values.mutation}`);
-  const single = (["system", "callers", "cluster", "service", "jobs", "groups"] as const).find((name) => values[name]);
+  const single = (["system", "callers", "cluster", "service", "jobs", "groups", "disk"] as const).find((name) => values[name]);
   const unchanged = single === undefined ? runWorld : singleWorlds[single];
   return {
     firstSeed: wholeNumber("--seed", values.seed, anySeed()),

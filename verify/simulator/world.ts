@@ -32,6 +32,8 @@ export abstract class World extends Simulation implements MemberWorld, ClientWor
   readonly consensus: Consensus<MemberProcess>;
   abstract readonly checks: MemberChecks;
   abstract readonly oracle: SessionOracle;
+  /** Whether all members but the second keep their rows and keys on a simulated disk. */
+  hasDisks = false;
   readonly #partitions = new Map<string, number>();
   readonly #links = new Set<Link>();
 

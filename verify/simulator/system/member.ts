@@ -1,3 +1,4 @@
+import type { SimulatedDisk } from "../disk.ts";
 import type { LogEntry } from "../../../generated/log/messages.ts";
 import { NotLeaderError } from "../../../runtime/engine/consensus.ts";
 import { limits } from "../../../runtime/protocol/member/limits.ts";
@@ -34,6 +35,7 @@ export interface Cluster {
  */
 export class Member {
   readonly state: TestMember;
+  readonly disk: SimulatedDisk | undefined;
   readonly #cluster: Cluster;
   readonly #office: Office;
   readonly #shell: MemberShell;
@@ -43,11 +45,13 @@ export class Member {
   #isLeader = false;
   #jobs: TestJobs | undefined;
 
-  constructor(cluster: Cluster, zones: ZoneData) {
+  constructor(cluster: Cluster, zones: ZoneData, disk: SimulatedDisk | undefined) {
+    this.disk = disk;
     this.#cluster = cluster;
     this.#office = new Office(cluster.plan);
     this.state = new TestMember(this.#office.machine, cluster.limits);
     const host = {
+      disk,
       now: () => cluster.nowMs,
       request: (request: MemberRequest, settle: Settle) =>
         void this.#requests.push({ request, settle, term: this.#term }),
@@ -70,10 +74,10 @@ export class Member {
   }
 
   async start(from: TestSnapshot | undefined): Promise<void> {
-    if (from !== undefined) {
-      await this.state.restore(from);
-      this.step({ type: "restored", engineIndex: from.index });
-    }
+    if (this.disk?.hasCheckpoint) await this.disk.restoreCheckpoint();
+    else if (from !== undefined) await (this.disk ?? this.state).restore(from);
+    const engineIndex = this.state.replicated.appliedIndex;
+    if (engineIndex > 0) this.step({ type: "restored", engineIndex });
     this.catchUp();
     this.call({ type: "start" });
   }
@@ -97,6 +101,7 @@ export class Member {
   catchUp(): void {
     const { replicated } = this.state;
     for (const payload of this.#cluster.log.slice(replicated.appliedIndex)) {
+      if (this.disk?.hasFailed) return;
       this.#office.notes.length = 0;
       this.#shell.apply(replicated.appliedIndex + 1, payload);
     }
@@ -105,6 +110,7 @@ export class Member {
   /** A member stops if the digests in the log differ from its own. */
   #did(effect: MemberEffect): void {
     const { replicated } = this.state;
+    if (this.disk?.hasFailed) return;
     const end = effect.type === "report" ? effect.report : effect;
     if (end.type === "refuse" || end.type === "failed") check(false, "members agree", () => String(end.error));
     if (effect.type !== "told" || effect.event.type !== "applied" || !this.#isLeader) return;
@@ -120,7 +126,7 @@ export class Member {
     for (let count = 0; count < countMax; count++) {
       this.step({ type: "turn" });
       const next = this.#requests.shift();
-      if (next === undefined) return;
+      if (next === undefined || this.disk?.hasFailed) return;
       next.settle(await this.#perform(next.request, next.term));
     }
   }

@@ -1,3 +1,4 @@
+import { SimulatedDisk } from "../disk.ts";
 import type { LogEntry, LogRecord, WorkOutcome } from "../../../generated/log/messages.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
@@ -27,13 +28,14 @@ export class SystemWorld implements Cluster {
   nowMs: number = START;
   readonly #random: Random;
   readonly #observer: Observer;
+  readonly #diskWorld: { readonly random: Random; isCalm: boolean; count(what: string): void };
   readonly #witness: Witness;
   #leader: Member;
   #follower: Member;
   #snapshot: TestSnapshot | undefined;
   #lastNumber = 0;
 
-  constructor(seed: number, observer: Observer) {
+  constructor(seed: number, observer: Observer, hasDisk = false) {
     const random = new Random(seed);
     this.#random = random;
     this.#observer = observer;
@@ -52,8 +54,9 @@ export class SystemWorld implements Cluster {
       rowsRewrittenPerEntryMax: random.oneOf(1, 2, 5),
     };
     this.#witness = new Witness(this.plan, this.limits, observer);
-    this.#leader = this.#newMember();
-    this.#follower = this.#newMember();
+    this.#diskWorld = { random, isCalm: true, count: observer.count };
+    this.#leader = this.#newMember(hasDisk ? new SimulatedDisk(this.#diskWorld) : undefined);
+    this.#follower = this.#newMember(undefined);
   }
 
   async run(): Promise<void> {
@@ -64,10 +67,12 @@ export class SystemWorld implements Cluster {
     this.#propose({ type: "CreateSession", sessionId: CALLER, nonce: 0n, capabilities: {} });
     await this.#leader.work();
     const actions = this.#actions().flatMap(([weight, act]) => Array<() => unknown>(weight).fill(act));
+    this.#diskWorld.isCalm = false;
     for (let step = 0; step < STEPS; step++) {
       await this.#random.pick(actions)();
       // A waiting request may be lost with its leader, and the next action may come between a dry run and its entry.
       await this.#pass(this.#random.around(150), this.#random.oneOf(0, 1, 4, 4, 4));
+      await this.#tendDisk();
     }
     await this.#settle();
   }
@@ -178,16 +183,33 @@ export class SystemWorld implements Cluster {
     if (this.#random.happens(0.5)) this.#elect();
     this.#observer.note(() => `a member starts from entry ${this.#snapshot?.index ?? 0}`);
     this.#observer.count("system: restart");
-    this.#follower = this.#newMember();
+    this.#follower = this.#newMember(this.#follower.disk);
     await this.#follower.start(this.#snapshot);
     if (this.#random.happens(0.5)) this.#elect();
   }
 
-  #newMember(): Member {
-    return new Member(this, zoneData(this.#random.below(3)));
+  /** Restarts the member whose disk has failed, or sometimes stores a checkpoint. */
+  async #tendDisk(): Promise<void> {
+    const disk = this.#leader.disk ?? this.#follower.disk;
+    if (disk === undefined) return;
+    if (!disk.hasFailed) {
+      if (this.#random.happens(0.1)) disk.beginCheckpoint()();
+      return;
+    }
+    if (this.#leader.disk === disk) this.#elect();
+    this.#diskWorld.isCalm = true;
+    this.#follower = this.#newMember(disk);
+    await this.#follower.start(this.#snapshot);
+    this.#elect();
+    this.#diskWorld.isCalm = false;
+  }
+
+  #newMember(disk: SimulatedDisk | undefined): Member {
+    return new Member(this, zoneData(this.#random.below(3)), disk);
   }
 
   async #settle(): Promise<void> {
+    this.#diskWorld.isCalm = true;
     this.plan.calmAtUnixMs = this.nowMs + 1;
     for (let round = 0; round === 0 || !this.#witness.isSettled(this.nowMs); round++) {
       check(round < ROUNDS_MAX, "quiescence", () => "a timer, a job, a session's event or a migration is still owed");
@@ -199,6 +221,8 @@ export class SystemWorld implements Cluster {
       await this.#pass(round % 8 === 0 ? PAUSE_MAX_MS : 1);
     }
     this.#follower.catchUp();
+    const scratchCount = (this.#leader.disk ?? this.#follower.disk)?.openScratchCount ?? 0;
+    check(scratchCount === 0, "bounded memory", () => `dry runs have left ${scratchCount} scratch stores open`);
     const hasKeys = this.#witness.state.replicated.jobPort?.hasCustomKeys === true;
     check(!hasKeys, "job keys", () => "the key of a job outlives it");
     const [expected, ...states] = await Promise.all(
