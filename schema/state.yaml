@@ -48,6 +48,19 @@ types:
     struct:
       bytes: { type: Bytes, doc: "As their limit counts them." }
       firstExpiry: { type: Time, doc: "No key expires earlier, so a scan need not skip the deleted ones." }
+      versions: { type: "list<u32, KeyVersion>", doc: "The versions that their answers have, or have had." }
+
+  KeyVersion:
+    doc: The answers of idempotency keys in one version of the service's schema.
+    struct:
+      version: { type: u32, example: 1, doc: "0 if the code that stored the answers could not read them." }
+      lastExpiry: { type: Time, doc: "No such key expires later." }
+
+  RowVersion:
+    doc: The rows of a table in one version of the service's schema.
+    struct:
+      version: { type: u32, example: 1, doc: "The version in their frames." }
+      count: Count
 
   SumsSummary:
     doc: The size and the digest of a set of tables.
@@ -66,6 +79,7 @@ types:
       tree: { type: Name, doc: "The tree that has the rows by their keys." }
       indexTrees: { type: "list<u16, Name>", doc: "The trees of its indexes." }
       groups: { type: "map<u32, Name, Bytes>", example: { Mail: 3 }, doc: "The bytes of each job type, if counted." }
+      versions: { type: "list<u32, RowVersion>", doc: "Empty for a system table." }
 
   TablesSummary:
     doc: What a start would otherwise learn by reading every row.

@@ -23,7 +23,7 @@ export interface RowTarget {
 
 /** Returns by how many bytes a row grows in the target's version, or why that version cannot hold the row. */
 export function fitOf(table: StoredTable, text: RowText, { codec, version, acceptsLoss }: RowTarget): number | string {
-  const stored = codec.decode(bytesOf(text));
+  const stored = table.decodeStored(text);
   if (stored.version === version) return 0;
   const rounding = stored.version < version && !acceptsLoss ? codec.rounding?.(bytesOf(text)) : undefined;
   if (rounding !== undefined) return rounding;
@@ -102,6 +102,23 @@ export function findStranded(table: StoredTable, version: number, findings: Find
       "versionChanged or a migration's down copy what is needed, and delete the rows",
   );
   findings.addOthers(`stranded ${name}`, table.rows.tree.size - 1);
+}
+
+/** Describes the rows that are not stored in this version; `undefined` if there are none. It reads at most a batch. */
+export function outdatedRows(table: StoredTable, version: number, advice: string): string | undefined {
+  const isOutdated = (stored: number) => stored !== version || !existsIn(version, table.definition);
+  const outdated = [...table.versions.counts].filter(([stored]) => isOutdated(stored));
+  if (outdated[0] === undefined) return undefined;
+  let subject = `a row of ${table.definition.name} is still in version ${outdated[0][0]}`;
+  let rowsRead = 0;
+  table.rows.tree.visit({ low: table.rows.tree.size > ROWS_PER_TURN ? table.leftBehind : undefined }, (_, text) => {
+    const stored = table.versionOf(text);
+    if (!isOutdated(stored)) return ++rowsRead < ROWS_PER_TURN;
+    subject = `${rowName(table, table.decode(text))} is still in version ${stored}`;
+    return false;
+  });
+  const others = outdated.reduce((sum, [, count]) => sum + count, -1);
+  return `${subject} of the schema: ${advice}${others > 0 ? ` (and ${others} more)` : ""}`;
 }
 
 /** Names a row in a message. */

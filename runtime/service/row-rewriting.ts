@@ -60,11 +60,12 @@ export function rewriteRow(
   }
   const { name } = table.definition;
   const codec = database.definition.codecs.row as FamilyCodec;
-  const stored = codec.decode(bytesOf(text));
+  const stored = table.decodeStored(text);
   try {
     if (stored.version !== version) database.put(table, rewrittenRow(codec, stored, version));
     return undefined;
   } catch (cause) {
+    table.leftBehind = key;
     const problem = `rows of ${name} stay in version ${stored.version} of the schema, because version ${version} cannot hold them`;
     return new Error(`${problem}: ${cause instanceof Error ? cause.message : cause}`, { cause });
   }

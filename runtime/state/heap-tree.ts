@@ -1,6 +1,5 @@
 import sortedBtree from "sorted-btree";
 import { bulkLoad } from "sorted-btree/extended/bulkLoad.js";
-import diffModule from "sorted-btree/extended/diffAgainst.js";
 import unionModule from "sorted-btree/extended/union.js";
 import { compareKeys, type Key, type Pair, type Span } from "./tree.ts";
 
@@ -21,19 +20,12 @@ export function withSorted(tree: HeapTree, keys: Key[], values: string[]): HeapT
   return union<HeapTree, Key, string>(tree, bulkLoad(keys, values, NODE_KEYS, compareKeys), (_, value) => value);
 }
 
-/** Visits the keys at which two trees differ, and skips the nodes that they share. */
-export function visitDifferences(earlier: HeapTree, later: HeapTree, visit: (key: Key) => unknown): void {
-  const each = (key: Key) => void visit(key);
-  diffAgainst(earlier, later, each, each, each);
-}
-
 /** The default export of a CommonJS module. Node gives an importer the whole module, and some bundlers only that export. */
 function defaultOf<Export>(imported: { readonly default: Export }): Export {
   return imported.default ?? (imported as Export);
 }
 
 const BTree = defaultOf(sortedBtree);
-const diffAgainst = defaultOf(diffModule);
 const union = defaultOf(unionModule);
 
 /** Larger nodes take less memory, and smaller ones are copied faster while a snapshot shares them. */

@@ -1,4 +1,4 @@
-import { type HeapTree, newHeapTree, pairsFrom, visitDifferences, withSorted } from "./heap-tree.ts";
+import { type HeapTree, newHeapTree, pairsFrom, withSorted } from "./heap-tree.ts";
 import { isBeyond, type Key, type Pair, type Span, type Tree } from "./tree.ts";
 
 /** A tree that is entirely in the heap. */
@@ -52,10 +52,6 @@ export class MemoryTree implements Tree {
 
   copy(): Tree {
     return new MemoryTree(this.pairs.clone());
-  }
-
-  differences(earlier: Tree, visit: (key: Key) => unknown): void {
-    visitDifferences((earlier as MemoryTree).pairs, this.pairs, visit);
   }
 
   scratch(): Tree {

@@ -25,10 +25,8 @@ export interface Tree {
   after(key: Key | undefined): Pair | undefined;
   /** The pairs that a span has at this call. The tree may change while they are read. */
   walk(span?: Span): Iterable<Pair>;
-  /** An independent copy, in constant time. `isCompared`: whether the copy will be used with `differences`. */
-  copy(isCompared?: boolean): Tree;
-  /** Visits, in order, the keys at which an earlier copy differs. The time grows with the changes, not with the size. */
-  differences(earlier: Tree, visit: (key: Key) => unknown): void;
+  /** An independent copy, in constant time. */
+  copy(): Tree;
   /** An empty tree for temporary data, which is stored like the changes of a copy. */
   scratch(): Tree;
   /** Frees the memory and disk space that a copy holds. The copy must not be used afterwards. */

@@ -12,7 +12,7 @@ export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
     format < 3 && (entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3));
   // Only a strict version has seeds, and every member that can run one reads format 4.
   const needsFormat4 =
-    entry.seed !== undefined || entry.ahead !== undefined || entry.service?.some(({ type }) => type === "ClearSkipped");
+    entry.seed !== undefined || entry.ahead !== undefined || entry.service?.some(isServiceRecordOfFormat4);
   const frameVersion = laterFormat(needsFormat3 ? 3 : format, needsFormat4 ? 4 : 1);
   // An earlier format cannot name the format that an upgrade switches to.
   const change = entry.service?.findLast((record) => record.type === "Format");
@@ -22,7 +22,7 @@ export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
 /** Encodes a chunk of a snapshot. Like an entry, a chunk is written in a later format only if its content needs that format. */
 export function encodeChunk(records: readonly SnapshotRecord[], format: LogFormat): Uint8Array {
   const needsFormat3 = format < 3 && records.some(isSnapshotRecordOfFormat3);
-  const needsFormat4 = records.some(({ type }) => type === "SkippedCall" || type === "Checkpoint");
+  const needsFormat4 = records.some(isSnapshotRecordOfFormat4);
   const frameVersion = laterFormat(needsFormat3 ? 3 : format, needsFormat4 ? 4 : 1);
   return encodeSnapshotMessage({ type: "SnapshotChunk", records }, frameVersion);
 }
@@ -30,6 +30,15 @@ export function encodeChunk(records: readonly SnapshotRecord[], format: LogForma
 /** The lowest log format that can contain a frame of this version. */
 export function logFormatOf(frameVersion: number): LogFormat {
   return frameVersion === 1 ? 1 : 2;
+}
+
+function isServiceRecordOfFormat4(record: ServiceRecord): boolean {
+  return record.type === "Version" ? record.isInBatches !== undefined : record.type === "ClearSkipped";
+}
+
+function isSnapshotRecordOfFormat4(record: SnapshotRecord): boolean {
+  if (record.type === "Service") return record.keyRollback !== undefined;
+  return record.type === "SkippedCall" || record.type === "Checkpoint";
 }
 
 function isServiceRecordOfFormat3(record: ServiceRecord): boolean {

@@ -20,6 +20,7 @@ export function storedMessages({ work, timers, keys }: KeepingParts, nowUnixMs: 
     },
     keys: () => keys.live(nowUnixMs),
     nowUnixMs,
+    lastExpiries: keys.lastExpiries,
     watchKeys(listener) {
       keys.watchers.add(listener);
       return () => keys.watchers.delete(listener);

@@ -204,8 +204,13 @@ export class StateStorage {
     await checkHardLinks(directory);
     const onFault = (cause: unknown) => {
       const { shared } = this.#options.home;
-      this.error ??= storeFault(directory, cause, shared && REFETCH_ADVICE);
-      shared?.damaged(cause instanceof Error ? cause.message : String(cause), "read");
+      // The disk is intact if only the code cannot read a row.
+      if (cause instanceof Error && Reflect.get(cause, "code") === "ERR_STATE_MACHINE_VERSION") {
+        this.error ??= new EngineError("ERR_STATE_MACHINE_VERSION", cause.message, { cause });
+      } else {
+        this.error ??= storeFault(directory, cause, shared && REFETCH_ADVICE);
+        shared?.damaged(cause instanceof Error ? cause.message : String(cause), "read");
+      }
       this.#options.onFault(this.error);
       return this.error;
     };

@@ -27,6 +27,9 @@ export function changeProblems({ code, database, system }: Transactions, from: n
     const { name } = outdated.definition;
     return [`the change to version ${from} has not yet deleted the old rows of ${name}: wait for versionComplete`];
   }
+  // The change would delete the rest of that log in one entry.
+  if (database.isOnDisk && (system?.tables.undoLog.stored.bytes ?? 0) > UNDO_BYTES_MAX)
+    return [`the change to version ${from} has not yet deleted its undo log: run its code until versionComplete`];
   const conflict = database.sums.bytes > 0 ? skipConflict(code, from, to) : undefined;
   if (conflict !== undefined) return [conflict];
   const { migrations } = code.handlers;
@@ -69,3 +72,5 @@ export function rowsLeftIn({ tables, since, isStalled }: SystemRules): readonly 
   const advice = "wait for their end, or cancel them with hawser jobs and hawser timers";
   return [`only versions from ${since} on can hold ${left.join(", ")}: ${advice}`];
 }
+
+const UNDO_BYTES_MAX = 4 * 2 ** 20;

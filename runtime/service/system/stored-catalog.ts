@@ -50,6 +50,16 @@ export class StoredCatalog {
     return own.length === 0 || isDeepStrictEqual(own, stored) ? "stored" : "missing";
   }
 
+  /** Whether this code has each job type of the stored schema, in all its versions and under the same name. */
+  get hasSameJobs(): boolean {
+    return this.#stored.every((stored) => {
+      const { kind, id, name, version } = stored;
+      const isSame = (own: AnyLayout) =>
+        own.kind === kind && own.id === id && own.name === name && own.version === version;
+      return kind !== "work" || (this.#own.some(isSame) && this.problemOf(kind, name, version) === undefined);
+    });
+  }
+
   /**
    * Checks the stored commands up to a schema version, and describes one that this code would misread; `undefined` if there
    * is none.

@@ -1,13 +1,7 @@
-import { type HeapTree, newHeapTree, visitDifferences } from "../heap-tree.ts";
+import { type HeapTree, newHeapTree } from "../heap-tree.ts";
 import { type Key, type Pair, type Span, successor, type Tree } from "../tree.ts";
 import { EmptySpans, hasRoom } from "./empty-spans.ts";
 import { cursorOver, DELETED, heapBytesOf, type Layer } from "./layer.ts";
-
-/** A list of the keys that have left the top layer of a stored tree. Only copies keep its earlier links alive. */
-export interface Journal {
-  keys?: readonly Key[];
-  next?: Journal;
-}
 
 /** A tree whose latest changes are in the heap, over layers with the rest. No result depends on the layer that has a key. */
 export abstract class LayeredTree implements Tree {
@@ -16,15 +10,13 @@ export abstract class LayeredTree implements Tree {
   protected top: HeapTree = newHeapTree();
   /** Newest first. */
   protected lower: readonly Layer[] = [];
-  /** The lower layers with changes that a copy has made, which no journal lists. */
-  protected spilled: readonly Layer[] = [];
-  protected journal: Journal | undefined;
   #empty: EmptySpans | undefined;
   /** The last result of `after`, and the pairs that follow it in reverse, so that a loop need not seek each row. */
   #ahead: { key: Key; readonly pairs: Pair[] } | undefined;
 
   abstract replace(key: Key, old: string | undefined, value: string | undefined): void;
-  abstract copy(isCompared?: boolean): Tree;
+  abstract copy(): Tree;
+  abstract scratch(): Tree;
   abstract release(): void;
 
   get(key: Key): string | undefined {
@@ -69,24 +61,6 @@ export abstract class LayeredTree implements Tree {
 
   walk(span: Span = {}): Iterable<Pair> {
     return this.size === 0 ? [] : pairsOfCopy(this.copy(), span);
-  }
-
-  differences(other: Tree, visit: (key: Key) => unknown): void {
-    const earlier = other as LayeredTree;
-    const candidates = newHeapTree();
-    const add = (key: Key) => candidates.set(key, DELETED);
-    visitDifferences(earlier.top, this.top, add);
-    for (let link = earlier.journal; link !== this.journal; link = link.next) {
-      if (link === undefined) throw new Error("the trees are not an earlier and a later copy for comparing");
-      link.keys?.forEach(add);
-    }
-    const cursor = cursorOver(candidates, [...earlier.spilled, ...this.spilled], {});
-    try {
-      for (let pair = cursor.next(); pair !== undefined; pair = cursor.next())
-        if (earlier.get(pair[0]) !== this.get(pair[0])) visit(pair[0]);
-    } finally {
-      cursor.close();
-    }
   }
 
   /** Changes the top layer, and returns by how much its heap has grown. */

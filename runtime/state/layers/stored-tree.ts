@@ -2,7 +2,7 @@ import { type HeapTree, newHeapTree } from "../heap-tree.ts";
 import type { OrderedReader } from "../ordered-store.ts";
 import type { Key, Tree } from "../tree.ts";
 import { heapBytesOf, heapLayer, storedLayer } from "./layer.ts";
-import { type Journal, LayeredTree } from "./layered-tree.ts";
+import { LayeredTree } from "./layered-tree.ts";
 import type { Pins } from "./shared.ts";
 import { type ScratchSpace, TreeCopy } from "./tree-copy.ts";
 
@@ -29,7 +29,6 @@ export class StoredTree extends LayeredTree {
     this.id = id;
     this.#owner = owner;
     this.lower = [storedLayer(owner.reader, id)];
-    this.journal = {};
   }
 
   override get(key: Key): string | undefined {
@@ -48,11 +47,14 @@ export class StoredTree extends LayeredTree {
     this.#owner.changed(bytes);
   }
 
-  copy(isCompared = false): Tree {
+  copy(): Tree {
     const pin = this.#owner.pins.take();
     const base = this.lower.with(-1, storedLayer(pin.reader, this.id));
-    const journal = isCompared ? this.journal : undefined;
-    return new TreeCopy(this.#owner, this, { top: this.top.clone(), spilled: [], base, journal, held: [pin] });
+    return new TreeCopy(this.#owner, this, { top: this.top.clone(), base, held: [pin] });
+  }
+
+  scratch(): Tree {
+    return TreeCopy.empty(this.#owner);
   }
 
   release(): void {}
@@ -63,10 +65,6 @@ export class StoredTree extends LayeredTree {
     if (changes.size === 0) return undefined;
     this.top = newHeapTree();
     this.lower = [heapLayer(changes), ...this.lower];
-    const link = this.journal as Journal;
-    link.keys = changes.keysArray();
-    link.next = {};
-    this.journal = link.next;
     return changes;
   }
 

@@ -13,8 +13,6 @@ interface Parts {
   readonly entry: CurrentEntry;
 }
 
-type Transcode = NonNullable<Transcoding["result"]>;
-
 /**
  * Transcodes the answers of idempotency keys after a rollback, so that code without the newer version can read them. Their
  * sizes count for quotas, so all members must rewrite the same keys in each entry. A batch therefore ends only between two
@@ -39,22 +37,29 @@ export class KeyRewriting {
       const [firstIndex = 0, lastIndex = 0, version = 0] = service.keyMarks ?? [];
       this.#end(widened(service.keyRollback.marked, { firstIndex, lastIndex, version }));
     }
-    const transcode = this.#transcoder(from);
-    if (transcode === undefined) return;
+    const transcoding = this.#transcoding(from);
+    if (transcoding?.result === undefined) return;
     if (batchSize !== undefined) {
-      service.keyRollback = { from, index: entry.index, after: entry.atUnixMs, until: keys.lastExpiry, marked: undefined };
+      service.keyRollback = {
+        from,
+        index: entry.index,
+        after: entry.atUnixMs,
+        until: keys.lastExpiry,
+        marked: undefined,
+      };
       this.runBatch(batchSize);
       return;
     }
     let marked: MarkedKeys | undefined;
-    for (const key of keys.live(entry.atUnixMs)) marked = widened(marked, this.#rewrite(key, transcode));
+    for (const key of keys.live(entry.atUnixMs)) marked = widened(marked, this.#rewrite(key, transcoding));
+    keys.forgetVersionsAfter(transcoding.version);
     this.#end(marked);
   }
 
   runBatch(batchSize: number): void {
     const { service, keys, entry } = this.#parts;
     const progress = service.keyRollback as KeyRollback;
-    const transcode = this.#transcoder(progress.from) as Transcode;
+    const transcoding = this.#transcoding(progress.from) as Transcoding;
     let { after, marked } = progress;
     let count = 0;
     this.#left ??= keysLeft(keys, progress);
@@ -66,10 +71,11 @@ export class KeyRewriting {
         service.keyRollback = { ...progress, after, marked };
         return;
       }
-      marked = widened(marked, this.#rewrite(key, transcode));
+      marked = widened(marked, this.#rewrite(key, transcoding));
       after = key.expiresAt;
       count += 1;
     }
+    keys.forgetVersionsAfter(transcoding.version);
     this.#end(marked);
   }
 
@@ -79,17 +85,17 @@ export class KeyRewriting {
     this.#next = undefined;
   }
 
-  #rewrite(key: KeyRecord, transcode: Transcode): MarkedKeys {
+  #rewrite(key: KeyRecord, transcoding: Transcoding): MarkedKeys {
     const { keys, service } = this.#parts;
-    const transcoded = key.result && transcode(key.result);
+    const transcoded = key.result && transcoding.result?.(key.result);
     if (transcoded !== undefined) keys.add({ ...key, result: transcoded.result });
     const version = Math.max(transcoded?.neededVersion ?? 0, service.versionForKey(key.index));
     return { firstIndex: key.index, lastIndex: key.index, version };
   }
 
-  #transcoder(from: number): Transcode | undefined {
+  #transcoding(from: number): Transcoding | undefined {
     const { machine, service } = this.#parts;
-    return migratorOf(machine)?.transcoding(from, service.version)?.result;
+    return migratorOf(machine)?.transcoding(from, service.version);
   }
 
   #end(marked: MarkedKeys | undefined): void {

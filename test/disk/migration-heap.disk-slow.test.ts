@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { migrateLedger } from "../support/migrated-ledger.ts";
+
+const HEAP_MIB = 96;
+const ROWS = 100_000;
+
+test("a table of three times the heap is migrated, undone and rolled back, also under load", async () => {
+  const results = await migrateLedger(HEAP_MIB, {
+    rowCount: ROWS,
+    noteLength: Math.ceil((3 * HEAP_MIB * 2 ** 20) / ROWS),
+    options: { stateStorage: "disk" },
+    changes: [
+      { version: 2, step: "failsAfterDryRun" },
+      { version: 1, step: "failsAfterDryRun" },
+      { version: 2, hasLoad: true },
+      { version: 1, hasLoad: true },
+      { version: 1, hasLoad: true, acceptLoss: true },
+    ],
+  });
+  console.log(results);
+  expect(results).toMatchObject([
+    { outcome: expect.stringContaining("the last row fails") },
+    { outcome: "passed", currency: null },
+    { outcome: "passed", currency: "EUR" },
+    { outcome: expect.stringContaining(`(and ${ROWS - 1} more)`) },
+    { outcome: "passed", currency: null },
+  ]);
+  for (const { rowsWritten } of results.slice(2)) expect(rowsWritten).toBeGreaterThan(500);
+}, 600_000);

@@ -1,0 +1,72 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { build, type Context, count, schemaOf } from "../support/club.ts";
+import { CountedClub } from "../support/counted-club.ts";
+import { until } from "../support/until.ts";
+
+const first = await build(schemaOf(1, 0));
+const second = await build(schemaOf(2, 0));
+const limits = { rowsRewrittenPerEntryMax: 10 };
+
+function fill(size: number, note?: string) {
+  return ({ tables }: Context) => Array.from({ length: size }, (_, id) => tables.counts.put(count(id, { note })));
+}
+
+test.each([
+  [4, true],
+  [3, false],
+] as const)(
+  "older code starts after a rollback in format %i; it runs in batches: %s",
+  async (logFormatMax, isInBatches) => {
+    const club = new CountedClub({ limits, logFormatMax });
+    const newer = await club.start(second);
+    await newer.run(fill(600));
+    await newer.useKeys(600);
+    club.stepReadsMax = 0;
+    await newer.server.upgrade({ version: 1 });
+    expect(club.stepReadsMax < 1_200).toBe(isInBatches);
+    await newer.stop();
+    const older = await club.start(first);
+    await older.useKeys(600);
+    expect(older.server.serviceStatus().keys).toBe(600);
+    expect(await older.run(({ tables }) => tables.counts.range().length)).toBe(600);
+  },
+);
+
+test("a rollback stores the snapshot for older code before it reports its end", async () => {
+  const club = new CountedClub({ limits, snapshotAtStop: false });
+  const newer = await club.start(second);
+  await newer.run(fill(50));
+  await newer.server.upgrade({ version: 1 });
+  await newer.stop();
+  expect(await (await club.start(first)).run(({ tables }) => tables.counts.size)).toBe(50);
+});
+
+test("older code is refused until the newer code has rewritten all keys", async () => {
+  const club = new CountedClub({ limits });
+  const newer = await club.start(second);
+  await newer.useKeys(1_000);
+  const rollback = newer.server.upgrade({ version: 1 }).catch(String);
+  while (newer.server.status().version === 2) await nextTurn();
+  await newer.stop();
+  expect(await rollback).toContain("stopped leading");
+  await expect(club.start(first)).rejects.toThrow("the rollback from version 2 has not ended");
+  const again = await club.start(second);
+  await until(() => again.reports.some(({ type }) => type === "versionComplete"));
+  await again.stop();
+  await (await club.start(first)).useKeys(1_000);
+});
+
+test("a verdict counts all misfits, and passes if versionChanged fixes them with an iterator", async () => {
+  let fixedCount = 600;
+  const { server, run } = await new CountedClub({}).start(second, {
+    versionChanged(_, { tables }) {
+      for (const row of Reflect.get(tables.counts, "iterate")({ limit: fixedCount }))
+        tables.counts.put({ ...row, note: undefined });
+    },
+  });
+  await run(fill(1_500, "new"));
+  await expect(server.upgrade({ version: 1 })).rejects.toThrow(/the row \[ 600 \] of counts .*and 899 more/);
+  fixedCount = 1_500;
+  await server.upgrade({ version: 1 });
+});
