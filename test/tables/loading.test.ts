@@ -30,7 +30,7 @@ function emptyTable() {
   const sums = new RowSums();
   const table = new StoredTable(definition.tables[0] as TableDefinition, definition.codecs.row as FamilyCodec, sums);
   const write = (id: number, row: Row | undefined) =>
-    table.replace(id, table.rows.tree.get(id), row && textOf(table.encode(row, 1)), 1);
+    table.replace(id, table.rows.tree.get(id), row && textOf(table.encode(row, 1)));
   return { table, sums, write };
 }
 

@@ -37,7 +37,7 @@ export class SimulatedDisk {
 
   constructor(world: DiskWorld) {
     this.#world = world;
-    this.#readFails = world.random.oneOf(0, 0.001, 0.01);
+    this.#readFails = world.random.oneOf(0, 0.003, 0.03);
   }
 
   get hasFailed(): boolean {
@@ -72,7 +72,10 @@ export class SimulatedDisk {
     this.#scratchStores = [];
     this.#files = checkpoint?.files.pin() ?? new HeapStore(() => this.#read());
     const memoryBytes = this.#world.random.oneOf(200, 1_000, 8_000);
-    this.#stored = new StoredState({ store: this.#files, fault: this.fault, memoryBytes, openScratch }, checkpoint?.summary);
+    this.#stored = new StoredState(
+      { store: this.#files, fault: this.fault, memoryBytes, openScratch },
+      checkpoint?.summary,
+    );
     return this.#stored;
   }
 

@@ -1,4 +1,3 @@
-import type { SimulatedDisk } from "./disk.ts";
 import { readLogEntry } from "../../runtime/engine/log-reading.ts";
 import { limits } from "../../runtime/limits.ts";
 import { MemberCore } from "../../runtime/protocol/member/member-core.ts";
@@ -12,6 +11,8 @@ import type {
 import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
 import type { AppliedEntry } from "../../runtime/protocol/replicated/replicated-state.ts";
 import { testSeed } from "../../runtime/testing/test-seed.ts";
+import type { SimulatedDisk } from "./disk.ts";
+import { check } from "./violation.ts";
 
 export type Settle = (outcome: Outcome) => void;
 
@@ -83,7 +84,11 @@ export class MemberShell {
 
   #step(event: MemberEvent): readonly MemberEffect[] {
     const step = () => this.core.step(event, this.#host.now());
-    return this.#host.disk === undefined ? step() : this.#host.disk.withFaults(step);
+    const { disk } = this.#host;
+    const effects = disk === undefined ? step() : disk.withFaults(step);
+    const leak = disk?.hasFailed ? effects.find(showsState) : undefined;
+    check(leak === undefined, "wrong state kept apart", () => `the effect ${leak?.type} follows a failed read`);
+    return effects;
   }
 
   #perform(effects: readonly MemberEffect[]): void {
@@ -97,4 +102,9 @@ export class MemberShell {
     }
     this.#host.stepped?.();
   }
+}
+
+function showsState(effect: MemberEffect): boolean {
+  if (effect.type === "request") return effect.request.type === "append" || effect.request.type === "saveSnapshot";
+  return effect.type === "send" || (effect.type === "answer" && "value" in effect.outcome);
 }

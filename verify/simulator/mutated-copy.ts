@@ -21,6 +21,7 @@ const copied = [
   "generated/protocol",
   "generated/message-head",
   "generated/tables",
+  "generated/state",
   "generated/work-extension",
   "generated/page-cursor",
   "test/support/deployed-client.ts",

@@ -1,6 +1,7 @@
 import { callerMutations } from "./mutations/callers.ts";
 import { clientMutations } from "./mutations/client.ts";
 import { clusterMutations } from "./mutations/cluster.ts";
+import { diskMutations } from "./mutations/disk.ts";
 import { jobMutations } from "./mutations/jobs.ts";
 import { memberMutations } from "./mutations/member.ts";
 import type { Mutation } from "./mutations/mutation.ts";
@@ -22,4 +23,5 @@ export const mutations: readonly Mutation[] = [
   ...systemMutations,
   ...callerMutations,
   ...clusterMutations,
+  ...diskMutations,
 ];
