@@ -386,7 +386,8 @@ types:
           isInBatches:
             type: bool?
             since: 4
-            doc: A rollback rewrites rows and the answers of keys in this and later entries. If absent, it does so at once.
+            doc: >-
+              A rollback rewrites rows and the answers of keys in this and later entries. If absent, it does so at once.
       RollCall: { tag: 2, doc: "Every member posts a note that says what it can run." }
       EndSessions:
         tag: 3

@@ -114,7 +114,9 @@ export class DryRunMemory {
 
   /** The refusal, if the heap has stopped the migration steps after this share of their rows. */
   stepProblem(progress: number): string | undefined {
-    if (!this.isShort || !this.#isInBatches || this.#isOnDisk) return undefined;
+    if (!this.isShort || !this.#isInBatches) return undefined;
+    if (this.#isOnDisk)
+      return `the heap cannot hold one batch of the migration: lower limits.rowsRewrittenPerEntryMax, or ${RAISE_HEAP}`;
     return this.#refusal(this.#heapOf(this.#replacedHeapBytes / progress, this.#reachedGrowth / progress));
   }
 

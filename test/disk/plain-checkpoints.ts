@@ -22,7 +22,7 @@ export async function writeCheckpoint(
   const files = await describeFiles(directory, []);
   const state = {
     trees: { lastId: 0, used: [], dropped: [] },
-    keys: { bytes: 0, firstExpiry: 0 },
+    keys: { bytes: 0, firstExpiry: 0, versions: [] },
     tables: { sums: [], tables: [], systemFormat: 2 },
   };
   return { type: "Checkpoint", name, digest: await writeManifest(directory, { type: "Manifest", files, state }) };

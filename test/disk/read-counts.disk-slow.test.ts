@@ -1,9 +1,10 @@
 /** No start, new leader or single step reads more because the state is larger. */
 import { expect, test } from "vitest";
-import { build, count, mail, schemaOf } from "../support/club.ts";
+import { build, schemaOf as clubSchema, count, mail } from "../support/club.ts";
 import { CountedClub, type RunningClub } from "../support/counted-club.ts";
 import { until } from "../support/until.ts";
 
+const schemaOf = (versions: 1 | 2, since?: number) => clubSchema(versions, since).replace(", unique: true", "");
 const options = { stateStorage: "disk", limits: { rowsRewrittenPerEntryMax: 200 } } as const;
 const retired = (since: number) => build(schemaOf(2, since).replace("1: { status: draft", "1: { status: retired"));
 
@@ -115,5 +116,6 @@ test("a late row that the code cannot read stops the member, even if a handler c
     code: "ERR_STATE_MACHINE_VERSION",
     message: expect.stringContaining("cannot read a stored row"),
   });
+  await server.stop();
   expect(await (await club.start(built)).run(({ tables }) => tables.counts.get(0))).toMatchObject({ owed: 500 });
 });

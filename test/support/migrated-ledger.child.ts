@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { connect } from "hawser/client";
-import { startServer } from "hawser/server";
+import { limits, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { type Passes, type ServiceDefinition, service } from "hawser/service";
 import type { AnyCodec, AnyTypes } from "./build-service.ts";
@@ -56,6 +56,7 @@ const stateMachine = service(
   },
   { oldestVersion: 1 },
 );
+Object.assign(limits, { stateHeapBytes: 8 * 2 ** 20 });
 const place = { memberId: "a", address: "tcp://127.0.0.1:0", engine: lmdbEngine({ directory }) };
 const server = await startServer({ ...place, stateMachine, onReport() {}, ...options });
 await server.upgrade({ version: 1 });
@@ -80,7 +81,7 @@ for (const { step: name = "addCurrency", hasLoad, ...upgrade } of changes) {
     .finally(() => {
       isOver = true;
     });
-  while (hasLoad && !isOver) await putNext();
+  while (hasLoad && !isOver) await putNext().catch(unlessLocked);
   const outcome = await verdict;
   const found = outcome === "passed" ? await reader.query({ type: "Get", id: 0 }) : undefined;
   const currency = Object(found?.["entry"]).currency ?? null;
@@ -88,3 +89,8 @@ for (const { step: name = "addCurrency", hasLoad, ...upgrade } of changes) {
 }
 await Promise.all([writer.close(), reader.close()]);
 await server.stop();
+
+/** A command gives up if its table stays locked for long. */
+function unlessLocked(error: Error): void {
+  if (error.cause !== "Migrating") throw error;
+}

@@ -10,6 +10,7 @@ export type LedgerStep = "addCurrency" | "onlyFirstRows" | "readsRows" | "queues
 export interface LedgerPlan {
   readonly rowCount: number;
   readonly noteLength?: number;
+  readonly lacksIndexes?: boolean;
   /** Further options of the server. */
   readonly options?: object;
   readonly changes: readonly {
@@ -34,9 +35,10 @@ interface ChangeResult {
 
 /** Runs the plan in a server with this heap. */
 export async function migrateLedger(heapMiB: number, plan: LedgerPlan): Promise<readonly ChangeResult[]> {
-  const generated = writeService(readFileSync(join(import.meta.dirname, "migrated-ledger.yaml"), "utf8"));
+  const schema = readFileSync(join(import.meta.dirname, "migrated-ledger.yaml"), "utf8");
+  const generated = writeService(plan.lacksIndexes ? schema.replace(/, indexes: {.*?}/, "") : schema);
   const directory = mkdtempSync(join(tmpdir(), "hawser-ledger-"));
-  const shell = `NODE_OPTIONS="--max-old-space-size=${heapMiB} --max-semi-space-size=16" exec "$@"`;
+  const shell = `NODE_OPTIONS="--max-old-space-size=${heapMiB} --max-semi-space-size=4" exec "$@"`;
   const child = new Child("support/migrated-ledger.child.ts", [generated, directory, JSON.stringify(plan)], shell);
   onTestFinished(async () => {
     await child.kill();

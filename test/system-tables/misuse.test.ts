@@ -190,7 +190,7 @@ test("a dry run whose rows do not fit into the heap fails, even if its handler c
   const MiB = 2 ** 20;
   // The active limit is lower than the configured one, which is its prototype, because the heap is small.
   const limits = Object.create({ tablesBytesMax: 100 * MiB }, { tablesBytesMax: { value: 10 * MiB } });
-  const memory = new DryRunMemory({ bytes: 7 * MiB } as never);
+  const memory = new DryRunMemory({ bytes: 7 * MiB } as never, false, undefined);
   expect(() => [memory.check(limits, 3 * MiB), memory.rethrow()]).not.toThrow();
   expect(() => memory.check(limits, 3 * MiB + 1)).toThrow(RangeError);
   expect(() => memory.rethrow()).toThrow(RangeError);

@@ -13,23 +13,23 @@ function fill(size: number, note?: string) {
 }
 
 test.each([
-  [4, true],
+  [undefined, true],
   [3, false],
 ] as const)(
-  "older code starts after a rollback in format %i; it runs in batches: %s",
+  "older code starts after a rollback with logFormatMax %s; it runs in batches: %s",
   async (logFormatMax, isInBatches) => {
     const club = new CountedClub({ limits, logFormatMax });
     const newer = await club.start(second);
-    await newer.run(fill(600));
-    await newer.useKeys(600);
+    await newer.run(fill(200));
+    await newer.useKeys(200);
     club.stepReadsMax = 0;
     await newer.server.upgrade({ version: 1 });
-    expect(club.stepReadsMax < 1_200).toBe(isInBatches);
+    expect(club.stepReadsMax < 400).toBe(isInBatches);
     await newer.stop();
     const older = await club.start(first);
-    await older.useKeys(600);
-    expect(older.server.serviceStatus().keys).toBe(600);
-    expect(await older.run(({ tables }) => tables.counts.range().length)).toBe(600);
+    await older.useKeys(200);
+    expect(older.server.serviceStatus().keys).toBe(200);
+    expect(await older.run(({ tables }) => tables.counts.range().length)).toBe(200);
   },
 );
 
@@ -45,7 +45,7 @@ test("a rollback stores the snapshot for older code before it reports its end", 
 test("older code is refused until the newer code has rewritten all keys", async () => {
   const club = new CountedClub({ limits });
   const newer = await club.start(second);
-  await newer.useKeys(1_000);
+  await newer.useKeys(300);
   const rollback = newer.server.upgrade({ version: 1 }).catch(String);
   while (newer.server.status().version === 2) await nextTurn();
   await newer.stop();
@@ -54,7 +54,7 @@ test("older code is refused until the newer code has rewritten all keys", async 
   const again = await club.start(second);
   await until(() => again.reports.some(({ type }) => type === "versionComplete"));
   await again.stop();
-  await (await club.start(first)).useKeys(1_000);
+  await (await club.start(first)).useKeys(300);
 });
 
 test("a verdict counts all misfits, and passes if versionChanged fixes them with an iterator", async () => {

@@ -36,7 +36,7 @@ function emptyTable() {
 
 async function loaded(rows: Iterable<Row>) {
   const made = emptyTable();
-  for (const row of rows) made.table.load(row, textOf(made.table.encode(row, 1)));
+  for (const row of rows) made.table.load(row, textOf(made.table.encode(row, 1)), 1);
   await made.table.finishLoading();
   return made;
 }

@@ -1,4 +1,5 @@
 import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
+import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import type { DryRunInput } from "../../protocol/replicated/migrator.ts";
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
@@ -324,12 +325,16 @@ export class StepDryRun implements BackgroundCheck {
   }
 
   *#inBatches(keys: Iterable<TreeKey>, visit: (key: TreeKey, own: Context) => void): Work {
+    // On disk the heap must hold one batch, so an operator can shorten the batches for long rows.
+    const rowsMax = this.#tried.database.isOnDisk
+      ? limitsOf(this.#change.context).rowsRewrittenPerEntryMax
+      : BATCH_ITEMS;
+    const batchSize = Math.max(1, Math.min(rowsMax, BATCH_ITEMS));
     const left = keys[Symbol.iterator]();
     let next = left.next();
     const batch = (own: Context): void => {
       this.#tried.database.skipChangedBetween(this.#change.from, this.#change.to);
-      for (let count = 0; count < BATCH_ITEMS && next.done !== true; count++, next = left.next())
-        visit(next.value, own);
+      for (let count = 0; count < batchSize && next.done !== true; count++, next = left.next()) visit(next.value, own);
     };
     for (let count = 0; next.done !== true; count++) {
       if (count > 0) yield;
