@@ -20,6 +20,8 @@ export class StoredState {
 
 /** The part of a service's `Migrator` that puts its tables into a store. */
 export interface TableStorage {
+  /** Whether a wrapper has replaced the methods for snapshots. A checkpoint would lose what they add. */
+  isWrappedBy(machine: StateMachine): boolean;
   /** Replaces the tables by empty ones in this empty store. */
   startIn(stored: StoredState): void;
   /** Makes the next `restore` use this store, with the rows that it has. */

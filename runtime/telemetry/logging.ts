@@ -61,6 +61,7 @@ export interface ServerLog {
   lacksSystemTables(): void;
   /** Logs why a transport has ended a connection. This too is neither a report nor a warning. */
   droppedConnection(reason: string): void;
+  stateMoves(progress: { readonly to: string; readonly doneBytes: number }): void;
 }
 
 /**
@@ -85,7 +86,12 @@ export function serverLog(options: LoggingOptions): ServerLog {
   const droppedConnection = (reason: string) => write({ type: "connectionDropped", reason });
   const lacksSystemTables = () =>
     safeLogger(options.logger).info({ ...options.fields, event: "systemTablesMissing" }, SYSTEM_TABLES_MISSING);
-  return Object.assign(write, { flush, lacksSystemTables, droppedConnection });
+  const stateMoves: ServerLog["stateMoves"] = (progress) =>
+    safeLogger(options.logger).info(
+      { ...options.fields, event: "stateMoves", ...progress },
+      `the rows and idempotency keys move to ${progress.to}`,
+    );
+  return Object.assign(write, { flush, lacksSystemTables, stateMoves, droppedConnection });
 }
 
 /** Creates a function that logs a client's statuses, with the same restrictions. */

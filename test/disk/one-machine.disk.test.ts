@@ -93,7 +93,13 @@ test.for(["query", "command"])("a %s that catches an error of the disk is never 
     message: expect.stringContaining(".sst"),
   });
   await stop();
-  expect(await outcome).toBe("ERR_CLIENT_CLOSED");
+  expect(await outcome).toBe("ERR_CLOSED");
   flipBit(path);
   expect(await (await startLedger(directory)).submit({ type: "Audit" }, "audit")).toBe(3_000);
+});
+
+test("a wrapper with snapshots of its own is refused, because a checkpoint would lose its state", async () => {
+  const stateMachine = ledger();
+  stateMachine.snapshotView = () => [];
+  await expect(startLedger(newDirectory(), { stateMachine })).rejects.toThrow(/with its own snapshots/);
 });

@@ -34,7 +34,7 @@ export class EntryMaker {
   #reserveRecords: readonly LogRecord[] | undefined;
 
   constructor(member: MemberContext, notes: MemberNotes, clock: EntryClock, endpoint: ServerEndpoint | undefined) {
-    const { replicated, stateMachine, serviceNames, heap, newEpoch } = member.options;
+    const { replicated, stateMachine, serviceNames, heap, disk, newEpoch } = member.options;
     const migrator = migratorOf(stateMachine);
     this.#member = member;
     this.#notes = notes;
@@ -44,6 +44,8 @@ export class EntryMaker {
     this.#strictSince = migrator?.strictSince;
     this.#aheadCode = migrator?.ahead;
     this.#epoch = newEpoch();
+    replicated.limits.onDisk =
+      disk && ((own) => disk.budget.limitsFrom(own, replicated.limits.isSet, notes.areAllOnDisk));
     const grace: LimitRule = (own, { records }) =>
       records === this.#reserveRecords || this.holdsDeadlines(records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
     // Later rules override earlier ones.

@@ -36,6 +36,13 @@ export class MemberLimits {
    * unless the server has the option `snapshotBytes`. This bounds the size of the store.
    */
   readonly snapshotBytes: number = 64 * MiB;
+  /**
+   * @internal With the state on disk, the changes of rows, index entries and keys after which the server takes a snapshot.
+   * This bounds the time of a start after a kill.
+   */
+  readonly checkpointChanges: number = 200_000;
+  /** @internal The same for the bytes of log entries. */
+  readonly checkpointLogBytes: number = 4 * MiB;
   /** A leader that is idle for this time, or at most twice as long, adds an entry with the check of its last outcomes. */
   readonly lastCheckAfterMs: number = 50;
   /** How often the leader of a cluster checks whether another member has diverged. */

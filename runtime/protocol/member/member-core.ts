@@ -258,6 +258,8 @@ export class MemberCore {
     if (call.type === "start") return yield* this.#start();
     if (member.phase !== "serving") throw new UnavailableError(`the server is ${member.phase}`);
     switch (call.type) {
+      case "replaceSnapshot":
+        return { index: yield* snapshots.save(yield* commits.commit()) };
       case "snapshot":
         return { index: yield* snapshots.saveAnswered() };
       case "sessionlessQuery":

@@ -7,6 +7,7 @@ import type { DryRunInput, VersionChange, VersionDryRun } from "../replicated/mi
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 import type { StateMachine } from "../replicated/state-machine.ts";
 import type { AdminCommand, AdminCommandDone, JobTypesCommand, MigrationStep } from "../replicated/system-port.ts";
+import type { DiskBudget } from "../server/disk-budget.ts";
 import type { HeapBudget } from "../server/heap-budget.ts";
 import type { Role, ServerEffect, ServerEndpointOptions, ServerEvent } from "../server/server-events.ts";
 import type { MemberLimits } from "./limits.ts";
@@ -47,6 +48,14 @@ export interface MemberOptions extends MemberState {
   readonly newEpoch: () => number;
   /** Returns `SEED_BYTES` secret bytes for an entry. */
   readonly newSeed: () => Uint8Array;
+  /** Present if the state is on disk. */
+  readonly disk?:
+    | {
+        readonly budget: DiskBudget;
+        /** How often its trees have changed since the last checkpoint began; `undefined` if it stores full snapshots. */
+        readonly changeCount: number | undefined;
+      }
+    | undefined;
   /** Lowers the limits to the size of the heap. `changed` is called after each change of the state. */
   readonly heap?: { readonly budget: HeapBudget; changed(): void };
   /** The time zone database. Without it, the member knows no time zone. */
@@ -127,6 +136,8 @@ export type MemberCall =
   /** A query from this member's gateway, which has no session because the store takes no writes. */
   | { readonly type: "sessionlessQuery"; readonly payload: Uint8Array; readonly caller: string }
   | { readonly type: "snapshot" }
+  /** Replaces the snapshot of a single server, even if the state has not changed. */
+  | { readonly type: "replaceSnapshot" }
   | {
       readonly type: "upgrade";
       readonly version: number | undefined;
@@ -174,6 +185,7 @@ export interface Answers {
   /** `undefined`: this member cannot answer now. */
   readonly sessionlessQuery: Answers["query"];
   readonly snapshot: { readonly index: number };
+  readonly replaceSnapshot: { readonly index: number };
   readonly upgrade: Upgraded;
   readonly changeVersion: Upgraded;
   readonly tryVersion: Upgraded;

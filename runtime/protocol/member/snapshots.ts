@@ -16,7 +16,7 @@ export class SilentStateMachineError extends UnavailableError {
   }
 }
 
-/** Decides when a member stores or copies its state. The state is read for one purpose at a time. */
+/** Decides when a member stores or copies its state. The state is read for one purpose at a time, unless it is on disk. */
 export class Snapshots {
   isRestoring = false;
   readonly #member: MemberContext;
@@ -28,6 +28,7 @@ export class Snapshots {
   /** The length of the state when it was last read to its end. */
   #stateBytes = 0;
   #isReading = false;
+  #isCopying = false;
   /** Whether an entry must follow the snapshot that is being read. */
   #needsEntry = false;
   /** The last entry that has changed the state, and the last one that a stored snapshot is known to contain. */
@@ -78,7 +79,7 @@ export class Snapshots {
     const { snapshotEntries, snapshotBytes, snapshotStretchMax, snapshotBytesStretchMax = 1, limits } = options;
     const stretch = Math.min(snapshotStretchMax, Math.max(1, this.#stateBytes / limits.snapshotStretchBytes));
     const bytes = Math.min(snapshotBytes * snapshotBytesStretchMax, Math.max(snapshotBytes, this.#stateBytes));
-    if (this.#entries < snapshotEntries * stretch && this.#bytes < bytes) return;
+    if (this.#entries < snapshotEntries * stretch && this.#bytes < bytes && !this.#isCheckpointDue()) return;
     if (phase === "serving" && now >= this.#restsUntil && this.#isIdle() && this.#maySave && !this.#awaitsVersion)
       procedures.start(this.#take());
   }
@@ -132,12 +133,29 @@ export class Snapshots {
 
   /** Passes the state to the caller of a backup. Returns the index of the last entry that the copy contains. */
   *copy(copyId: number): Procedure<number> {
-    yield* until(this.#isIdle);
+    const isOnDisk = this.#member.options.disk !== undefined;
+    yield* until(isOnDisk ? () => !this.#isCopying : this.#isIdle);
     if (!this.#maySave) throw new UnavailableError("this member cannot copy its state now");
     const { appliedIndex } = this.#member.replicated;
     this.#needsEntry = false;
-    yield* this.#read({ type: "copyState", copyId });
+    const request = { type: "copyState", copyId } as const;
+    this.#isCopying = true;
+    try {
+      // A copy of a state on disk can take hours, in which checkpoints must go on.
+      yield* isOnDisk ? this.#member.ask(request) : this.#read(request);
+    } finally {
+      this.#isCopying = false;
+    }
     return appliedIndex;
+  }
+
+  /** Each snapshot beside a checkpoint has all timers, jobs and sessions, so many of those stretch the interval. */
+  #isCheckpointDue(): boolean {
+    const { disk, limits } = this.#member.options;
+    const changeCount = disk?.changeCount;
+    if (changeCount === undefined) return false;
+    const stretch = Math.max(1, this.#stateBytes / limits.snapshotStretchBytes);
+    return changeCount >= limits.checkpointChanges * stretch || this.#bytes >= limits.checkpointLogBytes * stretch;
   }
 
   readonly #isIdle = (): boolean => !this.#isReading;
@@ -184,7 +202,8 @@ export class Snapshots {
     this.#needsEntry = service.format === 1;
     const request = { type: "saveSnapshot", index: index - member.indexBase, isLast: this.#isLeaving } as const;
     const outcome = yield* outcomeOf(this.#read(request));
-    this.#restsUntil = member.now + Math.max(0, member.now - began - SHORT_MS);
+    if (member.options.disk?.changeCount === undefined)
+      this.#restsUntil = member.now + Math.max(0, member.now - began - SHORT_MS);
     if ("value" in outcome) {
       this.#hasFailed = false;
       this.#savedIndex = Math.max(this.#savedIndex, index);

@@ -44,7 +44,8 @@ export class ReplicatedLimits {
   readonly idempotencyKeysBytesMax: number = 512 * MiB;
   /**
    * Bytes of all rows of a service's tables, with 64 more for each row. A command that would exceed them is refused.
-   * The leader lowers this limit, and those of timers and jobs, to what its heap can hold.
+   * The leader lowers this limit, and those of timers and jobs, to what its heap can hold. With the state on disk, this
+   * limit and that of idempotency keys follow the disk unless you set them.
    */
   readonly tablesBytesMax: number = 1 * GiB;
   /**
@@ -62,6 +63,8 @@ export const limits: ReplicatedLimits = new ReplicatedLimits();
 
 /** The advice to an operator when the heap is full. */
 export const RAISE_HEAP = "give the server a larger heap with node --max-old-space-size=MIB";
+
+export const RAISE_DISK = "give the server more disk space";
 
 /** An addition to the advice for full tables, because an operator does not find these rows in any table. */
 export function queuedJobsAdvice(count = 0): string {
@@ -92,7 +95,11 @@ export function isLowered(
  * Says how to raise a limit that was reached. Members may word this differently, because the reason for a refusal is
  * not part of any digest.
  */
-export function howToRaise(active: ReplicatedLimits, name: keyof ReplicatedLimits): string {
+export function howToRaise(
+  active: ReplicatedLimits & { readonly tablesFollowDisk?: number },
+  name: keyof ReplicatedLimits,
+): string {
+  if (name === "tablesBytesMax" && active.tablesFollowDisk !== undefined) return RAISE_DISK;
   if (!isLowered(active, name)) return `raise limits.${name} (${active[name]})`;
   const cause = `the heap has lowered limits.${name} to ${active[name]}, and one log entry gets only a part of its free room`;
   return `add less in one command, or ${RAISE_HEAP}, because ${cause}`;

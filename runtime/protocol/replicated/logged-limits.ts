@@ -1,4 +1,4 @@
-import { limits as processLimits, type ReplicatedLimits } from "./limits.ts";
+import { limits as processLimits, ReplicatedLimits } from "./limits.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { ApplyContext } from "./state-machine.ts";
 
@@ -13,6 +13,8 @@ export type LoggedValues = Readonly<Record<Name, number>> & {
    * service has such quotas, and the heap lowers `tablesBytesMax` further for a single entry.
    */
   readonly tablesCapacityBytes?: number;
+  /** 1 if the free space of the leader's disk has decided `tablesBytesMax`. It only changes the advice in a refusal. */
+  readonly tablesFollowDisk?: number;
 };
 
 /**
@@ -23,6 +25,8 @@ export type LoggedValues = Readonly<Record<Name, number>> & {
 export class LoggedLimits {
   /** The limits for the entry that is being applied. */
   readonly active: ReplicatedLimits;
+  /** Set if the state is on disk. It turns the configured values into those for which the disk has space. */
+  onDisk: ((configured: LoggedValues) => LoggedValues) | undefined;
   readonly #own: ReplicatedLimits;
   /** The values before the first record `Limits`. */
   readonly #first: LoggedValues;
@@ -36,17 +40,23 @@ export class LoggedLimits {
     this.#first = own === processLimits || Object.getPrototypeOf(own) === processLimits ? FIRST_VALUES : own;
     this.#service = service;
     const getters = Object.fromEntries(NAMES.map((name) => [name, getter(name)]));
-    this.active = Object.create(own, { ...getters, configured: { value: own } });
+    const tablesFollowDisk = { get: () => service.limits?.["tablesFollowDisk"] };
+    this.active = Object.create(own, { ...getters, tablesFollowDisk, configured: { value: own } });
   }
 
-  /** The values that this member was configured with. */
+  /** The values that this member was configured with, or that follow from its disk. */
   get own(): LoggedValues {
-    return valuesOf(this.#own, (value) => value);
+    const configured = valuesOf(this.#own, (value) => value);
+    return this.onDisk?.(configured) ?? configured;
   }
+
+  /** Whether the server's options or the program have chosen this limit. */
+  readonly isSet = (name: Name): boolean =>
+    (this.#own !== processLimits && Object.hasOwn(this.#own, name)) || this.#own[name] !== DEFAULTS[name];
 
   /** Whether `own` still has these values. Programs may change the limits at any time. */
   hasOwn(values: LoggedValues): boolean {
-    return areSame(this.#own, values);
+    return areSame(this.onDisk === undefined ? this.#own : this.own, values);
   }
 
   /** The active values, according to the log. */
@@ -89,6 +99,7 @@ export function areSame(one: LoggedValues, other: LoggedValues): boolean {
     one.workPendingBytesMax === other.workPendingBytesMax &&
     one.jobsWithReservesMax === other.jobsWithReservesMax &&
     one.tablesCapacityBytes === other.tablesCapacityBytes &&
+    one.tablesFollowDisk === other.tablesFollowDisk &&
     one.timerNameBytesMax === other.timerNameBytesMax &&
     one.timersBytesMax === other.timersBytesMax &&
     one.deadlinesPerEntryMax === other.deadlinesPerEntryMax &&
@@ -113,6 +124,7 @@ function valuesOf(
     tablesBytesMax: convert(over.tablesBytesMax ?? base.tablesBytesMax),
     rowsRewrittenPerEntryMax: convert(over.rowsRewrittenPerEntryMax ?? base.rowsRewrittenPerEntryMax),
     ...(over.jobsWithReservesMax !== undefined && { jobsWithReservesMax: convert(over.jobsWithReservesMax) }),
+    ...(over.tablesFollowDisk !== undefined && { tablesFollowDisk: over.tablesFollowDisk }),
     ...(over.tablesCapacityBytes !== undefined && { tablesCapacityBytes: convert(over.tablesCapacityBytes) }),
   };
 }
@@ -133,4 +145,5 @@ const FIRST_VALUES: LoggedValues = {
   tablesBytesMax: 2 ** 30,
   rowsRewrittenPerEntryMax: 2_000,
 };
+const DEFAULTS = new ReplicatedLimits();
 const NAMES = Object.keys(FIRST_VALUES) as readonly Name[];

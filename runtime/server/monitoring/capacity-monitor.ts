@@ -8,6 +8,8 @@ export interface ReachedLimit {
   readonly limit: "tablesBytesMax" | "workPendingMax" | "workPendingBytesMax" | "timersBytesMax";
   /** Whether the heap is the cause, so that raising the limit would not help. */
   readonly isHeap: boolean;
+  /** The same for the disk. */
+  readonly isDisk?: boolean;
 }
 
 /**
@@ -37,13 +39,14 @@ export class CapacityMonitor {
     const { own, active } = this.#replicated.limits;
     const { bytes, bytesMax } = this.#heap.load;
     return this.#sizes().flatMap(({ part, limit, size }): ReachedLimit[] => {
-      if (size === 0) return [];
+      const isDisk = part === "tables" && own.tablesFollowDisk !== undefined;
+      if (size === 0 && !isDisk) return [];
       const wasRefused = this.#refusedAt.get(`${part} ${limit}`) === size;
       // A migration has higher limits.
       const sizeMax = this.#replicated.isRewriting ? Math.max(own[limit], active[limit]) : own[limit];
       const isLowered = active[limit] < own[limit];
       if (size >= sizeMax * (wasRefused && !isLowered ? REFUSED_FRACTION : FULL_FRACTION))
-        return [{ part, limit, isHeap: false }];
+        return [{ part, limit, isHeap: false, ...(isDisk && { isDisk }) }];
       const isHeapFull =
         this.#heap.isFullFor(limit) || (wasRefused && isLowered && bytes >= bytesMax * REFUSED_FRACTION);
       return isHeapFull ? [{ part, limit, isHeap: true }] : [];

@@ -2,7 +2,7 @@
  * The one list of a member's problems. `hawser status`, `/readyz`, the admin page and the metric `status.problems` all show
  * it. To add a problem, add a rule here and a row to docs/operating/problems.md.
  */
-import { queuedJobsAdvice, RAISE_HEAP } from "../../protocol/replicated/limits.ts";
+import { queuedJobsAdvice, RAISE_DISK, RAISE_HEAP } from "../../protocol/replicated/limits.ts";
 import { roughDuration } from "../../protocol/shared/rough-duration.ts";
 import { STORAGE_FULL } from "../../protocol/shared/storage-full.ts";
 import type { BackupWarning } from "../archive/warnings.ts";
@@ -195,8 +195,13 @@ function full(part: ReachedLimit["part"], text: string): Rule["find"] {
   return ({ reachedLimits = [], queuedJobs }) =>
     reachedLimits
       .filter((reached) => reached.part === part)
-      .map(({ limit, isHeap }) => `${text}, or ${isHeap ? RAISE_HEAP : `raise limits.${limit}`}`)
+      .map((reached) => `${text}, or ${remedyOf(reached)}`)
       .map((advice) => (part === "tables" ? advice + queuedJobsAdvice(queuedJobs) : advice));
+}
+
+function remedyOf({ limit, isHeap, isDisk }: ReachedLimit): string {
+  if (isDisk) return RAISE_DISK;
+  return isHeap ? RAISE_HEAP : `raise limits.${limit}`;
 }
 
 function storageProblem({ storage }: ProblemFacts): string | undefined {

@@ -154,7 +154,9 @@ export class ServerTelemetry {
   #collectHealth(observe: Observe): void {
     const status = this.#server.status();
     const { phase, leadership } = status;
-    const { storageBytes, storageQuotaBytes } = this.#engine.figures();
+    const figures = this.#engine.figures();
+    const storageBytes = status.storage?.bytes ?? figures.storageBytes;
+    const storageQuotaBytes = status.storage?.quotaBytes ?? figures.storageQuotaBytes;
     if (storageBytes !== undefined) observe("hawser.server.storage.size", storageBytes);
     if (storageQuotaBytes !== undefined) observe("hawser.server.storage.limit", storageQuotaBytes);
     observe("hawser.server.time.ahead", (status.timeAheadMs ?? 0) / 1e3);

@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { EngineError, type SnapshotRef, type StateHome } from "../../engine/consensus.ts";
 import { prepareDataDirectory, unusableDirectory } from "../../engine/data-directory.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
+import { migratorOf } from "../../protocol/replicated/migrator.ts";
+import type { DiskBudget } from "../../protocol/server/disk-budget.ts";
 import {
   type CheckpointRef,
   findCheckpoints,
@@ -16,16 +18,20 @@ import { removeTemporaryStores, WorkingStore } from "../../state/files/working-s
 import { type StoredState, tableStorageOf } from "../../state/stored-state.ts";
 import { limits } from "../limits.ts";
 import { restoreSnapshot, type SnapshotView, viewBeside } from "../snapshots/snapshot.ts";
+import { DiskSpace } from "./disk-space.ts";
 import { FileCheck } from "./file-check.ts";
+import { checkFitsHeap, type MoveProgress, StateMove } from "./state-move.ts";
 
 export interface StorageOptions {
   readonly home: StateHome;
   /** `undefined` means memory, but refuses a state that is on disk. */
   readonly wanted: "memory" | "disk" | undefined;
   readonly state: MemberState;
+  readonly checkpointChanges: number;
   /** Stops the member. It is called in the middle of a step. */
   onFault(error: Error): void;
   onProblem(problem: string): void;
+  onMove(progress: MoveProgress): void;
   requestSnapshot(): void;
 }
 
@@ -39,6 +45,7 @@ export class StateStorage {
   /** Once this is set, the state may be wrong. */
   error: Error | undefined;
   readonly isOnDisk: boolean;
+  readonly space: DiskSpace;
   readonly #options: StorageOptions;
   readonly #directory: string;
   readonly #check: FileCheck;
@@ -46,6 +53,9 @@ export class StateStorage {
   #checkpoint: CheckpointRef | undefined;
   #working: WorkingStore | undefined;
   #opening: Promise<unknown> | undefined;
+  #move: StateMove | undefined;
+  /** The last entry of a snapshot that this process has loaded or begun. */
+  #savedIndex = 0;
   #isClosed = false;
   #hasSnapshot = false;
 
@@ -53,13 +63,36 @@ export class StateStorage {
     this.#options = options;
     this.#directory = options.home.directory;
     this.isOnDisk = options.wanted === "disk";
-    const { home, onProblem } = options;
+    const { home, state, onProblem, requestSnapshot } = options;
+    const sizes = () => ({
+      fileBytes: this.#working?.files.reduce((sum, { byteLength }) => sum + byteLength, 0) ?? 0,
+      rowBytes: migratorOf(state.stateMachine)?.rowBytes ?? 0,
+      keyBytes: state.replicated.keys.bytes,
+    });
+    // A new checkpoint frees the files that only the last one still needs.
+    this.space = new DiskSpace(this.#directory, sizes, () => {
+      if (this.changeCount !== undefined && state.replicated.appliedIndex > this.#savedIndex) requestSnapshot();
+    });
     this.#check = new FileCheck({
       directory: this.#directory,
       checkpoint: () => (home.shared === undefined ? this.#checkpoint : home.shared.checkpoint),
       onDamage: (problem) => this.#foundDamage(problem),
       onError: (error) => onProblem(`the files in ${this.#directory} cannot be checked: ${error}`),
     });
+  }
+
+  get budget(): DiskBudget {
+    return this.space.budget;
+  }
+
+  /** The changes since the last checkpoint began; `undefined` if this member stores full snapshots. */
+  get changeCount(): number | undefined {
+    return this.checkpointAdvice === undefined ? this.#working?.state.store.changeCount : undefined;
+  }
+
+  /** Whether the last snapshot that was loaded is of the other kind, so that only a new one completes the move. */
+  get hasMoved(): boolean {
+    return this.#move !== undefined;
   }
 
   /** Names a damaged file, and says what to do. */
@@ -85,18 +118,23 @@ export class StateStorage {
   ready(): Promise<void> | undefined {
     if (this.error !== undefined) return Promise.reject(this.error);
     if (!this.isOnDisk) return undefined;
-    return this.#working === undefined ? this.#startEmpty() : this.#working.room();
+    return this.#working === undefined ? this.#startEmpty() : this.#room();
   }
 
   /** Replaces the state. `watch` wraps the chunks that are really loaded. */
   async restore({ index, chunks }: SnapshotRef, watch: (snapshot: SnapshotRef) => SnapshotRef): Promise<void> {
     const { state } = this.#options;
     this.#hasSnapshot = true;
+    this.#move = undefined;
     const checked = this.#checked(chunks);
     if (this.isOnDisk)
-      await restoreSnapshot(state, watch({ index, chunks: checked }), (checkpoint) => this.#open(checkpoint));
-    else await restoreSnapshot(state, watch({ index, chunks: withRows(checked, this.#directory) }));
+      await restoreSnapshot(state, watch({ index, chunks: this.#counted(checked) }), (checkpoint) =>
+        this.#open(checkpoint),
+      );
+    else await restoreSnapshot(state, watch({ index, chunks: this.#counted(withRows(checked, this.#directory)) }));
     if (this.error !== undefined) throw this.error;
+    this.#savedIndex = state.replicated.appliedIndex;
+    if (this.isOnDisk) this.space.measure();
   }
 
   /** Stores the present state. `store` gets no view if the snapshot must have all rows and keys. */
@@ -104,6 +142,7 @@ export class StateStorage {
     const { state, home } = this.#options;
     const { appliedIndex } = state.replicated;
     const working = this.#working;
+    this.#savedIndex = appliedIndex;
     if (working === undefined || this.checkpointAdvice !== undefined) await store();
     else {
       const { view, summary } = viewBeside(state, working.state);
@@ -139,6 +178,7 @@ export class StateStorage {
     this.#isClosed = true;
     await this.#opening;
     await this.#check.stop();
+    await this.space.stop();
     await this.#working?.close();
   }
 
@@ -162,20 +202,35 @@ export class StateStorage {
   async *#checked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     let isFirst = true;
     for await (const chunk of chunks) {
-      if (isFirst && (checkpointOf(chunk) !== undefined) !== this.isOnDisk) this.#beginConversion();
+      if (isFirst) await this.#beginMove(checkpointOf(chunk));
       isFirst = false;
       yield chunk;
-      await this.#working?.room();
+      await this.#room();
     }
   }
 
-  #beginConversion(): void {
-    const { wanted, home, requestSnapshot } = this.#options;
+  async *#counted(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const chunk of chunks) {
+      this.#move?.read(chunk.length);
+      yield chunk;
+    }
+  }
+
+  #room(): Promise<void> | undefined {
+    return this.#working?.room()?.catch((error) => Promise.reject(unusableDirectory(this.#directory, error)));
+  }
+
+  async #beginMove(checkpoint: CheckpointRef | undefined): Promise<void> {
+    const { wanted, home, onMove, requestSnapshot } = this.#options;
+    if ((checkpoint !== undefined) === this.isOnDisk) return;
     if (wanted === undefined) {
       const advice = "set STATE_STORAGE (the option stateStorage) to disk, or to memory to move them back";
       throw new EngineError("ERR_STORE_UNSUITABLE", `this store keeps its rows in ${this.#directory}: ${advice}`);
     }
-    if (home.takesCheckpoints || !this.isOnDisk) requestSnapshot();
+    if (checkpoint !== undefined) await checkFitsHeap(this.#directory, checkpoint);
+    this.#move = new StateMove(wanted, onMove);
+    // The start of a single server waits for its snapshot instead.
+    if (home.shared !== undefined && (home.takesCheckpoints || !this.isOnDisk)) requestSnapshot();
   }
 
   async #startEmpty(): Promise<void> {
@@ -201,6 +256,7 @@ export class StateStorage {
     await this.#working?.close();
     await prepareDataDirectory(directory);
     await removeTemporaryStores(directory);
+    await this.space.beforeOpening();
     await checkHardLinks(directory);
     const onFault = (cause: unknown) => {
       const { shared } = this.#options.home;
@@ -214,10 +270,18 @@ export class StateStorage {
       this.#options.onFault(this.error);
       return this.error;
     };
-    const options = { directory, memoryBytes: limits.stateHeapBytes, onFault, isNearlyFull: () => false };
+    const options = {
+      directory,
+      memoryBytes: limits.stateHeapBytes,
+      changesMax: this.#options.checkpointChanges,
+      onFault,
+      isNearlyFull: () => this.budget.roomBytes <= 0,
+      isFull: () => this.space.isFull,
+    };
     this.#working = await WorkingStore.open(options, checkpoint);
     this.#checkpoint = checkpoint;
     this.#check.start();
+    this.space.start();
     return this.#working.state;
   }
 }

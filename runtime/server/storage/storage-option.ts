@@ -16,8 +16,11 @@ export function checkStateStorage({ stateStorage, engine, stateMachine }: GivenS
   if (stateStorage === undefined || stateStorage === "memory") return stateStorage;
   if (stateStorage !== "disk")
     throw wrongOption("stateStorage", `is ${describe(stateStorage)}, it must be memory or disk`);
-  if (tableStorageOf(stateMachine) === undefined)
-    throw wrongOption("stateStorage", "is disk, which needs a state machine that service() has made");
+  if (tableStorageOf(stateMachine)?.isWrappedBy(stateMachine) ?? true)
+    throw wrongOption(
+      "stateStorage",
+      "is disk, which needs a state machine that service() has made, with its own snapshots",
+    );
   if (engine.stateHome === undefined)
     throw wrongOption(
       "stateStorage",

@@ -103,9 +103,11 @@ function writing<Value>(write: () => Value): Value {
   }
 }
 
-/** The binding passes on only the text of RocksDB's status. */
+/** The binding has one code for all errors of I/O. RocksDB is busy while it waits for free space by itself. */
 function writeError(cause: unknown): unknown {
-  const isFull = cause instanceof Error && /No space left on device|quota exceeded/i.test(cause.message);
+  const isFull =
+    cause instanceof Error &&
+    (/No space left on device|quota exceeded/i.test(cause.message) || ("code" in cause && cause.code === "ERR_BUSY"));
   return isFull ? new NoSpaceError(`the disk is full: ${cause.message}`, { cause }) : cause;
 }
 

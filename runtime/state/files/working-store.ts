@@ -25,10 +25,14 @@ export interface WorkingOptions {
   /** The folder for the state. It exists, and no other process writes to it. */
   readonly directory: string;
   readonly memoryBytes: number;
+  /** After this many changes since a checkpoint began, further ones wait for its end. */
+  readonly changesMax: number;
   /** Called at the first fault, before a handler can catch it. Returns the error to throw. */
   onFault(cause: unknown): Error;
   /** Whether the disk is so full that a dry run must end. */
   isNearlyFull(): boolean;
+  /** Whether the last free space must be left to the log. */
+  isFull(): boolean;
 }
 
 /**
@@ -75,16 +79,27 @@ export class WorkingStore {
     this.state = new StoredState(parts, manifest?.state);
   }
 
-  /** If this returns a promise, further changes should wait for it, so that the unwritten ones fit the heap. It never rejects. */
+  /**
+   * If this returns a promise, further changes must wait for it. That bounds both the unwritten changes in the heap, and the
+   * log that a start replays. It rejects if the disk is full and the heap can take no more.
+   */
   room(): Promise<void> | undefined {
-    if (!this.state.store.isBehind || this.#noSpace !== undefined || this.#fault.error !== undefined) return undefined;
+    const { store } = this.state;
+    if (this.#fault.error !== undefined) return undefined;
+    if (this.#noSpace !== undefined) return store.isOverfull ? Promise.reject(this.#noSpace) : undefined;
+    const outrunsCheckpoint = this.#checkpointing !== undefined && store.changeCount > this.#options.changesMax;
+    if (!store.isBehind && !outrunsCheckpoint) return undefined;
     return (this.#slice ?? sleep(WAIT_MS)).then(() => this.room());
   }
 
   /** Completes the checkpoint that the store has begun. It is durable when this resolves. */
   checkpoint(index: number, storeId: string | undefined, state: StateSummary): Promise<CheckpointRef> {
     const made = this.#makeCheckpoint(newCheckpointName(index), storeId, state);
-    this.#checkpointing = made.catch(() => {});
+    this.#checkpointing = made
+      .catch(() => {})
+      .then(() => {
+        this.#checkpointing = undefined;
+      });
     return made;
   }
 
@@ -139,6 +154,7 @@ export class WorkingStore {
     let hasMore = true;
     try {
       this.#fault.check();
+      if (this.#options.isFull()) throw new NoSpaceError("the disk is full: free some space");
       if (this.#noSpace !== undefined) this.#rocks.resume();
       this.#noSpace = undefined;
       const now = performance.now();

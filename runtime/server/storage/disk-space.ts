@@ -1,0 +1,86 @@
+import { randomBytes } from "node:crypto";
+import { rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { EngineFigures } from "../../engine/consensus.ts";
+import { freeBytes } from "../../engine/data-directory.ts";
+import { DiskBudget, type DiskSizes } from "../../protocol/server/disk-budget.ts";
+
+/** Measures the disk of a state for `DiskBudget`, and keeps the little space that a start needs. */
+export class DiskSpace {
+  readonly budget: DiskBudget = new DiskBudget();
+  readonly #directory: string;
+  readonly #stateSizes: () => Omit<DiskSizes, "freeBytes">;
+  readonly #onShortage: () => void;
+  #sizes: DiskSizes | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #shortChecks = 0;
+  #placeholder: Promise<void> | undefined;
+
+  /** `onShortage` is called now and then while the tables cannot grow. */
+  constructor(directory: string, stateSizes: () => Omit<DiskSizes, "freeBytes">, onShortage: () => void) {
+    this.#directory = directory;
+    this.#stateSizes = stateSizes;
+    this.#onShortage = onShortage;
+  }
+
+  /** Whether a flush could take the reserve of the log, which must never meet a full disk. */
+  get isFull(): boolean {
+    return this.#sizes !== undefined && this.#sizes.freeBytes < FULL_BELOW_BYTES;
+  }
+
+  /** The size of the state's files, and that at which the tables stop growing; `undefined` if the engine's store is fuller. */
+  fullerThan({ storageBytes = 0, storageQuotaBytes = 1 }: EngineFigures): EngineFigures | undefined {
+    if (this.#sizes === undefined) return undefined;
+    const { fileBytes } = this.#sizes;
+    const quotaBytes = fileBytes + Math.max(1, Math.floor(this.budget.roomBytes));
+    if (fileBytes / quotaBytes <= storageBytes / storageQuotaBytes) return undefined;
+    return { storageBytes: fileBytes, storageQuotaBytes: quotaBytes };
+  }
+
+  /** Frees space for the small files that RocksDB writes when it opens, so that a server can start on a full disk. */
+  async beforeOpening(): Promise<void> {
+    await this.stop();
+    this.#placeholder = undefined;
+    await rm(join(this.#directory, PLACEHOLDER), { force: true });
+  }
+
+  start(): void {
+    this.measure();
+    this.#timer = setInterval(() => this.measure(), INTERVAL_MS).unref();
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer);
+    await this.#placeholder;
+  }
+
+  measure(): void {
+    this.#sizes = { ...this.#stateSizes(), freeBytes: this.#freeBytes() };
+    this.budget.update(this.#sizes);
+    if (this.isFull) return;
+    this.#placeholder ??= this.#writePlaceholder();
+    if (this.budget.roomBytes <= 0 && ++this.#shortChecks % CHECKS_PER_SHORTAGE === 0) this.#onShortage();
+  }
+
+  #freeBytes(): number {
+    try {
+      return freeBytes(this.#directory);
+    } catch {
+      // A directory that is gone has no space. The checks of the files name the cause.
+      return 0;
+    }
+  }
+
+  /** The bytes are random, because a file system may compress. The next measurement repeats a failed attempt. */
+  #writePlaceholder(): Promise<void> {
+    return writeFile(join(this.#directory, PLACEHOLDER), randomBytes(PLACEHOLDER_BYTES)).catch(() => {
+      this.#placeholder = undefined;
+    });
+  }
+}
+
+const PLACEHOLDER = "space-for-start";
+const PLACEHOLDER_BYTES = 4 * 2 ** 20;
+const FULL_BELOW_BYTES = 24 * 2 ** 20;
+const INTERVAL_MS = 250;
+const CHECKS_PER_SHORTAGE = 20;

@@ -1,0 +1,85 @@
+import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { rmSync, statfsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, type TestContext, test } from "vitest";
+import { openRocksStore } from "../../runtime/state/files/rocks-store.ts";
+import { NoSpaceError } from "../../runtime/state/ordered-store.ts";
+import { newDirectory, startLedger } from "./ledger.ts";
+
+const MiB = 2 ** 20;
+
+function smallDisk(context: TestContext) {
+  const disk = newDirectory();
+  try {
+    execFileSync("mount", ["-t", "tmpfs", "-o", "size=200m", "tmpfs", disk], { stdio: "pipe" });
+  } catch (error) {
+    context.skip(`no small disk can be mounted: ${error}`);
+  }
+  onTestFinished(() => void execFileSync("umount", ["--lazy", disk]));
+  const free = () => rmSync(join(disk, "filler"), { force: true });
+  const leave = (bytes: number) => {
+    free();
+    const { bavail, bsize } = statfsSync(disk);
+    writeFileSync(join(disk, "filler"), Buffer.alloc(bavail * bsize - bytes));
+  };
+  return { data: join(disk, "data"), leave, free };
+}
+
+test("a service that has filled its disk refuses growth, and answers queries and deletions, also after a restart", async (context) => {
+  const { data } = smallDisk(context);
+  const first = await startLedger(data);
+  let size = 0;
+  const grow = async ({ add }: typeof first) => {
+    for (;;) size = await add(4, undefined, randomBytes(7_500).toString("base64"));
+  };
+  await expect(grow(first)).rejects.toThrow(/give the server more disk space/);
+  expect(size).toBeGreaterThan(1_500);
+  const { bytes = 0, quotaBytes = 1 } = first.server.status().storage ?? {};
+  expect(bytes / quotaBytes).toBeGreaterThan(0.8);
+  expect(await first.count()).toBe(size);
+  await first.stop();
+  const second = await startLedger(data);
+  await expect(grow(second)).rejects.toThrow(/more disk space/);
+  expect(await second.submit({ type: "Delete", count: size - 100 }, "with a key")).toBe(100);
+  expect(await second.add(100)).toBe(200);
+});
+
+test("a disk that another program has filled to the last byte stops nothing for good", async (context) => {
+  const { data, leave, free } = smallDisk(context);
+  const first = await startLedger(data);
+  await first.add(1_000);
+  await first.server.snapshot();
+  await first.add(1_000);
+  leave(0);
+  await expect(first.server.snapshot()).rejects.toThrow(/disk is full/);
+  expect(await first.count()).toBe(2_000);
+  free();
+  await expect.poll(() => first.server.snapshot()).toBeDefined();
+  await first.add(1_000);
+  await first.stop();
+  leave(10 * MiB);
+  const second = await startLedger(data);
+  expect(await second.count()).toBe(3_000);
+  free();
+  await expect.poll(() => second.add(1)).toBe(3_001);
+});
+
+test("RocksDB loses nothing when a flush finds the disk full", async (context) => {
+  const { data, leave, free } = smallDisk(context);
+  const store = openRocksStore(data, "work");
+  const values = Array.from({ length: 5_000 }, () => randomBytes(500).toString("latin1"));
+  for (const [key, value] of values.entries()) store.put(1, key, value);
+  leave(MiB);
+  await expect(store.checkpoint(`${data}-1`)).rejects.toThrow(NoSpaceError);
+  expect(() => store.put(1, -1, "late")).toThrow(NoSpaceError);
+  expect(() => store.resume()).toThrow(NoSpaceError);
+  expect(store.get(1, 7)).toBe(values[7]);
+  free();
+  await expect.poll(() => store.resume()).toBeUndefined();
+  await store.checkpoint(`${data}-2`);
+  store.close();
+  const copy = openRocksStore(`${data}-2`, "read");
+  expect(values.every((value, key) => copy.get(1, key) === value)).toBe(true);
+  copy.close();
+});
