@@ -2,9 +2,10 @@ import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { limits } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { readNotes } from "../../runtime/protocol/member/member-notes.ts";
+import { TcpProxy } from "../support/proxy.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
 import { Cluster, checkpointsIn, flipBit, largestFileIn, NAMES, problemsOfServer } from "./cluster.ts";
 
@@ -16,7 +17,14 @@ describeWithEtcd("a cluster with its state on disk", () => {
   });
   afterAll(() => etcd?.end());
   beforeEach(() => {
-    Object.assign(limits, { etcdCutIntervalMs: 100, etcdCopyRetryMs: 50, etcdCheckpointLeaseMs: 1_000, stateCheckPauseMs: 100, etcdAttemptTimeoutMs: 5_000, etcdSettleTimeoutMs: 120_000 });
+    Object.assign(limits, {
+      etcdCutIntervalMs: 100,
+      etcdCopyRetryMs: 50,
+      etcdCheckpointLeaseMs: 1_000,
+      stateCheckPauseMs: 100,
+      etcdAttemptTimeoutMs: 5_000,
+      etcdSettleTimeoutMs: 120_000,
+    });
     return () => void Object.assign(limits, normal);
   });
 
@@ -39,27 +47,34 @@ describeWithEtcd("a cluster with its state on disk", () => {
     for (const name of NAMES) await cluster.stop(name);
     await cluster.start("c");
     await cluster.expectRows();
-    expect(Object.values(cluster.reports).flat().filter(({ type }) => /Failed|Damaged/.test(type))).toEqual([]);
+    expect(
+      Object.values(cluster.reports)
+        .flat()
+        .filter(({ type }) => /Failed|Damaged/.test(type)),
+    ).toEqual([]);
   });
 
-  test.each(["disk", "memory", undefined] as const)("gives its state to a new member in %s, under load", async (stateStorage) => {
-    Object.assign(limits, { etcdLagQuotaFraction: 1e-4 });
-    const cluster = await grownCluster();
-    await cluster.wipe("c");
-    let isStarting = true;
-    const started = cluster.start("c", { stateStorage }).finally(() => {
-      isStarting = false;
-    });
-    while (isStarting) await cluster.grow();
-    await started;
-    await cluster.expectRows();
-    expect(checkpointsIn(cluster.directoryOf("c")).length > 0).toBe(stateStorage === "disk");
-    await cluster.grow();
-    await expect.poll(() => NAMES.every((name) => checkpointsIn(cluster.directoryOf(name)).length <= 2)).toBe(true);
-    for (const name of NAMES) await cluster.stop(name);
-    await cluster.start("c", { stateStorage });
-    await cluster.expectRows();
-  });
+  test.each(["disk", "memory", undefined] as const)(
+    "gives its state to a new member in %s, under load",
+    async (stateStorage) => {
+      Object.assign(limits, { etcdLagQuotaFraction: 1e-4 });
+      const cluster = await grownCluster();
+      await cluster.wipe("c");
+      let isStarting = true;
+      const started = cluster.start("c", { stateStorage }).finally(() => {
+        isStarting = false;
+      });
+      while (isStarting) await cluster.grow();
+      await started;
+      await cluster.expectRows();
+      expect(checkpointsIn(cluster.directoryOf("c")).length > 0).toBe(stateStorage === "disk");
+      await cluster.grow();
+      await expect.poll(() => NAMES.every((name) => checkpointsIn(cluster.directoryOf(name)).length <= 2)).toBe(true);
+      for (const name of NAMES) await cluster.stop(name);
+      await cluster.start("c", { stateStorage });
+      await cluster.expectRows();
+    },
+  );
 
   test("keeps the log for a member that is down, but not for ever", async () => {
     Object.assign(limits, { etcdLagQuotaFraction: 1e-5 });
@@ -78,6 +93,37 @@ describeWithEtcd("a cluster with its state on disk", () => {
     await cluster.expectRows();
   });
 
+  test.each(["disk", "memory"] as const)(
+    "replaces the state of a running member in %s that was cut off",
+    async (stateStorage) => {
+      Object.assign(limits, { etcdLagQuotaFraction: 1e-6 });
+      const cluster = await grownCluster();
+      const link = await TcpProxy.start(Number(new URL(etcd.endpoints[0] as string).port));
+      onTestFinished(() => link.close());
+      const snapshots = { directory: cluster.directoryOf("c"), address: "http://127.0.0.1:0", inEtcd: false };
+      const engine = etcdEngine({
+        ...cluster.store,
+        endpoints: [`http://127.0.0.1:${link.port}`],
+        memberId: "c",
+        snapshots,
+      });
+      await cluster.start("c", { engine, stateStorage });
+      link.set("refuse");
+      link.cut();
+      cluster.cutOff = "c";
+      // The second truncation also deletes the history from which a watch could continue.
+      await cluster.truncateLog();
+      await cluster.truncateLog();
+      await cluster.truncateLog();
+      link.set("pass");
+      cluster.cutOff = undefined;
+      await cluster.grow();
+      await cluster.expectRows();
+      expect(existsSync(join(snapshots.directory, "state/source"))).toBe(stateStorage === "disk");
+      await cluster.stop("c");
+    },
+  );
+
   test("converts and goes back one member at a time, and the notes show it", async () => {
     const cluster = await grownCluster("memory");
     const reader = etcdEngine({ ...cluster.store, memberId: "reader" });
@@ -87,7 +133,9 @@ describeWithEtcd("a cluster with its state on disk", () => {
         if (name === "a") await cluster.wipe(name);
         await cluster.start(name, { stateStorage });
         const isOnDisk = stateStorage === "disk";
-        await expect.poll(async () => readNotes(await reader.notes!.read()).get(name)?.isOnDisk ?? false).toBe(isOnDisk);
+        await expect
+          .poll(async () => readNotes(await reader.notes!.read()).get(name)?.isOnDisk ?? false)
+          .toBe(isOnDisk);
         if (isOnDisk) await expect.poll(() => checkpointsIn(cluster.directoryOf(name))).not.toEqual([]);
         await cluster.expectRows();
       }
@@ -95,7 +143,11 @@ describeWithEtcd("a cluster with its state on disk", () => {
     }
     await reader.stop();
     await expect.poll(() => NAMES.flatMap((name) => checkpointsIn(cluster.directoryOf(name)))).toEqual([]);
-    expect(Object.values(cluster.reports).flat().filter(({ type }) => type === "snapshotFailed")).toEqual([]);
+    expect(
+      Object.values(cluster.reports)
+        .flat()
+        .filter(({ type }) => type === "snapshotFailed"),
+    ).toEqual([]);
   });
 
   test("stores full snapshots while etcd has them too, and says so", async () => {
@@ -135,22 +187,37 @@ describeWithEtcd("a cluster with its state on disk", () => {
     await cluster.expectRows();
   });
 
-  test.each(["check", "read"])("a member whose %s finds a damaged file stops once, and fetches its state", async (finder) => {
-    if (finder === "read") Object.assign(limits, { stateCheckPauseMs: 1e9, stateCheckBytesPerSecond: 1 });
+  test.each(["check", "read"])(
+    "a member whose %s finds a damaged file stops once, and fetches its state",
+    async (finder) => {
+      if (finder === "read") Object.assign(limits, { stateCheckPauseMs: 1e9, stateCheckBytesPerSecond: 1 });
+      const cluster = await grownCluster();
+      await cluster.stop("c");
+      const path = largestFileIn(cluster.directoryOf("c"));
+      flipBit(path);
+      if (finder === "read") await cluster.expectRows();
+      await expect(cluster.start("c").then(({ stopped }) => stopped)).rejects.toMatchObject({
+        code: "ERR_STORE_FAILED",
+        message: expect.stringMatching(`${basename(path)}.*start this member again`),
+      });
+      const healed = await cluster.start("c");
+      expect(problemsOfServer(healed)["state_was_damaged"]).toContain(basename(path));
+      await cluster.expectRows();
+      await expect
+        .poll(() => existsSync(path) || existsSync(join(cluster.directoryOf("c"), "state/damage")))
+        .toBe(false);
+      expect(problemsOfServer(await cluster.start("c"))).not.toHaveProperty("state_was_damaged");
+    },
+  );
+
+  test("a member that meets a damaged file on its way back to memory fails only once", async () => {
     const cluster = await grownCluster();
     await cluster.stop("c");
-    const path = largestFileIn(cluster.directoryOf("c"));
-    flipBit(path);
-    if (finder === "read") await cluster.expectRows();
-    await expect(cluster.start("c").then(({ stopped }) => stopped)).rejects.toMatchObject({
-      code: "ERR_STORE_FAILED",
-      message: expect.stringMatching(`${basename(path)}.*start this member again`),
-    });
-    const healed = await cluster.start("c");
-    expect(problemsOfServer(healed)["state_was_damaged"]).toContain(basename(path));
+    flipBit(largestFileIn(cluster.directoryOf("c")));
+    await expect(cluster.start("c", { stateStorage: "memory" })).rejects.toMatchObject({ code: "ERR_STORE_FAILED" });
+    await cluster.start("c", { stateStorage: "memory" });
     await cluster.expectRows();
-    await expect.poll(() => existsSync(path) || existsSync(join(cluster.directoryOf("c"), "state/damage"))).toBe(false);
-    expect(problemsOfServer(await cluster.start("c"))).not.toHaveProperty("state_was_damaged");
+    expect(JSON.stringify(cluster.reports.c)).not.toContain("no longer in its directory");
   });
 
   test("a member that lacks a file at its start fetches its state at once", async () => {
@@ -172,7 +239,8 @@ describeWithEtcd("a cluster with its state on disk", () => {
     flipBit(path);
     await expect.poll(() => problemsOfServer(only)["state_damaged"]).toContain(basename(path));
     Object.assign(limits, { etcdStartTimeoutMs: 1_500 });
-    for (const name of ["b", "c"] as const) await expect(cluster.start(name)).rejects.toMatchObject({ code: "ERR_SNAPSHOT_MISSING" });
+    for (const name of ["b", "c"] as const)
+      await expect(cluster.start(name)).rejects.toMatchObject({ code: "ERR_SNAPSHOT_MISSING" });
     Object.assign(limits, { etcdStartTimeoutMs: normal.etcdStartTimeoutMs });
     expect(only.status().phase).toBe("serving");
     await cluster.stop("a");

@@ -23,6 +23,8 @@ export class Cluster {
   readonly reports: Readonly<Record<Name, ServerReport[]>> = { a: [], b: [], c: [] };
   readonly store: { readonly endpoints: readonly string[]; readonly prefix: string };
   inEtcd: boolean | undefined = false;
+  /** A member for which nothing waits. */
+  cutOff: Name | undefined;
   readonly #servers = new Map<Name, Server>();
   readonly #members: Readonly<Record<Name, string>>;
   readonly #root = mkdtempSync(join(tmpdir(), "hawser-disk-cluster-"));
@@ -68,7 +70,10 @@ export class Cluster {
   }
 
   async stop(name: Name): Promise<void> {
-    await this.#servers.get(name)?.stop().catch(() => {});
+    await this.#servers
+      .get(name)
+      ?.stop()
+      .catch(() => {});
     this.#servers.delete(name);
   }
 
@@ -82,7 +87,7 @@ export class Cluster {
   }
 
   async leader(): Promise<Server> {
-    const find = () => [...this.#servers.values()].find(({ leadership }) => leadership.role === "leader");
+    const find = () => this.#reachable.find(({ leadership }) => leadership.role === "leader");
     await until(() => find() !== undefined);
     return find() as Server;
   }
@@ -101,7 +106,7 @@ export class Cluster {
       for (let id = first; id < first + rows; id++) tables.counts.put(count(id, { mail: mailOf(id) }));
     });
     await this.#caughtUp();
-    await Promise.all([...this.#servers.values()].map((server) => server.snapshot()));
+    await Promise.all(this.#reachable.map((server) => server.snapshot()));
   }
 
   /** Goes on until the log no longer has the present entries. */
@@ -121,7 +126,9 @@ export class Cluster {
   async expectRows(): Promise<void> {
     const seen: unknown[] = [];
     const ids = Array.from({ length: this.#rows }, (_, id) => id);
-    await this.run(({ tables: { counts } }) => seen.push([ids.map((id) => counts.get(id)?.["mail"]), counts.byMail.range().length]));
+    await this.run(({ tables: { counts } }) =>
+      seen.push([ids.map((id) => counts.get(id)?.["mail"]), counts.byMail.range().length]),
+    );
     await this.#caughtUp();
     expect(seen).toEqual(Array.from(this.#servers, () => [ids.map(mailOf), ids.length]));
   }
@@ -130,9 +137,13 @@ export class Cluster {
     return join(this.#root, name);
   }
 
+  get #reachable(): readonly Server[] {
+    return [...this.#servers].filter(([name]) => name !== this.cutOff).map(([, server]) => server);
+  }
+
   async #caughtUp(): Promise<void> {
     const { appliedIndex } = await this.leader();
-    await until(() => [...this.#servers.values()].every((server) => server.appliedIndex >= appliedIndex));
+    await until(() => this.#reachable.every((server) => server.appliedIndex >= appliedIndex));
   }
 }
 
@@ -150,7 +161,9 @@ export function checkpointsIn(directory: string): readonly string[] {
 /** The largest sorted file of the newest checkpoint. */
 export function largestFileIn(directory: string): string {
   const checkpoint = checkpointsIn(directory).at(-1) as string;
-  const paths = readdirSync(checkpoint).filter((name) => name.endsWith(".sst")).map((name) => join(checkpoint, name));
+  const paths = readdirSync(checkpoint)
+    .filter((name) => name.endsWith(".sst"))
+    .map((name) => join(checkpoint, name));
   return paths.sort((first, second) => statSync(second).size - statSync(first).size)[0] as string;
 }
 
@@ -161,6 +174,6 @@ export function flipBit(path: string): void {
   writeFileSync(path, bytes, { flag: "r+" });
 }
 
-export function mailOf(id: number): string {
+function mailOf(id: number): string {
   return createHash("sha256").update(String(id)).digest("base64");
 }

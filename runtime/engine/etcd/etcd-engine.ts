@@ -526,6 +526,9 @@ export class EtcdEngine implements ConsensusEngine {
     if (opened === undefined) return;
     try {
       await this.#give({ index: file.index, chunks: opened.chunks });
+    } catch (error) {
+      this.#own?.readFailed(file.digest, error);
+      throw error;
     } finally {
       await opened.close();
     }

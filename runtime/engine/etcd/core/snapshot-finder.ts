@@ -119,7 +119,7 @@ export class SnapshotFinder {
             : transactions.announceFetch(storeId, memberId, way.revision, way.index);
         output.call(write, (reply) =>
           this.#whenAnswered(reply, ({ succeeded }) => {
-            if (succeeded && way.type === "correct")
+            if (succeeded && way.type === "correct" && !this.#options.lastResorts.has(way.record.digest))
               output.push({ type: "engineProblem", problem: absence(way.record) });
             this.begin();
           }),

@@ -77,7 +77,7 @@ export class OwnSnapshots implements SharedCheckpoints {
     try {
       const exchange = await SnapshotExchange.listen(options, files, {
         confirm: (digest, file) => own.#confirm(digest, file),
-        readFailed: ({ message }) => own.#foundDamage(message, "read"),
+        readFailed: (digest, error) => own.readFailed(digest, error),
       });
       const own: OwnSnapshots = new OwnSnapshots(options, owner, files, exchange);
       const { formerDamage, notePath } = own.repair;
@@ -189,6 +189,13 @@ export class OwnSnapshots implements SharedCheckpoints {
     if (this.repair.formerDamage === undefined) return;
     await syncDirectory(this.#options.directory);
     this.repair.replaced();
+  }
+
+  /** Notes an error while the rows of a snapshot were read, here or for a member in memory. */
+  readFailed(digest: string, error: unknown): void {
+    const isFault = error instanceof EngineError && error.code === "ERR_STORE_FAILED";
+    if (isFault && this.#files.checkpointOf(digest) !== undefined)
+      this.#foundDamage(messageOf(error.cause ?? error), "read");
   }
 
   dropCheckpoint(name: string): Promise<void> {

@@ -8,7 +8,6 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { wrongOption } from "../../../protocol/shared/option-errors.ts";
 import { withRows } from "../../../state/files/with-rows.ts";
-import { EngineError } from "../../consensus.ts";
 import { errorCodeOf } from "../../data-directory.ts";
 import { hostOf, portOf, withPort } from "../client/addresses.ts";
 import { limits } from "../limits.ts";
@@ -22,7 +21,7 @@ import { fingerprintOf, proofOf } from "./snapshot-requests.ts";
 export interface CheckpointGuard {
   /** Whether the checkpoint of this snapshot may be given out. `file`: one of its files, which is read completely first. */
   confirm(digest: string, file?: string): Promise<boolean>;
-  readFailed(error: Error): void;
+  readFailed(digest: string, error: unknown): void;
 }
 
 /**
@@ -135,7 +134,7 @@ async function sendRows(
   try {
     await pipeline(framedChunks(withRows(files.chunks({ digest }), files.stateDirectory)), response);
   } catch (error) {
-    if (error instanceof EngineError && files.has(digest)) guard?.readFailed(error);
+    guard?.readFailed(digest, error);
     throw error;
   }
 }

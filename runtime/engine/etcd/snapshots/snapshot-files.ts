@@ -137,7 +137,7 @@ export class SnapshotFiles {
   async freeSpace(digest: string): Promise<void> {
     const kept = this.#stored.get(digest);
     this.#retire(({ storeId, file }) => storeId === kept?.storeId && file.index < kept.file.index);
-    if (kept !== undefined) this.#dropUnnamed(this.#checkpoints);
+    if (kept?.isHeadIntact) this.#dropUnnamed(this.#checkpoints);
     await this.#discard();
   }
 
