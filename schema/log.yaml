@@ -344,6 +344,8 @@ types:
     doc: Describes a leader whose code is newer than the active version.
     struct: { version: MachineVersion, mode: AheadMode }
 
+  IndexName: { type: string<u16>, since: 4, example: orders.byCustomer, doc: "A table's name, a dot, and its index." }
+
   CallPosition:
     since: 4
     doc: Names one call of a service's handler, alike on all members and in each replay.
@@ -726,6 +728,12 @@ messages:
           doc: >-
             If present, a call is refused if it uses data that the migrations of that version have yet to fill. The
             entry then has this format also in a log of an earlier one.
+        unbuiltIndexes:
+          type: "list<u16, IndexName>?"
+          since: 4
+          doc: >-
+            The leader is building these indexes, so a call that reads one is treated as if its table were locked. The
+            entry then has this format also in a log of an earlier one.
 
   snapshot:
     SnapshotChunk:
@@ -839,6 +847,10 @@ messages:
           since: 4
           doc: True if the member's code cannot run beside the code of the version before.
         isOnDisk: { type: bool?, since: 4, doc: "True if the member keeps its rows and keys on disk." }
+        indexes:
+          type: "list<u16, IndexName>?"
+          since: 4
+          doc: The indexes that the member's code has. Only present in a log of this format.
 
     StuckCalls:
       tag: 10

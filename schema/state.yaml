@@ -70,6 +70,28 @@ types:
       low: { type: i32, example: 7, doc: "The low half of the digest." }
       high: { type: i32, example: -7, doc: "The high half of the digest." }
 
+  KeySignature:
+    type: string<u8>
+    example: e3b0c44298fc1c14
+    doc: A digest of how the writing code computes a tree's keys from the stored rows, in hex.
+
+  BuildSummary:
+    doc: How far an index is built. It has the rows up to a key of the table, or none if both forms are absent.
+    struct:
+      afterNumber: { type: f64?, example: 7, doc: "That key, if it is a number." }
+      afterText: { type: bytes<v32>?, example: { hex: "61 00" }, doc: "Any other key, in UTF-16, little-endian." }
+      doneRows: Count
+
+  IndexSummary:
+    doc: An index of a table.
+    struct:
+      name: Name
+      tree: Name
+      signature: KeySignature
+      uniqueFields: { type: u8, example: 1, doc: "How many of its first fields are known to be unique together, or 0." }
+      isReadByLog: { type: bool, doc: "Whether a call in the log has read an index with this name." }
+      build: { type: BuildSummary?, doc: "Absent if the index is complete." }
+
   TableSummary:
     doc: A table that has rows.
     struct:
@@ -77,7 +99,8 @@ types:
       tag: { type: u32, example: 1, doc: "The tag of its rows." }
       bytes: Bytes
       tree: { type: Name, doc: "The tree that has the rows by their keys." }
-      indexTrees: { type: "list<u16, Name>", doc: "The trees of its indexes." }
+      signature: KeySignature
+      indexes: { type: "list<u16, IndexSummary>", doc: "Its indexes." }
       groups: { type: "map<u32, Name, Bytes>", example: { Mail: 3 }, doc: "The bytes of each job type, if counted." }
       versions: { type: "list<u32, RowVersion>", doc: "Empty for a system table." }
 

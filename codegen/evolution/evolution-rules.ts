@@ -162,7 +162,7 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   C070: { topic: "key", summary: "A table keeps its key.", verdict: "refuses" },
   C071: {
     topic: "index",
-    summary: "Indexes may be added, changed and removed, because they are not stored.",
+    summary: "Indexes may be added, changed and removed, because a server builds them from the rows.",
     verdict: "allows",
   },
   C072: {

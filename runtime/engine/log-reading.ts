@@ -32,7 +32,7 @@ export function checkDelivery({ index, payload }: Entry, lastIndex: number): voi
 export function readLogEntry({ index, payload }: Entry, indexBase = 0): AppliedEntry {
   try {
     const { version, message } = decodeLogMessage(untransferable(payload));
-    const { proposedAt, records, check, service, epoch, decisions, seed, skips, ahead } = message;
+    const { proposedAt, records, check, service, epoch, decisions, seed, skips, ahead, unbuiltIndexes } = message;
     const format = logFormatOf(version);
     return {
       index: indexBase + index,
@@ -46,6 +46,7 @@ export function readLogEntry({ index, payload }: Entry, indexBase = 0): AppliedE
       seed,
       skips,
       ahead,
+      unbuiltIndexes,
     };
   } catch (error) {
     throw explained(error, `entry ${index} of the log`);

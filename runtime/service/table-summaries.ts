@@ -4,6 +4,7 @@ import { pageOf } from "../state/layers/layered-tree.ts";
 import type { StateStore } from "../state/state-store.ts";
 import type { Tree } from "../state/tree.ts";
 import type { Database } from "./database.ts";
+import { ordersSummary } from "./indexes/stored-orders.ts";
 import type { RowSums } from "./row-sums.ts";
 import { bytesOf } from "./row-text.ts";
 import type { Row, StoredTable } from "./stored-table.ts";
@@ -17,18 +18,19 @@ export interface RowReader {
 }
 
 /** Describes the tables for a checkpoint. */
-export function summaryOf(database: Database): TablesSummary {
+export function summaryOf(database: Database, schemaVersion: number): TablesSummary {
   const tables = database.all
     .filter(({ bytes }) => bytes > 0)
-    .map(({ isSystem, definition, bytes, groups, treeNames, versions: { counts } }) => {
-      const [tree = "", ...indexTrees] = treeNames.values();
-      const versions = Array.from(counts, ([version, count]) => ({ version, count }));
-      return { isSystem, tag: definition.tag, bytes, tree, indexTrees, groups: groups?.summary ?? {}, versions };
+    .map((table) => {
+      const { isSystem, definition, bytes, groups } = table;
+      const orders = ordersSummary(database, table, schemaVersion);
+      const versions = Array.from(table.versions.counts, ([version, count]) => ({ version, count }));
+      return { isSystem, tag: definition.tag, bytes, ...orders, groups: groups?.summary ?? {}, versions };
     });
   return { sums: sumsOf(database).map(({ summary }) => summary), tables, systemFormat: database.system?.format ?? 2 };
 }
 
-/** Continues with the rows of a checkpoint. */
+/** Takes the sums of a checkpoint, and refuses rows that this code would misread. */
 export async function resumeTables(
   database: Database,
   store: StateStore,
@@ -45,33 +47,8 @@ export async function resumeTables(
     else if (table.isSystem)
       await resumeGroups(table, store.tree(stored.tree), stored, database.storedCatalog?.hasSameJobs !== false);
     else resumeVersions(table, store.tree(stored.tree), stored, reader);
-    await resumeTable(table as StoredTable, store, stored, reader);
+    (table as StoredTable).bytes = stored.bytes;
   }
-}
-
-async function resumeTable(
-  table: StoredTable,
-  store: StateStore,
-  stored: TableSummary,
-  reader: RowReader,
-): Promise<void> {
-  const storedNames = [stored.tree, ...stored.indexTrees];
-  const missing = [...table.treeNames].filter(([, name]) => !storedNames.includes(name));
-  table.bytes = stored.bytes;
-  if (missing.length > 0) {
-    let count = 0;
-    for (const [, text] of store.tree(stored.tree).walk()) {
-      const row = table.isSystem ? table.decode(text) : reader.ownRow(bytesOf(text))[1];
-      for (const [order] of missing) {
-        const key = order.keys.ofRow(row);
-        if (order === table.rows && order.get(table.keyOf(row)) !== undefined) table.hasDuplicates = true;
-        if (key !== undefined) order.set(key, undefined, text);
-      }
-      if (++count % ROWS_PER_TURN === 0) await nextTurn();
-    }
-  }
-  const ownNames = [...table.treeNames.values()];
-  for (const name of storedNames) if (!ownNames.includes(name)) store.drop(name);
 }
 
 /** Checks each version that has rows, and the first rows. A changed layout without a catalog shows in those. */

@@ -477,6 +477,17 @@ const serverLines: Lines<ServerReport> = {
     message: "a migration step changes no row: it must call put, because its return value is ignored",
     fields: ({ step, rowsRead }) => ({ step, rowsRead }),
   },
+  indexBuilding: {
+    level: "info",
+    message: "an index is being built, and calls that read it wait",
+    fields: ({ name, doneRows, totalRows }) => ({ indexName: name, doneRows, totalRows }),
+  },
+  indexBuilt: { level: "info", message: "an index is complete", fields: ({ name }) => ({ indexName: name }) },
+  indexBlocks: {
+    level: "warn",
+    message: "an entry needs an unbuilt index, so this member answers nothing until the index is complete",
+    fields: ({ name }) => ({ indexName: name }),
+  },
   upgradePending: {
     level: "info",
     message: "this code has a newer version than the active one; hawser upgrade activates it",

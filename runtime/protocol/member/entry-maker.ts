@@ -1,4 +1,5 @@
 import type { JobDecisions, LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import type { IndexPort } from "../replicated/index-port.ts";
 import type { LogFormat } from "../replicated/log-formats.ts";
 import type { LoggedValues } from "../replicated/logged-limits.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
@@ -10,8 +11,9 @@ import { aheadOfEntry } from "./code-ahead.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberRequest } from "./member-events.ts";
 import type { MemberNotes } from "./member-notes.ts";
-import { entryHead } from "./release-rules.ts";
+import { calledVersion, entryHead } from "./release-rules.ts";
 import { isCommands, ReportReserve, reportsApart } from "./report-reserve.ts";
+import { indexesToName } from "./unbuilt-indexes.ts";
 import { limitsForMigration } from "./version-dry-run.ts";
 
 /** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits, epoch, seed and decisions about jobs. */
@@ -21,6 +23,7 @@ export class EntryMaker {
   commonFormat: LogFormat | undefined;
   readonly #notes: MemberNotes;
   readonly #aheadCode: AheadCode | undefined;
+  readonly #indexes: IndexPort | undefined;
   readonly #member: MemberContext;
   readonly #clock: EntryClock;
   readonly #endpoint: ServerEndpoint | undefined;
@@ -43,6 +46,7 @@ export class EntryMaker {
     this.#reportReserve = new ReportReserve(replicated, migrator);
     this.#strictSince = migrator?.strictSince;
     this.#aheadCode = migrator?.ahead;
+    this.#indexes = migrator?.indexes;
     this.#epoch = newEpoch();
     replicated.limits.onDisk =
       disk && ((own) => disk.budget.limitsFrom(own, replicated.limits.isSet, notes.areAllOnDisk));
@@ -97,6 +101,11 @@ export class EntryMaker {
     return this.#endpoint?.awaitsDecisions === true;
   }
 
+  /** Whether an entry with commands would name unbuilt indexes. */
+  get namesIndexes(): boolean {
+    return indexesToName(this.#member, this.#notes, this.#member.replicated.service.version) !== undefined;
+  }
+
   /** Like `next`, for an entry in which deadlines can fire. */
   nextWithDecisions(records: readonly LogRecord[], own: readonly ServiceRecord[] | undefined): Append {
     const { now, options } = this.#member;
@@ -123,7 +132,9 @@ export class EntryMaker {
     const ahead =
       this.#aheadCode && aheadOfEntry(this.#member, this.#aheadCode, { records, service, decisions }, this.#notes);
     const entry = { type: "LogEntry", proposedAt, records, check, service, epoch, decisions, seed, ahead } as const;
-    return { type: "append", entry, format };
+    if (!this.#indexes?.unbuilt.length) return { type: "append", entry, format };
+    const unbuiltIndexes = indexesToName(this.#member, this.#notes, calledVersion(replicated, entry));
+    return { type: "append", entry: { ...entry, unbuiltIndexes }, format };
   }
 
   /** Whether the calls of an entry with these records belong to a strict version of a service. */

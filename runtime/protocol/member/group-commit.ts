@@ -60,7 +60,11 @@ export class GroupCommit {
   constructor(member: MemberContext, entries: EntryMaker, endpoint?: ServerEndpoint) {
     this.#member = member;
     this.#revised = endpoint?.revisedEnd ?? ((end) => end);
-    this.#postponed = new PostponedCommands(member, (sessionId) => endpoint?.isClient(sessionId) === true);
+    this.#postponed = new PostponedCommands(
+      member,
+      (sessionId) => endpoint?.isClient(sessionId) === true,
+      () => entries.namesIndexes,
+    );
     this.#entries = entries;
     this.#queue = new ProposalQueue(member.options.limits);
   }

@@ -198,6 +198,9 @@ export class MemberCore {
       case "snapshotWanted":
         snapshots.request();
         return;
+      case "indexAdvanced":
+        snapshots.requestAfterEntry(this.#parts.leadership.isReady);
+        return;
       case "stateRead":
         snapshots.stateRead(event.byteLength);
         return;

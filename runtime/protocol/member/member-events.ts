@@ -105,6 +105,8 @@ export type MemberEvent =
   | { readonly type: "restored"; readonly engineIndex: number }
   /** The engine asks for a snapshot although none is due. */
   | { readonly type: "snapshotWanted" }
+  /** The build of an index has made progress that a checkpoint should keep. */
+  | { readonly type: "indexAdvanced" }
   /** The state machine has returned all of its state, for a snapshot or a copy. */
   | { readonly type: "stateRead"; readonly byteLength: number }
   /** Records for the log that come from no connection. They form one batch, if they fit. */

@@ -89,9 +89,11 @@ export class MemberNotes {
     const isExclusive = migratorOf(this.#member.options.stateMachine)?.ahead?.mode === "Exclusive" || undefined;
     // A member that cannot read format 4 would ignore the whole note.
     const isOnDisk = (this.#member.options.isStateOnDisk && replicated.service.format >= 4) || undefined;
+    const names = migratorOf(this.#member.options.stateMachine)?.indexes?.names;
+    const indexes = replicated.service.format >= 4 && names?.length ? names : undefined;
     const note = encodeStoreMessage(
-      { type: "MemberNote", ...fields, skips, isExclusive, isOnDisk },
-      skips || isExclusive || isOnDisk ? 4 : (formatMin ?? 2),
+      { type: "MemberNote", ...fields, skips, isExclusive, isOnDisk, indexes },
+      skips || isExclusive || isOnDisk || indexes ? 4 : (formatMin ?? 2),
     );
     this.#lastWrite = procedures.start(this.#write(note, this.#lastWrite));
   }

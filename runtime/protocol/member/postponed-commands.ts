@@ -1,12 +1,14 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
+import type { IndexPort } from "../replicated/index-port.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { StateEffect } from "../replicated/state-effect.ts";
 import type { SystemPort } from "../replicated/system-port.ts";
 import type { MemberContext } from "./member-context.ts";
+import { indexesOf } from "./unbuilt-indexes.ts";
 
 /**
- * Lets the commands of a client wait for a migration, in their order.
+ * Lets the commands of a client wait for a migration or an unbuilt index, in their order.
  *
  * The leader cannot know which tables a command will use, so it marks all of them while tables are locked. A marked
  * command that hits a locked table is not recorded as applied, and its client is told to send it again. Its session's
@@ -20,26 +22,36 @@ import type { MemberContext } from "./member-context.ts";
 export class PostponedCommands {
   readonly #member: MemberContext;
   readonly #system: SystemPort | undefined;
+  readonly #indexes: IndexPort | undefined;
+  readonly #namesIndexes: () => boolean;
   readonly #isClient: (sessionId: SessionId) => boolean;
   /** When each session has begun to wait for the present migration. */
   readonly #since = new Map<SessionId, number>();
   /** Whether this member has marked a record during the present migration. */
   #hasMarked = false;
+  /** Whether an index was unbuilt at the last record. Its build may end before that record's outcome is known. */
+  #wasBuilding = false;
 
-  /** `isClient`: whether a session is served, and is not that of a gateway. */
-  constructor(member: MemberContext, isClient: (sessionId: SessionId) => boolean) {
+  /**
+   * `isClient`: whether a session is served, and is not that of a gateway. `namesIndexes`: whether the next entry will
+   * name unbuilt indexes.
+   */
+  constructor(member: MemberContext, isClient: (sessionId: SessionId) => boolean, namesIndexes: () => boolean) {
     this.#member = member;
     this.#system = migratorOf(member.options.stateMachine)?.system;
+    this.#indexes = indexesOf(member);
+    this.#namesIndexes = namesIndexes;
     this.#isClient = isClient;
   }
 
   /** Whether commands can be postponed at present. */
   get isActive(): boolean {
-    return this.#system?.keepsOrder === true;
+    return this.#wasBuilding || this.#system?.keepsOrder === true;
   }
 
   /** Returns the record for the log, marked as postponable if its commands may wait for the migration. */
   marked(record: LogRecord): LogRecord {
+    this.#wasBuilding = (this.#indexes?.unbuilt.length ?? 0) > 0 && this.#namesIndexes();
     if (record.type !== "Commands" || !this.isActive || !this.#isClient(record.sessionId)) return record;
     const { now, options } = this.#member;
     const waitedMs = now - (this.#since.get(record.sessionId) ?? now);

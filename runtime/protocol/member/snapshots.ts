@@ -37,6 +37,7 @@ export class Snapshots {
   #hasFailed = false;
   #isLeaving = false;
   #isRequested = false;
+  #awaitsEntry = false;
   /** The next requested snapshot is not taken before this instant. */
   #requestDueAt = Number.NEGATIVE_INFINITY;
   /** No snapshot is due before this instant, so that long snapshots do not follow each other at once. */
@@ -75,6 +76,11 @@ export class Snapshots {
   }
 
   takeIfDue(): void {
+    if (this.#awaitsEntry) {
+      this.#awaitsEntry = false;
+      this.changed(0);
+      this.request();
+    }
     const { options, phase, now, procedures } = this.#member;
     const { snapshotEntries, snapshotBytes, snapshotStretchMax, snapshotBytesStretchMax = 1, limits } = options;
     const stretch = Math.min(snapshotStretchMax, Math.max(1, this.#stateBytes / limits.snapshotStretchBytes));
@@ -89,6 +95,17 @@ export class Snapshots {
     if (this.#isRequested) return;
     this.#isRequested = true;
     this.#member.procedures.start(this.#takeRequested());
+  }
+
+  /**
+   * Like `request`, for a change that no entry has made. An engine may ignore a second snapshot of the same entry, so the
+   * request waits for the next one. `mayCommit`: whether this member can add that entry itself.
+   */
+  requestAfterEntry(mayCommit: boolean): void {
+    const member = this.#member;
+    if (mayCommit && member.phase === "serving" && !member.replicated.service.isRetired)
+      member.procedures.start(this.#commits.commit());
+    this.#awaitsEntry = true;
   }
 
   /**

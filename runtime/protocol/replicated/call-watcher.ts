@@ -54,6 +54,8 @@ export interface CallWatcher {
 export interface CallSupervisor {
   readonly queries: QuerySupervisor | undefined;
   run(call: SupervisedCall): unknown;
+  /** Builds the rest of an index in the middle of a call. That time does not count as the handler's. */
+  completeIndex(name: string, build: () => void): void;
 }
 
 /** Keeps a query from stopping one process after another. */

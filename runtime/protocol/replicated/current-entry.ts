@@ -8,6 +8,7 @@ export class CurrentEntry {
   /** The leader's secret for `context.random`. */
   seed: Uint8Array | undefined;
   aheadMode?: AheadMode | undefined;
+  unbuiltIndexes?: readonly string[] | undefined;
   effects: StateEffect[] = [];
 }
 

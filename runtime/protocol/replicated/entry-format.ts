@@ -12,7 +12,10 @@ export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
     format < 3 && (entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3));
   // Only a strict version has seeds, and every member that can run one reads format 4.
   const needsFormat4 =
-    entry.seed !== undefined || entry.ahead !== undefined || entry.service?.some(isServiceRecordOfFormat4);
+    entry.seed !== undefined ||
+    entry.ahead !== undefined ||
+    entry.unbuiltIndexes !== undefined ||
+    entry.service?.some(isServiceRecordOfFormat4);
   const frameVersion = laterFormat(needsFormat3 ? 3 : format, needsFormat4 ? 4 : 1);
   // An earlier format cannot name the format that an upgrade switches to.
   const change = entry.service?.findLast((record) => record.type === "Format");

@@ -62,6 +62,7 @@ export class MachineCalls {
       mayHaveRun: (workId) => parts.work.mayHaveRun(workId),
       seed: () => parts.entry.seed,
       aheadMode: () => parts.entry.aheadMode,
+      unbuiltIndexes: () => parts.entry.unbuiltIndexes,
       nextId: () => parts.service.nextId(),
       commitChanges: () => staged.commit(),
       report: (where, error) => {

@@ -37,6 +37,8 @@ export interface SystemCalls {
   seed(): Uint8Array | undefined;
   /** The mode in the entry's field `ahead`. */
   aheadMode(): AheadMode | undefined;
+  /** The entry's field `unbuiltIndexes`. */
+  unbuiltIndexes(): readonly string[] | undefined;
   /** Another id like `context.id`. */
   nextId(): number;
   /** Lets the changes so far take effect, so that `discard` no longer drops them. */

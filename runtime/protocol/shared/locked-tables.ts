@@ -6,6 +6,11 @@ export function lockedTableError(table: string): Error {
   return Object.defineProperty(new Error(`the table ${table}${lockedTableEnding}`), MARK, { value: true });
 }
 
+/** Like `lockedTableError`, for an index that is being built. */
+export function unbuiltIndexError(index: string): Error {
+  return Object.defineProperty(new Error(`the index ${index} is being built: try again later`), MARK, { value: true });
+}
+
 /** Like `lockedTableError`, for a table that stays locked until an operator activates another version. */
 export function awaitsUpgradeError(message: string): Error {
   return Object.defineProperty(new Error(message), MARK, { value: "awaitsUpgrade" });

@@ -153,6 +153,17 @@ const RULES: readonly Rule[] = [
         (type) => `the job type ${type} is paused: hawser jobs URL --resume --type ${type} ends that`,
       ),
   },
+  {
+    name: "index_unbuilt",
+    ...OF_MEMBER,
+    severity: "warning",
+    code: "migration",
+    find: ({ unbuiltIndexes }) =>
+      unbuiltIndexes?.map(
+        ({ name, doneRows, totalRows }) =>
+          `the index ${name} is being built, and has ${doneRows} of ${totalRows} rows: calls that read it wait`,
+      ),
+  },
   { name: "backup_was_empty", ...BACKUP, severity: "warning", find: backupRisk("was_empty") },
   { name: "backup_same_disk", ...BACKUP, severity: "warning", find: backupRisk("same_disk") },
   {

@@ -1,5 +1,6 @@
 import type { Leadership, LoadProgress } from "../../engine/consensus.ts";
 import type { Member, MemberId } from "../../protocol/index.ts";
+import type { IndexProgress } from "../../protocol/replicated/index-port.ts";
 import type { StoreIdentity } from "../../protocol/replicated/store-identity.ts";
 import type { SessionStatus } from "../../protocol/server/session-status.ts";
 import type { ContinuousBackupStatus } from "../archive/shipper-core.ts";
@@ -41,6 +42,10 @@ export interface ServerStatus {
   readonly isRewriting?: boolean;
   /** @internal Whether the last batch of a migration has failed. Left out otherwise. */
   readonly isMigrationStalled?: boolean;
+  /** @internal Where the rows and keys are, and the size of their files at the last checkpoint. Left out if they are in memory. */
+  readonly stateOnDisk?: { readonly directory: string; readonly bytes: number };
+  /** @internal The indexes that this member is building. Left out if there are none. */
+  readonly unbuiltIndexes?: readonly IndexProgress[];
   /** @internal The newest version that this member's code has. Left out if the server does not know. */
   readonly newestVersion?: number;
   /**

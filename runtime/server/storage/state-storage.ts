@@ -20,6 +20,7 @@ import { limits } from "../limits.ts";
 import { restoreSnapshot, type SnapshotView, viewBeside } from "../snapshots/snapshot.ts";
 import { DiskSpace } from "./disk-space.ts";
 import { FileCheck } from "./file-check.ts";
+import { programId } from "./program-id.ts";
 import { checkFitsHeap, type MoveProgress, StateMove } from "./state-move.ts";
 
 export interface StorageOptions {
@@ -119,6 +120,17 @@ export class StateStorage {
     if (this.error !== undefined) return Promise.reject(this.error);
     if (!this.isOnDisk) return undefined;
     return this.#working === undefined ? this.#startEmpty() : this.#room();
+  }
+
+  /** The folder of the state, and the size of the last checkpoint. */
+  get location(): { readonly directory: string; readonly bytes: number } {
+    const files = this.#working?.files ?? [];
+    return { directory: this.#directory, bytes: files.reduce((sum, { byteLength }) => sum + byteLength, 0) };
+  }
+
+  /** Whether changes wait to be written, so that work in the background should pause. */
+  get isBehind(): boolean {
+    return this.#working?.state.store.isBehind === true;
   }
 
   /** Replaces the state. `watch` wraps the chunks that are really loaded. */
@@ -273,6 +285,7 @@ export class StateStorage {
     const options = {
       directory,
       memoryBytes: limits.stateHeapBytes,
+      program: programId,
       changesMax: this.#options.checkpointChanges,
       onFault,
       isNearlyFull: () => this.budget.roomBytes <= 0,

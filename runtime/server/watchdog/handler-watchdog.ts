@@ -81,6 +81,13 @@ export class HandlerWatchdog implements CallSupervisor {
     }
   }
 
+  completeIndex(name: string, build: () => void): void {
+    this.#supervision.outsideHandler(() => {
+      this.#member.options.onReport({ type: "indexBlocks", name });
+      this.#thread.unwatched(build);
+    });
+  }
+
   /** Without `strict` a long call may be correct, so its handler must have stopped a server before. */
   #mayInterrupt({ handler, isStrict, isDryRun }: SupervisedCall): boolean {
     if (isDryRun) return isStrict;

@@ -113,6 +113,17 @@ export class WatchdogThread {
     return Atomics.exchange(this.#flags, WAS_CHECKED, 0) === 1;
   }
 
+  /** Runs code of hawser within a call. The thread takes the rest of that call for a new one. */
+  unwatched(run: () => void): void {
+    this.#slots[SLOT.call] = 0;
+    try {
+      run();
+    } finally {
+      this.#count += 1;
+      if (this.isWatching) this.#slots[SLOT.call] = this.#count;
+    }
+  }
+
   /** A number for a server that writes notes. Its writes are done in order. */
   newAuthor(): number {
     this.#authorCount += 1;

@@ -42,6 +42,10 @@ export class ConversionFunctions {
     return this.#pairs[name]?.[way] !== undefined;
   }
 
+  sourceOfUp(name: string): string {
+    return String(this.#pairs[name]?.up);
+  }
+
   /** Whether the author has said that `up` may lose a part of a value. */
   rounds(name: string): boolean {
     return this.#pairs[name]?.rounds === true;

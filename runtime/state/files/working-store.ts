@@ -27,6 +27,7 @@ export interface WorkingOptions {
   readonly memoryBytes: number;
   /** After this many changes since a checkpoint began, further ones wait for its end. */
   readonly changesMax: number;
+  readonly program?: () => string;
   /** Called at the first fault, before a handler can catch it. Returns the error to throw. */
   onFault(cause: unknown): Error;
   /** Whether the disk is so full that a dry run must end. */
@@ -72,6 +73,7 @@ export class WorkingStore {
       store: this.#rocks,
       fault: this.#fault,
       memoryBytes: options.memoryBytes,
+      program: options.program,
       // This runs within a handler, which `strict` would blame for the random name.
       openScratch: () => unobserved(() => this.#openScratch()),
       onFrozen: () => this.#write(),
@@ -207,7 +209,7 @@ export async function removeTemporaryStores(directory: string): Promise<void> {
       await removeDirectory(join(directory, name));
 }
 
-function temporaryPath(directory: string, purpose: "work" | "scratch"): string {
+export function temporaryPath(directory: string, purpose: "work" | "scratch"): string {
   return join(directory, `${purpose}-${randomBytes(8).toString("hex")}`);
 }
 
