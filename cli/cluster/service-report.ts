@@ -39,6 +39,8 @@ export interface MemberReport {
   readonly newestVersion: number | null;
   readonly appliedIndex: number | null;
   readonly lagEntries: number | null;
+  /** Left out if the member keeps its state in memory. */
+  readonly stateOnDisk?: ServerStatus["stateOnDisk"];
 }
 
 /** A problem that a member reports, or one that shows only in the comparison of members. */
@@ -87,6 +89,7 @@ function memberOf(asked: Asked, speaker: StatusAnswer | undefined): MemberReport
     newestVersion: member?.newestVersion ?? null,
     appliedIndex: member?.appliedIndex ?? null,
     lagEntries: member ? Math.max(newest, member.committedIndex ?? 0, member.appliedIndex) - member.appliedIndex : null,
+    ...(member?.stateOnDisk && { stateOnDisk: member.stateOnDisk }),
   };
 }
 

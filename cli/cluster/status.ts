@@ -1,5 +1,6 @@
 import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
 import { type Command, parseOptions } from "../command.ts";
+import { sizeOf } from "../describe.ts";
 import { discreet } from "../discreet-command.ts";
 import { escaped } from "../store/log-lines.ts";
 import { endpointsOf, getJson, noEndpoint, operatorOptions, timeoutOf, tokenOf } from "./admin-client.ts";
@@ -73,6 +74,9 @@ function linesOf(report: ServiceReport): readonly string[] {
     ["failed jobs", failedJobs],
     ["failed timers", failedTimers],
     ["backup", backupAgeMs === null ? (hasLeader ? noBackup : null) : `${(backupAgeMs / 1_000).toFixed(1)} s behind`],
+    ...members.flatMap(({ member, stateOnDisk: state }) =>
+      state === undefined ? [] : [[`state of ${member}`, `on disk, ${sizeOf(state.bytes)} in ${state.directory}`]],
+    ),
   ];
   const rows = members.map(({ member, url, role, ready, hawserVersion, newestVersion, appliedIndex, lagEntries }) => {
     return [member, url, role, ready ? "yes" : "no", hawserVersion, newestVersion, appliedIndex, lagEntries];

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import type { Entry } from "../../runtime/engine/consensus.ts";
 import {
+  chunksWithoutRows,
   mayChangeState,
   openDirectorySource,
   readSnapshot,
@@ -137,9 +138,10 @@ async function readStore(needsRows: boolean) {
   if (!existsSync(`${devFolder.data}/${dataFile}`)) return undefined;
   const source = await openDirectorySource(devFolder.data);
   try {
-    const { index = 0, chunks } = source.snapshot ?? {};
+    const index = source.snapshot?.index ?? 0;
+    const chunks = needsRows ? source.snapshot?.chunks?.() : chunksWithoutRows(source.snapshot);
     const records: SnapshotRecord[] = [];
-    for await (const record of chunks === undefined ? [] : readSnapshot(chunks(), index)) {
+    for await (const record of chunks === undefined ? [] : readSnapshot(chunks, index)) {
       if (!needsRows && record.type === "State") break;
       records.push(record);
     }

@@ -53,7 +53,7 @@ export async function reading(
     return read(served(member));
   }
   try {
-    await read(await stored(source.path, values, output));
+    await readStored(source.path, values, output, read);
   } catch (error) {
     throw asCommandError(error);
   }
@@ -101,17 +101,23 @@ async function* linesIn(pieces: AsyncIterable<Uint8Array>, { memberId }: Leader)
 }
 
 /** These modules need generated code, and the other commands must run without it. */
-async function stored(path: string, { functions }: StateValues, output: CommandOutput): Promise<OpenSource> {
-  const { storedState } = await import("./stored-state.ts");
+async function readStored(
+  path: string,
+  { functions }: StateValues,
+  output: CommandOutput,
+  read: (source: OpenSource) => Promise<void>,
+): Promise<void> {
+  const { withStoredState } = await import("./stored-state.ts");
   const { linesOf, stateList } = await import("../../runtime/admin/state-lists.ts");
-  const { inspection, version } = await storedState(path, functions, output);
   function* split(pieces: Iterable<string>) {
     for (const piece of pieces) yield piece.split("\n").slice(0, -1);
   }
-  return {
-    tables: async () => inspection.tables(),
-    version: async () => version,
-    schema: async () => inspection.json(),
-    lines: async (name, parameters) => split(linesOf(stateList(name, inspection, parameters))),
-  };
+  await withStoredState(path, functions, output, ({ inspection, version }) =>
+    read({
+      tables: async () => inspection.tables(),
+      version: async () => version,
+      schema: async () => inspection.json(),
+      lines: async (name, parameters) => split(linesOf(stateList(name, inspection, parameters))),
+    }),
+  );
 }

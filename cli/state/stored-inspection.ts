@@ -12,7 +12,6 @@ import type { StoredDefinition } from "./stored-definition.ts";
 export class StoredInspection extends ServiceInspection {
   readonly #database: Database;
   readonly #definition: StoredDefinition;
-  readonly #releases = new Map<StoredTable, readonly number[]>();
 
   constructor(database: Database, definition: StoredDefinition, scheduled: ScheduledState) {
     super(database, new ServiceMessages(definition), scheduled);
@@ -45,9 +44,6 @@ export class StoredInspection extends ServiceInspection {
   }
 
   #releasesIn(table: StoredTable): readonly number[] {
-    const known = this.#releases.get(table);
-    const releases = known ?? [...new Set(Array.from(table.rows.walk({}), (text) => table.versionOf(text)))];
-    this.#releases.set(table, releases);
-    return releases;
+    return [...table.versions.counts.keys()];
   }
 }

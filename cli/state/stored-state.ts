@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { reasonOf } from "../../codegen/output.ts";
 import {
+  chunksWithoutRows,
   mayChangeState,
   openDirectorySource,
   readLog,
@@ -11,9 +12,10 @@ import {
 } from "../../runtime/engine/inspection/index.ts";
 import type { Inspection } from "../../runtime/protocol/replicated/system-port.ts";
 import { readBackup } from "../../runtime/server/backup/backup-file.ts";
-import { restored } from "../../runtime/service/table-snapshots.ts";
+import type { Database } from "../../runtime/service/database.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
-import { storedDefinition } from "./stored-definition.ts";
+import { RowFiles } from "./row-files.ts";
+import { type StoredDefinition, storedDefinition } from "./stored-definition.ts";
 import { StoredInspection } from "./stored-inspection.ts";
 
 export interface StoredState {
@@ -22,16 +24,33 @@ export interface StoredState {
   readonly version: number;
 }
 
-/** Loads the snapshot of a data directory, or a backup, by the schema in its catalog. */
-export function storedState(path: string, functions: string | undefined, output: CommandOutput): Promise<StoredState> {
-  return reading(path, output, (records) => inspectionOf(records, path, functions, output));
+/** Lets `use` read the snapshot of a data directory, or a backup, by the schema in its catalog. */
+export async function withStoredState(
+  path: string,
+  functions: string | undefined,
+  output: CommandOutput,
+  use: (state: StoredState) => Promise<void>,
+): Promise<void> {
+  const rows = new RowFiles();
+  try {
+    await use(await reading(path, output, rows, (records) => inspectionOf(records, { path, functions, rows }, output)));
+  } finally {
+    rows.close();
+  }
 }
 
 /** The text of the schema in the snapshot of a data directory, or in a backup. */
 export function storedSchemaIn(path: string, output: CommandOutput): Promise<string> {
-  return reading(path, output, async (records) => {
+  return reading(path, output, undefined, async (records) => {
+    const reader = new StateChunks();
     const chunks: Uint8Array[] = [];
-    for await (const record of records) if (record.type === "State") chunks.push(new Uint8Array(record.chunk));
+    let isWhole = false;
+    // A backup's checksum comes last.
+    for await (const record of records) {
+      if (record.type !== "State" || isWhole) continue;
+      chunks.push(new Uint8Array(record.chunk));
+      isWhole = reader.read(record.chunk)?.type !== "Part";
+    }
     return catalogIn(chunks, path).schema;
   });
 }
@@ -39,11 +58,12 @@ export function storedSchemaIn(path: string, output: CommandOutput): Promise<str
 async function reading<Result>(
   path: string,
   output: CommandOutput,
+  rows: RowFiles | undefined,
   read: (records: AsyncIterable<SnapshotRecord>) => Promise<Result>,
 ): Promise<Result> {
   try {
     const isDirectory = (await stat(path)).isDirectory();
-    const records = isDirectory ? directoryRecords(path, output) : backupRecords(path);
+    const records = isDirectory ? directoryRecords(path, rows, output) : backupRecords(path);
     return await read(records);
   } catch (cause) {
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
@@ -69,23 +89,30 @@ function catalogIn(chunks: readonly Uint8Array[], path: string) {
 
 async function inspectionOf(
   records: AsyncIterable<SnapshotRecord>,
-  path: string,
-  functions: string | undefined,
+  { path, functions, rows }: { readonly path: string; readonly functions: string | undefined; readonly rows: RowFiles },
   output: CommandOutput,
 ) {
   const work: SnapshotRecord[] = [];
   const timers = new Map<string, SnapshotRecord & { readonly type: "Timer" }>();
-  // All is read before the tables are built, because a running server replaces its snapshot, and a backup's checksum comes last.
-  const chunks: Uint8Array[] = [];
   let version = 1;
-  for await (const record of records) {
-    if (record.type === "State") chunks.push(new Uint8Array(record.chunk));
-    else if (record.type === "Work") work.push({ ...record, payload: new Uint8Array(record.payload) });
-    else if (record.type === "Timer") timers.set(record.name, record);
-    else if (record.type === "Service") version = record.version;
+  async function* stateChunks(): AsyncGenerator<Uint8Array> {
+    for await (const record of records) {
+      if (record.type === "State") yield new Uint8Array(record.chunk);
+      else if (record.type === "Work") work.push({ ...record, payload: new Uint8Array(record.payload) });
+      else if (record.type === "Timer") timers.set(record.name, record);
+      else if (record.type === "Service") version = record.version;
+    }
   }
-  const definition = await storedDefinition(catalogIn(chunks, path), functions);
-  const database = await restored(definition, taken(chunks), undefined);
+  const rest = stateChunks();
+  let definition: StoredDefinition;
+  let database: Database;
+  try {
+    const first = await rows.readAhead(rest);
+    definition = await storedDefinition(catalogIn(first, path), functions);
+    database = await rows.load(definition, first, rest);
+  } finally {
+    await rest.return(undefined);
+  }
   database.activeVersion = version;
   const migration = database.system?.migration.first();
   if (migration !== undefined)
@@ -100,23 +127,24 @@ async function inspectionOf(
   return { inspection: new StoredInspection(database, definition, scheduled), version };
 }
 
-/** Frees each chunk that was read. */
-async function* taken(chunks: Uint8Array[]): AsyncGenerator<Uint8Array> {
-  chunks.reverse();
-  for (let chunk = chunks.pop(); chunk !== undefined; chunk = chunks.pop()) yield chunk;
-}
-
 async function* backupRecords(path: string): AsyncGenerator<SnapshotRecord> {
   for await (const { records } of readBackup(createReadStream(path))) yield* records;
 }
 
-async function* directoryRecords(directory: string, output: CommandOutput): AsyncGenerator<SnapshotRecord> {
+async function* directoryRecords(
+  directory: string,
+  rows: RowFiles | undefined,
+  output: CommandOutput,
+): AsyncGenerator<SnapshotRecord> {
   const source = await openDirectorySource(directory);
   try {
     const { snapshot } = source;
-    if (snapshot?.chunks === undefined) throw new CommandError(`${directory} has no snapshot yet. ${CURRENT_STATE}`);
+    const chunks = chunksWithoutRows(snapshot);
+    if (snapshot === undefined || chunks === undefined)
+      throw new CommandError(`${directory} has no snapshot yet. ${CURRENT_STATE}`);
+    if (snapshot.onDisk !== undefined) rows?.useCheckpoint(await snapshot.onDisk.open());
     let [index, count] = [0, 0];
-    for await (const record of readSnapshot(snapshot.chunks(), snapshot.index)) {
+    for await (const record of readSnapshot(chunks, snapshot.index)) {
       if (record.type === "Start") index = record.appliedIndex;
       yield record;
     }

@@ -16,7 +16,10 @@ Stop the server cleanly first, because that replaces the log by a snapshot. Stor
 timers belong to the state, and stay. docs/operating/erasing.md names every place that can hold a deleted row.
 
 In the snapshot directory of a cluster's member it deletes incomplete snapshots. With --etcd and --member it also
-deletes those before the one that the member has promised to the others. It changes nothing in etcd.
+deletes those before the one that the member has promised to the others.
+
+A state on disk is copied into new files, which needs the server's Node and RocksDB's binding. In a cluster that needs
+--etcd too, because the member then promises the new files. Nothing else changes in etcd.
 
 Usage:
   hawser compact DIR [--find TEXT]...
@@ -53,10 +56,10 @@ Example:
     output.print(`${directory} is compacted.`);
     for (const finding of findings) output.print(lineOf(finding, member !== undefined));
     const has = (types: readonly Finding["type"][]) => findings.some(({ type }) => types.includes(type));
-    const isMissed = !has(["inFile", "inEntries", "inSnapshot", "notSearched"]);
+    const isMissed = !has(["inFile", "inEntries", "inSnapshot", "inKeys", "notSearched", "oldCheckpoint"]);
     if (texts.length > 0 && isMissed)
       output.print(`No file contains ${texts.length > 1 ? "any of the texts" : "the text"}.`);
-    return isMissed && !has(["laterEntries", "severalSnapshots", "hardLinks"]) ? 0 : 1;
+    return isMissed && !has(["laterEntries", "severalSnapshots", "hardLinks", "linkedCheckpoint"]) ? 0 : 1;
   },
 };
 
@@ -75,6 +78,12 @@ function lineOf(finding: Finding, isMemberNamed: boolean): string {
       }`;
     case "hardLinks":
       return `Deleted rows may remain, because the former data.mdb has ${countText(finding.count, "hard link")} elsewhere. Delete every such copy.`;
+    case "linkedCheckpoint":
+      return `Deleted rows may remain, because the former files of the state have ${countText(finding.count, "hard link")} elsewhere. Delete every such copy.`;
+    case "oldCheckpoint":
+      return `Deleted rows may remain in ${quoted(finding.path)}, which was not rewritten. In a cluster, give --etcd and --member. If it belongs to another store, delete it when that store no longer needs it.`;
+    case "inKeys":
+      return `Found in ${countText(finding.count, "key")} of the state on disk: each is removed with its row or idempotency key.`;
     case "foreignFile":
       return `${quoted(finding.path)} does not belong to hawser, and stays as it is.`;
     case "notSearched":

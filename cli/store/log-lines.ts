@@ -38,7 +38,7 @@ export type Decoders = Pick<
 /** A line for each command and each other record of an entry, in the order in which they are applied, and at least one for the entry. */
 export function linesOfItem(item: LogItem, read: PayloadReader, decoders: Decoders): readonly LogLine[] {
   if (item.type === "gone") return [{ place: {}, type: "Gone", fields: { from: item.from, to: item.to } }];
-  const { index, proposedAt, service = [], records, check, decisions } = item.entry;
+  const { index, proposedAt, service = [], records, check, decisions, unbuiltIndexes } = item.entry;
   const place = { entry: index, at: new Date(proposedAt).toISOString(), term: item.term };
   const ends = (decisions?.ends ?? []).map(
     (end) => ({ type: "EndAttempt", ...end, until: timeText(end.until) }) as const,
@@ -77,6 +77,7 @@ export function linesOfItem(item: LogItem, read: PayloadReader, decoders: Decode
       };
     });
   });
+  if (unbuiltIndexes !== undefined) lines.unshift({ place, type: "UnbuiltIndexes", fields: { names: unbuiltIndexes } });
   return lines.length > 0 ? lines : [{ place, type: "Empty", fields: { checkedIndex: check?.index } }];
 }
 

@@ -169,7 +169,7 @@ async function readerOf(model: Model, commands: string, functions: OwnFunctions)
 
 async function* storeLines(store: SelectedStore, range: Range, readerFor: ReaderChoice): AsyncIterable<LogLine> {
   const inspection = await import("../../runtime/engine/inspection/index.ts");
-  const { openDirectorySource, readLog, readSnapshot } = inspection;
+  const { chunksWithoutRows, openDirectorySource, readLog, readSnapshot } = inspection;
   const source =
     store.kind === "directory"
       ? await openDirectorySource(store.directory)
@@ -178,7 +178,8 @@ async function* storeLines(store: SelectedStore, range: Range, readerFor: Reader
     const { snapshot } = source;
     const chunks = snapshot?.chunks;
     const records = chunks && (() => readSnapshot(chunks(), snapshot.index));
-    const read = await readerFor(records?.());
+    const head = chunksWithoutRows(snapshot);
+    const read = await readerFor(snapshot && head && readSnapshot(head, snapshot.index));
     if (range !== "snapshot") {
       for await (const item of readLog(source, range.from, range.to)) yield* linesOfItem(item, read, inspection);
       return;

@@ -42,6 +42,8 @@ export interface MemberStatus {
   readonly committedIndex: number | null;
   /** Number of the cluster's sessions, as far as this member has applied the log. */
   readonly sessionCount: number;
+  /** @internal Left out if the rows and keys are in memory. */
+  readonly stateOnDisk?: { readonly directory: string; readonly bytes: number };
 }
 
 /** The timers, jobs, idempotency keys and watches of the service. */

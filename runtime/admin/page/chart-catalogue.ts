@@ -160,7 +160,7 @@ export const chartGroups: readonly ChartGroup[] = [
         ],
       },
       {
-        title: "Memory by use",
+        title: "Size by use",
         unit: "bytes",
         lines: [
           ["timerBytes", "timers"],

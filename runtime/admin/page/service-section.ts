@@ -44,7 +44,7 @@ export class ServiceSection {
     showChanged(this.#work, [work, workKinds], () => workTable(work, workKinds));
     showChanged(this.#failures, failedAttempts, () => failureList(failedAttempts));
     const { tableSizes, systemTables, handlers } = service;
-    showChanged(this.#tables, [tableSizes, systemTables], () => tableList(service));
+    showChanged(this.#tables, [tableSizes, systemTables, member.stateOnDisk], () => tableList(service, member));
     showChanged(this.#handlers, [handlers], () => handlerTable(service));
     if (tableSizes === undefined || this.#operator !== undefined) return;
     this.#operator = new OperatorPart(service);
@@ -82,9 +82,17 @@ function deadlineText({ nextDeadlineUnixMs }: ServiceAnswer, nowUnixMs: number):
   return leftMs > 0 ? `in ${formatDuration(leftMs)}` : `${formatDuration(-leftMs)} late`;
 }
 
-function tableList({ tableSizes = [], systemTables: system }: ServiceAnswer): readonly HTMLElement[] {
+function tableList(
+  { tableSizes = [], systemTables: system }: ServiceAnswer,
+  member: AdminStatus["member"],
+): readonly HTMLElement[] {
   const rows = tableSizes.map(({ name, rows, bytes }) => [name, formatNumber(rows), formatValue(bytes, "bytes")]);
-  const table = figureTable("tables", "Tables", ["Table", "Rows", "Memory"], rows);
+  const disk = member.stateOnDisk;
+  const table = [...figureTable("tables", "Tables", ["Table", "Rows", disk ? "Size" : "Memory"], rows)];
+  if (disk !== undefined) {
+    const files = `${formatValue(disk.bytes, "bytes")} in ${disk.directory}`;
+    table.push(element("p", { class: "hint" }, `Rows, indexes and idempotency keys are on disk: ${files}`));
+  }
   if (system === undefined) return table;
   const counts = { Lines: system.lines, "Queued jobs": system.queuedJobs, "Repeating timers": system.repeatingTimers };
   const texts = Object.entries(counts).map(([name, count]) => `${name}: ${formatNumber(count)}`);

@@ -17,6 +17,12 @@ export type Finding =
   | { readonly type: "severalSnapshots"; readonly count: number }
   /** The old data file still exists under other names. */
   | { readonly type: "hardLinks"; readonly count: number }
+  /** Files of the former checkpoints still exist under other names. */
+  | { readonly type: "linkedCheckpoint"; readonly count: number }
+  /** A checkpoint that was neither rewritten nor deleted, so it may contain deleted rows. */
+  | { readonly type: "oldCheckpoint"; readonly path: string }
+  /** The keys under which a state on disk is sorted contain a search text. */
+  | { readonly type: "inKeys"; readonly count: number }
   /** A file or folder that is not hawser's. */
   | { readonly type: "foreignFile"; readonly path: string }
   | { readonly type: "notSearched"; readonly path: string; readonly reason: string }

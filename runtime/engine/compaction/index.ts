@@ -2,6 +2,7 @@
 
 import { readdir, realpath } from "node:fs/promises";
 import { join } from "node:path";
+import { STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
 import { isCallMark } from "../call-marks.ts";
 import { EngineError } from "../consensus.ts";
 import { errorCodeOf, unusableDirectory } from "../data-directory.ts";
@@ -15,6 +16,7 @@ import { lockFile } from "../lmdb/lmdb-files.ts";
 import { isQueryNote } from "../query-notes.ts";
 import type { Finding } from "./findings.ts";
 import { compactSnapshots } from "./member-snapshots.ts";
+import { StateFolder } from "./state-folder.ts";
 import { surveyStore } from "./survey.ts";
 import { TextSearch } from "./text-search.ts";
 
@@ -40,16 +42,23 @@ export async function* compactDirectory(path: string, { texts, member }: Compact
         : `has no ${dataFile} and no snapshots of a member`;
       throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${directory} ${lack}`);
     }
+    const state = new StateFolder(directory);
+    if (hasStore && hasSnapshots && names.includes(STATE_FOLDER)) {
+      const problem = `${directory} has both ${dataFile} and snapshots of a member, and either may own ${state.path}`;
+      throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${problem}: move the store that is not in use away`);
+    }
     if (hasStore) {
-      const count = await compactStore(directory);
+      const count = await compactStore(directory, state);
       if (count > 0) yield { type: "hardLinks", count };
       yield* surveyStore(directory, search);
     }
-    if (hasSnapshots) yield* compactSnapshots(directory, member, search);
+    if (hasSnapshots) yield* compactSnapshots(directory, member, search, state);
+    yield* state.survey(search);
     for (const name of (await readdir(directory)).sort()) {
       const isOwn =
         name === dataFile ||
         name === lockFile ||
+        name === STATE_FOLDER ||
         isSnapshotFile(name) ||
         isFlag(name) ||
         isHomeMark(name) ||
@@ -57,7 +66,7 @@ export async function* compactDirectory(path: string, { texts, member }: Compact
         isQueryNote(name);
       if (!isOwn) yield { type: "foreignFile", path: join(directory, name) };
     }
-    if (!search.isEmpty) yield* search.inFiles(directory);
+    if (!search.isEmpty) yield* search.inFiles(directory, state.freshPath);
   } catch (error) {
     if (!(error instanceof Error && "syscall" in error)) throw error;
     const isMissing = errorCodeOf(error) === "ENOENT" && error.syscall === "realpath";

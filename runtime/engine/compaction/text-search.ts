@@ -1,6 +1,7 @@
 import { createReadStream } from "node:fs";
 import { lstat, readdir } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
+import { isImmutable } from "../../state/files/checkpoint-files.ts";
 import { errorCodeOf } from "../data-directory.ts";
 import type { Finding } from "./findings.ts";
 
@@ -25,13 +26,16 @@ export class TextSearch {
     return this.#texts.some((text) => bytes.includes(text));
   }
 
-  /** Searches all bytes of a file, or of all files below a directory. */
-  async *inFiles(path: string): AsyncIterable<Finding> {
+  /** Searches all bytes of a file, or of all files below a directory. `decoded`: a checkpoint whose content was searched. */
+  async *inFiles(path: string, decoded?: string): AsyncIterable<Finding> {
     try {
       const stats = await lstat(path);
       if (stats.isSymbolicLink()) yield { type: "notSearched", path, reason: "it is a link" };
       if (stats.isFile() && (await this.#isInFile(path))) yield { type: "inFile", path };
-      if (stats.isDirectory()) for (const name of (await readdir(path)).sort()) yield* this.inFiles(join(path, name));
+      else if (stats.isFile() && isImmutable(basename(path)) && dirname(path) !== decoded)
+        yield { type: "notSearched", path, reason: "it is compressed, and may hold deleted rows" };
+      if (stats.isDirectory())
+        for (const name of (await readdir(path)).sort()) yield* this.inFiles(join(path, name), decoded);
     } catch (error) {
       yield { type: "notSearched", path, reason: errorCodeOf(error) ?? String(error) };
     }

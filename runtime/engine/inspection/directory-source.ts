@@ -1,8 +1,10 @@
 import { constants, statSync } from "node:fs";
 import { access, chmod, copyFile, mkdtemp, rm, symlink, truncate } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
+import { checkpointOf, readCheckpoint, withRows } from "../../state/files/with-rows.ts";
 import { EngineError, type Entry } from "../consensus.ts";
 import { errorCodeOf, unusableDirectory } from "../data-directory.ts";
 import { mayBeLocked } from "../directory-lock.ts";
@@ -175,13 +177,27 @@ class Tables {
     };
     const first = this.#explained(nameOf(0), () => chunkAt(0));
     const later = (position: number) => this.#read(nameOf(position), () => chunkAt(position));
-    return {
-      index,
-      async *chunks() {
-        yield first;
-        for (let position = 1; position < chunkCount; position++) yield later(position);
-      },
+    async function* stored(): AsyncGenerator<Uint8Array> {
+      yield first;
+      for (let position = 1; position < chunkCount; position++) yield later(position);
+    }
+    const checkpoint = checkpointOf(first);
+    if (checkpoint === undefined) return { index, chunks: stored };
+    const stateDirectory = join(dirname(this.#path), STATE_FOLDER);
+    // A server deletes a checkpoint after it has replaced the snapshot, which must not look like damage.
+    const explain = (error: unknown): never => {
+      later(0);
+      throw error;
     };
+    async function* chunks(): AsyncGenerator<Uint8Array> {
+      try {
+        yield* withRows(stored(), stateDirectory);
+      } catch (error) {
+        explain(error);
+      }
+    }
+    const open = () => readCheckpoint(stateDirectory, checkpoint).catch(explain);
+    return { index, chunks, onDisk: { chunks: stored, open } };
   }
 
   /** Reads in a transaction of its own, so that none is open while the output waits for its reader. */

@@ -5,6 +5,7 @@ import { EtcdRequestError } from "../etcd/client/etcd-failure.ts";
 import { ownRecord } from "../etcd/core/snapshot-search.ts";
 import { limits } from "../etcd/limits.ts";
 import { checkEtcdEngineOptions, type EtcdEngineOptions } from "../etcd/options.ts";
+import type { SnapshotFile } from "../etcd/store/copy-records.ts";
 import { StoreKeys } from "../etcd/store/store-keys.ts";
 import {
   copiesOf,
@@ -45,6 +46,21 @@ export function promisedDigest({ memberId, ...options }: EtcdEngineOptions): Pro
     const record = ownRecord(await reader.copies(), memberId)?.record;
     reader.close();
     return record?.type === "copy" ? record.digest : undefined;
+  });
+}
+
+/** Lets a stopped member promise another file with the same state. Throws like `openEtcdSource`. */
+export function replacePromise(
+  { memberId, ...options }: EtcdEngineOptions,
+  storeId: string,
+  former: SnapshotFile,
+  fresh: SnapshotFile,
+): Promise<void> {
+  return withReader(options, async (reader) => {
+    const isReplaced = await reader.replaceCopy(storeId, memberId, former, fresh);
+    if (!isReplaced)
+      throw new EngineError("ERR_STORE_FAILED", `the promise of ${memberId} has changed in etcd: repeat the command`);
+    reader.close();
   });
 }
 
@@ -108,6 +124,13 @@ class Reader {
   /** The records about the members' own snapshots. The answer is never stale, so the user must be allowed to write. */
   async copies(): Promise<readonly SeenCopy[]> {
     return copiesOf(await this.#ask(this.#transactions.readViewAndCopies(noStoreId)), this.#transactions.keys);
+  }
+
+  async replaceCopy(storeId: string, memberId: string, former: SnapshotFile, fresh: SnapshotFile): Promise<boolean> {
+    const own = ownRecord(await this.copies(), memberId);
+    if (own?.record.type !== "copy" || own.record.digest !== former.digest) return false;
+    const write = this.#transactions.writeCopy(storeId, memberId, own.revision, { ...own.record, ...fresh });
+    return (await this.#ask(write)).succeeded;
   }
 
   close(): void {

@@ -3,6 +3,7 @@
 export { extensionIn, extensionMessageIn } from "../../protocol/replicated/jobs/job-extensions.ts";
 export { EngineError } from "../consensus.ts";
 export { openDirectorySource } from "./directory-source.ts";
+export { chunksWithoutRows } from "./log-source.ts";
 export {
   hasData,
   type LogItem,

@@ -1,3 +1,4 @@
+import type { StoredState } from "../../state/stored-state.ts";
 import { EngineError, type Entry } from "../consensus.ts";
 
 /** The directory or prefix has no store at all. */
@@ -21,4 +22,18 @@ export interface SourceSnapshot {
    * `undefined` if the snapshot is on the disks of a cluster's members.
    */
   readonly chunks: (() => AsyncIterable<Uint8Array>) | undefined;
+  /** Present if the rows and keys are in a checkpoint. `chunks` still has them, and needs RocksDB's binding for that. */
+  readonly onDisk?: SnapshotOnDisk;
+}
+
+export interface SnapshotOnDisk {
+  /** The chunks as the engine stores them, without rows and keys. */
+  chunks(): AsyncIterable<Uint8Array>;
+  /** Opens the checkpoint for reading. Close it with `store.reader.close()`. */
+  open(): Promise<StoredState>;
+}
+
+/** The chunks for a reader that needs neither rows nor keys. */
+export function chunksWithoutRows(snapshot: SourceSnapshot | undefined): AsyncIterable<Uint8Array> | undefined {
+  return snapshot?.onDisk?.chunks() ?? snapshot?.chunks?.();
 }

@@ -1,7 +1,7 @@
 import type { LogRecord, SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { AppliedEntry } from "../../protocol/replicated/replicated-state.ts";
 import { isEmptyEntry, readLogEntry, readSnapshotChunk } from "../log-reading.ts";
-import { type LogSource, NoStoreError } from "./log-source.ts";
+import { chunksWithoutRows, type LogSource, NoStoreError } from "./log-source.ts";
 
 export type { LogRecord, SnapshotRecord };
 
@@ -57,8 +57,9 @@ export function mayChangeState({ records, service = [] }: AppliedEntry): boolean
 /** A restored store continues the indexes of its backup, while its engine counts from 1. */
 async function indexBaseOf(source: LogSource): Promise<number> {
   const { snapshot } = source;
-  if (snapshot?.chunks !== undefined) {
-    for await (const start of readSnapshot(snapshot.chunks(), snapshot.index)) {
+  const chunks = chunksWithoutRows(snapshot);
+  if (snapshot !== undefined && chunks !== undefined) {
+    for await (const start of readSnapshot(chunks, snapshot.index)) {
       if (start.type === "Start") return start.appliedIndex - snapshot.index;
     }
   }

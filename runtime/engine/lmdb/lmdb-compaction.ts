@@ -1,16 +1,24 @@
-import { constants, type Stats } from "node:fs";
-import { lstat, mkdir, open, rename, rm, writeFile } from "node:fs/promises";
+import type { Stats } from "node:fs";
+import { lstat, mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { EngineError } from "../consensus.ts";
 import { errorCodeOf, freeBytes, syncDirectory, unusableDirectory } from "../data-directory.ts";
 import { lockDirectory } from "../directory-lock.ts";
-import type { StoredLog } from "../log-store.ts";
+import { makeLike } from "../file-owner.ts";
 import * as records from "../stored-records.ts";
 import { dataFile, inspectDataFile } from "./lmdb-data-file.ts";
 import { LmdbFiles, loadLmdb, lockFile, withSystemName } from "./lmdb-files.ts";
 import { asBuffer, claimKey, compactionFolder, LmdbStore, snapshotKey } from "./lmdb-store.ts";
 import { DirectoryDisk } from "./write-ahead-disk.ts";
 import { WriteAheadStore } from "./write-ahead-store.ts";
+
+/** Compacts what a snapshot keeps outside the store. Both calls are made while the directory is locked. */
+export interface OutsideFiles {
+  /** Yields the chunks for the new store. The files that they name are durable. */
+  rewrite(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>;
+  /** Called once the new store is in place. */
+  removeOthers(): Promise<void>;
+}
 
 /**
  * Replaces the store of a directory by a new one that has only the snapshot and the entries after it. The records are
@@ -22,7 +30,7 @@ import { WriteAheadStore } from "./write-ahead-store.ts";
  *
  * Errors: `EngineError`, as at the start of the engine.
  */
-export async function compactStore(directory: string): Promise<number> {
+export async function compactStore(directory: string, outside?: OutsideFiles): Promise<number> {
   const lock = await lockDirectory(directory);
   const folder = join(directory, compactionFolder);
   try {
@@ -33,10 +41,11 @@ export async function compactStore(directory: string): Promise<number> {
     }
     await inspectDataFile(directory);
     await provideLockFile(directory, original);
-    const lastIndex = await copyStore(directory, folder, original);
+    const lastIndex = await copyStore(directory, folder, original, outside);
     await readBack(folder, lastIndex);
     for (const name of [dataFile, lockFile]) await makeLike(original, join(folder, name));
     await putInPlace(folder, directory);
+    await outside?.removeOthers();
     return original.nlink - 1;
   } catch (error) {
     await rm(folder, { recursive: true, force: true }).catch(() => {});
@@ -59,7 +68,12 @@ async function provideLockFile(directory: string, original: Stats): Promise<void
 }
 
 /** Returns the index of the newest entry. */
-async function copyStore(directory: string, folder: string, original: Stats): Promise<number> {
+async function copyStore(
+  directory: string,
+  folder: string,
+  original: Stats,
+  outside: OutsideFiles | undefined,
+): Promise<number> {
   const settled = new LmdbStore(directory, true, async () => ({ isUncontested: () => false, release: async () => {} }));
   const store = new WriteAheadStore(settled, new DirectoryDisk(directory));
   const stored = await store.open({ onReport() {}, onShortOfSpace() {} });
@@ -69,7 +83,8 @@ async function copyStore(directory: string, folder: string, original: Stats): Pr
     // The server's user must be able to remove what a kill leaves.
     await makeLike({ ...original, mode: 0o700 }, folder);
     copy = new StoreCopy(await LmdbFiles.open(folder, await loadLmdb(directory)));
-    await copy.addSnapshot(settled.snapshotHeader, stored.snapshot);
+    const chunks = stored.snapshot?.chunks;
+    await copy.addSnapshot(settled.snapshotHeader, chunks && (outside?.rewrite(chunks) ?? chunks));
     copy.addEntries(store, (stored.snapshot?.index ?? 0) + 1, stored.lastIndex);
     // The claim stops a server that has got past the lock. It comes late, so that damage or a full disk changes nothing.
     const lastIndex = await store.claim(stored.term + 1);
@@ -94,11 +109,14 @@ class StoreCopy {
     this.#pieceBytes = files.pieceBytes();
   }
 
-  async addSnapshot(header: records.SnapshotHeader | undefined, snapshot: StoredLog["snapshot"]): Promise<void> {
+  async addSnapshot(
+    header: records.SnapshotHeader | undefined,
+    snapshot: AsyncIterable<Uint8Array> | undefined,
+  ): Promise<void> {
     if (header === undefined || snapshot === undefined) return;
     const { chunks, member } = this.#files;
     let count = 0;
-    for await (const chunk of snapshot.chunks) {
+    for await (const chunk of snapshot) {
       const key: [number, number] = [header.index, count++];
       this.#add(records.encodeChunk(...key, chunk), (record) => chunks.putSync(key, record));
     }
@@ -167,25 +185,10 @@ async function putInPlace(folder: string, directory: string): Promise<void> {
   await syncDirectory(directory);
 }
 
-/** Gives a file the owner and the permissions of the original, and flushes it. Windows inherits both from the directory. */
-async function makeLike({ uid, gid, mode }: Pick<Stats, "uid" | "gid" | "mode">, path: string): Promise<void> {
-  if (process.platform === "win32") return;
-  const handle = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW);
-  try {
-    await handle.chown(uid, gid).catch((cause: unknown) => {
-      const problem = `the new store cannot get the owner ${uid} and the group ${gid} of ${dataFile} (${errorCodeOf(cause)})`;
-      throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${problem}; run as that user, or as root`, { cause });
-    });
-    await handle.chmod(mode & 0o777);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-}
-
 function explained(directory: string, error: unknown): EngineError {
   const code = errorCodeOf(error instanceof Error && error.cause !== undefined ? error.cause : error);
-  if (code !== "ENOSPC") return error instanceof EngineError ? error : unusableDirectory(directory, error);
+  if (code !== "ENOSPC" && errorCodeOf(error) !== "ENOSPC")
+    return error instanceof EngineError ? error : unusableDirectory(directory, error);
   const problem = `the disk of ${directory} has ${freeBytes(directory)} free bytes, too few for a second copy of the snapshot and the log`;
   return new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${problem}; the store is intact, free some space`, {
     cause: error,

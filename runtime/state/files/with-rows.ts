@@ -1,8 +1,10 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { TablesSummary } from "../../../generated/state/messages.ts";
 import { decodeTablesMessage } from "../../../generated/tables/codec.ts";
+import { EngineError } from "../../protocol/member/engine-errors.ts";
 import { encodeChunk } from "../../protocol/replicated/entry-format.ts";
 import { keySnapshot } from "../../protocol/replicated/keys/idempotency-keys.ts";
 import type { LogFormat } from "../../protocol/replicated/log-formats.ts";
@@ -12,7 +14,7 @@ import { FaultLatch } from "../fault-latch.ts";
 import { ownRowChunks, systemRowChunks } from "../row-chunks.ts";
 import { StoredState } from "../stored-state.ts";
 import { valuesOf } from "../tree.ts";
-import { type CheckpointRef, openManifest, storeFault } from "./checkpoint-files.ts";
+import { type CheckpointRef, MANIFEST_FILE, openManifest, storeFault } from "./checkpoint-files.ts";
 import { loadBinding } from "./rocks-binding.ts";
 import { openRocksStore } from "./rocks-store.ts";
 
@@ -30,7 +32,16 @@ export function checkpointOf(firstChunk: Uint8Array): CheckpointRef | undefined 
 export async function readCheckpoint(stateDirectory: string, checkpoint: CheckpointRef): Promise<StoredState> {
   loadBinding();
   const { state } = await openManifest(stateDirectory, checkpoint);
-  const fault = new FaultLatch((cause) => storeFault(stateDirectory, cause));
+  // RocksDB opens the files of long rows only when it reads them.
+  const fault = new FaultLatch((cause) =>
+    existsSync(join(stateDirectory, checkpoint.name, MANIFEST_FILE))
+      ? storeFault(stateDirectory, cause)
+      : new EngineError(
+          "ERR_STORE_FAILED",
+          "a server has deleted the checkpoint while it was read; read a backup, or ask its admin endpoint",
+          { cause },
+        ),
+  );
   const files = fault.attempt(() => openRocksStore(join(stateDirectory, checkpoint.name), "read"));
   // Nothing changes, so the store is its own pin.
   const store = { ...files, pin: () => ({ ...files, close() {} }) };

@@ -265,6 +265,10 @@ export class SnapshotFiles {
     return this.#stored.has(digest);
   }
 
+  storeIdOf(digest: string): string | undefined {
+    return this.#stored.get(digest)?.storeId;
+  }
+
   manifestPath(digest: string): string {
     return this.#path(`${digest}.manifest`);
   }
