@@ -4,6 +4,7 @@ import { type CodegenMeasurements, codegen } from "./show/codegen.ts";
 import { type EditingMeasurements, editing } from "./show/editing.ts";
 import { type KeysMeasurements, keys } from "./show/keys.ts";
 import { type LanguagesMeasurements, languages } from "./show/languages.ts";
+import { type LedgerMeasurements, ledger } from "./show/ledger.ts";
 import { type ReadsMeasurements, reads } from "./show/reads.ts";
 import { type SessionsMeasurements, sessions } from "./show/sessions.ts";
 import { type QuotaMeasurements, shares } from "./show/shares.ts";
@@ -36,6 +37,7 @@ export interface Measurements {
   readonly reads: ReadsMeasurements;
   readonly keys: KeysMeasurements;
   readonly tables: TablesMeasurements;
+  readonly ledger: LedgerMeasurements;
   readonly system: SystemMeasurements;
   readonly timers: TimersMeasurements;
   readonly state: StateMeasurements;
@@ -67,6 +69,7 @@ export const benchmarks: { readonly [Each in Name]: Benchmark<Measurements[Each]
   reads: { show: reads, runsBuild: true },
   keys: { show: keys, runsBuild: true },
   tables: { show: tables },
+  ledger: { show: ledger, runsBuild: true },
   system: { show: system },
   timers: { show: timers, runsBuild: true },
   state: { show: state, runsBuild: true },
