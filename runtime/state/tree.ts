@@ -44,6 +44,11 @@ export function successor(key: Key): Key {
   return typeof key === "number" ? key + 1 : `${key}\0`;
 }
 
+/** The rest of a span after one of its keys. */
+export function spanAfter({ low, high, reverse }: Span, key: Key): Span {
+  return reverse ? { low, high: key, reverse } : { low: successor(key), high, reverse };
+}
+
 /** Whether a scan of the span has passed its far end at this key. */
 export function isBeyond({ low, high, reverse }: Span, key: Key): boolean {
   return reverse ? low !== undefined && key < low : high !== undefined && key >= high;

@@ -21,11 +21,13 @@ export function compareWithMemory(store: StateStore, keys: readonly Key[], rando
   for (const tree of [neighbours[0], neighbours[2]]) tree.replace(pick(keys), undefined, "neighbour");
   const twins: [Tree, Tree][] = [[neighbours[1], new MemoryTree()]];
   let walks: Iterable<unknown>[] = [[], []];
+  let span: Span = {};
   let position: Key | undefined;
   for (let step = 0; step < steps; step++) {
     const both = random() < 0.6 ? twins[0]! : pick(twins);
     const compare = (run: (tree: Tree) => unknown) => same(run(both[0]), run(both[1]));
-    const span: Span = { low: bound(), high: bound(), reverse: random() < 0.5 };
+    // Spans repeat, so that cached ones meet changes.
+    if (random() < 0.1) span = { low: bound(), high: bound(), reverse: random() < 0.5 };
     const key = pick(keys);
     const limit = pick([1, 2, 7, Number.POSITIVE_INFINITY]);
     const choice = random();

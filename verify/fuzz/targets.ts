@@ -79,6 +79,7 @@ const schemas: readonly SchemaFiles[] = [
   { schema: "schema/log.yaml", codec: "generated/log/codec.ts" },
   { schema: "schema/backup.yaml", codec: "generated/backup/codec.ts" },
   { schema: "schema/chain-origin.yaml", codec: "generated/chain-origin/codec.ts" },
+  { schema: "schema/state.yaml", codec: "generated/state/codec.ts" },
   { schema: "schema/archive.yaml", codec: "generated/archive/codec.ts" },
   { schema: "schema/tables.yaml", codec: "generated/tables/codec.ts" },
   { schema: "schema/message-head.yaml", codec: "generated/message-head/codec.ts" },

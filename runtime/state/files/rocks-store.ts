@@ -106,8 +106,7 @@ function writing<Value>(write: () => Value): Value {
 /** The binding has one code for all errors of I/O. RocksDB is busy while it waits for free space by itself. */
 function writeError(cause: unknown): unknown {
   const isFull =
-    cause instanceof Error &&
-    (/No space left on device|quota exceeded/i.test(cause.message) || ("code" in cause && cause.code === "ERR_BUSY"));
+    cause instanceof Error && /No space left on device|quota exceeded|Recovery in progress/i.test(cause.message);
   return isFull ? new NoSpaceError(`the disk is full: ${cause.message}`, { cause }) : cause;
 }
 

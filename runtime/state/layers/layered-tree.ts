@@ -1,5 +1,5 @@
 import { type HeapTree, newHeapTree } from "../heap-tree.ts";
-import { type Key, type Pair, type Span, successor, type Tree } from "../tree.ts";
+import { type Key, type Pair, type Span, spanAfter, successor, type Tree } from "../tree.ts";
 import { EmptySpans, hasRoom } from "./empty-spans.ts";
 import { cursorOver, DELETED, heapBytesOf, type Layer } from "./layer.ts";
 
@@ -99,7 +99,7 @@ function* pairsOfCopy(copy: Tree, span: Span): Generator<Pair> {
       const last = page.at(-1)?.[0];
       if (last === undefined) return;
       yield* page;
-      rest = span.reverse ? { ...span, high: last } : { ...span, low: successor(last) };
+      rest = spanAfter(span, last);
     }
   } finally {
     copy.release();

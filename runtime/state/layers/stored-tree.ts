@@ -3,6 +3,7 @@ import type { OrderedReader } from "../ordered-store.ts";
 import type { Key, Tree } from "../tree.ts";
 import { heapBytesOf, heapLayer, storedLayer } from "./layer.ts";
 import { LayeredTree } from "./layered-tree.ts";
+import { RangeCache } from "./range-cache.ts";
 import type { Pins } from "./shared.ts";
 import { type ScratchSpace, TreeCopy } from "./tree-copy.ts";
 
@@ -20,6 +21,7 @@ export interface TreeOwner extends ScratchSpace {
 export class StoredTree extends LayeredTree {
   readonly id: number;
   readonly #owner: TreeOwner;
+  readonly #ranges: RangeCache;
   /** Two generations of the values that were read. The older one is dropped when the younger one is full. */
   #young = new Map<Key, string>();
   #old = new Map<Key, string>();
@@ -28,7 +30,8 @@ export class StoredTree extends LayeredTree {
     super();
     this.id = id;
     this.#owner = owner;
-    this.lower = [storedLayer(owner.reader, id)];
+    this.#ranges = new RangeCache(storedLayer(owner.reader, id), (bytes) => owner.cached(bytes));
+    this.lower = [this.#ranges];
   }
 
   override get(key: Key): string | undefined {
@@ -70,10 +73,12 @@ export class StoredTree extends LayeredTree {
 
   /** Notes that the store has the oldest frozen layer. */
   written(): void {
+    this.#ranges.clear();
     this.lower = this.lower.toSpliced(-2, 1);
   }
 
   ageCache(): void {
+    this.#ranges.clear();
     this.#old = this.#young;
     this.#young = new Map();
   }
