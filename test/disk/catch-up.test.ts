@@ -1,8 +1,11 @@
 import { expect, test } from "vitest";
+import type { MemberNote } from "../../generated/log/messages.ts";
 import { nextRecoveryStep, type SearchInputs } from "../../runtime/engine/etcd/core/snapshot-search.ts";
 import { LogWindow } from "../../runtime/engine/etcd/snapshots/log-window.ts";
 import type { SnapshotCopy } from "../../runtime/engine/etcd/store/copy-records.ts";
 import type { StoreView } from "../../runtime/engine/etcd/store/store-transactions.ts";
+import type { MemberContext } from "../../runtime/protocol/member/member-context.ts";
+import { MemberNotes } from "../../runtime/protocol/member/member-notes.ts";
 
 function held(memberId: string, index: number, isLost = false) {
   const place = { address: memberId, certificate: undefined, secret: new Uint8Array() };
@@ -62,4 +65,16 @@ test("the log waits for the oldest snapshot within its window", () => {
   expect(window.keptIndex(copies, 91)).toBe(95);
   window.restored();
   expect(window.keptIndex(copies, 0)).toBeUndefined();
+});
+
+test.each([
+  ["all others say so", { b: { isOnDisk: true }, c: { isOnDisk: true }, removed: {} }, true],
+  ["a stopped member was in memory", { b: { isOnDisk: true }, c: { isStopped: true } }, false],
+  ["a member has no note yet", { b: { isOnDisk: true } }, false],
+])("whether all members are on disk, if %s", (_, read, expected) => {
+  const options = { isStateOnDisk: true, engine: { hasNotes: true }, versions: {}, endpoint: { memberId: "a" } };
+  const notes = new MemberNotes({ options, memberIds: ["a", "b", "c"] } as unknown as MemberContext);
+  expect(notes.areAllOnDisk).toBe(false);
+  notes.lastRead = new Map(Object.entries(read) as [string, MemberNote][]);
+  expect(notes.areAllOnDisk).toBe(expected);
 });

@@ -39,6 +39,13 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     // A torn record between intact ones is damage, so the server refuses to start.
     check: "no process fails",
   },
+  "manifest-without-flush": {
+    file: "runtime/state/files/checkpoint-files.ts",
+    original: "bytes, { flush: true }",
+    mutated: "bytes, { flush: false }",
+    args: "--engine lmdb --state disk --only kill-in-checkpoint --seconds 120 --patience 30",
+    check: "no process fails",
+  },
   "follower-without-barrier": {
     ...barrier("followerBarrier"),
     args: "--engine etcd --only partition-follower-from-etcd --seconds 10",
@@ -98,6 +105,7 @@ const root = join(import.meta.dirname, "../..");
 /** The files of the nemesis and all that it imports, except hawser itself. */
 const NEMESIS = [
   "verify/nemesis",
+  "verify/runs/on-disk.ts",
   "verify/shared",
   "test/support",
   "test/engine/note-writes.c",

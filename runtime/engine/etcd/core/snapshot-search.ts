@@ -82,7 +82,7 @@ function stepFromFiles(
     .toSorted((first, second) => second.index - first.index);
   if (file === undefined || file.index <= committedIndex) return undefined;
   const formerIndexes = records.filter(({ digest }) => digest === file.digest).map(({ formerIndex }) => formerIndex);
-  return { type: "file", file, formerIndex: Math.max(...formerIndexes) };
+  return { type: "file", file, formerIndex: Math.max(0, ...formerIndexes) };
 }
 
 /**
