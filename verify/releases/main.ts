@@ -1,7 +1,10 @@
 /** `npm run verify -- releases` takes a service through random releases, and compares it with a reference that has none. */
+
 import { randomInt } from "node:crypto";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { diskEnvironment } from "../../test/support/disk-environment.ts";
+import { runNodeForDisk } from "../runs/on-disk.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
 import { events } from "./events/index.ts";
 import type { Plan } from "./history/history.ts";
@@ -18,6 +21,7 @@ const help = `npm run verify -- releases [OPTIONS]
 --steps N          the events in each world. Default: 120
 --only A,B         draws only these events
 --no-conversions   carries out all edits by migrations, as a project of 0.3.0 does
+--disk             keeps the state on disk
 --sources FOLDER   tests another checkout of hawser
 
 Events: ${Object.keys(events).join(", ")}`;
@@ -37,6 +41,7 @@ function parseOptions() {
       only: text,
       sources: text,
       "no-conversions": flag,
+      disk: flag,
       help: flag,
     },
   });
@@ -51,6 +56,7 @@ function parseOptions() {
     worlds: values.world === undefined ? allWorlds : [wholeNumber("--world", values.world, 1, 1)],
     steps: wholeNumber("--steps", values.steps, 120),
     only,
+    isOnDisk: values.disk,
     sources: resolve(values.sources ?? join(import.meta.dirname, "../..")),
     hasConversions: !values["no-conversions"],
   };
@@ -66,7 +72,13 @@ function fail(plan: Plan, args: string, error: Error, trace: readonly string[] =
 }
 
 const options = await readOptions(help, parseOptions);
-if (options !== undefined) {
+if (options?.isOnDisk && process.env["NODE_PATH"] !== (await diskEnvironment()).NODE_PATH) {
+  process.exitCode = await runNodeForDisk([
+    "--conditions=hawser-source",
+    import.meta.filename,
+    ...process.argv.slice(2),
+  ]);
+} else if (options !== undefined) {
   const counts = new Map<string, number>();
   for (let seed = options.firstSeed; seed < options.firstSeed + options.seeds; seed++) {
     const plan = randomPlan(seed, options.hasConversions);

@@ -21,6 +21,7 @@ export interface RunOptions {
   /** The numbers of the worlds. They share the history's generated code. */
   readonly worlds: readonly number[];
   readonly steps: number;
+  readonly isOnDisk?: boolean | undefined;
   /** The names of the events. Default: all. */
   readonly only?: readonly string[] | undefined;
 }
@@ -36,7 +37,7 @@ export interface WorldResult {
 /** Releases a history, and runs worlds on it. Throws if hawser refuses one of its schemas. */
 export async function* runWorlds(options: RunOptions): AsyncGenerator<WorldResult> {
   const project = new Project(new History(options.plan), options.sources);
-  const server = new ServerProcess();
+  const server = new ServerProcess(options.isOnDisk === true);
   try {
     await project.releaseAll();
     for (const number of options.worlds) {

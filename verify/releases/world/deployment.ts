@@ -74,7 +74,8 @@ export class Deployment {
   #startOrder(code: Code): StartOrder {
     const { sources, folder, history } = this.#project;
     const addresses = { address: "tcp://127.0.0.1:0", httpAddress: this.url, adminAddress: this.#adminUrl };
-    const settings = { ...addresses, data: this.#data, operatorToken };
+    const storage = this.#server.isOnDisk && ({ stateStorage: "disk" } as const);
+    const settings = { ...addresses, ...storage, data: this.#data, operatorToken };
     return { type: "start", sources, folder, plan: history.plan, code, settings };
   }
 }

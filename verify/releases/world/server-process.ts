@@ -15,7 +15,9 @@ export interface StartOrder {
   readonly folder: string;
   readonly plan: Plan;
   readonly code: Code;
-  readonly settings: Readonly<Record<"address" | "httpAddress" | "adminAddress" | "data" | "operatorToken", string>>;
+  readonly settings: Readonly<Record<"address" | "httpAddress" | "adminAddress" | "data" | "operatorToken", string>> & {
+    readonly stateStorage?: "disk";
+  };
 }
 
 export type Order =
@@ -34,7 +36,12 @@ export interface Reply {
 
 /** Sends orders to `server.child.ts`, one at a time. The child exits when this process does. */
 export class ServerProcess {
+  readonly isOnDisk: boolean;
   #child: ChildProcess | undefined;
+
+  constructor(isOnDisk: boolean) {
+    this.isOnDisk = isOnDisk;
+  }
 
   async send(order: Order): Promise<Reply> {
     this.#child ??= fork(join(import.meta.dirname, "server.child.ts"), { execArgv: [...sourceFlags] });
