@@ -249,3 +249,20 @@ test("a cron expression whose last time has passed in its zone, but not in UTC, 
   await run(({ timers }) => timers.tick.repeat(2, { cron: "0 0 0 1 1 * 2030", zone }));
   expect(timers()).toMatchObject([{ key: 1 }]);
 });
+
+test("migration steps may use the heap that is really free, and their refusal names the heap for all rows", () => {
+  const MiB = 2 ** 20;
+  const limits = Object.create({ tablesBytesMax: 100 * MiB }, { tablesBytesMax: { value: 8 * MiB } });
+  const heap = { freeBytes: 5 * MiB, entryRatio: 5, heapFor: (bytes: number) => 50 * MiB + bytes };
+  const memory = new DryRunMemory({ bytes: 7 * MiB } as never, false, heap);
+  const table = { rows: { tree: { size: 0 } }, indexes: new Map(), decode() {}, heapOf: () => MiB };
+  const replaceRow = () => {
+    memory.replaced(table as never, "x".repeat(MiB));
+    memory.check(limits, 0);
+  };
+  expect(replaceRow).toThrow(RangeError);
+  memory.allowBatches();
+  expect(replaceRow).not.toThrow();
+  expect(replaceRow).toThrow(RangeError);
+  expect(memory.stepProblem(0.25)).toMatch(/a heap of about 74 MiB.*STATE_STORAGE=disk/);
+});
