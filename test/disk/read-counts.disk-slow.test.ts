@@ -1,10 +1,9 @@
 /** No start, new leader or single step reads more because the state is larger. */
 import { expect, test } from "vitest";
-import { build, schemaOf as clubSchema, count, mail } from "../support/club.ts";
+import { build, count, mail, schemaOf } from "../support/club.ts";
 import { CountedClub, type RunningClub } from "../support/counted-club.ts";
 import { until } from "../support/until.ts";
 
-const schemaOf = (versions: 1 | 2, since?: number) => clubSchema(versions, since).replace(", unique: true", "");
 const options = { stateStorage: "disk", limits: { rowsRewrittenPerEntryMax: 200 } } as const;
 const retired = (since: number) => build(schemaOf(2, since).replace("1: { status: draft", "1: { status: retired"));
 
