@@ -118,3 +118,19 @@ test("a late row that the code cannot read stops the member, even if a handler c
   await server.stop();
   expect(await (await club.start(built)).run(({ tables }) => tables.counts.get(0))).toMatchObject({ owed: 500 });
 });
+
+test.for([
+  ["leaves a table alone", "", "", false],
+  ["adds a field", "mail: Text?", "mail: Text?, note: { type: Text?, since: 2, ignorable: true }", true],
+  ["makes an index unique", "unique: true", "unique: true, since: 2", true],
+] as const)("a dry run reads the rows only if they may not fit: a release that %s", async ([, from, to, reads]) => {
+  const club = new CountedClub(options);
+  const first = await club.start(await build(schemaOf(1)));
+  await fill(first, 1_000);
+  await first.stop();
+  const unchanged = schemaOf(2).replace(/, note: \{.*?\}/, "");
+  const { server } = await club.start(await build(unchanged.replace(from, to)));
+  club.reads = 0;
+  await server.upgrade({ onlyTry: true });
+  expect(club.reads >= 1_000).toBe(reads);
+});

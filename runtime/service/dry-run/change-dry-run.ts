@@ -3,10 +3,11 @@ import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { CarriedRows } from "../carried-rows.ts";
 import type { Database } from "../database.ts";
-import { existsIn } from "../definition.ts";
+import { existsIn, isConverted } from "../definition.ts";
 import { Findings, lineOfFault } from "../findings.ts";
 import { findStranded, type RowTarget } from "../row-fit.ts";
 import { queuedJobChecks, storedMessageProblems, type TriedChange } from "../stored-message-checks.ts";
+import type { StoredTable } from "../stored-table.ts";
 import { changeProblems, rowsLeftIn } from "../system/change-checks.ts";
 import { migrationStepsOf } from "../system/migration-steps.ts";
 import { StepDryRun } from "../system/step-dry-run.ts";
@@ -39,10 +40,22 @@ export async function tryChange(
     migrated.size > 0 ? await checks.scan(new StepDryRun(code, database, migrationSteps, input, target)) : undefined;
   const { heapProblem } = steps ?? {};
   if (heapProblem !== undefined) return { steps: [], finish: () => [heapProblem] };
-  const rows = await checks.scan(new RowChecks(database, rewritten, fitJudge(target)));
+  const checked = rewritten.filter((table) => !database.isOnDisk || mayMisfit(database, table, target));
+  const rows = await checks.scan(new RowChecks(database, checked, fitJudge(target)));
   const queued = await checks.scan(queuedJobChecks(code, database, change));
   const keys = await checks.scan(new KeyChecks(code, input.kept, rollback));
   return new ChangeDryRun({ calls, input, target, change, migrated, steps, rows, queued, keys });
+}
+
+/** Most releases leave most tables as they are, and a start on disk must not read those. */
+function mayMisfit({ definition }: Database, table: StoredTable, { from, version }: RowTarget): boolean {
+  const { changedIn, message } = table.definition;
+  const versions = [from, version, ...table.versions.counts.keys()];
+  const oldest = Math.min(...versions);
+  const newest = Math.max(...versions);
+  const hasChanged = changedIn?.some((changed) => oldest < changed && changed <= newest) ?? oldest < newest;
+  const becomesUnique = table.uniques.some((unique) => unique.holdsIn(version) && !unique.holdsIn(from));
+  return hasChanged || becomesUnique || isConverted(definition, "row", message, oldest);
 }
 
 interface Parts {
