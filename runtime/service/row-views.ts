@@ -41,6 +41,8 @@ class RowView implements IterableIterator<Uint8Array> {
 
 /** The views that share rows with a database. */
 export class RowViews {
+  /** False if `keep` has nothing to do. */
+  mayBeOpen = false;
   /** The references are weak, because a reader may drop a view without closing it. */
   readonly #views = new Set<WeakRef<RowView>>();
 
@@ -48,16 +50,17 @@ export class RowViews {
     this.keep(0);
     const view = new RowView(chunks);
     this.#views.add(new WeakRef(view));
+    this.mayBeOpen = true;
     return view;
   }
 
   /** Notes that a change has left this much heap that only the views still need. */
   keep(bytes: number): void {
-    if (this.#views.size === 0) return;
     for (const reference of this.#views) {
       const view = reference.deref();
       view?.keep(bytes);
       if (!view?.isSharing) this.#views.delete(reference);
     }
+    this.mayBeOpen = this.#views.size > 0;
   }
 }

@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
-import { type ServerOptions, type ServerReport, startServer } from "hawser/server";
+import { type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { type ReadTables, service } from "hawser/service";
+import { type ReadTables, type Service, service } from "hawser/service";
 import { onTestFinished } from "vitest";
 import { type AnyMessage, type AnyTypes, buildService } from "../support/build-service.ts";
 
@@ -44,7 +44,7 @@ function countOrZero({ entries }: ReadTables<Types>): number {
   }
 }
 
-export function ledger() {
+export function ledger(): Service<Types> {
   return service(definition, {
     commands: {
       Add({ count, memo }, { tables: { entries } }) {
@@ -74,8 +74,17 @@ export function checkpointsIn(directory: string): string[] {
   return names.map((name) => join(directory, "state", name));
 }
 
+export interface RunningLedger {
+  readonly server: Server;
+  readonly reports: readonly ServerReport[];
+  stop(): Promise<void>;
+  submit(message: AnyMessage, key?: string): Promise<number>;
+  add(count: number, key?: string, memo?: string): Promise<number>;
+  count(): Promise<number>;
+}
+
 /** A server with its state on disk, unless the options say otherwise, and a client. Each call returns a number of entries. */
-export async function startLedger(directory: string, options: Partial<ServerOptions> = {}) {
+export async function startLedger(directory: string, options: Partial<ServerOptions> = {}): Promise<RunningLedger> {
   const reports: ServerReport[] = [];
   const server = await startServer({
     memberId: "a",

@@ -1,5 +1,5 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
@@ -10,8 +10,12 @@ async function filled() {
   const first = await startLedger(directory);
   await first.add(3_000, "first");
   await first.stop();
-  const [checkpoint = ""] = checkpointsIn(directory);
-  const file = (pattern: RegExp) => join(checkpoint, readdirSync(checkpoint).find((name) => pattern.test(name))!);
+  const file = (pattern: RegExp) => {
+    const paths = checkpointsIn(directory).flatMap((checkpoint) =>
+      readdirSync(checkpoint).map((name) => join(checkpoint, name)),
+    );
+    return paths.find((path) => pattern.test(basename(path)))!;
+  };
   return { directory, file };
 }
 
@@ -94,7 +98,8 @@ test.for(["query", "command"])("a %s that catches an error of the disk is never 
   });
   await stop();
   expect(await outcome).toBe("ERR_CLOSED");
-  flipBit(path);
+  // The check in the background may have linked the file into a newer checkpoint.
+  flipBit(file(new RegExp(basename(path))));
   expect(await (await startLedger(directory)).submit({ type: "Audit" }, "audit")).toBe(3_000);
 });
 
