@@ -268,6 +268,7 @@ const OPTIONS: OptionNames = {
   acceptDivergence: "acceptDivergence",
   refuseEntries: "refuseEntries",
   skipCalls: "skipCalls",
+  stateStorage: "stateStorage",
   origins: "httpOrigins",
   legacy: "httpLegacy",
 };

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { WorkingStore } from "../../runtime/state/files/working-store.ts";
 import { checkpointsIn, newDirectory, startLedger } from "./ledger.ts";
 
 test("the log after a checkpoint stays short, also while a backup waits for its reader", async () => {
@@ -11,4 +12,32 @@ test("the log after a checkpoint stays short, also while a backup waits for its 
   const newest = () => Math.max(...checkpointsIn(directory).map((path) => Number(path.split("-").at(-2))));
   await expect.poll(async () => (await add(1)) && server.appliedIndex - newest()).toBeLessThan(10);
   await backup.return?.();
+});
+
+test("what each checkpoint copies does not grow with the time since the start, and a walk outlasts the renewal", async () => {
+  const never = () => false;
+  const options = {
+    directory: newDirectory(),
+    memoryBytes: 2 ** 20,
+    changesMax: 1_000,
+    isFull: never,
+    isNearlyFull: never,
+  };
+  const working = await WorkingStore.open({ ...options, onFault: (cause) => cause as Error });
+  const { store, keys } = working.state;
+  const tree = store.tree("rows");
+  const key = "€".repeat(600);
+  tree.replace(key, undefined, "first");
+  const walk = tree.walk();
+  const sizes: number[] = [];
+  for (let index = 1; index <= 200; index++) {
+    tree.replace(key, tree.get(key), `${index}`);
+    const tables = { sums: [], tables: [], systemFormat: 2 };
+    await working.checkpoint(index, undefined, { trees: store.beginCheckpoint(), keys: keys.summary, tables });
+    sizes.push(working.files.find(({ name }) => name.startsWith("MANIFEST"))!.byteLength);
+    if (index === 180) expect([...walk]).toEqual([[key, "first"]]);
+  }
+  expect([...tree.walk()]).toEqual([[key, "200"]]);
+  await working.close();
+  expect(sizes.at(-1)).toBeLessThan(sizes[179]! / 4);
 });

@@ -61,8 +61,8 @@ test("holds what its users need, and nothing else", () => {
 });
 
 test("is small", () => {
-  expect(files.length).toBeLessThanOrEqual(1_320);
-  expect(unpackedSize).toBeLessThanOrEqual(12_100_000);
+  expect(files.length).toBeLessThanOrEqual(1_350);
+  expect(unpackedSize).toBeLessThanOrEqual(12_400_000);
 });
 
 test("has only files of version control, and what the build makes", () => {

@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { EngineFigures } from "../../engine/consensus.ts";
 import { freeBytes } from "../../engine/data-directory.ts";
 import { DiskBudget, type DiskSizes } from "../../protocol/server/disk-budget.ts";
+import { PLACEHOLDER_FILE } from "../../state/files/checkpoint-files.ts";
 
 /** Measures the disk of a state for `DiskBudget`, and keeps the little space that a start needs. */
 export class DiskSpace {
@@ -37,14 +38,9 @@ export class DiskSpace {
     return { storageBytes: fileBytes, storageQuotaBytes: quotaBytes };
   }
 
-  /** Frees space for the small files that RocksDB writes when it opens, so that a server can start on a full disk. */
-  async beforeOpening(): Promise<void> {
-    await this.stop();
-    this.#placeholder = undefined;
-    await rm(join(this.#directory, PLACEHOLDER), { force: true });
-  }
-
+  /** Call this once the store is open. `removeTemporaryStores` has deleted the placeholder before. */
   start(): void {
+    this.#placeholder = undefined;
     this.measure();
     this.#timer = setInterval(() => this.measure(), INTERVAL_MS).unref();
   }
@@ -73,13 +69,12 @@ export class DiskSpace {
 
   /** The bytes are random, because a file system may compress. The next measurement repeats a failed attempt. */
   #writePlaceholder(): Promise<void> {
-    return writeFile(join(this.#directory, PLACEHOLDER), randomBytes(PLACEHOLDER_BYTES)).catch(() => {
+    return writeFile(join(this.#directory, PLACEHOLDER_FILE), randomBytes(PLACEHOLDER_BYTES)).catch(() => {
       this.#placeholder = undefined;
     });
   }
 }
 
-const PLACEHOLDER = "space-for-start";
 const PLACEHOLDER_BYTES = 4 * 2 ** 20;
 const FULL_BELOW_BYTES = 24 * 2 ** 20;
 const INTERVAL_MS = 250;

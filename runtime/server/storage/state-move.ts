@@ -32,7 +32,7 @@ export class StateMove {
 /** Refuses at once to load rows into a heap in which they could not grow. */
 export async function checkFitsHeap(directory: string, checkpoint: CheckpointRef): Promise<void> {
   const { sums } = (await openManifest(directory, checkpoint)).state.tables;
-  const neededBytes = sums.reduce((sum, { heapBytes }) => sum + heapBytes, 0) / ROWS_FRACTION;
+  const neededBytes = sums.reduce((sum, { heapBytes }) => sum + heapBytes, PROCESS_BYTES) / ROWS_FRACTION;
   if (neededBytes <= heapLimitBytes()) return;
   const [needed, present] = [neededBytes, heapLimitBytes()].map((bytes) => Math.ceil(bytes / 2 ** 20));
   const problem = `in memory the rows of this store need a heap of ${needed} MiB, and this one has ${present} MiB`;
@@ -40,4 +40,6 @@ export async function checkFitsHeap(directory: string, checkpoint: CheckpointRef
 }
 
 const REPORT_MS = 5_000;
-const ROWS_FRACTION = 0.6;
+/** As in `HeapBudget`, a server without state takes this much, and the state may fill the heap to this fraction. */
+const PROCESS_BYTES = 16 * 2 ** 20;
+const ROWS_FRACTION = 0.7;

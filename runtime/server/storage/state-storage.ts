@@ -147,6 +147,7 @@ export class StateStorage {
     if (this.error !== undefined) throw this.error;
     this.#savedIndex = state.replicated.appliedIndex;
     if (this.isOnDisk) this.space.measure();
+    else await removeTemporaryStores(this.#directory);
   }
 
   /** Stores the present state. `store` gets no view if the snapshot must have all rows and keys. */
@@ -266,9 +267,9 @@ export class StateStorage {
     const directory = this.#directory;
     this.#options.state.replicated.keys.reset();
     await this.#working?.close();
+    await this.space.stop();
     await prepareDataDirectory(directory);
     await removeTemporaryStores(directory);
-    await this.space.beforeOpening();
     await checkHardLinks(directory);
     const onFault = (cause: unknown) => {
       const { shared } = this.#options.home;

@@ -14,6 +14,8 @@ export type CheckpointRef = SnapshotRecord & { readonly type: "Checkpoint" };
 
 /** The folder for the state, within the directory of an engine. */
 export const STATE_FOLDER = "state";
+/** Holds the space that RocksDB needs to open. */
+export const PLACEHOLDER_FILE = "space-for-start";
 export const MANIFEST_FILE = "manifest";
 
 export function newCheckpointName(index: number): string {

@@ -8,6 +8,8 @@ import { type Database, loadBinding, type Source } from "./rocks-binding.ts";
 export interface FileStore extends OrderedStore {
   /** Whether `put` would block, because compaction has fallen behind. */
   isStalled(): boolean;
+  /** Makes RocksDB begin a new file MANIFEST. Returns false if a pin prevents that. */
+  reopen(): boolean;
   /** Accepts writes again after a `NoSpaceError`, or throws another one. */
   resume(): void;
   /** Makes a durable copy that shares its large files by hard links. Nothing may be written meanwhile. */
@@ -17,9 +19,14 @@ export interface FileStore extends OrderedStore {
 /** Opens RocksDB without its own log, because the member's log has everything after the last checkpoint. */
 export function openRocksStore(directory: string, purpose: "work" | "scratch" | "read"): FileStore {
   const { RocksDatabase, Transaction } = loadBinding();
-  const db = writing(() => RocksDatabase.open(directory, { ...OPTIONS, ...OPTIONS_BY_PURPOSE[purpose] }));
+  const open = () => writing(() => RocksDatabase.open(directory, { ...OPTIONS, ...OPTIONS_BY_PURPOSE[purpose] }));
+  let db = open();
+  let pinCount = 0;
   const store = withLongKeys({
-    ...readerOf(db, () => close(db)),
+    ...readerOf(
+      () => db,
+      () => close(db),
+    ),
     put(tree, key, value) {
       writing(() => (value === undefined ? db.removeSync({ tree, key }) : db.putSync({ tree, key }, value)));
     },
@@ -27,28 +34,39 @@ export function openRocksStore(directory: string, purpose: "work" | "scratch" | 
       const transaction = new Transaction(db.store);
       // A transaction takes its snapshot at its first read.
       transaction.getSync({ tree: 0, key: 0 });
-      return readerOf(transaction, () => db.isOpen() && transaction.abort());
+      pinCount += 1;
+      const release = () => {
+        pinCount -= 1;
+        if (db.isOpen()) transaction.abort();
+      };
+      return readerOf(() => transaction, release);
     },
   });
   return {
     ...store,
     isStalled: () => db.isWriteStalled() && db.getLastError() === null,
+    reopen() {
+      if (pinCount > 0) return false;
+      db.close();
+      db = open();
+      return true;
+    },
     resume: () => writing(() => db.resume()),
     checkpoint: (target) => db.createCheckpoint(target).catch((error) => Promise.reject(writeError(error))),
   };
 }
 
-function readerOf(source: Source, close: () => void): OrderedReader {
+function readerOf(source: () => Source, close: () => void): OrderedReader {
   return {
     get(tree, key) {
-      const value = source.getSync({ tree, key });
+      const value = source().getSync({ tree, key });
       return typeof value === "object" ? "" : value;
     },
     cursor(tree, { low, high, reverse = false }) {
       const from = { tree, key: low ?? false };
       const to = { tree, key: high ?? true };
       // In reverse the binding swaps the bounds, but the two flags still describe the lower and the upper one.
-      const range = source.getRange({
+      const range = source().getRange({
         start: reverse ? to : from,
         end: reverse ? from : to,
         reverse,

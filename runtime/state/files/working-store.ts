@@ -16,6 +16,7 @@ import {
   linkCheckpoint,
   newCheckpointName,
   openManifest,
+  PLACEHOLDER_FILE,
   removeDirectory,
   writeManifest,
 } from "./checkpoint-files.ts";
@@ -50,6 +51,7 @@ export class WorkingStore {
   readonly #fault: FaultLatch;
   readonly #scratch = new Set<OrderedStore>();
   #noSpace: NoSpaceError | undefined;
+  #isRenewed = true;
   #checkpointing: Promise<unknown> | undefined;
   /** Resolves after the next slice of writes; `undefined` if nothing can be written. */
   #slice: Promise<unknown> | undefined;
@@ -136,6 +138,7 @@ export class WorkingStore {
         if (this.#noSpace !== undefined) throw this.#noSpace;
       } while (!store.isAtCheckpoint);
       await this.#rocks.checkpoint(directory);
+      this.#renewManifest();
     } catch (error) {
       this.#failed(error);
       throw this.#fault.error ?? error;
@@ -143,6 +146,21 @@ export class WorkingStore {
       store.endCheckpoint();
       this.#write();
     }
+  }
+
+  /**
+   * RocksDB appends each flush and compaction to its MANIFEST, up to 1 GiB, and each checkpoint copies that file. The binding
+   * has no option for the limit. Right after a checkpoint nothing is left to flush, so reopening is quick.
+   */
+  #renewManifest(): void {
+    const bytes = this.files.find(({ name }) => name.startsWith("MANIFEST"))?.byteLength ?? 0;
+    const isDue = bytes > this.files.length * MANIFEST_BYTES_PER_FILE + MANIFEST_SLACK_BYTES;
+    // `files` describes the checkpoint before this one, so it is outdated once after each renewal.
+    const wasRenewed = this.#isRenewed;
+    this.#isRenewed = false;
+    if (!isDue || wasRenewed || this.#options.isNearlyFull()) return;
+    this.state.store.pins.changed();
+    this.#isRenewed = this.#rocks.reopen();
   }
 
   #write(): void {
@@ -205,7 +223,7 @@ export class WorkingStore {
 /** Deletes what a killed process has left, apart from its checkpoints. RocksDB prepares those under the ending `.tmp`. */
 export async function removeTemporaryStores(directory: string): Promise<void> {
   for (const name of (await readdir(directory).catch(ignoreMissing)) ?? [])
-    if (/^((work|scratch)-[0-9a-f]{16}|checkpoint-\d+-[0-9a-f]{16}\.tmp)$/.test(name))
+    if (name === PLACEHOLDER_FILE || /^((work|scratch)-[0-9a-f]{16}|checkpoint-\d+-[0-9a-f]{16}\.tmp)$/.test(name))
       await removeDirectory(join(directory, name));
 }
 
@@ -213,6 +231,9 @@ export function temporaryPath(directory: string, purpose: "work" | "scratch"): s
   return join(directory, `${purpose}-${randomBytes(8).toString("hex")}`);
 }
 
+/** A record has the first and the last key of its file. */
+const MANIFEST_BYTES_PER_FILE = 4 * 1024;
+const MANIFEST_SLACK_BYTES = 512 * 1024;
 const KEYS_PER_STEP = 32;
 const SLICE_MS = 0.2;
 const SLICE_MAX_MS = 8;
