@@ -100,7 +100,7 @@ types:
       bytes: Bytes
       tree: { type: Name, doc: "The tree that has the rows by their keys." }
       signature: KeySignature
-      indexes: { type: "list<u16, IndexSummary>", doc: "Its indexes." }
+      indexes: { type: "list<u16, IndexSummary>", doc: "Also those that are being built." }
       groups: { type: "map<u32, Name, Bytes>", example: { Mail: 3 }, doc: "The bytes of each job type, if counted." }
       versions: { type: "list<u32, RowVersion>", doc: "Empty for a system table." }
 

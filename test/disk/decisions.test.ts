@@ -123,7 +123,7 @@ test("the disk raises only default limits, and only if all members are on disk o
   ]).toEqual([100, 1, 1, 107]);
 });
 
-test("a disk that fills up first stops growth, lets new rows replace deleted ones, and refuses keys last", () => {
+test("a disk that fills up first stops growth, lets new rows replace deleted ones, and never refuses keys", () => {
   const budget = new DiskBudget();
   const after = (free: number, rows: number) => {
     budget.update({ freeBytes: free * GiB, fileBytes: 10 * GiB, rowBytes: rows * GiB, keyBytes: 0 });
@@ -133,7 +133,7 @@ test("a disk that fills up first stops growth, lets new rows replace deleted one
   expect(after(8, 10)).toEqual([15, true]);
   expect(after(2, 10)).toEqual([10, true]);
   expect(after(2, 6)).toEqual([10, true]);
-  expect(after(0.1, 6)).toEqual([6, false]);
+  expect(after(0.1, 6)).toEqual([6, true]);
   expect(after(8, 10)).toEqual([15, true]);
 });
 

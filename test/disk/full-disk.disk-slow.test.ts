@@ -62,7 +62,7 @@ test("a disk that another program has filled to the last byte stops nothing for 
   const second = await startLedger(data);
   expect(await second.count()).toBe(3_000);
   free();
-  await expect.poll(() => second.add(1)).toBe(3_001);
+  await expect.poll(() => second.add(1, "with a key")).toBe(3_001);
 });
 
 test("RocksDB loses nothing when a flush finds the disk full", async (context) => {

@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -107,4 +107,36 @@ test("a wrapper with snapshots of its own is refused, because a checkpoint would
   const stateMachine = ledger();
   stateMachine.snapshotView = () => [];
   await expect(startLedger(newDirectory(), { stateMachine })).rejects.toThrow(/with its own snapshots/);
+});
+
+test("neither a stop nor a refused start deletes the last copy of a file", async () => {
+  const { directory, file } = await filled();
+  expect(file(/\.log$/)).toBeUndefined();
+  const { stop } = await startLedger(directory, { snapshotAtStop: false });
+  await expect.poll(() => readdirSync(join(directory, "state"))).toContain("checked");
+  const path = file(/\.sst$/);
+  rmSync(path);
+  await stop();
+  await expect(startLedger(directory)).rejects.toThrow("may still have this file");
+  const work = readdirSync(join(directory, "state")).find((name) => name.startsWith("work-"))!;
+  cpSync(join(directory, "state", work, basename(path)), path);
+  expect(await (await startLedger(directory)).count()).toBe(3_000);
+});
+
+test("a state behind a symbolic link is refused, because a copy of the directory would share it", async () => {
+  const { directory } = await filled();
+  const target = join(newDirectory(), "state");
+  renameSync(join(directory, "state"), target);
+  symlinkSync(target, join(directory, "state"));
+  for (const stateStorage of ["disk", "memory"] as const)
+    await expect(startLedger(directory, { stateStorage })).rejects.toThrow("is a symbolic link");
+});
+
+test("a server whose state was deleted says how to save it, and can still read it", async () => {
+  const { directory } = await filled();
+  const { reports, count } = await startLedger(directory);
+  await expect.poll(() => readdirSync(join(directory, "state"))).toContain("checked");
+  rmSync(join(directory, "state"), { recursive: true });
+  await expect.poll(() => JSON.stringify(reports)).toContain("is gone. Run hawser backup");
+  expect(await count()).toBe(3_000);
 });

@@ -1,5 +1,3 @@
-import { SimulatedDisk } from "./disk.ts";
-import { tableStorageOf } from "../../runtime/state/stored-state.ts";
 import { decodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { LogEntry, SnapshotRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
@@ -23,6 +21,7 @@ import type { StateMachine } from "../../runtime/protocol/replicated/state-machi
 import type { AuthorizationRequest, Decision } from "../../runtime/protocol/server/authorization.ts";
 import type { ClientIdentity, DerivedIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import type { Role, ServerEffect, ServerReport } from "../../runtime/protocol/server/server-events.ts";
+import { tableStorageOf } from "../../runtime/state/stored-state.ts";
 import { testSeed } from "../../runtime/testing/test-seed.ts";
 import { DeployedServerManner } from "../../test/support/deployed-server.ts";
 import { RateWatch } from "./access.ts";
@@ -30,6 +29,7 @@ import type { SkewedClock } from "./clock.ts";
 import type { Consensus } from "./consensus.ts";
 import { decide } from "./decide.ts";
 import { describe } from "./describe.ts";
+import { SimulatedDisk } from "./disk.ts";
 import { Leases } from "./leases.ts";
 import { MemberClock } from "./member-clock.ts";
 import { MemberShell, type Settle } from "./member-shell.ts";

@@ -69,7 +69,9 @@ async function parseOptions(): Promise<Options | undefined> {
   const mutation = mutations.find(({ name }) => name === values.mutation);
   if (values.mutation !== undefined && mutation === undefined)
     throw new Error(`there is no mutation ${values.mutation}`);
-  const single = (["system", "callers", "cluster", "service", "jobs", "groups", "disk"] as const).find((name) => values[name]);
+  const single = (["system", "callers", "cluster", "service", "jobs", "groups", "disk"] as const).find(
+    (name) => values[name],
+  );
   const unchanged = single === undefined ? runWorld : singleWorlds[single];
   return {
     firstSeed: wholeNumber("--seed", values.seed, anySeed()),

@@ -90,6 +90,8 @@ export class StateFolder implements OutsideFiles {
   }
 
   async #withFreshCheckpoint(firstChunk: Uint8Array, former: CheckpointRef): Promise<Uint8Array> {
+    // Unless the checkpoint is complete, a working store may have the last copy of a file.
+    await openManifest(this.path, former);
     // The copy needs the space that a killed run has taken.
     await removeTemporaryStores(this.path);
     const fresh = await rewriteCheckpoint(this.path, former);

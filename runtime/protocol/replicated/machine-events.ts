@@ -40,7 +40,10 @@ export class MachineEvents {
 
   versionChanged(from: number, migrationMode: MigrationMode | undefined, isInBatches: boolean | undefined): void {
     this.#notify({ event: "versionChanged" }, undefined, (context) =>
-      this.#machine.versionChanged?.(from, Object.assign(context, migrationMode && { migrationMode }, isInBatches && { isInBatches })),
+      this.#machine.versionChanged?.(
+        from,
+        Object.assign(context, migrationMode && { migrationMode }, isInBatches && { isInBatches }),
+      ),
     );
   }
 

@@ -15,7 +15,7 @@ export interface DiskSizes {
  * through the log, like those of `HeapBudget`.
  *
  * Tables stop growing while a reserve is still free, because deleting rows needs space too: for the log, and for the files
- * that compaction writes before it frees the old ones. Keys stop later, because a deletion may have a key.
+ * that compaction writes before it frees the old ones. Keys go on, because a deletion may have one.
  */
 export class DiskBudget {
   #sizes: DiskSizes | undefined;
@@ -41,8 +41,7 @@ export class DiskBudget {
       this.#tablesBytesMax = rowBytes + Math.max(0, Math.floor(room));
     // This limit decides each owner's quota, so it follows the disk's size and not its free space.
     const capacity = Math.max(DEFAULTS.idempotencyKeysBytesMax, fileBytes + freeBytes);
-    if (isExhausted) this.#keysBytesMax = 0;
-    else if (!isNear(this.#keysBytesMax, capacity)) this.#keysBytesMax = capacity;
+    if (!isNear(this.#keysBytesMax, capacity)) this.#keysBytesMax = capacity;
   }
 
   /**

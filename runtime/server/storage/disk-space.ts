@@ -6,22 +6,28 @@ import { freeBytes } from "../../engine/data-directory.ts";
 import { DiskBudget, type DiskSizes } from "../../protocol/server/disk-budget.ts";
 import { PLACEHOLDER_FILE } from "../../state/files/checkpoint-files.ts";
 
+export interface SpaceOwner {
+  sizes(): Omit<DiskSizes, "freeBytes">;
+  /** Called now and then while the tables cannot grow. */
+  onShortage(): void;
+  onGone(): void;
+}
+
 /** Measures the disk of a state for `DiskBudget`, and keeps the little space that a start needs. */
 export class DiskSpace {
   readonly budget: DiskBudget = new DiskBudget();
+  /** Whether the directory could not be found at the last measurement. */
+  isGone = false;
   readonly #directory: string;
-  readonly #stateSizes: () => Omit<DiskSizes, "freeBytes">;
-  readonly #onShortage: () => void;
+  readonly #owner: SpaceOwner;
   #sizes: DiskSizes | undefined;
   #timer: NodeJS.Timeout | undefined;
   #shortChecks = 0;
   #placeholder: Promise<void> | undefined;
 
-  /** `onShortage` is called now and then while the tables cannot grow. */
-  constructor(directory: string, stateSizes: () => Omit<DiskSizes, "freeBytes">, onShortage: () => void) {
+  constructor(directory: string, owner: SpaceOwner) {
     this.#directory = directory;
-    this.#stateSizes = stateSizes;
-    this.#onShortage = onShortage;
+    this.#owner = owner;
   }
 
   /** Whether a flush could take the reserve of the log, which must never meet a full disk. */
@@ -31,7 +37,7 @@ export class DiskSpace {
 
   /** The size of the state's files, and that at which the tables stop growing; `undefined` if the engine's store is fuller. */
   fullerThan({ storageBytes = 0, storageQuotaBytes = 1 }: EngineFigures): EngineFigures | undefined {
-    if (this.#sizes === undefined) return undefined;
+    if (this.#sizes === undefined || this.isGone) return undefined;
     const { fileBytes } = this.#sizes;
     const quotaBytes = fileBytes + Math.max(1, Math.floor(this.budget.roomBytes));
     if (fileBytes / quotaBytes <= storageBytes / storageQuotaBytes) return undefined;
@@ -51,18 +57,23 @@ export class DiskSpace {
   }
 
   measure(): void {
-    this.#sizes = { ...this.#stateSizes(), freeBytes: this.#freeBytes() };
+    this.#sizes = { ...this.#owner.sizes(), freeBytes: this.#freeBytes() };
     this.budget.update(this.#sizes);
     if (this.isFull) return;
     this.#placeholder ??= this.#writePlaceholder();
-    if (this.budget.roomBytes <= 0 && ++this.#shortChecks % CHECKS_PER_SHORTAGE === 0) this.#onShortage();
+    if (this.budget.roomBytes <= 0 && ++this.#shortChecks % CHECKS_PER_SHORTAGE === 0) this.#owner.onShortage();
   }
 
   #freeBytes(): number {
     try {
-      return freeBytes(this.#directory);
+      const bytes = freeBytes(this.#directory);
+      this.isGone = false;
+      return bytes;
     } catch {
-      // A directory that is gone has no space. The checks of the files name the cause.
+      const wasGone = this.isGone;
+      this.isGone = true;
+      if (!wasGone) this.#owner.onGone();
+      // This pauses all writes. A failed one would stop the server, whose open files are now the only copy.
       return 0;
     }
   }

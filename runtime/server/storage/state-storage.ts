@@ -1,4 +1,3 @@
-import { link, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { EngineError, type SnapshotRef, type StateHome } from "../../engine/consensus.ts";
 import { prepareDataDirectory, unusableDirectory } from "../../engine/data-directory.ts";
@@ -8,11 +7,15 @@ import type { DiskBudget } from "../../protocol/server/disk-budget.ts";
 import {
   type CheckpointRef,
   findCheckpoints,
+  findDamage,
   indexOfCheckpoint,
+  openManifest,
   REFETCH_ADVICE,
+  refuseLink,
   removeDirectory,
   storeFault,
 } from "../../state/files/checkpoint-files.ts";
+import { lacksDescriptors } from "../../state/files/rocks-store.ts";
 import { checkpointOf, withRows } from "../../state/files/with-rows.ts";
 import { removeTemporaryStores, WorkingStore } from "../../state/files/working-store.ts";
 import { type StoredState, tableStorageOf } from "../../state/stored-state.ts";
@@ -22,6 +25,7 @@ import { DiskSpace } from "./disk-space.ts";
 import { FileCheck } from "./file-check.ts";
 import { programId } from "./program-id.ts";
 import { checkFitsHeap, type MoveProgress, StateMove } from "./state-move.ts";
+import { checkDescriptors, checkHardLinks } from "./system-checks.ts";
 
 export interface StorageOptions {
   readonly home: StateHome;
@@ -71,9 +75,10 @@ export class StateStorage {
       keyBytes: state.replicated.keys.bytes,
     });
     // A new checkpoint frees the files that only the last one still needs.
-    this.space = new DiskSpace(this.#directory, sizes, () => {
+    const onShortage = () => {
       if (this.changeCount !== undefined && state.replicated.appliedIndex > this.#savedIndex) requestSnapshot();
-    });
+    };
+    this.space = new DiskSpace(this.#directory, { sizes, onShortage, onGone: () => onProblem(this.damage ?? "") });
     this.#check = new FileCheck({
       directory: this.#directory,
       checkpoint: () => (home.shared === undefined ? this.#checkpoint : home.shared.checkpoint),
@@ -99,6 +104,8 @@ export class StateStorage {
   /** Names a damaged file, and says what to do. */
   get damage(): string | undefined {
     const { shared } = this.#options.home;
+    if (this.space.isGone)
+      return `${this.#directory} is gone. ${shared === undefined ? BACKUP_ADVICE : REFETCH_ADVICE}`;
     const problem = shared === undefined ? this.#check.damage : shared.repair.damage;
     return problem && `${problem}. ${shared === undefined ? RESTORE_ADVICE : WAIT_ADVICE}`;
   }
@@ -158,6 +165,7 @@ export class StateStorage {
     this.#savedIndex = appliedIndex;
     if (working === undefined || this.checkpointAdvice !== undefined) await store();
     else {
+      checkDescriptors(this.#directory);
       const { view, summary } = viewBeside(state, working.state);
       let checkpoint: CheckpointRef | undefined;
       try {
@@ -192,7 +200,9 @@ export class StateStorage {
     await this.#opening;
     await this.#check.stop();
     await this.space.stop();
-    await this.#working?.close();
+    const checkpoint = this.#options.home.shared === undefined ? this.#checkpoint : undefined;
+    const damage = checkpoint && (await findDamage(this.#directory, checkpoint).catch(String));
+    await this.#working?.close(damage !== undefined);
   }
 
   get #storeId(): string | undefined {
@@ -269,6 +279,9 @@ export class StateStorage {
     await this.#working?.close();
     await this.space.stop();
     await prepareDataDirectory(directory);
+    await refuseLink(directory);
+    // A killed process's working store may have the last copy of a file that the checkpoint lacks.
+    if (checkpoint !== undefined) await openManifest(directory, checkpoint);
     await removeTemporaryStores(directory);
     await checkHardLinks(directory);
     const onFault = (cause: unknown) => {
@@ -276,6 +289,8 @@ export class StateStorage {
       // The disk is intact if only the code cannot read a row.
       if (cause instanceof Error && Reflect.get(cause, "code") === "ERR_STATE_MACHINE_VERSION") {
         this.error ??= new EngineError("ERR_STATE_MACHINE_VERSION", cause.message, { cause });
+      } else if (lacksDescriptors(cause)) {
+        this.error ??= storeFault(directory, cause, DESCRIPTORS_ADVICE);
       } else {
         this.error ??= storeFault(directory, cause, shared && REFETCH_ADVICE);
         shared?.damaged(cause instanceof Error ? cause.message : String(cause), "read");
@@ -300,24 +315,9 @@ export class StateStorage {
   }
 }
 
-/** Without hard links RocksDB would silently copy the whole state for each checkpoint. */
-async function checkHardLinks(directory: string): Promise<void> {
-  const original = join(directory, "link-test");
-  const linked = `${original}-2`;
-  await rm(linked, { force: true });
-  await writeFile(original, "");
-  try {
-    await link(original, linked);
-  } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === "ENOSPC") throw cause;
-    const problem = `state on disk needs a local file system with hard links, and that of ${directory} has none`;
-    throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", problem, { cause });
-  } finally {
-    for (const path of [original, linked]) await rm(path, { force: true });
-  }
-}
-
+const BACKUP_ADVICE = "Run hawser backup before you stop the server, which can still read its open files";
 const RESTORE_ADVICE =
   "The server stops if it reads the damaged part. Stop it, keep its directory, and run hawser restore BACKUP --data NEW_DIRECTORY on a sound disk";
 const WAIT_ADVICE =
   "This member stops as soon as another one has an intact copy, and fetches that at its next start. If none has, restore a backup";
+const DESCRIPTORS_ADVICE = "No file is damaged: raise the limit (ulimit -n, or LimitNOFILE under systemd)";

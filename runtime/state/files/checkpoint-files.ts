@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { copyFile, link, mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { copyFile, link, lstat, mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import { decodeCheckpointMessage, encodeCheckpointMessage } from "../../../generated/state/codec.ts";
 import type { CheckpointFile, Manifest } from "../../../generated/state/messages.ts";
@@ -47,7 +47,12 @@ export async function describeFile(directory: string, name: string): Promise<Che
 export async function describeFiles(directory: string, earlier: readonly CheckpointFile[]): Promise<CheckpointFile[]> {
   const known = new Map(earlier.filter(({ name }) => isImmutable(name)).map((file) => [file.name, file]));
   const files: CheckpointFile[] = [];
-  for (const name of await readdir(directory)) files.push(known.get(name) ?? (await describeFile(directory, name)));
+  for (const name of await readdir(directory)) {
+    const file = known.get(name) ?? (await describeFile(directory, name));
+    // RocksDB does not need its empty log, and programs that clean up logs would delete it.
+    if (file.byteLength === 0 && name.endsWith(".log")) await rm(join(directory, name));
+    else files.push(file);
+  }
   return files;
 }
 
@@ -64,6 +69,7 @@ export async function writeManifest(directory: string, manifest: Manifest): Prom
 
 /** Reads the manifest that a snapshot names, and checks the length of each file and the content of the small ones. */
 export async function openManifest(stateDirectory: string, { name, digest }: CheckpointRef): Promise<Manifest> {
+  await refuseLink(stateDirectory);
   const directory = join(stateDirectory, name);
   const path = join(directory, MANIFEST_FILE);
   const bytes = indexOfCheckpoint(name) === undefined ? undefined : await readFile(path).catch(ignoreMissing);
@@ -77,6 +83,13 @@ export async function openManifest(stateDirectory: string, { name, digest }: Che
     );
   await Promise.all(manifest.files.map((file) => checkFile(directory, file)));
   return manifest;
+}
+
+/** A copy of the data directory would share the link's target, and delete the checkpoint that the original needs. */
+export async function refuseLink(stateDirectory: string): Promise<void> {
+  if (!(await lstat(stateDirectory).catch(ignoreMissing))?.isSymbolicLink()) return;
+  const advice = "move the folder itself there, or mount its disk there";
+  throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${stateDirectory} is a symbolic link: ${advice}`);
 }
 
 /** A checkpoint in a directory, whether or not a snapshot names it. */
@@ -170,7 +183,9 @@ export class DamagedFileError extends EngineError {
   constructor(path: string, defect?: string) {
     const problem = `${path} ${defect ?? "is missing"}`;
     const advice = "put back the whole directory as it was after a stop, or restore a backup into an empty one";
-    super("ERR_STORE_CORRUPT", `the store keeps its rows on disk, and ${problem}: ${advice}`);
+    const hint =
+      defect === undefined && isImmutable(basename(path)) ? ". A folder work-… may still have this file" : "";
+    super("ERR_STORE_CORRUPT", `the store keeps its rows on disk, and ${problem}: ${advice}${hint}`);
     this.problem = problem;
     this.isMissing = defect === undefined;
   }

@@ -128,6 +128,11 @@ function writeError(cause: unknown): unknown {
   return isFull ? new NoSpaceError(`the disk is full: ${cause.message}`, { cause }) : cause;
 }
 
+/** Whether RocksDB has failed only because the process had no file descriptor left. */
+export function lacksDescriptors(error: unknown): boolean {
+  return error instanceof Error && /Too many open files/.test(error.message);
+}
+
 /** The binding copies the bytes from `start` to `end` before the next call. */
 function encode(value: string): Buffer {
   if (value.length === 0 || value.length > reused.length) return Buffer.from(value, "latin1");

@@ -107,13 +107,13 @@ export class WorkingStore {
     return made;
   }
 
-  /** Deletes the store. Its checkpoints stay. */
-  async close(): Promise<void> {
+  /** Closes the store, and deletes it unless its files may be the last copy. Its checkpoints stay. */
+  async close(keepsFiles = false): Promise<void> {
     this.#fault.error ??= new Error("the state on disk was closed or replaced");
     await this.#checkpointing;
     for (const scratch of this.#scratch) scratch.close();
     this.#rocks.close();
-    await removeDirectory(this.#path);
+    if (!keepsFiles) await removeDirectory(this.#path);
   }
 
   async #makeCheckpoint(name: string, storeId: string | undefined, state: StateSummary): Promise<CheckpointRef> {

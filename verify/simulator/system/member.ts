@@ -1,4 +1,3 @@
-import type { SimulatedDisk } from "../disk.ts";
 import type { LogEntry } from "../../../generated/log/messages.ts";
 import { NotLeaderError } from "../../../runtime/engine/consensus.ts";
 import { limits } from "../../../runtime/protocol/member/limits.ts";
@@ -15,6 +14,7 @@ import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats
 import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import { TestJobs } from "../../../runtime/testing/test-jobs.ts";
 import { TestMember, type TestSnapshot } from "../../../runtime/testing/test-member.ts";
+import type { SimulatedDisk } from "../disk.ts";
 import { MemberShell, type Settle } from "../member-shell.ts";
 import { check } from "../violation.ts";
 import { Office, type Plan } from "./office.ts";

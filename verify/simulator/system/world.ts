@@ -1,4 +1,3 @@
-import { SimulatedDisk } from "../disk.ts";
 import type { LogEntry, LogRecord, WorkOutcome } from "../../../generated/log/messages.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
@@ -8,6 +7,7 @@ import type { AdminCommand } from "../../../runtime/protocol/replicated/system-p
 import { viewOf } from "../../../runtime/server/snapshots/snapshot.ts";
 import { snapshotOf, type TestSnapshot } from "../../../runtime/testing/test-member.ts";
 import { Random } from "../../shared/random.ts";
+import { SimulatedDisk } from "../disk.ts";
 import type { Observer } from "../releases/world.ts";
 import { check } from "../violation.ts";
 import { encodeCommandMessage, encodeWorkResultMessage } from "./generated/codec.ts";

@@ -50,7 +50,8 @@ export function* ascendingIn(
   fromUnixMs: number,
 ): Generator<KeyAddress> {
   const rules = {
-    isBefore: (first: number, second: number) => records.isBefore(heap[first] as KeyAddress, heap[second] as KeyAddress),
+    isBefore: (first: number, second: number) =>
+      records.isBefore(heap[first] as KeyAddress, heap[second] as KeyAddress),
     setPosition() {},
   };
   // The positions whose parents were yielded or skipped, as a heap of their own.
