@@ -1,5 +1,6 @@
 import { stat } from "node:fs/promises";
 import { withRows } from "../../state/files/with-rows.ts";
+import { removeTemporaryStores } from "../../state/files/working-store.ts";
 import { EngineError } from "../consensus.ts";
 import type { EtcdEngineOptions } from "../etcd/options.ts";
 import { DamagedSnapshotError } from "../etcd/snapshots/snapshot-errors.ts";
@@ -24,7 +25,7 @@ export async function* compactSnapshots(
 ): AsyncIterable<Finding> {
   const files = await SnapshotFiles.open(directory);
   try {
-    await state.prepare();
+    await state.countLinks();
     if (member !== undefined) {
       const promised = await checkedPromise(files, member, directory);
       await files.freeSpace(promised.digest);
@@ -33,6 +34,8 @@ export async function* compactSnapshots(
     await files.dropIncomplete();
     const kept = files.all.toSorted((one, other) => one.index - other.index);
     for (const file of kept) yield* surveySnapshot(withRows(files.chunks(file), state.path), file.index, search);
+    // Only now are the checkpoints known to be complete, so that no working store has the last copy of a file.
+    await removeTemporaryStores(state.path);
     if (kept.length > 1) yield { type: "severalSnapshots", count: kept.length };
   } catch (cause) {
     if (!(cause instanceof DamagedSnapshotError)) throw cause;

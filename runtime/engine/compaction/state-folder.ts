@@ -51,7 +51,8 @@ export class StateFolder implements OutsideFiles {
 
   /** Another store's checkpoint stays, because it may be the last copy of its rows. */
   async removeOthers(): Promise<void> {
-    await this.prepare();
+    await removeTemporaryStores(this.path);
+    await this.countLinks();
     const found = await findCheckpoints(this.path);
     const ownId = found.find(({ name }) => name === this.#fresh?.name)?.manifest?.storeId ?? this.#storeId;
     for (const { name, manifest } of found) {
@@ -61,9 +62,8 @@ export class StateFolder implements OutsideFiles {
     }
   }
 
-  /** Removes the working stores, and notes how many links elsewhere will keep the files of checkpoints. */
-  async prepare(): Promise<void> {
-    await removeTemporaryStores(this.path);
+  /** Notes how many links elsewhere will keep the files of checkpoints. */
+  async countLinks(): Promise<void> {
     const links = new Map<bigint, bigint>();
     for (const path of (await readdir(this.path, { recursive: true }).catch(ignoreMissing)) ?? []) {
       const file = await lstat(join(this.path, path), { bigint: true });

@@ -1,0 +1,29 @@
+import { execFileSync } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { expect, test } from "vitest";
+import { newDirectory, startLedger } from "./ledger.ts";
+
+function prlimit(...args: string[]): string {
+  return execFileSync("prlimit", ["--pid", String(process.pid), ...args], { encoding: "utf8" }).trim();
+}
+
+test.runIf(process.platform === "linux")(
+  "a checkpoint without file descriptors fails, and the next works",
+  async () => {
+    const directory = newDirectory();
+    const { server, add, stop } = await startLedger(directory);
+    await add(1_000);
+    const limit = prlimit("--nofile", "--output=SOFT", "--noheadings");
+    // The rest is just enough to run prlimit again.
+    prlimit(`--nofile=${readdirSync("/proc/self/fd").length + 13}:`);
+    try {
+      await expect(server.snapshot()).rejects.toThrow("EMFILE");
+      expect(await add(1_000)).toBe(2_000);
+    } finally {
+      prlimit(`--nofile=${limit}:`);
+    }
+    await server.snapshot();
+    await stop();
+    expect(await (await startLedger(directory)).count()).toBe(2_000);
+  },
+);
