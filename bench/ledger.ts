@@ -87,6 +87,7 @@ async function measureHawser(ledger: HawserLedger, rows: number, isOnDisk: boole
   const residentBytes = ledger.peakResidentBytes();
   await ledger.stop();
   const startSeconds = await ledger.start();
+  await settle(ledger);
   if (!isOnDisk) return { ...reads, residentBytes, startSeconds };
   let killSeconds = 0;
   for (let round = 0; round < rounds; round++) {

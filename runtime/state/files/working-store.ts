@@ -167,7 +167,6 @@ export class WorkingStore {
     this.#slice ??= this.#writeSlice();
   }
 
-  /** A slice lasts as long as the other work of its turn, so that writing keeps up with a busy server and barely delays an idle one. */
   async #writeSlice(): Promise<void> {
     const pausedAt = performance.now();
     await (this.#noSpace === undefined ? nextTurn() : sleep(RETRY_MS));
@@ -178,7 +177,7 @@ export class WorkingStore {
       if (this.#noSpace !== undefined) this.#rocks.resume();
       this.#noSpace = undefined;
       const now = performance.now();
-      const endsAt = now + Math.min(SLICE_MAX_MS, Math.max(SLICE_MS, now - pausedAt));
+      const endsAt = now + this.#sliceMs(now - pausedAt);
       if (this.#rocks.isStalled()) await sleep(WAIT_MS);
       else
         do hasMore = this.state.store.write(KEYS_PER_STEP);
@@ -188,6 +187,13 @@ export class WorkingStore {
       hasMore = error instanceof NoSpaceError;
     }
     this.#slice = hasMore ? this.#writeSlice() : undefined;
+  }
+
+  /** Short slices fill the waits for the log's flushes. Where those are too few, a slice lasts as long as the other work of its turn. */
+  #sliceMs(otherWorkMs: number): number {
+    const { store } = this.state;
+    const isUrgent = store.hasBacklog || store.changeCount > this.#options.changesMax;
+    return isUrgent ? Math.min(SLICE_MAX_MS, Math.max(SLICE_MS, otherWorkMs)) : SLICE_MS;
   }
 
   #failed(error: unknown): void {
