@@ -96,8 +96,17 @@ test("only the file for Java renames the attribute short", () => {
   expect(forJava).toEqual([usual?.[0].replace("/", "/java/"), expect.stringContaining("id: f_short\n")]);
 });
 
-function kaitaiFiles(schema: string): Map<string, string> {
-  const loaded = loadSchema(readFileSync(join(root, schema), "utf8"), schema);
+test.each([
+  ["head: { message: length<u8>, kind: tag<u8> }", ["message", "f_message"]],
+  ['head: { kind: tag<u8> }, tail: { message: "check<u8, sum-8, kind>" }', ["message", "surplus"]],
+])("a frame's field may be named message: %s", (frame, ids) => {
+  const schema = `{ protocol: p, doc: A., frame: { ${frame} }, messages: { up: { Ping: { tag: 1, doc: A. } } } }`;
+  const [ksy = ""] = kaitaiFiles("p.yaml", schema).values();
+  expect(parse(ksy).seq.slice(0, 2)).toMatchObject(ids.map((id) => ({ id })));
+});
+
+function kaitaiFiles(schema: string, source = readFileSync(join(root, schema), "utf8")): Map<string, string> {
+  const loaded = loadSchema(source, schema);
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
   const files = generate(loaded.document, {
     emit: ["kaitai"],

@@ -74,7 +74,7 @@ function frameAttributes(file: KsyFile): readonly KsyAttribute[] {
   frames.add(frame.parts.filter(isHeader));
   const fields = frame.parts.filter((part) => !isHeader(part));
   const type = messageType(file, frame, fields, KnownNumbers.ofFrame());
-  if (type !== undefined) frames.seq.push({ id: "message", type });
+  if (type !== undefined) frames.seq.push({ id: frames.messageId, type });
   return frames.end().seq;
 }
 

@@ -19,6 +19,8 @@ import { rawAttribute, trimmedNote, ValueAttributes } from "./value-attributes.t
 /** The attributes of a message, struct or case, in the order of its parts. */
 export class Sequence {
   readonly seq: KsyAttribute[] = [];
+  /** The name of the attribute for the message that follows these parts. */
+  messageId = "message";
   readonly #file: KsyFile;
   readonly #known: KnownNumbers;
   readonly #owner: Owner;
@@ -44,6 +46,8 @@ export class Sequence {
     const tagAt = parts.findIndex(({ name, step }) => name === undefined && step.kind === "choice");
     const beforeTag = tagAt === -1 ? [] : inLastByte(parts.slice(0, tagAt), version);
     const own = parts.filter((part) => part.step.kind !== "lacking" && !beforeTag.includes(part));
+    // No field can have the other name, because `fieldId` escapes its prefix.
+    if (own.some(({ name }) => name !== undefined && fieldId(name) === "message")) this.messageId = "f_message";
     const stretches = new Map(movingStretches(own, version).map((stretch) => [stretch.parts[0], stretch]));
     let skipped: readonly Part[] = [];
     for (const [index, part] of parts.entries()) {
@@ -177,7 +181,7 @@ export class Sequence {
   #message(choice: ChoiceStep, beforeTag: readonly Part[], size?: string): void {
     const isSized = size !== undefined;
     const type = messageTypes(this.#file, choice, { known: this.#known, beforeTag, isSized });
-    this.seq.push({ id: "message", ...(isSized ? { size } : {}), type });
+    this.seq.push({ id: this.messageId, ...(isSized ? { size } : {}), type });
   }
 
   #unnamed({ step }: Part): void {
