@@ -79,7 +79,7 @@ beforeAll(async () => {
 });
 
 test("they compile under this project's own rules", () => {
-  const settings = { extends: join(root, "tsconfig.json"), include: ["."] };
+  const settings = { extends: join(root, "tsconfig.json"), exclude: [], include: ["."] };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(settings));
   const tsc = join(root, "node_modules/typescript/bin/tsc");
   const { stdout, status } = spawnSync(process.execPath, [tsc, "-p", folder], { encoding: "utf8" });

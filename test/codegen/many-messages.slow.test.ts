@@ -51,7 +51,7 @@ test("it is as large as it says, and the same each time", () => {
 test("what is generated compiles under this project's own rules", () => {
   writeFileSync(
     join(folder, "tsconfig.json"),
-    JSON.stringify({ extends: join(root, "tsconfig.json"), include: ["."] }),
+    JSON.stringify({ extends: join(root, "tsconfig.json"), exclude: [], include: ["."] }),
   );
   const tsc = join(root, "node_modules/typescript/bin/tsc");
   const { stdout, status } = spawnSync(process.execPath, [tsc, "-p", folder], { encoding: "utf8" });
