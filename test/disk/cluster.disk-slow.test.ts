@@ -210,7 +210,7 @@ describeWithEtcd("a cluster with its state on disk", () => {
     },
   );
 
-  test("a member that meets a damaged file on its way back to memory fails only once", async () => {
+  test("a member that meets a damaged file while it moves to memory fails only once", async () => {
     const cluster = await grownCluster();
     await cluster.stop("c");
     flipBit(largestFileIn(cluster.directoryOf("c")));

@@ -1,6 +1,6 @@
 /**
  * `npm run verify -- tests [FILTER …]` runs the tests that `npm test` leaves out, or any tests whose paths match.
- * Those that need RocksDB have the command `disk`.
+ * `npm run verify -- disk` runs the tests of RocksDB, because they need a newer Node.
  */
 import { startVitest } from "vitest/node";
 
