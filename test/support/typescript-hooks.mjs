@@ -17,7 +17,9 @@ const sourcemap = process.sourceMapsEnabled && "inline";
 const isInThread = import.meta.url.endsWith("?hook");
 // The processes of `hawser dev` have hooks of their own, which a synchronous one would overrule.
 const hasOwnHooks = /cli.dev.\w+-process/.test(process.argv[1] ?? "");
-const isSynchronous = Number.parseInt(process.versions.node, 10) >= 24 && !isInThread && !hasOwnHooks;
+// A synchronous hook takes heap that a user's server does not, which would distort the tests that measure it.
+const measuresHeap = "gc" in globalThis;
+const isSynchronous = Number.parseInt(process.versions.node, 10) >= 24 && !isInThread && !hasOwnHooks && !measuresHeap;
 if (isSynchronous) Module.registerHooks({ load });
 else if (!isInThread) Module.register(`${import.meta.url}?hook`);
 
