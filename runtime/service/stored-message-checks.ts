@@ -18,6 +18,8 @@ import { sinceOfKey } from "./timer-names.ts";
 export interface StoredByService {
   readonly system: SystemTables | undefined;
   readonly storedCatalog: StoredCatalog | undefined;
+  /** Whether this code is known to read all failed jobs. */
+  readonly readsFailedJobs?: boolean;
 }
 
 /** A rollback to an older version of the schema, after which code without the newer ones must be able to start. */
@@ -64,7 +66,7 @@ export function queuedJobChecks(code: ServiceCode, database: Database, change?: 
 export function storedMessageProblems(
   code: ServiceCode,
   kept: StoredMessages,
-  { system, storedCatalog }: StoredByService,
+  { system, storedCatalog, readsFailedJobs }: StoredByService,
   queued: RowChecks,
   dryRun?: StoredMessagesDryRun,
 ): readonly string[] {
@@ -92,7 +94,7 @@ export function storedMessageProblems(
     if (end.type === "Done") check("workResult", workId, end.result, isReported);
     if (end.type === "Done" && end.claims !== undefined) check("callerClaims", workId, end.claims, isReported);
   };
-  for (const job of system?.failedJobs.all() ?? []) checkEnded(job, false);
+  if (!readsFailedJobs) for (const job of system?.failedJobs.all() ?? []) checkEnded(job, false);
   for (const { event } of waiting) if (event.type === "Job") checkEnded(event, true);
   // A removed kind of timer need not have a handler.
   const handled = definition.timers.filter(({ name }) => handlers.timers?.[name]);

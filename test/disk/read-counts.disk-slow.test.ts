@@ -1,4 +1,5 @@
 /** No start, new leader or single step reads more because the state is larger. */
+import { connect } from "hawser/client";
 import { expect, test } from "vitest";
 import { build, count, mail, schemaOf } from "../support/club.ts";
 import { CountedClub, type RunningClub } from "../support/counted-club.ts";
@@ -121,7 +122,8 @@ test("a late row that the code cannot read stops the member, even if a handler c
 
 test.for([
   ["leaves a table alone", "", "", false],
-  ["adds a field", "mail: Text?", "mail: Text?, note: { type: Text?, since: 2, ignorable: true }", true],
+  ["adds a field", "mail: Text?", "mail: Text?, note: { type: Text?, since: 2, ignorable: true }", false],
+  ["removes a field", "owed: N", "owed: { type: N, removed: 2, default: 0 }", true],
   ["makes an index unique", "unique: true", "unique: true, since: 2", true],
 ] as const)("a dry run reads the rows only if they may not fit: a release that %s", async ([, from, to, reads]) => {
   const club = new CountedClub(options);
@@ -133,4 +135,31 @@ test.for([
   club.reads = 0;
   await server.upgrade({ onlyTry: true });
   expect(club.reads >= 1_000).toBe(reads);
+});
+
+test("a release that adds a field is refused if the rows would outgrow their limit", async () => {
+  const club = new CountedClub({ ...options, limits: { tablesBytesMax: 2 ** 20 } });
+  const first = await club.start(await build(schemaOf(1)));
+  await fill(first, 2_000);
+  await first.stop();
+  const note = `note: { type: Text, since: 2, default: ${"x".repeat(600)} }`;
+  const { server } = await club.start(await build(schemaOf(2).replace(/note: \{.*?\}/, note)));
+  await expect(server.upgrade()).rejects.toThrow("the tables would grow to");
+});
+
+test("a start with the same schema reads no failed job", async () => {
+  const club = new CountedClub(options);
+  const built = await build(schemaOf(1));
+  const own = { work: { Mail: { done() {} } } };
+  const first = await club.start(built, own);
+  await first.run(({ work }) => Array.from({ length: 100 }, (_, id) => work.add(mail(id), { attemptsMax: 1 })));
+  const fail = () => Promise.reject(new Error("no such address"));
+  const members = { a: first.server.address };
+  const worker = await connect({ members, codec: built.clientCodec(1), work: { Mail: fail } });
+  await until(() => first.server.serviceStatus().workFailed === 100);
+  await worker.close();
+  await first.stop();
+  club.reads = 0;
+  await club.start(built, own);
+  expect(club.reads).toBe(0);
 });

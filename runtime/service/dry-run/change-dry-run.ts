@@ -3,11 +3,10 @@ import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { CarriedRows } from "../carried-rows.ts";
 import type { Database } from "../database.ts";
-import { existsIn, isConverted } from "../definition.ts";
+import { existsIn } from "../definition.ts";
 import { Findings, lineOfFault } from "../findings.ts";
 import { findStranded, type RowTarget } from "../row-fit.ts";
 import { queuedJobChecks, storedMessageProblems, type TriedChange } from "../stored-message-checks.ts";
-import type { StoredTable } from "../stored-table.ts";
 import { changeProblems, rowsLeftIn } from "../system/change-checks.ts";
 import { migrationStepsOf } from "../system/migration-steps.ts";
 import { StepDryRun } from "../system/step-dry-run.ts";
@@ -15,6 +14,7 @@ import { Transactions } from "../transactions.ts";
 import type { BackgroundChecks } from "./background-checks.ts";
 import { KeyChecks } from "./key-checks.ts";
 import { fitJudge, RowChecks } from "./row-checks.ts";
+import { tablesToCheck } from "./tables-to-check.ts";
 
 /** Starts the dry run of an upgrade or a rollback. */
 export async function tryChange(
@@ -40,22 +40,11 @@ export async function tryChange(
     migrated.size > 0 ? await checks.scan(new StepDryRun(code, database, migrationSteps, input, target)) : undefined;
   const { heapProblem } = steps ?? {};
   if (heapProblem !== undefined) return { steps: [], finish: () => [heapProblem] };
-  const checked = rewritten.filter((table) => !database.isOnDisk || mayMisfit(database, table, target));
+  const { checked, uncheckedGrowth } = tablesToCheck(database, rewritten, target);
   const rows = await checks.scan(new RowChecks(database, checked, fitJudge(target)));
   const queued = await checks.scan(queuedJobChecks(code, database, change));
   const keys = await checks.scan(new KeyChecks(code, input.kept, rollback));
-  return new ChangeDryRun({ calls, input, target, change, migrated, steps, rows, queued, keys });
-}
-
-/** Most releases leave most tables as they are, and a start on disk must not read those. */
-function mayMisfit({ definition }: Database, table: StoredTable, { from, version }: RowTarget): boolean {
-  const { changedIn, message } = table.definition;
-  const versions = [from, version, ...table.versions.counts.keys()];
-  const oldest = Math.min(...versions);
-  const newest = Math.max(...versions);
-  const hasChanged = changedIn?.some((changed) => oldest < changed && changed <= newest) ?? oldest < newest;
-  const becomesUnique = table.uniques.some((unique) => unique.holdsIn(version) && !unique.holdsIn(from));
-  return hasChanged || becomesUnique || isConverted(definition, "row", message, oldest);
+  return new ChangeDryRun({ calls, input, target, change, migrated, steps, rows, uncheckedGrowth, queued, keys });
 }
 
 interface Parts {
@@ -67,6 +56,7 @@ interface Parts {
   readonly migrated: ReadonlySet<string>;
   readonly steps: StepDryRun | undefined;
   readonly rows: RowChecks;
+  readonly uncheckedGrowth: number;
   readonly queued: RowChecks;
   readonly keys: KeyChecks;
 }
@@ -127,9 +117,9 @@ class ChangeDryRun implements VersionDryRun {
 
   /** `stepGrowth`: the bytes that migration steps add to the tables of the new version. */
   #rowProblems(copy: Database, findings: Findings, stepGrowth: number, bytesMax: number): readonly string[] {
-    const { calls, target, migrated, rows } = this.#parts;
+    const { calls, target, migrated, rows, uncheckedGrowth } = this.#parts;
     rows.report(findings);
-    let bytes = copy.sums.bytes + rows.growth + stepGrowth;
+    let bytes = copy.sums.bytes + rows.growth + uncheckedGrowth + stepGrowth;
     for (const table of copy.stored) {
       if (existsIn(target.version, table.definition)) continue;
       bytes -= table.bytes;

@@ -1,4 +1,4 @@
-import type { Model, Step, VersionModel } from "../../../model/model.ts";
+import type { Case, Model, NumberName, Part, Step, VersionModel } from "../../../model/model.ts";
 
 /** The versions in which one of these messages may have other bytes than in the version before, apart from the version's number. */
 export function changedIn({ versions }: Model, family: string, messages: readonly string[]): readonly number[] {
@@ -6,8 +6,23 @@ export function changedIn({ versions }: Model, family: string, messages: readonl
   return versions.filter((_, at) => at > 0 && layouts[at] !== layouts[at - 1]).map(({ number }) => number);
 }
 
-/** The steps of their frames as text, with those of all types that they use. */
-function layoutOf({ families, types, number }: VersionModel, family: string, messages: readonly string[]): string {
+/** Those of `changedIn` that only add fields, enum values or cases, and so can encode every message of the version before. */
+export function extendedIn(model: Model, family: string, messages: readonly string[]): readonly number[] {
+  return changedIn(model, family, messages).filter((added) => {
+    const [before, after] = model.versions
+      .filter(({ number }) => number === added - 1 || number === added)
+      .map((version) => layoutOf(version, family, messages, added));
+    return before === after;
+  });
+}
+
+/** The steps of their frames as text, with those of all types that they use. It leaves out the additions of the version `added`. */
+function layoutOf(
+  { families, types, number }: VersionModel,
+  family: string,
+  messages: readonly string[],
+  added?: number,
+): string {
   const used = new Set<string>();
   const frame = families.find(({ name }) => name === family)?.frame;
   const isOwn = ({ step }: { readonly step: Step }) =>
@@ -19,9 +34,35 @@ function layoutOf({ families, types, number }: VersionModel, family: string, mes
       if (value?.kind === "named") used.add(value.name);
       // A checksum may cover the number of the version.
       if (value?.kind === "check") return number;
-      return key === "cases" && value.some(isOwn) ? value.filter(isOwn) : value;
+      if (key === "cases" && value.some(isOwn)) return value.filter(isOwn);
+      if (added === undefined) return value;
+      // An addition may overflow a length that counts its bytes.
+      if (value?.kind === "scope" || value?.kind === "length" || (value?.kind === "choice" && value.size))
+        return number;
+      // An unknown value of an older message may have the number of a new one.
+      if (value?.keepsUnknown) return number;
+      return Array.isArray(value) ? withoutAdditions(key, value, added) : value;
     });
   const texts = [textOf(frame)];
   for (const name of used) texts.push(textOf(types.find((type) => type.name === name)?.step));
   return texts.join();
+}
+
+function withoutAdditions(key: string, items: readonly unknown[], added: number): readonly unknown[] {
+  if (key === "parts") return (items as Part[]).filter((part) => part.since !== added || !fitsOlderValues(part));
+  if (key === "names") return (items as NumberName[]).filter(({ since }) => since !== added);
+  if (key !== "cases") return items;
+  return (items as Case[]).filter(({ step }) => step.kind !== "sequence" || step.type?.since !== added);
+}
+
+/** Whether a new part can be encoded, whatever the other parts hold. */
+function fitsOlderValues({ step, default: fallback }: Part): boolean {
+  const own = step.kind === "lacking" ? step.step : step;
+  return !refersToPart(own) && (own.kind === "optional" || fallback !== undefined);
+}
+
+function refersToPart(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  const { kind, outer } = value as { readonly kind?: string; readonly outer?: readonly string[] };
+  return kind === "part" || outer !== undefined || Object.values(value).some(refersToPart);
 }
