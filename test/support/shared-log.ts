@@ -113,19 +113,22 @@ class SharedLogEngine implements ConsensusEngine {
 
   /** Resolves when the member has applied everything in the log. */
   apply(): Promise<void> {
-    this.#applying ??= this.#applyAll().finally(() => {
-      this.#applying = undefined;
-    });
+    this.#applying ??= this.#applyAll();
     return this.#applying;
   }
 
   async #applyAll(): Promise<void> {
     await undefined;
-    while (this.#application !== undefined && this.#appliedIndex < this.#log.length) {
-      const entry = this.#log.entry(this.#appliedIndex + 1);
-      if (entry === undefined) return;
-      this.#appliedIndex += 1;
-      await this.#application.onEntry(entry);
+    try {
+      while (this.#application !== undefined && this.#appliedIndex < this.#log.length) {
+        const entry = this.#log.entry(this.#appliedIndex + 1);
+        if (entry === undefined) return;
+        this.#appliedIndex += 1;
+        await this.#application.onEntry(entry);
+      }
+    } finally {
+      // This must happen in the same step as the last check, or an entry that arrives in between is not applied.
+      this.#applying = undefined;
     }
   }
 }
