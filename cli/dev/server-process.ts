@@ -68,7 +68,8 @@ async function prepare(order: LoadRequest, program: ProgramOptions, settings: Se
     const start = await nextRequest("start");
     if (start.purpose !== "serve") {
       await useNoAddress(settings, start.purpose === "replayButLast");
-      return options;
+      // A replay runs the code of an earlier save, which must not take jobs.
+      return { ...options, jobs: undefined };
     }
     const preparation = await prepareStore(order.program, service, start.acceptsLoss);
     tell(preparation);
@@ -99,6 +100,8 @@ function useDevStore(settings: Settings, token: string): readonly string[] {
     data: devFolder.data,
     operatorToken: token,
     shutdownDelayMs: "0",
+    // A save must not wait long for a job. The new code repeats the attempt.
+    ...(!settings.has("shutdownDrainMs") && { shutdownDrainMs: "1000" }),
     ...(!settings.has("logLevel") && { logLevel: "warn" }),
   });
   return names;

@@ -45,10 +45,7 @@ export async function connectService<Codec extends ClientCodec>(
   const isWeb = addresses.some((address) => address.startsWith("ws"));
   if (token !== undefined && (!isWeb || options.transport !== undefined))
     throw wrongOption("token", "needs a URL that begins with http or ws, and no transport. Over tcp://, use curve");
-  // A worker for a misspelt job type would wait for ever.
-  const unknown = Object.keys(options.jobs ?? options.work ?? {}).find((type) => !calls.jobs.includes(type));
-  if (unknown !== undefined)
-    throw wrongOption("jobs", `has ${unknown}, but the service's job types are: ${calls.jobs.join(", ") || "none"}`);
+  checkJobTypes(options.jobs ?? options.work, calls.jobs);
   const client = await connect<Codec>({
     renewSession: true,
     consistentWatches: true,
@@ -57,24 +54,47 @@ export async function connectService<Codec extends ClientCodec>(
     members: Object.fromEntries(addresses.map((address, at) => [`url-${at + 1}`, address])),
     codec: calls.codec,
   });
-  const method = (verb: "submit" | "query" | "watch" | "subscribe", type: string) => (args?: object, more?: object) =>
+  return withMethods(client, calls);
+}
+
+/** The names of a service's calls, and their codec. */
+export type ServiceCalls<Codec extends ClientCodec> = Parameters<typeof connectService<Codec>>[1];
+
+/** Throws `InvalidArgumentError` for a misspelt job type, whose worker would wait for ever. */
+export function checkJobTypes(handlers: object | undefined, jobTypes: readonly string[]): void {
+  const unknown = Object.keys(handlers ?? {}).find((type) => !jobTypes.includes(type));
+  if (unknown !== undefined)
+    throw wrongOption("jobs", `has ${unknown}, but the service's job types are: ${jobTypes.join(", ") || "none"}`);
+}
+
+export function withMethods<Codec extends ClientCodec>(
+  client: Client<Codec>,
+  calls: ServiceCalls<Codec>,
+): ServiceClient<Codec> {
+  const $close = () => client.close();
+  return { ...methodsOf(client, calls), $client: client, $close, [Symbol.asyncDispose]: $close };
+}
+
+type Verb = "submit" | "query" | "watch" | "subscribe";
+
+/** A method for each command and query. */
+export function methodsOf(
+  client: Record<Verb, (message: never, more: never) => unknown>,
+  calls: ServiceCalls<ClientCodec>,
+): object {
+  const method = (verb: Verb, type: string) => (args?: object, more?: object) =>
     client[verb]({ ...args, type } as never, more as never);
   const live = (type: string) => ({
     watch: method("watch", type),
     subscribe: method("subscribe", type),
-    pages: (args: object, listener: () => void) => calls.subscribePages?.(client, { ...args, type } as never, listener),
+    pages: (args: object, listener: () => void) =>
+      calls.subscribePages?.(client as Client, { ...args, type } as never, listener),
   });
   const methods = [
     ...calls.commands.map((type) => [type, method("submit", type)] as const),
     ...calls.queries.map((type) => [type, Object.assign(method("query", type), live(type))] as const),
   ];
-  const $close = () => client.close();
-  return {
-    ...Object.fromEntries(methods.map(([type, call]) => [type.charAt(0).toLowerCase() + type.slice(1), call])),
-    $client: client,
-    $close,
-    [Symbol.asyncDispose]: $close,
-  };
+  return Object.fromEntries(methods.map(([type, call]) => [type.charAt(0).toLowerCase() + type.slice(1), call]));
 }
 
 /** A server has its WebSocket at `/hawser`, beside its HTTP API. */

@@ -58,6 +58,9 @@ export class HttpApi implements AsyncDisposable {
     else await sendToNode(await this.#responder.answer(incomingOfNode(request, response)), response);
   };
 
+  /** @internal Whether a path belongs to the API. */
+  readonly owns = (path: string): boolean => this.#responder.routes.owns(path);
+
   /** @internal Whether the API has a session with the leader, or gets one within the time of a probe. */
   readonly isLinked = (): Promise<boolean> => this.#responder.isLinked();
 

@@ -103,6 +103,8 @@ export class HttpLimits {
   readonly httpBegunJobsMax: number = 65_536;
   /** Time after which a silent watch sends a comment, so that proxies and clients keep it open. */
   readonly httpHeartbeatMs: number = 8_000;
+  /** @internal Time limit for one of the program's routes to return its `Response`. Proxies usually give up after this time. */
+  readonly httpRouteTimeoutMs: number = 60_000;
   /** Time limit for receiving a request with its body. */
   readonly httpReceiveTimeoutMs: number = 60_000;
   /** How long a connection without a request is kept. Load balancers keep theirs for 60 s, and must be the first to close. */

@@ -75,6 +75,7 @@ const LATER_SETTINGS: readonly SettingName[] = [
   "stopSnapshotTimeoutMs",
   "handlerCpuMsMax",
   "skipCalls",
+  "shutdownDrainMs",
 ];
 
 /** Settings with common names: many programs have `DATA_DIR`, `LOGLEVEL` or `JWT_SECRET`. */

@@ -1,4 +1,5 @@
 import { isOnLoopback, namesThisMachine } from "../access/local.ts";
+import { hasApp } from "../app/options.ts";
 import { guardOf } from "../protocol/replicated/migrator.ts";
 import { parseCallerContext } from "../protocol/replicated/session.ts";
 import type { Guard } from "../protocol/replicated/state-machine.ts";
@@ -52,9 +53,10 @@ export function logEndpoints(endpoints: Endpoints, member: string, logger: Logge
     );
     const cure = `give users or keys, for example by ${users} and ${claims}`;
     const hint = endpoints.program.devClaims === undefined ? "" : "; only hawser dev admits callers without them";
+    const others = hasApp(endpoints.program) ? ". Only the program's own jobs and routes can call" : "";
     logger.warn(
       { member, event: "nobodyAdmitted" },
-      `no caller can have claims, so every call is refused: ${cure}${hint}`,
+      `no caller can have claims, so every call is refused: ${cure}${hint}${others}`,
     );
   }
 }
@@ -79,7 +81,7 @@ function clientEndpoints(endpoints: Endpoints): readonly Endpoint[] {
   const isCluster = (settings.list("members") ?? []).length > 1;
   const transports = [program.transport, ...(program.alsoAt ?? []).map(({ transport }) => transport)];
   // Members without keys cannot tell a client from the gateway of another member. They use only `ADDRESS`.
-  const trustsAll = isCluster && !hasKeys && http !== undefined && program.api !== undefined;
+  const trustsAll = isCluster && !hasKeys && ((http !== undefined && program.api !== undefined) || hasApp(program));
   return transports.map((transport, index): Endpoint => {
     const place = { door: "clients", address: addresses[index] ?? "" } as const;
     if (typeof transport === "object" && transport.authenticatesClients)
@@ -102,7 +104,7 @@ function webEndpoints(endpoints: Endpoints): readonly Endpoint[] {
   const { address, hasUsers, hasProxy } = http;
   const token = program.user === undefined ? "a token" : "what the program's function user asks for";
   const guarded = hasUsers ? { needs: token, exposure: exposureAt(address, hasProxy) } : { open: callsOf(endpoints) };
-  const ownRoutes = program.onRequest === undefined ? {} : { open: OWN_ROUTES };
+  const ownRoutes = (program.onRequest ?? program.routes) === undefined ? {} : { open: OWN_ROUTES };
   const webSocket: Endpoint = { door: "webSocket", address: addresses.at(-1) ?? "", hasProxy, ...guarded };
   return [
     {

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { FindUser } from "../access/visitor.ts";
+import type { AppOptions } from "../app/options.ts";
 import type { ConsensusEngine } from "../engine/consensus.ts";
 import type { HttpApiOptions } from "../http/options.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
@@ -49,7 +50,7 @@ export interface RunOptions
    * gives users. So a page can have a login that takes any name.
    */
   readonly devUser?: FindUser | undefined;
-  /** Answers all other requests at the HTTP address, such as those for a page. You can pass an Express application. */
+  /** Answers the requests that neither hawser nor `routes` takes, with Node's own types. You can pass an Express application. */
   readonly onRequest?: ((request: IncomingMessage, response: ServerResponse) => unknown) | undefined;
   /** Overrides the defaults of settings: `{ data: "shop-data", adminAddress: "off" }`. */
   readonly defaults?: SettingDefaults | undefined;
@@ -64,7 +65,7 @@ export interface StartServiceOptions extends Omit<RunOptions, "defaults" | "args
 }
 
 /** The options that `runService` and `startService` share. */
-export type ProgramOptions = Omit<StartServiceOptions, "settings">;
+export type ProgramOptions = Omit<StartServiceOptions, "settings"> & AppOptions;
 
 /**
  * Checks the options that `createServer` does not get. `cure` explains how to give a setting. Throws
@@ -87,15 +88,16 @@ export function checkOptions(options: ProgramOptions, caller: string, cure: stri
 export function serverOptionsIn(options: ProgramOptions): Omit<ServerOptions, OptionsFromSettings> {
   const { api, basePath, requestsPerSecond, jsonVersion, webSocket, user, devUser, devClaims, onRequest, ...own } =
     options;
-  return own;
+  const { runAs, jobs, jobConcurrency, routes, ...forServer } = own;
+  return forServer;
 }
 
-export function servesHttp({ api, webSocket, onRequest }: RunOptions): boolean {
-  return api !== undefined || webSocket === true || onRequest !== undefined;
+export function servesHttp({ api, webSocket, onRequest, routes }: ProgramOptions): boolean {
+  return api !== undefined || webSocket === true || onRequest !== undefined || routes !== undefined;
 }
 
 /** The settings that apply to this program. */
-export function settingsFor(options: RunOptions): readonly SettingName[] {
+export function settingsFor(options: ProgramOptions): readonly SettingName[] {
   const replaced = settingsReplacedBy(options.engine);
   return settingNames.filter((name) => !replaced.includes(name) && (servesHttp(options) || !name.startsWith("http")));
 }
@@ -112,6 +114,7 @@ export const DEFAULTS: SettingDefaults = {
   httpJwtToleranceMs: "5000",
   data: "data",
   shutdownDelayMs: "0",
+  shutdownDrainMs: "5000",
   logLevel: "info",
 };
 

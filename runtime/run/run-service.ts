@@ -1,3 +1,4 @@
+import type { AppOptions } from "../app/options.ts";
 import { checkKeys } from "../shell/check-options.ts";
 import { safeLogger } from "../telemetry/logging.ts";
 import { development } from "./development.ts";
@@ -23,7 +24,7 @@ import { prepareService, type RunningService } from "./start-service.ts";
  * await runService({ stateMachine: service(definition, handlers), api });
  * ```
  */
-export async function runService(options: RunOptions): Promise<RunningService> {
+export async function runService(options: RunOptions & AppOptions): Promise<RunningService> {
   try {
     checkOptions(options, "runService", "give it by a flag, or in defaults");
     const { args, defaults: own, ...program } = options;

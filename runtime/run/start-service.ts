@@ -2,6 +2,8 @@ import { resolve, sep } from "node:path";
 import { type AdminEndpoint, startAdminEndpoint } from "../admin/endpoint.ts";
 import type { AdminOptions } from "../admin/options.ts";
 import { Probes } from "../admin/probes.ts";
+import { App } from "../app/app.ts";
+import { type AppOptions, checkApp, hasApp } from "../app/options.ts";
 import type { OlderLogFormat } from "../protocol/replicated/log-formats.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
@@ -43,7 +45,7 @@ export interface StartedService extends RunningService, AsyncDisposable {
   /** Reads the keys, the users, the claims and the certificate again. A file that cannot be used changes nothing, and is logged. */
   reload(): void;
   /**
-   * Shuts down gracefully: reports that it is not ready, keeps serving for `shutdownDelayMs`, finishes the HTTP
+   * Shuts down gracefully: reports that it is not ready, keeps serving for `shutdownDelayMs`, finishes the jobs and HTTP
    * requests in progress, and then stops the server and the admin endpoint. You may call it twice.
    */
   stop(): Promise<void>;
@@ -61,7 +63,7 @@ export interface StartedService extends RunningService, AsyncDisposable {
  * await started.stop();
  * ```
  */
-export async function startService(options: StartServiceOptions): Promise<StartedService> {
+export async function startService(options: StartServiceOptions & AppOptions): Promise<StartedService> {
   checkOptions(options, "startService", "give it in settings");
   const { settings = {}, ...program } = options;
   const service = await prepareService(program, Settings.of(settings, DEFAULTS));
@@ -82,7 +84,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     const credentials = new Credentials(settings, claimsTypeOf(options.stateMachine), log);
     const telemetry = prometheus();
     const telemetries = [telemetry, options.telemetry ?? []].flat();
-    const delayMs = shutdownDelayOf(settings);
+    const delayMs = shutdownTimeOf(settings, "shutdownDelayMs");
     const membership = await chooseMembership(options, settings, credentials);
     const web = await WebFront.listen(isDev ? options : { ...options, devUser: undefined }, settings, credentials, log);
     const own = serverOptionsIn(options);
@@ -93,6 +95,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     let server: Server;
     let probes: Probes;
     let admin: AdminEndpoint | undefined;
+    let app: App | undefined;
     try {
       server = createServer({
         ...own,
@@ -105,7 +108,8 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
         telemetry: telemetries,
         logger,
       });
-      probes = web?.serve(server, requestLoggerOf(settings, options)) ?? new Probes(server);
+      app = appOf(options, server, settings, log);
+      probes = web?.serve(server, app, requestLoggerOf(settings, options)) ?? new Probes(server);
       server.certificateWarnings = () => credentials.certificates.ending().map(({ text }) => text);
       admin = await startAdmin({ server, telemetry, probes, logger: log }, settings);
       credentials.certificates.watch(membership.memberId, checkObservation({ telemetry: telemetries }, {}).telemetry);
@@ -115,7 +119,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     }
     let stopping: Promise<void> | undefined;
     const stop = (): Promise<void> => {
-      stopping ??= leave(server, probes, web, delayMs)
+      stopping ??= leave(server, probes, web, app, delayMs)
         .finally(() => credentials.stop())
         .finally(() => server.stop())
         .finally(() => admin?.stop());
@@ -137,21 +141,20 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
       const { oldestVersion } = versionsOf(options.stateMachine);
       await restoreIfLost(server, { settings, certificates: credentials.certificates, log, oldestVersion });
       await settings.naming(() => server.start());
-      const endpoints = {
-        program: options,
-        settings,
-        isDev,
-        addresses: server.addresses,
-        http: web?.endpoint,
-        adminAddress,
-      };
-      logEndpoints(endpoints, member, log);
+      const listeners = { addresses: server.addresses, http: web?.endpoint, adminAddress };
+      logEndpoints({ program: options, settings, isDev, ...listeners }, member, log);
+      app?.start();
       const addresses = { address: server.address, httpAddress: web?.address, adminAddress };
       log.info({ member, event: "serving", ...addresses }, "the server serves");
       return { server, ...addresses, ...controls, [Symbol.asyncDispose]: stop };
     };
     return { ...controls, start };
   });
+}
+
+function appOf(options: ProgramOptions, server: Server, settings: Settings, logger: Logger): App | undefined {
+  if (!hasApp(options)) return undefined;
+  return new App(checkApp(options, options.stateMachine), server, logger, shutdownTimeOf(settings, "shutdownDrainMs"));
 }
 
 function chooseMembership(
@@ -173,20 +176,30 @@ async function restoreIfLost(server: Server, restoring: Omit<RestoringServer, "s
   await Promise.race([stopped, autoRestore(backup, { ...restoring, signal: stopping.signal })]);
 }
 
-/** A load balancer learns only from its next probes that a member is leaving, and sends requests until then. */
-async function leave(server: Server, probes: Probes, web: WebFront | undefined, delayMs: number): Promise<void> {
+async function leave(
+  server: Server,
+  probes: Probes,
+  web: WebFront | undefined,
+  app: App | undefined,
+  delayMs: number,
+): Promise<void> {
   probes.isLeaving = true;
-  if (delayMs > 0 && server.status().phase === "serving") {
-    web?.shedConnections();
-    await withTimeout(server.stopped, delayMs).catch(() => {});
-  }
+  const delay = delayMs > 0 && server.status().phase === "serving" ? keepServing(server, web, delayMs) : undefined;
+  await (app?.drain(delay) ?? delay);
   await web?.stop();
+  await app?.close();
 }
 
-function shutdownDelayOf(settings: Settings): number {
-  const delayMs = settings.number("shutdownDelayMs") ?? 0;
-  if (delayMs > 3_600_000) throw settings.wrong("shutdownDelayMs", "it must be at most 3600000, an hour");
-  return delayMs;
+/** A load balancer learns only from its next probes that a member is leaving, and sends requests until then. */
+async function keepServing(server: Server, web: WebFront | undefined, delayMs: number): Promise<void> {
+  web?.shedConnections();
+  await withTimeout(server.stopped, delayMs).catch(() => {});
+}
+
+function shutdownTimeOf(settings: Settings, name: "shutdownDelayMs" | "shutdownDrainMs"): number {
+  const timeMs = settings.number(name) ?? 0;
+  if (timeMs > 3_600_000) throw settings.wrong(name, "it must be at most 3600000, an hour");
+  return timeMs;
 }
 
 /** Requests that the operator has asked for are logged at every `LOG_LEVEL`. */

@@ -21,6 +21,7 @@ export { type EngineCase, engineConformance } from "./engine/conformance.ts";
 export type { EngineCluster, EngineConformanceOptions, EngineFeature } from "./engine/options.ts";
 export { StateMachineFault } from "./fault.ts";
 export { type Replay, type Replayed, type ReplayOptions, replay } from "./replay.ts";
+export { type TestApp, testApp } from "./test-app.ts";
 export {
   type TestMachine,
   type TestMachineOptions,

@@ -112,8 +112,10 @@ test("a rollback needs no handler of a removed call, upgrades no older store, an
   const project = await Project.released(tracker.replace("commands:\n", "commands:\n  Gone: {}\n"));
   const directory = project.path("data");
   const machine = async (own: object = handlers) => (await project.build()).service(own);
+  // The program's app plays no part in a rollback.
+  const app = { jobs: {}, jobConcurrency: 2, routes: { "/": () => new Response() } };
   const goBack = async () =>
-    rollBack({ stateMachine: await machine() }, Settings.of({ data: directory, logLevel: "error" }, DEFAULTS));
+    rollBack({ stateMachine: await machine(), ...app }, Settings.of({ data: directory, logLevel: "error" }, DEFAULTS));
   const engine = lmdbEngine({ directory });
   await project.edit("  Gone: {}\n", "").release();
   const server = await startServer({

@@ -6,6 +6,7 @@ import type { Family, Model, VersionModel } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import * as counter from "../../examples/counter/generated/codec.ts";
 import * as keyValue from "../../examples/key-value/generated/codec.ts";
+import * as appLink from "../../generated/app-link/codec.ts";
 import * as clientSession from "../../generated/client-session/codec.ts";
 import * as log from "../../generated/log/codec.ts";
 import * as memberSnapshots from "../../generated/member-snapshots/codec.ts";
@@ -82,6 +83,7 @@ export const codecs: readonly Codec[] = [
   ...codecsOf("schema/tables.yaml", tables),
   ...codecsOf("schema/client-session.yaml", clientSession),
   ...codecsOf("schema/message-head.yaml", messageHead),
+  ...codecsOf("schema/app-link.yaml", appLink),
   ...codecsOf("schema/page-cursor.yaml", pageCursor),
   ...codecsOf("schema/work-extension.yaml", workExtension),
   ...codecsOf("examples/counter/counter.yaml", counter),

@@ -47,7 +47,7 @@ export const core: Paths = [
   ),
   ...without(["runtime/engine/etcd", "runtime/server/archive"]),
 ];
-export const services: Paths = [...core, ...generator, "runtime/service", "runtime/testing"];
+export const services: Paths = [...core, ...generator, "runtime/service", "runtime/testing", "runtime/app"];
 const http = [...services, "runtime/http", "runtime/run", "runtime/telemetry"];
 const admin = [...within("runtime", "admin telemetry run"), ...within("cli", "cluster state store")];
 export const servers: Paths = [...http, ...admin, ...etcd, ...backups];
@@ -60,6 +60,7 @@ const product = ["cli", "codegen", "generated", "runtime", "schema", "templates"
  */
 export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/admin/": servers,
+  "test/app/": http,
   "test/archive/": servers,
   "test/bench": [...product, "bench"],
   "test/browser/": [...projects, "examples/tickets", "docs/services"],

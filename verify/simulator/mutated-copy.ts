@@ -24,6 +24,7 @@ const copied = [
   "generated/state",
   "generated/work-extension",
   "generated/page-cursor",
+  "generated/app-link",
   "test/support/deployed-client.ts",
   "test/support/deployed-server.ts",
   "test/support/heap-store.ts",

@@ -92,7 +92,7 @@ function beginning(whole: string): string {
 /** Formats the owner. A key is shortened like an id, but a user's name is not, because three letters would not identify it. */
 function ownerText({ owner }: SessionRow): string {
   if (owner === null) return "–";
-  if (!owner.startsWith("user ")) return beginning(owner);
+  if (owner !== "app" && !owner.startsWith("user ")) return beginning(owner);
   return owner.length <= 20 ? owner : `${owner.slice(0, 19)}…`;
 }
 

@@ -180,6 +180,7 @@ export class GatewayAccess {
 
   /** Whether a client may act for callers. */
   admits(client: ClientIdentity, capabilities: Capabilities): boolean {
+    if (client.isApp === true) return false;
     if (this.#isMember(client)) return true;
     // Otherwise the rules would not apply to the handshakes of ordinary clients.
     if (this.#hasRules && capabilities["client"] !== gatewayClient) return false;

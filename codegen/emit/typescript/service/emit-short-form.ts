@@ -96,9 +96,10 @@ class ShortService {
     const types = this.#typesText();
     const from = (name: string) => `from "./${name}${this.#extension}";`;
     return [
-      'import { type RunningService, type RunOptions, runService } from "hawser/run";',
+      ...(this.#ofKind("work").length > 0 ? ['import type { WorkAttempt } from "hawser/client";'] : []),
+      'import { type AppOptions as AppOptionsOf, type RunningService, type RunOptions, runService } from "hawser/run";',
       'import * as hawser from "hawser/service";',
-      `import { type Codec, codec } ${from("client")}`,
+      `import { type Client, type Codec, codec } ${from("client")}`,
       `import { api } ${from("http")}`,
       ...this.rowReleases.flatMap((one) =>
         types.includes(`release${one}.`) ? `import type * as release${one} ${from(`rows-of-release-${one}`)}` : [],
@@ -118,6 +119,8 @@ class ShortService {
       "export type Context = hawser.ShortContext<Types>;",
       "/** The tables as rules have them. Queries have `page` too. */",
       "export type ReadTables = hawser.ReadTables<Types>;",
+      "/** The options of `run` for the workers and routes in the server's process. */",
+      `export type AppOptions = ${this.#appType()};`,
       "",
       `const shortForm: hawser.ShortForm = ${this.#dataText()};`,
       "",
@@ -127,10 +130,20 @@ class ShortService {
       "}",
       "",
       "/** Runs the service as the server of this process, with its HTTP API and WebSocket. `--help` lists its settings. */",
-      'export function run(stateMachine: Service, options?: Omit<RunOptions, "stateMachine" | "api">): Promise<RunningService> {',
+      'export function run(stateMachine: Service, options?: Omit<RunOptions, "stateMachine" | "api"> & AppOptions): Promise<RunningService> {',
       "  return runService({ webSocket: true, ...options, stateMachine, api });",
       "}",
     ];
+  }
+
+  #appType(): string {
+    const { caller } = this.#model;
+    const jobs = this.#ofKind("work").map(({ ask }) => {
+      const result = `Types["work"]["${ask.name}"]["returned"]`;
+      const parameters = `job: types.${ask.typeName}, attempt: WorkAttempt & { readonly client: Client }`;
+      return `readonly ${ask.name}?: (${parameters}) => ${result} | Promise<${result}>;`;
+    });
+    return `AppOptionsOf<Client, ${caller ? `types.${caller.type}` : "never"}, ${jobs.length > 0 ? block(jobs) : "never"}>`;
   }
 
   #typesText(): string {

@@ -1,0 +1,130 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { Client } from "../client/client.ts";
+import type { ClientCodec } from "../client/codec.ts";
+import { type CheckedConnectOptions, checkConnectOptions } from "../client/options.ts";
+import { subscribePages } from "../client/pages.ts";
+import { type ServiceClient, withMethods } from "../client/service-client.ts";
+import type { AnyWorkerOptions, WorkHandler } from "../client/worker.ts";
+import { limits } from "../http/limits.ts";
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
+import type { GatewayRoute } from "../server/member/gateway-listener.ts";
+import { type Logger, loggedError } from "../telemetry/logging.ts";
+import type { Transport } from "../transport/transport.ts";
+import type { CheckedApp } from "./options.ts";
+
+/**
+ * The two ordinary clients of an app: one takes jobs, and the other makes the calls of jobs and routes. They are separate,
+ * because a worker's session ends when it has drained, and when a rule forbids one of its job types.
+ */
+export class AppClients {
+  readonly #app: CheckedApp;
+  readonly #gateway: GatewayRoute;
+  readonly #logger: Logger;
+  readonly #draining = new AbortController();
+  #caller: ServiceClient<ClientCodec> | undefined;
+  #worker: Client | undefined;
+  #working: Promise<void> | undefined;
+  #isClosed = false;
+
+  constructor(app: CheckedApp, gateway: GatewayRoute, logger: Logger) {
+    this.#app = app;
+    this.#gateway = gateway;
+    this.#logger = logger;
+  }
+
+  /** Adds the property `client`. The session starts when a function first reads it, and calls wait for the session. */
+  addClient<Context extends object>(context: Context): Context {
+    return Object.defineProperty(context, "client", { enumerable: true, get: () => this.#client() });
+  }
+
+  startWorker(): void {
+    if (this.#app.jobs.size > 0) this.#working = this.#work();
+  }
+
+  /** Takes no more jobs, and resolves when the running ones are reported. */
+  async drainWorker(): Promise<void> {
+    this.#draining.abort();
+    await Promise.all([this.#worker?.drain(), this.#working]);
+  }
+
+  /** Fails the attempts and calls that are still running. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#draining.abort();
+    await Promise.all([this.#worker?.close(), this.#working, this.#caller?.$close()]);
+  }
+
+  /** A refusal ends a client. The next function gets a new one, because rows or an upgrade can change the verdict. */
+  #client(): ServiceClient<ClientCodec> {
+    if (this.#caller !== undefined && this.#caller.$client.connectionState !== "over") return this.#caller;
+    const client = new Client<ClientCodec>(this.#connectOptions());
+    // The calls fail with the reason.
+    (this.#isClosed ? client.close() : client.connect()).catch(() => {});
+    this.#caller = withMethods(client, { ...this.#app.calls, subscribePages });
+    return this.#caller;
+  }
+
+  async #work(): Promise<void> {
+    const { signal } = this.#draining;
+    const { jobConcurrency } = this.#app;
+    const jobs = Object.fromEntries([...this.#app.jobs].map(([type, run]) => [type, this.#handlerOf(type, run)]));
+    let loggedProblem: string | undefined;
+    while (!signal.aborted) {
+      try {
+        this.#worker = await Client.open({ ...this.#connectOptions({ jobs, jobConcurrency }), signal });
+        if (signal.aborted) return await this.#worker.drain();
+        this.#logger.info({ event: "workerStarted" }, "this server takes jobs");
+        loggedProblem = undefined;
+        for await (const status of this.#worker.status()) if ("error" in status) throw status.error;
+      } catch (error) {
+        await this.#worker?.close();
+        const problem = textOfThrown(error);
+        if (!signal.aborted && problem !== loggedProblem)
+          this.#logger.error({ event: "workerFailed", problem }, "this server takes no jobs, and keeps trying");
+        loggedProblem = problem;
+      }
+      await delay(RETRY_MS, undefined, { signal }).catch(() => {});
+    }
+  }
+
+  /** The leader gets only the message of an error, so its stack is logged here. */
+  #handlerOf(jobType: string, run: WorkHandler<unknown, unknown>): WorkHandler<unknown, unknown> {
+    return async (job, attempt) => {
+      try {
+        return await run(job, this.addClient(attempt));
+      } catch (error) {
+        const fields = { event: "jobThrew", jobType, workId: attempt.workId, attempt: attempt.attempt };
+        if (!attempt.signal.aborted) this.#logger.warn({ ...fields, error: loggedError(error) }, "a job has thrown");
+        throw error;
+      }
+    };
+  }
+
+  #connectOptions(worker: AnyWorkerOptions = {}): CheckedConnectOptions {
+    return checkConnectOptions({
+      ...worker,
+      members: this.#gateway.members(),
+      transport: withFirstFrame(this.#gateway.transport, this.#app.introduction),
+      codec: this.#app.calls.codec,
+      renewSession: true,
+      consistentWatches: true,
+      sessionTimeoutMs: SESSION_TIMEOUT_MS,
+      requestTimeoutMs: limits.httpCallTimeoutMs,
+    });
+  }
+}
+
+function withFirstFrame(transport: Transport, frame: Uint8Array): Transport {
+  return {
+    ...transport,
+    connect(address, handlers) {
+      const connection = transport.connect(address, handlers);
+      connection.send(frame);
+      return connection;
+    },
+  };
+}
+
+/** The jobs of a member that has died go to other workers when its session ends. */
+const SESSION_TIMEOUT_MS = 15_000;
+const RETRY_MS = 1_000;

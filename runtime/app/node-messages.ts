@@ -1,0 +1,59 @@
+/** Converts between the messages of Node's server and the standard `Request` and `Response`. */
+import { once } from "node:events";
+import type { ServerResponse } from "node:http";
+import { Readable } from "node:stream";
+import type { ReadableStream } from "node:stream/web";
+import type { Incoming } from "../http/exchange.ts";
+import { Problem } from "../http/problem.ts";
+import { wholeUrl } from "../http/routes.ts";
+
+/** The path and the query of a request's target, which may be a whole URL. */
+export function localTarget(target = ""): string {
+  return wholeUrl.test(target) ? target.replace(wholeUrl, "").replace(/^\/?/, "/") : target;
+}
+
+/** Throws a `Problem` if the request names no valid host. */
+export function requestOf(incoming: Incoming, body: Uint8Array, proxies: number, signal: AbortSignal): Request {
+  const { method, target, headers, peer } = incoming;
+  const isForwardedTls = proxies > 0 && /^https\s*(,|$)/i.test(`${headers["x-forwarded-proto"]}`);
+  // A request of HTTP/1.0 need not name a host.
+  const host = headers.host || "localhost";
+  const origin = `${peer?.isEncrypted || isForwardedTls ? "https" : "http"}://${host}`;
+  if (/[/\\?#@]/.test(host) || !URL.canParse(origin))
+    throw new Problem(400, "ERR_BAD_REQUEST", "the header Host is not valid");
+  const allHeaders = new Headers();
+  for (const [name, values = []] of Object.entries(headers))
+    for (const value of [values].flat()) allHeaders.append(name, value);
+  const hasBody = body.length > 0 && method !== "GET" && method !== "HEAD";
+  return new Request(origin + localTarget(target), {
+    method,
+    headers: allHeaders,
+    body: hasBody ? body : null,
+    signal,
+  });
+}
+
+/** Sends the body as fast as the caller reads it. When `signal` fires, this cancels the body and rejects. */
+export async function sendResponse(answer: Response, response: ServerResponse, signal: AbortSignal): Promise<void> {
+  if (answer.bodyUsed) throw new TypeError("the body of the Response was read before: make a new one for each request");
+  const body = answer.body && Readable.fromWeb(answer.body as ReadableStream, { signal }).on("error", () => {});
+  try {
+    // A wrong length would make the caller wait, or corrupt the next answer of its connection.
+    response.strictContentLength = true;
+    response.writeHead(answer.status, answer.statusText || undefined, headersOf(answer).flat());
+    if (body !== null && response.req.method !== "HEAD") {
+      response.flushHeaders();
+      for await (const piece of body) if (!response.write(piece)) await once(response, "drain", { signal });
+    }
+    response.end();
+  } finally {
+    body?.destroy();
+  }
+}
+
+/** A response from `fetch` has a decompressed body, but still the headers with which it has arrived. */
+function headersOf({ headers, type }: Response): readonly (readonly string[])[] {
+  return [...headers].filter(([name]) => type === "default" || !OF_TRANSFER.includes(name));
+}
+
+const OF_TRANSFER = ["connection", "content-encoding", "content-length", "keep-alive", "transfer-encoding"];

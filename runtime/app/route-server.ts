@@ -1,0 +1,150 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { addressOf } from "../access/visitor.ts";
+import type { Incoming } from "../http/exchange.ts";
+import { limits } from "../http/limits.ts";
+import { incomingOfNode } from "../http/node-exchange.ts";
+import { overloaded, Problem, problemOf, stopping } from "../http/problem.ts";
+import { accountKey } from "../protocol/server/client-accounts.ts";
+import { isRequestError, isSessionError } from "../protocol/shared/errors.ts";
+import { type Logger, loggedError } from "../telemetry/logging.ts";
+import type { AppClients } from "./app-clients.ts";
+import { requestOf, sendResponse } from "./node-messages.ts";
+import type { Route } from "./route-table.ts";
+
+/** Runs the routes for the requests of Node's server, within the limits for bodies and time. */
+export class RouteServer {
+  readonly #clients: AppClients;
+  readonly #logger: Logger;
+  /** The requests whose route has not returned yet. */
+  readonly #running = new Map<AbortController, Promise<unknown>>();
+  /** The bytes of the bodies of open requests, by sender. */
+  readonly #senderBytes = new Map<string, number>();
+  #totalBytes = 0;
+  #isDraining = false;
+
+  constructor(clients: AppClients, logger: Logger) {
+    this.#clients = clients;
+    this.#logger = logger;
+  }
+
+  /** Answers a request of HTTP/1.1. `proxies`: the number of reverse proxies before this server. */
+  async serve(route: Route, message: IncomingMessage, response: ServerResponse, proxies: number): Promise<void> {
+    const incoming = incomingOfNode(message, response);
+    const address = addressOf(incoming.headers, incoming.peer?.address, proxies);
+    const sender = accountKey({ address, publicKey: undefined });
+    const abort = new AbortController();
+    const { signal } = abort;
+    incoming.whenGone(() => response.writableEnded || abort.abort());
+    let heldBytes = 0;
+    try {
+      const body = await bodyOf(incoming, (byteLength) => {
+        this.#reserve(sender, byteLength);
+        heldBytes += byteLength;
+      });
+      if (this.#isDraining) throw stopping();
+      const request = requestOf(incoming, body, proxies, signal);
+      requests.set(response, request);
+      const answer = route.answer(request, this.#clients.addClient({ address }));
+      await sendResponse(await this.#inTime(route, answer, abort), response, signal);
+    } catch (error) {
+      const isAbort = signal.aborted && (error === signal.reason || Object(error).cause === signal.reason);
+      if (!isAbort && !(error instanceof Problem)) this.#logFailure(route, error);
+      if (response.headersSent) response.destroy();
+      else sendProblem(problemFor(error), response);
+    } finally {
+      this.#count(sender, -heldBytes);
+    }
+  }
+
+  /** Refuses new requests, and resolves when all routes have returned. The listener waits for the bodies of their answers. */
+  async drain(): Promise<void> {
+    this.#isDraining = true;
+    await Promise.allSettled(this.#running.values());
+  }
+
+  /** Fires the signals of the routes that still run, and answers their requests. */
+  abort(): void {
+    this.#isDraining = true;
+    const problem = new Problem(503, "ERR_CLOSED", "the server has stopped before the route answered", UNKNOWN);
+    for (const abort of this.#running.keys()) abort.abort(problem);
+  }
+
+  /** Rejects with a `Problem` at the time limit, and at `abort`. A route whose caller has left still counts as running. */
+  async #inTime(route: Route, answer: Promise<Response>, abort: AbortController): Promise<Response> {
+    const deadline = new AbortController();
+    const timer = setTimeout(() => {
+      const detail = `the route has not answered within ${limits.httpRouteTimeoutMs} ms`;
+      deadline.abort(new Problem(504, "ERR_TIMEOUT", detail, UNKNOWN));
+    }, limits.httpRouteTimeoutMs);
+    const outcome = new Promise<Response>((resolve, reject) => {
+      answer.then(resolve, reject);
+      deadline.signal.addEventListener("abort", () => {
+        const { reason } = deadline.signal;
+        this.#logFailure(route, reason);
+        reject(reason);
+        abort.abort(reason);
+        answer.then((late) => late.body?.cancel()).catch(() => {});
+      });
+    });
+    this.#running.set(deadline, outcome);
+    try {
+      return await outcome;
+    } finally {
+      clearTimeout(timer);
+      this.#running.delete(deadline);
+    }
+  }
+
+  #reserve(sender: string, byteLength: number): void {
+    const senderBytes = (this.#senderBytes.get(sender) ?? 0) + byteLength;
+    if (senderBytes > limits.httpCallerBodiesBytesMax || this.#totalBytes + byteLength > limits.httpBodiesBytesMax)
+      throw overloaded("the bodies of the requests in progress take too much memory");
+    this.#count(sender, byteLength);
+  }
+
+  #count(sender: string, byteLength: number): void {
+    const senderBytes = (this.#senderBytes.get(sender) ?? 0) + byteLength;
+    this.#totalBytes += byteLength;
+    if (senderBytes === 0) this.#senderBytes.delete(sender);
+    else this.#senderBytes.set(sender, senderBytes);
+  }
+
+  #logFailure({ pattern }: Route, error: unknown): void {
+    this.#logger.error({ event: "requestFailed", route: pattern, error: loggedError(error) }, "a route has failed");
+  }
+}
+
+/** The body is read before its route runs, so that no route acts on a request that is too long or cut short. */
+function bodyOf(incoming: Incoming, arrived: (byteLength: number) => void): Promise<Uint8Array> {
+  checkLength(Number(incoming.headers["content-length"] ?? 0));
+  let length = 0;
+  return incoming.body((byteLength) => {
+    length += byteLength;
+    checkLength(length);
+    arrived(byteLength);
+  });
+}
+
+function checkLength(byteLength: number): void {
+  if (byteLength > limits.httpBodyBytesMax)
+    throw new Problem(413, "ERR_PAYLOAD_TOO_LARGE", `the body is longer than ${limits.httpBodyBytesMax} bytes`);
+}
+
+function sendProblem({ reply, json }: Problem, response: ServerResponse): void {
+  response.writeHead(reply.status, reply.headers).end(json);
+}
+
+/** The caller is unknown, so it learns only whether another attempt may help. The route may have made other calls before it failed. */
+function problemFor(error: unknown): Problem {
+  if (error instanceof Problem) return error;
+  const cause = isRequestError(error) || isSessionError(error) ? problemOf(error) : undefined;
+  if (cause === undefined || !TEMPORARY_STATUSES.includes(cause.status))
+    return new Problem(500, "ERR_INTERNAL", "the route has failed; the server's log says why", UNKNOWN);
+  const headers = { "retry-after": "1", ...cause.reply.headers };
+  return new Problem(503, cause.code, "the service is not available; try again", { ...UNKNOWN, headers });
+}
+
+const UNKNOWN = { outcome: "unknown" } as const;
+const TEMPORARY_STATUSES = [429, 503, 504];
+/** Keeps each `Request` as long as its response, because Node stops firing the signal of a request that it has collected. */
+const requests = new WeakMap<ServerResponse, Request>();

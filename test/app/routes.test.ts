@@ -1,0 +1,164 @@
+import { once } from "node:events";
+import { get } from "node:http";
+import { gzipSync } from "node:zlib";
+import fc from "fast-check";
+import { InvalidArgumentError } from "hawser/server";
+import { expect, test, vi } from "vitest";
+import { RouteTable } from "../../runtime/app/route-table.ts";
+import { until } from "../support/until.ts";
+import { Barrier, type StageOptions, start, textAt, useLimits } from "./stage.ts";
+
+const says = (text: string) => () => new Response(text);
+
+test("the most specific route answers, and hawser keeps its own paths", async () => {
+  const patterns = ["/*", "/shop/*", "/shop/cart", "GET /shop/cart", "POST /shop/old/*"];
+  const { url } = await start({ routes: Object.fromEntries(patterns.map((pattern) => [pattern, says(pattern)])) });
+  const paths = ["/", "/shopping", "/shop", "/shop/old/1", "/shop/c%61rt?x"];
+  const answers = await Promise.all(paths.map((path) => textAt(url + path)));
+  expect(answers).toEqual(["/*", "/*", "/shop/*", "/shop/*", "GET /shop/cart"]);
+  expect(await textAt(`${url}/shop/cart`, { method: "PUT" })).toBe("/shop/cart");
+  for (const path of ["/healthz", "/hawser/readyz", "/openapi.json", "/commands/Send"])
+    expect(await textAt(url + path)).not.toBe("/*");
+});
+
+test("other requests go to onRequest, or get 404 and 405", async () => {
+  const routes = { "GET /a": says("a") };
+  const { url } = await start({ routes, api: undefined, webSocket: false });
+  const refused = await fetch(`${url}/a`, { method: "POST" });
+  expect([refused.status, refused.headers.get("allow"), (await fetch(`${url}/b`)).status]).toEqual([
+    405,
+    "GET, HEAD",
+    404,
+  ]);
+  const both = await start({ routes, onRequest: (_, response) => response.end("page") });
+  expect([await textAt(`${both.url}/a`), await textAt(`${both.url}/b`)]).toEqual(["a", "page"]);
+});
+
+test.each<[StageOptions, string]>([
+  [{ routes: { "/work/*": says("") } }, "a path of the HTTP API"],
+  [{ routes: { "GET /api/openapi.json": says("") }, basePath: "/api" }, "a path of the HTTP API"],
+  [{ routes: { "/healthz": says("") } }, "hawser's own paths"],
+  [{ routes: { "/hawser": says("") } }, "hawser's own paths"],
+  [{ routes: { "/*": says("") }, onRequest() {} }, "onRequest would get no request"],
+  [{ routes: { "/users/:id": says("") } }, "For parameters"],
+  [{ routes: { "post /a": says("") } }, '"POST /path"'],
+  [{ routes: { "/ü": says("") } }, "/%C3%BC"],
+  [{ routes: says("") as never }, "functions by path"],
+  [{ routes: { "/a": {} as never } }, "must be a function"],
+  [{ routes: {}, runAs: undefined }, "need claims"],
+  // @ts-expect-error: the role does not exist.
+  [{ routes: {}, runAs: { role: "Root" } }, "does not fit"],
+  // @ts-expect-error: the job type does not exist.
+  [{ jobs: { Delivery() {} } }, "job types are: Deliver"],
+])("wrong options stop the start: %j", async (options, problem) => {
+  await expect(start(options)).rejects.toMatchObject({
+    code: "ERR_INVALID_ARGUMENT",
+    message: expect.stringContaining(problem),
+  });
+});
+
+test("any pattern is refused or matches its own path, and no target leaves a prefix", () => {
+  const pieces = fc.constantFrom("/", "/", "/a", "..", ".", "%2e", "%2F", "%", "*", "\\", "?", "#", "ü", " ", ":");
+  const paths = fc.array(pieces, { maxLength: 6 }).map((all) => `/${all.join("")}`);
+  const prefixed = new RouteTable({ "/a/*": says("") });
+  fc.assert(
+    fc.property(paths, (path) => {
+      const isWithin = `${new URL(`http://host/a${path}`).pathname}/`.startsWith("/a/");
+      expect(prefixed.find("GET", `/a${path}`) !== undefined).toBe(isWithin);
+      try {
+        expect(new RouteTable({ [path]: says("") }).find("GET", path)?.pattern).toBe(path);
+      } catch (error) {
+        if (!(error instanceof InvalidArgumentError)) throw error;
+      }
+    }),
+  );
+});
+
+test("a route gets the exact bytes, the public URL and the sender, and sets several cookies", async () => {
+  const { url } = await start({
+    settings: { httpProxies: 1 },
+    routes: {
+      async "/echo"(request, { address }) {
+        const headers = new Headers({ "x-seen": `${request.url} ${address}` });
+        for (const cookie of ["a=1; Expires=Wed, 01 Jan 2031 00:00:00 GMT", "b=2"])
+          headers.append("set-cookie", cookie);
+        return new Response(await request.arrayBuffer(), { status: 201, headers });
+      },
+    },
+  });
+  const body = Uint8Array.of(0xef, 0xbb, 0xbf, 0xff, 13, 10, 0);
+  const headers = { "x-forwarded-proto": "https", "x-forwarded-for": "192.0.2.7" };
+  const answer = await fetch(`${url}/echo?a=%20`, { method: "POST", body, headers });
+  expect([answer.status, new Uint8Array(await answer.arrayBuffer())]).toEqual([201, body]);
+  expect(answer.headers.getSetCookie()).toHaveLength(2);
+  expect(answer.headers.get("x-seen")).toBe(`${url.replace("http", "https")}/echo?a=%20 192.0.2.7`);
+  const [wrongHost] = await once(get(`${url}/echo`, { headers: { host: "a/b" } }), "response");
+  expect(wrongHost.resume().statusCode).toBe(400);
+});
+
+test("bodies have limits, alone and together, and no route sees one that exceeds them", async () => {
+  useLimits({ httpBodyBytesMax: 100, httpCallerBodiesBytesMax: 150 });
+  const barrier = new Barrier();
+  const { url } = await start({ routes: { "/": (request) => barrier.wait(request, new Response()) } });
+  const send = async (body: string | ReadableStream) =>
+    (await fetch(url, { method: "POST", body, duplex: "half" })).status;
+  expect([await send("x".repeat(101)), await send(new Blob(["x".repeat(101)]).stream())]).toEqual([413, 413]);
+  const first = send("x".repeat(100));
+  await until(() => barrier.signals.length === 1);
+  expect(await send("x".repeat(100))).toBe(429);
+  barrier.open();
+  expect([await first, await send("x".repeat(100)), barrier.signals.length]).toEqual([200, 200, 2]);
+  expect(barrier.signals.some(({ aborted }) => aborted)).toBe(false);
+});
+
+test("an answer is streamed, and a caller that leaves cancels it and fires the signal", async () => {
+  const barrier = new Barrier();
+  const cancel = vi.fn();
+  const endless = () =>
+    new Response(new ReadableStream({ start: (stream) => stream.enqueue(Uint8Array.of(7)), cancel }));
+  const { url, logged } = await start({
+    routes: { "GET /now": endless, "/late": (request) => barrier.wait(request, endless()) },
+  });
+  const leave = new AbortController();
+  const { signal } = leave;
+  expect((await (await fetch(`${url}/now`, { signal })).body?.getReader().read())?.value).toEqual(Uint8Array.of(7));
+  expect((await fetch(`${url}/now`, { method: "HEAD" })).status).toBe(200);
+  fetch(`${url}/late`, { signal }).catch(() => {});
+  await until(() => barrier.signals.length === 1);
+  leave.abort();
+  await until(() => barrier.signals[0]?.aborted === true);
+  barrier.open();
+  await until(() => cancel.mock.calls.length === 3);
+  expect(logged("requestFailed")).toEqual([]);
+});
+
+test("a route can pass on a compressed answer of another server", async () => {
+  const other = await start({
+    routes: { "/": () => new Response(gzipSync("far"), { headers: { "content-encoding": "gzip" } }) },
+  });
+  expect(await textAt((await start({ routes: { "/": () => fetch(other.url) } })).url)).toBe("far");
+});
+
+test("a route that fails or hangs costs only its own request, and only the log has the reason", async () => {
+  useLimits({ httpRouteTimeoutMs: 20 });
+  const barrier = new Barrier();
+  const { url, logged } = await start({
+    routes: {
+      "/throws": () => Promise.reject(new Error("private")),
+      "/nothing": () => undefined as never,
+      "/error": () => Response.error(),
+      "/hangs": (request) => barrier.wait(request, new Response()),
+      "/breaks": () => new Response(new ReadableStream({ pull: (stream) => stream.error(new Error("broken")) })),
+      "/short": () => new Response("a", { headers: { "content-length": "5" } }),
+    },
+  });
+  for (const [path, status] of Object.entries({ throws: 500, nothing: 500, error: 500, hangs: 504 })) {
+    const answer = await fetch(`${url}/${path}`);
+    expect([answer.status, await answer.text()]).toEqual([status, expect.not.stringContaining("private")]);
+  }
+  for (const path of ["breaks", "short"])
+    await expect(textAt(`${url}/${path}`)).rejects.toThrow(/terminated|fetch failed/);
+  expect(barrier.signals[0]?.aborted).toBe(true);
+  expect(logged("requestFailed")).toHaveLength(6);
+  expect(logged("requestFailed")[0]).toMatchObject({ route: "/throws", error: { message: "private" } });
+});

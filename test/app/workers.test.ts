@@ -1,0 +1,98 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { extendAttempt } from "hawser/client";
+import { expect, onTestFinished, test } from "vitest";
+import { until } from "../support/until.ts";
+import { connect } from "./generated/client.ts";
+import { Barrier, receiptOf, routes, type StageOptions, start, textAt } from "./stage.ts";
+
+test("a job calls the service, also on a server without HTTP", async () => {
+  const { address } = await start({
+    settings: { httpAddress: "off" },
+    claims: () => ({ role: "User" }),
+    jobs: {
+      async Deliver({ text }, attempt) {
+        await extendAttempt(attempt, 1_000);
+        return { receipt: `${(await attempt.client.read({ text })).by}` };
+      },
+    },
+  });
+  await using client = await connect(address);
+  await client.send({ text: "a" });
+  expect(await receiptOf(client, "a")).toBe("undefined as User");
+});
+
+test("a job that throws is logged and repeated, and one that hangs loses its slot", async () => {
+  const barrier = new Barrier();
+  const stage = await start({
+    jobConcurrency: 1,
+    jobs: {
+      Deliver({ text }, attempt) {
+        if (text === "throws" && attempt.attempt === 1) throw new Error("closed today");
+        return text === "hangs" && barrier.signals.length === 0
+          ? barrier.wait(attempt, { receipt: "late" })
+          : { receipt: "ok" };
+      },
+    },
+  });
+  const client = await stage.connect();
+  await client.send({ text: "hangs", timeoutMs: 200 });
+  await client.send({ text: "throws" });
+  expect([await receiptOf(client, "hangs"), await receiptOf(client, "throws")]).toEqual(["ok", "ok"]);
+  expect(barrier.signals[0]?.aborted).toBe(true);
+  expect(stage.logged("jobThrew")).toMatchObject([{ jobType: "Deliver", error: { message: "closed today" } }]);
+});
+
+test("a worker that a rule forbids is logged, and the routes keep working", async () => {
+  const { url, logged } = await start({ runAs: { role: "User" }, routes, jobs: { Deliver: () => ({ receipt: "" }) } });
+  await until(() => logged("workerFailed").length > 0);
+  expect(logged("workerFailed")).toMatchObject([{ problem: expect.stringContaining("may not do Deliver") }]);
+  expect(await textAt(`${url}/send?a`)).toContain("app as User");
+});
+
+/** Stops a server while a job and a route run. `receipts` asks the next server for the results of jobs. */
+async function stopWhileBusy(shutdownDrainMs: number) {
+  const data = mkdtempSync(join(tmpdir(), "hawser-app-"));
+  onTestFinished(() => rmSync(data, { recursive: true, maxRetries: 5 }));
+  const stored: StageOptions = { engine: undefined, settings: { data, shutdownDrainMs } };
+  const barrier = new Barrier();
+  const { url, stop } = await start({
+    ...stored,
+    jobs: { Deliver: (_, attempt) => barrier.wait(attempt, { receipt: "first server" }) },
+    routes: {
+      ...routes,
+      "/slow": async (request, { client }) =>
+        Response.json(await client.send(await barrier.wait(request, { text: "b" }))),
+    },
+  });
+  await textAt(`${url}/send?a`);
+  const slow = fetch(`${url}/slow`);
+  await until(() => barrier.signals.length === 2);
+  const stopped = stop();
+  const receipts = async (...texts: string[]) => {
+    await stopped;
+    const next = await start({
+      ...stored,
+      routes,
+      jobs: { Deliver: (_, { attempt }) => ({ receipt: `attempt ${attempt}` }) },
+    });
+    return Promise.all(texts.map((text) => textAt(`${next.url}/receipt?${text}`)));
+  };
+  return { url, barrier, slow, receipts };
+}
+
+test("a stop lets jobs and routes finish, and starts no new ones", async () => {
+  const { url, barrier, slow, receipts } = await stopWhileBusy(3_600_000);
+  expect((await fetch(`${url}/send?c`)).status).toBe(503);
+  barrier.open();
+  expect((await slow).status).toBe(200);
+  expect(await receipts("a", "b")).toEqual(["first server", "attempt 1"]);
+});
+
+test("a stop aborts what takes too long, and the next server repeats the job", async () => {
+  const { barrier, slow, receipts } = await stopWhileBusy(10);
+  expect((await slow).status).toBe(503);
+  expect(await receipts("a")).toEqual(["attempt 2"]);
+  expect(barrier.signals.map(({ aborted }) => aborted)).toEqual([true, true]);
+});
