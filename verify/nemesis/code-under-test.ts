@@ -12,6 +12,11 @@ export function newestFormat(): number {
   return Number(process.env[FORMAT] ?? 4);
 }
 
+/** Whether `run` takes workers and routes, which came in the same release as format 4. */
+export function hasApp(): boolean {
+  return newestFormat() >= 4;
+}
+
 /** Whether release 2 also converts the registers. */
 export function hasConversion(): boolean {
   return process.env[CONVERTS] === "true";

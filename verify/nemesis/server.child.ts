@@ -2,7 +2,8 @@
 
 import { limits } from "hawser/server";
 import type { ServiceDefinition } from "hawser/service";
-import { hasConversion } from "./code-under-test.ts";
+import { hasApp, hasConversion } from "./code-under-test.ts";
+import { appOptions } from "./features/app.ts";
 import { PLANNED_FAULT } from "./features/faulty-handlers.ts";
 import { features } from "./features/index.ts";
 import { decodeNoticeMessage, noticeMessageCodec } from "./generated/notices/codec.ts";
@@ -50,6 +51,7 @@ export async function serve(
   if (release === "new" && hasConversion()) sections["conversions"] = convertRegisters();
   // `service` refuses the start if a handler is missing.
   await run(service(sections as unknown as Handlers, { upgrade: "manual" }), {
+    ...(hasApp() && appOptions),
     snapshotEntries,
     args: [],
     onReport(report) {

@@ -62,6 +62,8 @@ commands:
   Bill: { args: { op: Op, isOn: boolean }, returns: Done } ## Starts or stops the billing.
   Ban: { args: { op: Op, user: string, isOn: boolean }, returns: Done } ## Bans or admits a user.
   Issue: { args: { op: Op }, returns: Done } ## Adds a ticket.
+  Hook: { args: { op: Op }, returns: Done } ## Comes from a route, and adds a job for the servers' own workers.
+  Relayed: { args: { hook: id }, returns: Done } ## Comes from that job.
   Count: { args: { serial: int, notices: int, filling: bytes }, returns: Counted } ## Adds one to the session's tally.
   Whose: { args: { serial: int }, returns: Done } ## Answers with the number of the caller's tenant.
   Misbehave: { args: { mistake: string, key: string }, returns: Said } ## Writes a register, and makes a mistake.
@@ -78,4 +80,5 @@ queries:
 jobs:
   Task: { args: { name: int, plan: string, readsAccounts: boolean }, returns: Ok } ## A job for any worker.
   Charge: { args: { name: int, plan: string, readsAccounts: boolean }, returns: Ok } ## A job for workers over HTTP.
+  Relay: { args: { hook: id } } ## A job for the workers within the servers.
   Export: { args: { changes: list<int> }, returns: Ok } ## Changes of accounts by their numbers.

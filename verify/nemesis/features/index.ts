@@ -1,6 +1,7 @@
 import type { Feature } from "../feature.ts";
 import { access } from "./access.ts";
 import { accounts } from "./accounts.ts";
+import { app } from "./app.ts";
 import { checkpoints } from "./checkpoints.ts";
 import { commands } from "./commands.ts";
 import { disk } from "./disk.ts";
@@ -28,6 +29,7 @@ export const features: readonly Feature[] = [
   live,
   memory,
   sessions,
+  app,
   jobs,
   timers,
   commands,
