@@ -1,9 +1,10 @@
-/** The guides to files and to search, with the code that they show. */
+/** The recipes, and the guides to files and to search, with the code that they show. */
 import { spawnSync } from "node:child_process";
+import { createHmac } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { startService } from "hawser";
-import { testService } from "hawser/testing";
+import { type StartedService, startService } from "hawser";
+import { testApp, testService } from "hawser/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
@@ -58,6 +59,91 @@ test("a search finds the notes with all its words, and follows their changes", a
   });
 });
 
+const DAY_MS = 86_400_000;
+
+test("a webhook needs its signature, and counts once, also a week later", async () => {
+  vi.stubEnv("WEBHOOK_SECRET", "right");
+  const { wallet, app } = await (await follow("webhooks.md")).load("wallet.ts");
+  const machine: Untyped = await testService(wallet);
+  const { fetch } = await testApp(machine, app);
+  const deliver = async (id: string, secret?: string) => {
+    const body = `{ "id": "${id}", "user": "zoë",\r\n "cents": 5 }`;
+    const headers = secret ? { "pay-signature": createHmac("sha256", secret).update(body).digest("hex") } : {};
+    return (await fetch("/hooks/pay", { method: "POST", body, headers })).status;
+  };
+  expect([await deliver("x"), await deliver("x", "wrong")]).toEqual([403, 403]);
+  expect(await Promise.all(["a", "a", "b"].map((id) => deliver(id, "right")))).toEqual([204, 204, 204]);
+  await machine.advance(7 * DAY_MS);
+  expect([await deliver("a", "right"), machine.tables.balances.get("zoë").cents]).toEqual([204, 10]);
+});
+
+test("an invitation works once and for a week, and no row has its token", async () => {
+  const { team } = await (await follow("invitations.md")).load("team.ts");
+  const machine: Untyped = await testService(team);
+  const tokens: string[] = [];
+  const jobs = { SendInvitation: ({ token }: Untyped) => void tokens.push(token) };
+  const app = await testApp(machine, { runAs: { isAdmin: true }, jobs });
+  const admin = await machine.session({ claims: { isAdmin: true } });
+  const bob = await machine.session({ user: "bob", claims: { isAdmin: false } });
+  const accept = async (token?: string) => (await bob.submit({ type: "Accept", token })).type;
+  for (const mail of ["bob@example.com", "cy@example.com"]) await admin.submit({ type: "Invite", mail });
+  await app.runJobs();
+  expect(JSON.stringify(machine.tables.invitations.range())).not.toContain(tokens[0]);
+  await machine.advance(7 * DAY_MS - 1);
+  expect([await accept(tokens[0]), await accept(tokens[0])]).toEqual(["AcceptResult", "NotFound"]);
+  await machine.advance(1);
+  expect(await accept(tokens[1])).toBe("NotFound");
+  expect(machine.tables.members.range()).toEqual([{ user: "bob", mail: "bob@example.com" }]);
+});
+
+test("totals follow orders that change, move and are deleted", async () => {
+  const { sales } = await (await follow("totals.md")).load("sales.ts");
+  const machine: Untyped = await testService(sales);
+  const session = await machine.session();
+  const save = (id: number, shop: string, cents: number) =>
+    session.submit({ type: "Save", order: { id, shop, cents } });
+  const total = await session.watch({ type: "GetTotal", shop: "a" });
+  await save(1, "a", 5);
+  await save(2, "a", 7);
+  await save(1, "a", 6);
+  await save(2, "b", 7);
+  await machine.operator.delete("orders", 1);
+  expect(total.answers.map(({ cents }: Untyped) => cents)).toEqual([0, 5, 12, 13, 6, 0]);
+  expect(machine.tables.totals.range()).toEqual([{ shop: "b", count: 1, cents: 7 }]);
+});
+
+test("a tenant with more rows than one call may delete is shut out at once, and leaves no row", async () => {
+  const { boards } = await (await follow("deleting-tenants.md")).load("boards.ts");
+  const rows = {
+    orgs: [1, 2].map((id) => ({ id, name: "" })),
+    cards: Array.from({ length: 17_000 }, (_, at) => ({ id: at + 1, org: at === 0 ? 2 : 1, text: "" })),
+    labels: [1, 2].map((org) => ({ org, name: "red" })),
+  };
+  const machine: Untyped = await testService(boards, { rows, twin: false } as Untyped);
+  const owner = await machine.session({ claims: { org: 1, isOwner: true } });
+  await owner.submit({ type: "DeleteOrg" });
+  await expect(owner.submit({ type: "DeleteOrg" })).rejects.toMatchObject({ code: "ERR_FORBIDDEN" });
+  await machine.advance(100);
+  expect([...machine.tables.cards.range(), ...machine.tables.labels.range()]).toMatchObject([{ org: 2 }, { org: 2 }]);
+  expect(machine.timers()).toEqual([]);
+});
+
+test("a watch shows a loan when it becomes due, unless it was extended or deleted", async () => {
+  const { library } = await (await follow("time-queries.md")).load("library.ts");
+  const machine: Untyped = await testService(library);
+  const session = await machine.session();
+  const lend = (book: string, days: number) =>
+    session.submit({ type: "Lend", book, dueAt: machine.nowUnixMs + days * DAY_MS });
+  const overdue = await session.watch({ type: "Overdue" });
+  for (const book of ["due", "extended", "deleted"]) await lend(book, 1);
+  await lend("extended", 2);
+  await machine.operator.delete("loans", "deleted");
+  await machine.advance(DAY_MS - 1);
+  expect(overdue.latest.rows).toEqual([]);
+  await machine.advance(1);
+  expect(overdue.latest.rows).toMatchObject([{ book: "due" }]);
+});
+
 describeWithS3("files", () => {
   test("go to S3 by signed URLs, only for their owner, and leave it with their rows", async () => {
     const { folder, load } = await follow("files.md");
@@ -74,12 +160,14 @@ describeWithS3("files", () => {
       ...(await Promise.all(names.map(load))),
     );
     const local = "://127.0.0.1:0";
-    const started = await startService({
+    const started: StartedService = await startService({
       stateMachine: drive(),
       api,
       webSocket: true,
       user: ({ token }) => (token ? { name: token, claims: { role: "User" } } : undefined),
-      onRequest: (request, response): unknown => signUrl(started.httpAddress, request, response),
+      runAs: { role: "Worker" },
+      routes: { "GET /files/*": (request) => signUrl(started.httpAddress, request) },
+      jobs: { RemoveObject },
       settings: {
         data: join(folder, "data"),
         address: `tcp${local}`,
