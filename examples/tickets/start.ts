@@ -1,5 +1,5 @@
 /**
- * `npm run tickets`: starts the shop's server, a worker and a flaky payment provider. The page has a button that kills the
+ * `npm run tickets`: starts the shop's server and a flaky payment provider. The page has a button that kills the
  * server in the middle of its work, and this program starts it again.
  */
 import { once } from "node:events";
@@ -25,17 +25,13 @@ let addresses = {
   adminAddress: "http://127.0.0.1:0",
 };
 let isStopping = false;
-let server = await startServer();
 const provider = flakyProvider(console.log).listen(0, "127.0.0.1");
 await once(provider, "listening");
-const worker = new OwnedProcess({
-  ...script("worker.ts", addresses.address, `http://127.0.0.1:${(provider.address() as AddressInfo).port}`),
-  onError: console.error,
-});
+const PROVIDER_URL = `http://127.0.0.1:${(provider.address() as AddressInfo).port}`;
+let server = await startServer();
 console.log(`Open ${addresses.httpAddress} in several tabs. The page for operators is at ${addresses.adminAddress}`);
 onInterrupt(async () => {
   isStopping = true;
-  await worker.stop();
   await server.stop();
   provider.close().closeAllConnections();
 });
@@ -50,7 +46,9 @@ async function startServer(): Promise<OwnedProcess> {
     serves = () => resolve(true);
   });
   const started = new OwnedProcess({
-    ...script("server.ts", ...flags),
+    program: process.execPath,
+    args: [...process.execArgv, join(import.meta.dirname, "server.ts"), ...flags],
+    environment: { ...process.env, PROVIDER_URL },
     onOutput(line) {
       if (!line.includes('"event":"serving"')) return;
       addresses = JSON.parse(line);
@@ -76,10 +74,6 @@ async function restartServer(): Promise<void> {
   server = await startServer();
   if (isStopping) await server.stop();
   else console.log("The server serves again.");
-}
-
-function script(name: string, ...args: readonly string[]): { program: string; args: readonly string[] } {
-  return { program: process.execPath, args: [...process.execArgv, join(import.meta.dirname, name), ...args] };
 }
 
 /** Without `--data` each run begins with an empty hall. */

@@ -1,14 +1,10 @@
-/**
- * Collects payments. It has no code for retries: the service counts the attempts, and pauses between them.
- *
- *     npm run example -- examples/tickets/worker.ts SERVER_ADDRESS PROVIDER_URL
- */
-import { connect } from "./generated/client.ts";
+import type { AppOptions } from "./generated/server.ts";
 
-const [address = "tcp://127.0.0.1:7000", provider = "http://127.0.0.1:8081"] = process.argv.slice(2);
+const provider = process.env["PROVIDER_URL"] ?? "http://127.0.0.1:8081";
 
-const client = await connect(address, {
-  jobConcurrency: 8,
+/** Collects payments. It has no code for retries: the service counts the attempts, and pauses between them. */
+export const worker: AppOptions = {
+  runAs: { role: "Worker", name: "worker" },
   jobs: {
     async Charge({ orderId, price }, { signal }) {
       // An attempt can succeed and its report be lost. With the order's id the provider charges only once.
@@ -18,5 +14,4 @@ const client = await connect(address, {
       return { receipt: text };
     },
   },
-});
-for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => void client.$close());
+};

@@ -196,16 +196,14 @@ test("its client watches, also over a restart of the server", async () => {
   await stopAgain();
 });
 
-test("its worker fetches what was ordered", async () => {
+test("its server fetches what was ordered, and has a route", async () => {
   const stop = await start();
-  const worker = spawn(process.execPath, [join(service, "dist/worker.js")], { env: environment });
   const client = (...args: string[]) =>
     spawnSync(process.execPath, [join(service, "dist/client.js"), "plums", ...args], { env: environment });
   client("2", "order");
   await expect.poll(() => String(client("0").stdout)).toBe("plums: 2\n");
-  worker.kill("SIGTERM");
-  expect(await once(worker, "exit")).toEqual([0, null]);
-  await stop();
+  expect(await (await fetch(`${environment["URLS"]}/apples`)).json()).toEqual({ inStock: true });
+  expect(await stop()).toEqual([0, null]);
 });
 
 test("with the user of its README, a call over HTTP needs his token and his role, in every language", async () => {
@@ -285,7 +283,7 @@ test("a command that is added to the schema alone is shown by the compiler, whic
   insert("src/warehouse.ts", "      Reserve(", handler);
   insert("src/warehouse.test.ts", '  assert.deepEqual(await client.query({ type: "Read", item: "pears"', takes);
   const { status, stdout } = npm(service, "test");
-  expect(stdout).toMatch(/^[#ℹ] pass 5$/m);
+  expect(stdout).toMatch(/^[#ℹ] pass 6$/m);
   expect(status).toBe(0);
 });
 

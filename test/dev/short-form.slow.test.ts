@@ -61,9 +61,37 @@ test("a save after a release upgrades the store, and can be changed or taken bac
   expect(await project.call("commands/v1/Add", { item: "plums", count: 1 })).toEqual({ type: "Done", count: 8 });
 });
 
+test("a save replaces the routes and the worker, and the new code repeats a job that hangs", async () => {
+  const project = await DevProject.create();
+  project.edit("src/app.ts", "return { count };", "return new Promise<never>(() => {});");
+  const dev = project.dev();
+  await dev.prints(READY);
+  await project.call("commands/Order", { item: "apples", count: 2 });
+  await dev.prints("fetched 2 apples");
+  const fixed = project.read("src/app.ts").replace("new Promise<never>(() => {})", "{ count }");
+  project.save("src/app.ts", fixed.replace("inStock: count > 0", "count"));
+  await dev.prints(READY);
+  await expect.poll(async () => (await fetch(`${project.settings.HTTP_ADDRESS}/apples`)).json()).toEqual({ count: 2 });
+});
+
+const SEPARATE_WORKER = `import { address } from "./connection.ts";
+import { connect } from "./generated/client.ts";
+
+await connect(address, {
+  jobs: {
+    Fetch({ item, count }) {
+      console.log(["fetched", count, item].join(" "));
+      return { count };
+    },
+  },
+});
+console.log("worker 1");
+`;
+
 test("a worker runs beside the server, and starts again only for its own changes", async () => {
   const project = await DevProject.create();
-  project.save("src/worker.ts", `${project.read("src/worker.ts")}console.log("worker 1");\n`);
+  project.edit("src/server.ts", "...app,", "...app, jobs: undefined,");
+  project.save("src/worker.ts", SEPARATE_WORKER);
   const dev = project.dev(["--run", "src/worker.ts"]);
   await dev.prints("worker 1");
   project.edit(HANDLERS, "60_000", "50_000");

@@ -103,12 +103,12 @@ describeWithBrowser("a new project with a page", () => {
     await bob.getByRole("button", { name: "Order ten" }).click();
     await shelves(ann).toEqual(["<b>apples</b>", "10"]);
 
-    const worker = join(project, "src/worker.ts");
+    const worker = join(project, "src/app.ts");
     writeFileSync(
       worker,
       `${readFileSync(worker, "utf8").replace("return { count }", "return { count: 1 }")}console.log("new worker");\n`,
     );
-    await dev.prints("new worker");
+    await expect.poll(dev.printed).toMatch(/new worker[\s\S]*Ready in/);
     await bob.getByRole("button", { name: "Order ten" }).click();
     await shelves(ann).toEqual(["<b>apples</b>", "11"]);
 

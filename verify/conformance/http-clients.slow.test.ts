@@ -290,7 +290,7 @@ async function startMembers(): Promise<{ readonly servers: readonly ServiceProce
     HTTP_USERS: join(folder, "users"),
     CALLER_CLAIMS: join(folder, "claims.json"),
   };
-  const program = [...sourceFlags, join(root, "templates/typescript/src/server.ts")];
+  const program = [...sourceFlags, join(root, "verify/conformance/warehouse.child.ts")];
   const servers = [0, 1, 2].map((at) => new ServiceProcess(program, { ...settings, MEMBER: `m${at}` }));
   const addresses = await Promise.all(servers.map((server) => server.serving()));
   await eventually(() => expect(servers.some(({ leads }) => leads)).toBe(true));

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import sirv from "sirv";
+import { app } from "./app.ts";
 import { run } from "./generated/server.ts";
 import { warehouse } from "./warehouse.ts";
 
@@ -9,6 +10,7 @@ import { warehouse } from "./warehouse.ts";
 const page = fileURLToPath(new URL("page", import.meta.url));
 
 await run(warehouse(), {
+  ...app,
   // Only `npm run dev` takes a name for a token, and gives a role to callers without a token or a key.
   devUser: ({ token }) => ({ name: decodeURIComponent(token) || "guest", claims: { role: "Admin" } }),
   devClaims: { role: "Admin" },

@@ -1,9 +1,9 @@
-/** `npm run worker` fetches ordered items until Ctrl+C. A job can come more than once, but only one result counts. */
-import { address, keys } from "./connection.ts";
-import { connect } from "./generated/client.ts";
+import type { AppOptions } from "./generated/server.ts";
 
-const worker = await connect(address, {
-  ...keys(),
+/** The code that may do I/O. It runs in each server's process, and calls the service like any other client. */
+export const app: AppOptions = {
+  runAs: { role: "Worker" },
+  // A job can run more than once, but only one result counts.
   jobs: {
     async Fetch({ item, count }, { workKey }) {
       // Give the key to the supplier as an idempotency key, so that a second attempt orders nothing twice.
@@ -11,5 +11,11 @@ const worker = await connect(address, {
       return { count };
     },
   },
-});
-for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => void worker.$client.drain());
+  // A route needs no token, so it must check its caller itself before it shows or changes anything private.
+  routes: {
+    async "GET /apples"(_request, { client }) {
+      const { count } = await client.read({ item: "apples" });
+      return Response.json({ inStock: count > 0 });
+    },
+  },
+};

@@ -1,4 +1,4 @@
-/** How the client and the worker reach the server. `npm run dev` needs no keys; README.md makes those for `npm start`. */
+/** How the client reaches the server. `npm run dev` needs no keys; README.md makes those for `npm start`. */
 import type { ConnectOptions } from "hawser";
 import { readKeyPair, readPublicKey } from "hawser/keys";
 

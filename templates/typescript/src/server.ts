@@ -1,8 +1,10 @@
 /** `npm start` runs the server until Ctrl+C or SIGTERM. `npm start -- --help` lists its settings. */
+import { app } from "./app.ts";
 import { run } from "./generated/server.ts";
 import { warehouse } from "./warehouse.ts";
 
 await run(warehouse(), {
+  ...app,
   // Only `npm run dev` gives a role to callers without a token or a key.
   devClaims: { role: "Admin" },
   // Without a token of its own, the admin endpoint refuses requests that come by a proxy.

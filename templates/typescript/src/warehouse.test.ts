@@ -1,7 +1,8 @@
 /** `npm test` runs the service without sockets and disks, and with a clock that the test moves. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { testService } from "hawser/testing";
+import { testApp, testService } from "hawser/testing";
+import { app } from "./app.ts";
 import { warehouse } from "./warehouse.ts";
 
 const admin = { user: "ann", claims: { role: "Admin" } } as const;
@@ -43,6 +44,17 @@ test("reserved items come back after a minute", async () => {
   assert.equal(apples.latest.count, 2);
   await machine.advance(1);
   assert.equal(apples.latest.count, 5);
+});
+
+test("the worker fetches an order, and the route shows it", async () => {
+  const machine = await testService(warehouse);
+  const { fetch, runJobs } = await testApp(machine, app);
+  const client = await machine.session(admin);
+  await client.submit({ type: "Order", item: "apples", count: 5 });
+
+  assert.deepEqual(await (await fetch("/apples")).json(), { inStock: false });
+  await runJobs();
+  assert.deepEqual(await (await fetch("/apples")).json(), { inStock: true });
 });
 
 test("ordered items arrive, also if the first worker hangs", async () => {
