@@ -1,22 +1,20 @@
 import type { Client } from "../client/client.ts";
 import { refusedError } from "../protocol/client/call-errors.ts";
-import { copyOut, isBytes } from "../protocol/shared/own-bytes.ts";
+import { isBytes } from "../protocol/shared/own-bytes.ts";
 import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import { noLeader } from "./problem.ts";
 
-/** Lets this member answer a query as a follower if it can, and otherwise the leader. Both ways reject with the same errors. */
+/** Lets this member answer a query itself if it can, and otherwise asks through the session. Both ways reject with the same errors. */
 export function answerQuery(
   route: GatewayRoute,
   client: Client,
   query: Uint8Array,
   options: { readonly caller: string; readonly timeoutMs: number },
 ): Promise<Uint8Array> {
-  const asFollower = route.queryAsFollower(query, client.sessionId, options.caller);
-  if (asFollower === undefined) return client.query(query, options);
-  return asFollower.then((answer) => {
+  return route.queryLocally(query, client.sessionId, options.caller).then((answer) => {
     if (answer === undefined) return client.query(query, options);
-    if (isBytes(answer)) return copyOut(answer);
+    if (isBytes(answer)) return answer;
     throw refusedError("query", answer);
   });
 }
@@ -29,6 +27,6 @@ export async function answerWithoutSession(
 ): Promise<Uint8Array> {
   const answer = await withTimeout(route.queryWithoutSession(query, options.caller), options.timeoutMs);
   if (answer === undefined) throw noLeader();
-  if (isBytes(answer)) return copyOut(answer);
+  if (isBytes(answer)) return answer;
   throw refusedError("query", answer);
 }

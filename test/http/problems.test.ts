@@ -39,7 +39,7 @@ test.each([
 });
 
 test("a query that a follower refuses is not sent to the leader", async () => {
-  const route = { queryAsFollower: async () => ({ type: "InvalidRequest", detail: "sold out" }) };
+  const route = { queryLocally: async () => ({ type: "InvalidRequest", detail: "sold out" }) };
   const client = { sessionId: "s1", query: vi.fn() };
   const answer = answerQuery(route as never, client as never, new Uint8Array(1), { caller: "", timeoutMs: 1 });
   await expect(answer).rejects.toMatchObject({ code: "ERR_INVALID_REQUEST", outcome: "not-applied" });

@@ -32,7 +32,7 @@ export class ClusterWorld extends RegisterWorld {
       const waitedMs = member.nowMs - askedAtMs;
       const isPrompt = waitedMs <= 2 * limits.followerWaitMaxMs + 1 || member.awakeSinceMs(0, askedAtMs) !== undefined;
       check("value" in outcome && isPrompt, "prompt", () => `${memberId} holds a query for ${waitedMs} ms`);
-      this.count(outcome.value === undefined ? "query left to the leader" : "query answered by a follower");
+      this.count(outcome.value === undefined ? "query left to the session" : "query answered locally");
       const { appliedIndex } = member.replicated;
       check(outcome.value === undefined || appliedIndex >= committedIndex, "linearizable", () => {
         return `${memberId} answers from entry ${appliedIndex}, and entry ${committedIndex} was committed before the query`;

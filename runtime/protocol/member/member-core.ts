@@ -10,12 +10,12 @@ import { UnavailableError } from "./engine-errors.ts";
 import { EntryApplier } from "./entry-applier.ts";
 import { EntryGuard } from "./entry-guard.ts";
 import { EntryMaker } from "./entry-maker.ts";
-import { FollowerQueries } from "./follower-queries.ts";
 import { GroupCommit } from "./group-commit.ts";
 import { GroupRead } from "./group-read.ts";
 import { LayoutSnapshots } from "./layout-snapshots.ts";
 import { Leadership } from "./leadership.ts";
 import { moveLeadership } from "./leadership-transfer.ts";
+import { LocalQueries } from "./local-queries.ts";
 import { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, MemberEffect, MemberEvent, MemberOptions, Phase } from "./member-events.ts";
 import { MemberNotes } from "./member-notes.ts";
@@ -39,8 +39,8 @@ type SingleCall = Exclude<MemberCall, { readonly type: "query" }>;
  * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version
  * that this code can run, and no sessions from before a restore. `VersionChanges` activates a version when all members
  * can run it and its dry run has passed. `AdminCommands` proposes admin commands. `Snapshots` decides when the state is
- * stored, and `shutDownCleanly` how a member stops. `moveLeadership` transfers the leadership, and `FollowerQueries`
- * answers queries on a follower.
+ * stored, and `shutDownCleanly` how a member stops. `moveLeadership` transfers the leadership, and `LocalQueries`
+ * answers the queries of the member's own gateway.
  *
  * Whatever takes time is a request to the shell, which reports its end. A sequence of such waits is a `Procedure`.
  *
@@ -56,7 +56,7 @@ export class MemberCore {
   readonly #member: MemberContext;
   readonly #parts: StoppingParts;
   readonly #applier: EntryApplier;
-  readonly #queries: FollowerQueries;
+  readonly #queries: LocalQueries;
   readonly #reads: GroupRead | undefined;
 
   constructor(options: MemberOptions) {
@@ -93,7 +93,7 @@ export class MemberCore {
     this.#member = member;
     this.#parts = { ...parts, leadership, endpoint };
     this.#applier = new EntryApplier(parts, leadership);
-    this.#queries = new FollowerQueries(this.#parts);
+    this.#queries = new LocalQueries(this.#parts);
     this.#reads = endpoint && new GroupRead(member, endpoint.reads);
   }
 
@@ -118,6 +118,11 @@ export class MemberCore {
   /** The state's index minus the engine's. */
   get indexBase(): number {
     return this.#member.indexBase;
+  }
+
+  /** The queries of this member's gateway that wait for a barrier outside the endpoint. */
+  get localQueryCount(): number {
+    return this.#queries.pendingCount;
   }
 
   get hasSnapshotFailed(): boolean {
@@ -175,6 +180,7 @@ export class MemberCore {
         return;
       case "turn":
         this.#reads?.turnEnded();
+        this.#queries.turnEnded();
         commits.begin();
         return;
       case "records":

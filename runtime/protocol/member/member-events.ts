@@ -182,7 +182,7 @@ export interface Upgraded {
 
 export interface Answers {
   readonly start: undefined;
-  /** `undefined`: the leader must answer. */
+  /** `undefined`: the gateway's session must ask the leader. */
   readonly query: Uint8Array | (QueryFailure & { readonly type: "InvalidRequest" }) | undefined;
   /** `undefined`: this member cannot answer now. */
   readonly sessionlessQuery: Answers["query"];
@@ -228,7 +228,7 @@ export type MemberRequest =
   /** Replaces a request that must not be made. It fails with this error. */
   | { readonly type: "reject"; readonly error: Error }
   | { readonly type: "append"; readonly entry: LogEntry; readonly format: LogFormat; readonly usesReserve?: true }
-  | { readonly type: "readBarrier" }
+  | { readonly type: "readBarrier"; readonly isForQueries?: true }
   | { readonly type: "followerBarrier" }
   /** Store the state as it is now. `isLast`: whether the member stops. */
   | { readonly type: "saveSnapshot"; readonly index: number; readonly isLast: boolean }

@@ -64,8 +64,8 @@ export interface GatewayRoute {
   readonly isAttemptOver: IsAttemptOver;
   /** @internal Resolves when this member has applied all that was answered before. `undefined` if its engine cannot tell. */
   barrier(): Promise<unknown> | undefined;
-  /** @internal Answers a query if this member is a follower and is able to. Returns `undefined` if the leader must answer. */
-  queryAsFollower(query: Uint8Array, sessionId: string, caller: string): Promise<Answers["query"]> | undefined;
+  /** @internal Answers a query from this member's state. Resolves with `undefined` if the gateway's session must ask. */
+  queryLocally(query: Uint8Array, sessionId: string, caller: string): Promise<Answers["query"]>;
   /** @internal Answers a query from this member's state. Resolves with `undefined` if the member cannot do so now. */
   queryWithoutSession(query: Uint8Array, caller: string): Promise<Answers["query"]>;
   /** @internal */
@@ -118,7 +118,7 @@ export class GatewayAccess {
     | "logFormat"
     | "isAttemptOver"
     | "barrier"
-    | "queryAsFollower"
+    | "queryLocally"
     | "queryWithoutSession"
     | "commitProblem"
   > {

@@ -56,10 +56,12 @@ export class QueryWatchdog implements QuerySupervisor {
   }
 
   received(message: ClientMessage): void {
-    for (const item of message.type === "Batch" ? message.items : [message]) {
-      if (item.type !== "Query" && item.type !== "Watch") continue;
-      if (this.evidence.arrived(digestOf(item.payload), performance.now())) this.#hasArrivals = true;
-    }
+    for (const item of message.type === "Batch" ? message.items : [message])
+      if (item.type === "Query" || item.type === "Watch") this.arrived(item.payload);
+  }
+
+  arrived(query: Uint8Array): void {
+    if (this.evidence.arrived(digestOf(query), performance.now())) this.#hasArrivals = true;
   }
 
   /** Lets the queries of a barrier also wait until the notes are current. */

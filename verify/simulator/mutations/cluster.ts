@@ -1,9 +1,9 @@
 import type { Mutation } from "./mutation.ts";
 
 const move = { world: "cluster", file: "member/leadership-transfer.ts" } as const;
-const query = { world: "cluster", file: "member/follower-queries.ts" } as const;
+const query = { world: "cluster", file: "member/local-queries.ts" } as const;
 
-/** Planted bugs in moves of the leadership, and in the queries of followers. */
+/** Planted bugs in moves of the leadership, and in the queries that a member answers for its own gateway. */
 export const clusterMutations: readonly Mutation[] = [
   {
     ...move,
@@ -51,8 +51,8 @@ export const clusterMutations: readonly Mutation[] = [
     ...query,
     name: "follower-shares-barrier",
     doc: "a query joins a barrier that began before it",
-    original: "of asked)",
-    mutated: "of [...asked, ...this.#waiting.splice(0)])",
+    original: "#runAll(asked)",
+    mutated: "#runAll([...asked, ...this.#waiting.splice(0)])",
   },
   {
     ...query,

@@ -147,6 +147,7 @@ export class ReleaseMember {
       const isAble = core.phase === "serving" && !this.#isWrong && this.#canSave && !facts.isRetired && !facts.owesEnd;
       check(isAble, "able follower", () => `${this.memberId} answers a query with ${JSON.stringify(facts)}`);
     });
+    this.step({ type: "turn" });
   }
 
   lead(isLeader: boolean): void {
