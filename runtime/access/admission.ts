@@ -59,24 +59,26 @@ export interface Refusal {
   readonly detail?: string;
 }
 
-/** Authenticates a peer. Resolves with `undefined` if the server identifies nobody. Never rejects. */
-export async function identify(
+/**
+ * Authenticates a peer, and gives `undefined` if the server identifies nobody. It returns a promise only if `user` does, and
+ * never fails.
+ */
+export function identify(
   visitor: Visitor,
   { user, origins, proxies }: AdmissionRules,
-): Promise<WebSocketUser | Refusal | undefined> {
+): WebSocketUser | Refusal | undefined | Promise<WebSocketUser | Refusal> {
   if (!isOriginAdmitted(visitor, origins, proxies)) {
     return { cause: "refused", reason: "the server does not admit pages of this origin" };
   }
   if (user === undefined) return undefined;
   try {
-    const found = await user(visitor);
-    if (found === undefined || found === null)
-      return { cause: "refused", reason: `the token is not valid${visitor.token === "" ? ": none was given" : ""}` };
-    const checked = checkedUser(found);
-    return hasEnded(checked) ? { cause: "ended", reason: "the token has ended" } : checked;
+    const found = user(visitor);
+    if (!isThenable(found)) return verdictOn(found, visitor);
+    return Promise.resolve(found)
+      .then((awaited) => verdictOn(awaited, visitor))
+      .catch(undecided);
   } catch (error) {
-    const detail = error instanceof Error ? String(error) : inspect(error);
-    return { cause: "undecided", reason: "the token could not be checked", detail };
+    return undecided(error);
   }
 }
 
@@ -114,6 +116,23 @@ export function atEndOfToken(until: Date, ended: () => void): () => void {
   });
   alarm.set(performance.now() + until.getTime() - Date.now());
   return () => alarm.clear();
+}
+
+function verdictOn(found: string | WebSocketUser | undefined, { token }: Visitor): WebSocketUser | Refusal {
+  if (found === undefined || found === null)
+    return { cause: "refused", reason: `the token is not valid${token === "" ? ": none was given" : ""}` };
+  const checked = checkedUser(found);
+  return hasEnded(checked) ? { cause: "ended", reason: "the token has ended" } : checked;
+}
+
+function undecided(error: unknown): Refusal {
+  const detail = error instanceof Error ? String(error) : inspect(error);
+  return { cause: "undecided", reason: "the token could not be checked", detail };
+}
+
+/** A database library may return its own kind of promise. */
+function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as PromiseLike<unknown> | undefined)?.then === "function";
 }
 
 function checkedUser(found: string | WebSocketUser): WebSocketUser {

@@ -85,6 +85,11 @@ export class Gate {
     return this.#parts.guard !== undefined;
   }
 
+  /** The active version of the state machine. */
+  get version(): number {
+    return this.#parts.version();
+  }
+
   get jobTypes(): ReadonlySet<string> {
     return this.#jobTypes;
   }

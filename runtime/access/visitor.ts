@@ -40,6 +40,9 @@ export type FindUser = (
   visitor: Visitor,
 ) => string | WebSocketUser | undefined | Promise<string | WebSocketUser | undefined>;
 
+/** hawser's own functions `user`. No program can reach or change the claims that they return. */
+export const withFixedClaims: WeakSet<FindUser> = new WeakSet();
+
 /** The token in a header `Authorization: Bearer …`; empty if it has none. */
 export function bearerToken(authorization: string | undefined): string {
   return /^bearer +(\S+) *$/i.exec(authorization ?? "")?.[1] ?? "";

@@ -48,12 +48,18 @@ export class JwtVerifier {
     this.#logger = logger;
   }
 
+  /** The user of a token that was verified before, if its key is still valid. The caller checks `until`. */
+  known(token: string): WebSocketUser | undefined {
+    const known = this.#verified.get(token);
+    return known?.source.keys?.some((key) => key.fingerprint === known.fingerprint) ? known.user : undefined;
+  }
+
   /**
    * Resolves with `undefined` for an invalid token. Rejects only if a token may be valid, and the keys are not known.
    */
   async find(token: string): Promise<WebSocketUser | undefined> {
-    const known = this.#verified.get(token);
-    if (known?.source.keys?.some((key) => key.fingerprint === known.fingerprint)) return known.user;
+    const known = this.known(token);
+    if (known !== undefined) return known;
 
     // The checks that need no key come first, so an invalid token is refused even while the provider is unreachable.
     const parts = this.#partsOf(token);
