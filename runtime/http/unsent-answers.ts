@@ -1,3 +1,4 @@
+import { SweptMap } from "../protocol/collections/swept-map.ts";
 import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import type { Incoming, Outlet, Sending } from "./exchange.ts";
 import { limits } from "./limits.ts";
@@ -15,7 +16,7 @@ import { callerLeft, overloaded, type Problem } from "./problem.ts";
  */
 export class UnsentAnswers {
   readonly report: (limit: string, account: string) => void;
-  readonly #accounts = new Map<string, Account>();
+  readonly #accounts = new SweptMap<string, Account>(({ heldBytes }) => heldBytes === 0);
   readonly #expectedBytes = new Map<string, number>();
   /** Reserved and unsent bytes. */
   #heldBytes = 0;
@@ -53,7 +54,7 @@ export class UnsentAnswers {
       incoming.whenGone(() => {
         if (!account.waiting.delete(waiter)) return;
         refuse(callerLeft());
-        this.#startWaiting(name, account);
+        this.#startWaiting(account);
       });
     });
   }
@@ -77,7 +78,7 @@ export class UnsentAnswers {
     this.#hold(account, reservedBytes + unsentBytes);
     account.unsentBytes += unsentBytes;
     this.#unsentBytes += unsentBytes;
-    if (reservedBytes + unsentBytes < 0) this.#startWaiting(name, account);
+    if (reservedBytes + unsentBytes < 0) this.#startWaiting(account);
   }
 
   /** Notes that a caller reads. */
@@ -96,7 +97,7 @@ export class UnsentAnswers {
     this.#heldBytes += byteLength;
   }
 
-  #startWaiting(name: string, account: Account): void {
+  #startWaiting(account: Account): void {
     for (const waiter of account.waiting) {
       if (!this.#fits(account, waiter.byteLength)) return;
       account.waiting.delete(waiter);
@@ -106,7 +107,6 @@ export class UnsentAnswers {
     }
     clearTimeout(account.timer);
     account.timer = undefined;
-    if (account.heldBytes === 0) this.#accounts.delete(name);
   }
 
   #stalled(name: string, account: Account): void {
@@ -123,7 +123,7 @@ export class UnsentAnswers {
       refuse(problem);
     }
     account.waiting.clear();
-    this.#startWaiting(name, account);
+    this.#startWaiting(account);
   }
 }
 

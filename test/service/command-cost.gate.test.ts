@@ -27,7 +27,7 @@ test.for([
   ["a lone query", 435, QUERY, 1, () => client.query({ type: "GetBalance", id: 1 })],
   ["a lone command over HTTP", 1_915, undefined, 1, () => post("/commands/Transfer", { from: 1, to: 2 })],
   // On Node 24 the end of a response takes 13 calls more than on Node 20.
-  ["a lone query over HTTP", 980, undefined, 1, () => post("/queries/GetBalance", { id: 1 })],
+  ["a lone query over HTTP", 705, undefined, 1, () => post("/queries/GetBalance", { id: 1 })],
 ] as const)("%s calls at most %i of hawser's functions", async ([, ceiling, systemCalls, count, run]) => {
   const { name, calls } = await measure(run);
   const total = sum(Object.values(calls)) / SPAN / count;

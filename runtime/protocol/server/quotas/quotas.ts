@@ -1,3 +1,5 @@
+import { SweptMap } from "../../collections/swept-map.ts";
+
 /**
  * Per-account quotas for one limit: tracks how much of it each account uses.
  *
@@ -10,14 +12,14 @@
  */
 export class Quotas {
   readonly #quotaSwitch: QuotaSwitch;
-  readonly #held = new Map<string, number>();
+  readonly #held = new SweptMap<string, { amount: number }>(({ amount }) => amount === 0);
 
   constructor(sharing: QuotaSwitch) {
     this.#quotaSwitch = sharing;
   }
 
   heldBy(account: string): number {
-    return this.#held.get(account) ?? 0;
+    return this.#held.get(account)?.amount ?? 0;
   }
 
   /**
@@ -33,9 +35,9 @@ export class Quotas {
   /** Adds to what an account uses. A negative amount releases it. */
   add(account: string | undefined, amount: number): void {
     if (account === undefined) return;
-    const held = this.heldBy(account) + amount;
-    if (held === 0) this.#held.delete(account);
-    else this.#held.set(account, held);
+    const held = this.#held.get(account);
+    if (held === undefined) this.#held.set(account, { amount });
+    else held.amount += amount;
   }
 
   clear(): void {
