@@ -360,10 +360,28 @@ export class VersionChanges {
     // A cancelled change leaves no problems.
     if (this.#member.replicated.service.version !== version) return [];
     // After a rollback in batches older code needs this snapshot, and tools need its catalog.
-    if (mayBeRollback || this.#migrator.system !== undefined) yield* this.#parts.snapshots.saveAnswered();
+    if (mayBeRollback || this.#migrator.system !== undefined) {
+      try {
+        yield* this.#parts.snapshots.saveAnswered();
+      } catch (error) {
+        if (!this.#parts.snapshots.hasFailed) throw error;
+        this.#member.procedures.start(this.#followAfterSnapshot());
+        return [`its rows are rewritten, and it waits for a snapshot, which has failed with ${textOfThrown(error)}`];
+      }
+    }
     const problems = yield* this.#remainingProblems(version);
     if (problems.length === 0) this.#member.report({ type: "versionComplete", version });
     return problems;
+  }
+
+  *#followAfterSnapshot(): Procedure {
+    const member = this.#member;
+    const failed = this.#completion;
+    const isOutdated = () => this.#completion !== failed || member.role !== failed?.role || member.isStopping;
+    yield* until(() => !this.#parts.snapshots.hasFailed || isOutdated());
+    if (isOutdated()) return;
+    this.#completion = undefined;
+    this.#follow();
   }
 
   *#remainingProblems(version: number): Procedure<readonly string[]> {

@@ -1,3 +1,5 @@
+import { RAISE_DISK } from "../../protocol/replicated/limits.ts";
+import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import type { DryRunInput, DryRunStage, VersionDryRun } from "../../protocol/replicated/migrator.ts";
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
@@ -87,7 +89,7 @@ class ChangeDryRun implements VersionDryRun {
       const stored = { system: copy.system, storedCatalog: calls.database.storedCatalog };
       return [
         ...ofSteps,
-        ...this.#rowProblems(copy, findings, growth, stage.tablesBytesMax),
+        ...this.#rowProblems(copy, findings, growth, stage),
         ...(after.system && input.to < after.system.since ? rowsLeftIn(after.system) : []),
         ...storedMessageProblems(calls.code, kept, stored, queued, { ...change, context }),
         ...keys.problems(kept.nowUnixMs),
@@ -116,8 +118,9 @@ class ChangeDryRun implements VersionDryRun {
   }
 
   /** `stepGrowth`: the bytes that migration steps add to the tables of the new version. */
-  #rowProblems(copy: Database, findings: Findings, stepGrowth: number, bytesMax: number): readonly string[] {
+  #rowProblems(copy: Database, findings: Findings, stepGrowth: number, stage: DryRunStage): readonly string[] {
     const { calls, target, migrated, rows, uncheckedGrowth } = this.#parts;
+    const { tablesBytesMax: bytesMax, context } = stage;
     rows.report(findings);
     let bytes = copy.sums.bytes + rows.growth + uncheckedGrowth + stepGrowth;
     for (const table of copy.stored) {
@@ -127,6 +130,8 @@ class ChangeDryRun implements VersionDryRun {
       if (migrated.size === 0) findStranded(table, target.version, findings);
     }
     if (bytes <= Math.max(bytesMax, calls.database.sums.bytes)) return findings.texts;
-    return [...findings.texts, `the tables would grow to ${bytes} bytes: raise limits.tablesBytesMax (${bytesMax})`];
+    const followsDisk = Reflect.get(limitsOf(context), "tablesFollowDisk") !== undefined;
+    const advice = followsDisk ? RAISE_DISK : `raise limits.tablesBytesMax (${bytesMax})`;
+    return [...findings.texts, `the tables would grow to ${bytes} bytes: ${advice}`];
   }
 }
