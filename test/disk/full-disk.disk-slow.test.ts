@@ -1,11 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { rmSync, statfsSync, writeFileSync } from "node:fs";
+import { cpSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
 import { openRocksStore } from "../../runtime/state/files/rocks-store.ts";
 import { NoSpaceError } from "../../runtime/state/ordered-store.ts";
+import { Project } from "../support/short-project.ts";
 import { newDirectory, startLedger } from "./ledger.ts";
+import { filledShelf, shelfHandlers, shelfSchema, startShelf } from "./shelf.ts";
 
 const MiB = 2 ** 20;
 
@@ -63,6 +65,35 @@ test("a disk that another program has filled to the last byte stops nothing for 
   expect(await second.count()).toBe(3_000);
   free();
   await expect.poll(() => second.add(1, "with a key")).toBe(3_001);
+});
+
+/** Fills a store with the first release, and returns the second. */
+async function nextRelease(data: string, ...edits: string[]) {
+  const project = await Project.released(shelfSchema(""));
+  cpSync(await filledShelf(await project.build()), data, { recursive: true });
+  await project.edit(...edits).release();
+  return project.build();
+}
+
+test("a deploy whose rows would grow into the reserve names the disk", async (context) => {
+  const { data, leave } = smallDisk(context);
+  const build = await nextRelease(data, "id: id, euros", "id: id, about: string?, euros");
+  leave(50 * MiB);
+  await expect(startShelf(build, data)).rejects.toThrow(/would grow to \d+ bytes: give the server more disk space/);
+});
+
+test("an upgrade whose snapshot finds the disk full is active, and completes by itself", async (context) => {
+  const { data, leave, free } = smallDisk(context);
+  const build = await nextRelease(data, "commands:", "commands:\n  Rest: {}");
+  const handlers = { ...shelfHandlers, commands: { ...shelfHandlers.commands, Rest() {} } };
+  leave(20 * MiB);
+  const { server, reports } = await startShelf(build, data, {
+    stateMachine: build.service(handlers, { upgrade: "manual" }),
+  });
+  await expect(server.upgrade()).rejects.toThrow(/version 2 is active.*waits for a snapshot.*the disk is full/);
+  free();
+  await expect.poll(() => reports).toContainEqual({ type: "versionComplete", version: 2 });
+  await server.upgrade();
 });
 
 test("RocksDB loses nothing when a flush finds the disk full", async (context) => {

@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { startServer } from "hawser/server";
+import { restoreBackup, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { checkpointsIn, ledger, newDirectory, startLedger } from "./ledger.ts";
@@ -83,6 +83,35 @@ test("a store that has lost its log never starts empty, and keeps its rows", asy
   for (const stateStorage of ["disk", "disk", undefined] as const)
     await expect(startLedger(directory, { stateStorage })).rejects.toMatchObject({ code: "ERR_STORE_REPLACED" });
   expect(checkpointsIn(directory)).toEqual(expect.arrayContaining(before));
+});
+
+test("an older copy over the directory is refused at every start, until the newer rows are moved away", async () => {
+  const { directory } = await filled();
+  const older = newDirectory();
+  cpSync(directory, older, { recursive: true });
+  const second = await startLedger(directory);
+  await second.add(1);
+  await second.stop();
+  const [newer = ""] = checkpointsIn(directory);
+  cpSync(older, directory, { recursive: true });
+  for (let start = 0; start < 10; start++)
+    await expect(startLedger(directory)).rejects.toThrow(`${newer} has the rows as of entry`);
+  rmSync(newer, { recursive: true });
+  expect(await (await startLedger(directory)).count()).toBe(3_000);
+});
+
+test("a restore leaves rows alone whose log was moved away", async () => {
+  const directory = newDirectory();
+  const first = await startLedger(directory);
+  const backup: Uint8Array[] = [];
+  for await (const part of first.server.backup()) backup.push(part);
+  await first.add(8);
+  await first.stop();
+  const away = join(newDirectory(), "data.mdb");
+  renameSync(join(directory, "data.mdb"), away);
+  await expect(restoreBackup(lmdbEngine({ directory }), backup)).rejects.toMatchObject({ code: "ERR_STORE_NOT_EMPTY" });
+  renameSync(away, join(directory, "data.mdb"));
+  expect(await (await startLedger(directory)).count()).toBe(8);
 });
 
 test.for(["query", "command"])("a %s that catches an error of the disk is never answered", async (kind) => {

@@ -3,6 +3,7 @@ import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import { type ConsensusEngine, EngineError, NotLeaderError } from "../../engine/consensus.ts";
 import { isEmptyEntry, readLogEntry } from "../../engine/log-reading.ts";
 import { limits } from "../limits.ts";
+import { checkpointsBeforeStart } from "../storage/system-checks.ts";
 
 /** A store that can be filled in several attempts. */
 export interface RestoreTarget {
@@ -25,6 +26,7 @@ export async function fillStore(
   payloads: AsyncIterable<Uint8Array> | readonly Uint8Array[] = [],
   hasData?: RestoreTarget["hasData"],
 ): Promise<void> {
+  await refuseRows(engine);
   let failure: Error | undefined;
   /** Entries in the term of a marker belong to that restore. A server has a later term. */
   let markTerm: number | undefined;
@@ -75,6 +77,12 @@ export async function fillStore(
   } finally {
     await engine.stop();
   }
+}
+
+/** Rows on disk whose log is missing may be newer than the backup, and the restored server would delete them. */
+async function refuseRows({ isSingleMember, stateHome }: ConsensusEngine): Promise<void> {
+  if (!isSingleMember || stateHome === undefined) return;
+  if ((await checkpointsBeforeStart(stateHome)).length > 0) throw notEmpty(`it has rows in ${stateHome.directory}`);
 }
 
 function lostClaim({ leader }: NotLeaderError): string {

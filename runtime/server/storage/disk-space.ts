@@ -10,6 +10,8 @@ export interface SpaceOwner {
   sizes(): Omit<DiskSizes, "freeBytes">;
   /** Called now and then while the tables cannot grow. */
   onShortage(): void;
+  /** Called when a full disk has space for checkpoints again. */
+  onRelief(): void;
   onGone(): void;
 }
 
@@ -57,9 +59,11 @@ export class DiskSpace {
   }
 
   measure(): void {
+    const wasFull = this.isFull;
     this.#sizes = { ...this.#owner.sizes(), freeBytes: this.#freeBytes() };
     this.budget.update(this.#sizes);
     if (this.isFull) return;
+    if (wasFull) this.#owner.onRelief();
     this.#placeholder ??= this.#writePlaceholder();
     if (this.budget.roomBytes <= 0 && ++this.#shortChecks % CHECKS_PER_SHORTAGE === 0) this.#owner.onShortage();
   }

@@ -6,6 +6,7 @@ import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { DiskBudget } from "../../protocol/server/disk-budget.ts";
 import {
   type CheckpointRef,
+  type FoundCheckpoint,
   findCheckpoints,
   findDamage,
   indexOfCheckpoint,
@@ -25,7 +26,7 @@ import { DiskSpace } from "./disk-space.ts";
 import { FileCheck } from "./file-check.ts";
 import { programId } from "./program-id.ts";
 import { checkFitsHeap, type MoveProgress, StateMove } from "./state-move.ts";
-import { checkDescriptors, checkHardLinks } from "./system-checks.ts";
+import { checkDescriptors, checkHardLinks, checkpointsBeforeStart } from "./system-checks.ts";
 
 export interface StorageOptions {
   readonly home: StateHome;
@@ -63,6 +64,8 @@ export class StateStorage {
   #savedIndex = 0;
   #isClosed = false;
   #hasSnapshot = false;
+  #hasCheckpointFailed = false;
+  #foundAtStart: FoundCheckpoint[] = [];
 
   constructor(options: StorageOptions) {
     this.#options = options;
@@ -78,7 +81,15 @@ export class StateStorage {
     const onShortage = () => {
       if (this.changeCount !== undefined && state.replicated.appliedIndex > this.#savedIndex) requestSnapshot();
     };
-    this.space = new DiskSpace(this.#directory, { sizes, onShortage, onGone: () => onProblem(this.damage ?? "") });
+    const onRelief = () => {
+      if (this.#hasCheckpointFailed) requestSnapshot();
+    };
+    this.space = new DiskSpace(this.#directory, {
+      sizes,
+      onShortage,
+      onRelief,
+      onGone: () => onProblem(this.damage ?? ""),
+    });
     this.#check = new FileCheck({
       directory: this.#directory,
       checkpoint: () => (home.shared === undefined ? this.#checkpoint : home.shared.checkpoint),
@@ -162,6 +173,9 @@ export class StateStorage {
     const { state, home } = this.#options;
     const { appliedIndex } = state.replicated;
     const working = this.#working;
+    const hasCheckpoint = indexOfCheckpoint(this.#checkpoint?.name ?? "") === appliedIndex;
+    // Two parts may have asked for it, and a single server stores no second snapshot of an entry.
+    if (hasCheckpoint && home.shared === undefined) return;
     this.#savedIndex = appliedIndex;
     if (working === undefined || this.checkpointAdvice !== undefined) await store();
     else {
@@ -171,8 +185,9 @@ export class StateStorage {
       try {
         checkpoint = await working.checkpoint(appliedIndex, this.#storeId, summary);
         await store({ ...view, checkpoint });
-        if (indexOfCheckpoint(this.#checkpoint?.name ?? "") !== appliedIndex) this.#checkpoint = checkpoint;
+        if (!hasCheckpoint) this.#checkpoint = checkpoint;
       } finally {
+        this.#hasCheckpointFailed = checkpoint === undefined;
         view.sessions.return();
         if (checkpoint !== undefined) await home.shared?.dropCheckpoint(checkpoint.name);
       }
@@ -185,14 +200,29 @@ export class StateStorage {
         await removeDirectory(join(this.#directory, name));
   }
 
-  /** The error for a store that has lost its log, and would start as an empty service beside the only copy of its rows. */
-  async lostLog(): Promise<Error | undefined> {
-    if (this.#hasSnapshot) return undefined;
-    const found = (await findCheckpoints(this.#directory)).find(({ manifest }) => this.#isForeign(manifest?.storeId));
-    if (found === undefined) return undefined;
-    const problem = `${join(this.#directory, found.name)} has the rows of the store ${found.manifest?.storeId}, but the log beside it is new or another store's`;
-    const advice = `put back the whole data directory, or restore a backup into an empty one. To do without these rows, move ${this.#directory} away`;
-    return new EngineError("ERR_STORE_REPLACED", `${problem}: ${advice}`);
+  /** Notes the checkpoints that a single server finds at its start, for `wrongLog`. */
+  async survey(): Promise<void> {
+    this.#foundAtStart = await checkpointsBeforeStart(this.#options.home);
+  }
+
+  /**
+   * The error for a log that is lost, or older than the rows beside it. The server would serve a wrong state, and may have
+   * the only copy of those rows. Call this after the replay, before the log grows.
+   */
+  wrongLog(): Error | undefined {
+    const { appliedIndex } = this.#options.state.replicated;
+    for (const { name, index, manifest } of this.#foundAtStart.splice(0)) {
+      if (manifest === undefined) continue;
+      const path = join(this.#directory, name);
+      const isForeign = this.#isForeign(manifest.storeId);
+      if (isForeign ? this.#hasSnapshot : index <= appliedIndex) continue;
+      const problem = isForeign
+        ? `has the rows of the store ${manifest.storeId}, but the log beside it is new or another store's`
+        : `has the rows as of entry ${index}, but the log beside it is an older copy that ends at entry ${appliedIndex}`;
+      const advice = `put back the whole data directory, or restore a backup into an empty one. To do without these rows, move ${path} away`;
+      return new EngineError("ERR_STORE_REPLACED", `${path} ${problem}: ${advice}`);
+    }
+    return undefined;
   }
 
   async close(): Promise<void> {

@@ -1,9 +1,15 @@
 import { closeSync, openSync } from "node:fs";
 import { link, rm, writeFile } from "node:fs/promises";
 import { devNull } from "node:os";
-import { join } from "node:path";
-import { EngineError } from "../../engine/consensus.ts";
+import { dirname, join } from "node:path";
+import { EngineError, type StateHome } from "../../engine/consensus.ts";
 import { unusableDirectory } from "../../engine/data-directory.ts";
+import { type FoundCheckpoint, findCheckpoints } from "../../state/files/checkpoint-files.ts";
+
+/** The engine has not checked the data directory yet, so this fails as the engine would. */
+export function checkpointsBeforeStart({ directory }: StateHome): Promise<FoundCheckpoint[]> {
+  return findCheckpoints(directory).catch((error) => Promise.reject(unusableDirectory(dirname(directory), error)));
+}
 
 /** Without hard links RocksDB would silently copy the whole state for each checkpoint. */
 export async function checkHardLinks(directory: string): Promise<void> {
