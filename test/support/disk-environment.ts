@@ -12,10 +12,15 @@ import { root } from "./run-program.ts";
  */
 export async function diskEnvironment(): Promise<{ readonly PATH: string; readonly NODE_PATH: string }> {
   const version: string = JSON.parse(readFileSync(join(root, "package.json"), "utf8")).peerDependencies[BINDING];
-  const nodeFolder = await install(NODE_PACKAGE, NODE_VERSION, process.env["PATH"]);
-  const PATH = [join(nodeFolder, NODE_PACKAGE, "bin"), process.env["PATH"]].join(delimiter);
+  const PATH = await pathWithNode24();
   // npm must run on the newer Node, or it omits the binding's binary.
   return { PATH, NODE_PATH: await install(BINDING, version, PATH) };
+}
+
+/** Returns a `PATH` whose command `node` is the pinned Node 24. The first call installs it into the cache. */
+export async function pathWithNode24(): Promise<string> {
+  const folder = await install(NODE_PACKAGE, NODE_VERSION, process.env["PATH"]);
+  return [join(folder, NODE_PACKAGE, "bin"), process.env["PATH"]].join(delimiter);
 }
 
 /** Returns the folder `node_modules` that has the package. */
