@@ -61,7 +61,7 @@ export class MemberLimits {
   readonly rollCallTimeoutMs: number = 30_000;
   /**
    * How long a follower waits to catch up with the log before it passes its queries over HTTP on to the leader. A healthy one
-   * needs the time of one commit.
+   * needs the time of one commit. After the same time a leader passes them to its queue of clients' queries.
    */
   readonly followerWaitMaxMs: number = 100;
   /** Default of how long a leadership transfer looks for a member to take over. */
