@@ -44,7 +44,11 @@ function loadsOf(modules: Modules, manifest: Manifest): readonly (readonly strin
   const portable = modulesIn(manifest.exports).filter((path) => isPortable(modules, [path]));
   const alone = [...portable, ...modulesIn(manifest.imports), ...ALONE].map((path) => [path]);
   const check = CHECK.flatMap((path) => [path, ...(modules.get(path)?.lazyImports ?? [])]);
-  return [...alone, ...SERVERS, check, check.filter((path) => path !== PROOF)];
+  // Engines, transports and telemetry share much of a server's code, but not its trees.
+  const withoutTrees = [...closureOf(modules, BARE_SERVER)].filter(
+    (path) => !closureOf(modules, [path]).has(HEAP_TREE),
+  );
+  return [...alone, withoutTrees, ...SERVERS, check, check.filter((path) => path !== PROOF)];
 }
 
 function isPortable(modules: Modules, paths: readonly string[]): boolean {
@@ -240,19 +244,18 @@ const OPTIONS = { format: "esm", platform: "node", tsconfigRaw: {}, logLevel: "e
 /** An `import` or `export` with a relative path. */
 const DECLARATION = /^(import|export) (\{[^}]*\}|\*|\* as \w+) from "(\.[^"]+)";$/gm;
 const inRuntime = (...paths: readonly string[]) => paths.map((path) => `dist/runtime/${path}.js`);
-/** The test kit needs `observed-date`, but not the packages of a service. */
-const ALONE = [
-  ...inRuntime("react/index", "security/index", "service/index", "shell/observed-date"),
-  "dist/cli/main.js",
-];
-const BARE_SERVER = inRuntime("server/index", "engine/lmdb/index", "telemetry/prometheus");
+const ALONE = [...inRuntime("react/index", "security/index", "service/index"), "dist/cli/main.js"];
+const BARE_SERVER = inRuntime("server/index", "engine/lmdb/index", "telemetry/prometheus", "http/index", "admin/index");
+/** The test kit needs these, but not the packages of a service or of `run`. */
+const OF_TEST_KIT = inRuntime("app/options", "shell/observed-date");
 /** From the barest server to `runService`. Each needs packages that the one before does not. */
 const SERVERS = [
   BARE_SERVER,
-  [...BARE_SERVER, ...inRuntime("http/index", "admin/index")],
-  [...BARE_SERVER, ...inRuntime("http/index", "admin/index", "transport/websocket/server")],
+  [...BARE_SERVER, ...inRuntime("transport/websocket/server"), ...OF_TEST_KIT],
   [...BARE_SERVER, ...inRuntime("run/index")],
 ];
+/** Only this module needs the package sorted-btree. */
+const HEAP_TREE = "dist/runtime/state/heap-tree.js";
 /** `hawser check` needs these modules and their lazy imports. Most other commands for schemas need a part of that. */
 const CHECK = ["check", "schema-file", "schema-state"].map((name) => `dist/cli/schema/${name}.js`);
 /** Only this part of the check needs esbuild, which other commands must not load. */

@@ -141,7 +141,7 @@ describe("the chunks of the build", () => {
     const program = `import { createServer } from "hawser/server";
       try { createServer({ memberId: 7 }); } catch ({ stack }) { console.log(stack); }`;
     const [, file = "", line] = /at createServer \(file:\/\/(.*):(\d+):\d+\)/.exec(run(consumer, program)) ?? [];
-    expect(file).toMatch(/runtime-server\.js$/);
+    expect(file).toMatch(/runtime-server(-\d)?\.js$/);
     const lines = readFileSync(file, "utf8").split("\n").slice(0, Number(line));
     expect(lines.at(-1)?.length).toBeLessThan(200);
     expect(lines.findLast((each) => each.startsWith("// dist/"))).toBe("// dist/runtime/server/server.js");
@@ -361,8 +361,9 @@ test.each([
     toInstall: "@grpc/grpc-js @grpc/proto-loader",
   },
 ])("$entryPoint names the package that it needs", ({ entryPoint, program, name, toInstall }) => {
-  const bare = join(folder, "bare");
+  const bare = mkdtempSync(join(folder, "bare-"));
   unpackInto(bare);
+  symlinkSync(join(root, "node_modules/sorted-btree"), join(bare, "node_modules/sorted-btree"));
   const text = `try { ${program} } catch ({ code, message }) { console.log(code, message); }`;
   const ran = spawnSync(process.execPath, ["--input-type=module", "--eval", text], { cwd: bare, encoding: "utf8" });
   expect(ran).toMatchObject({
