@@ -249,7 +249,8 @@ export class ServiceOracle implements SessionOracle {
     check(real.join() === plain.join(), "handlers obeyed", () => {
       return `after entry ${index} the rows, jobs and server requests are ${real}, and the handlers have made ${plain}`;
     });
-    const rewritingMax = this.replicated.service.version > 1 ? 1 : 0;
+    // An upgrade or a rollback has a timer of its own while it rewrites rows.
+    const rewritingMax = this.replicated.isRewriting ? 1 : 0;
     check(timers >= state.timers.size && timers <= state.timers.size + rewritingMax, "timers", () => {
       return `after entry ${index} there are ${timers} timers, and the handlers have left ${state.timers.size}`;
     });
