@@ -101,6 +101,9 @@ def is_equal(given: Any, read: Any, scales: Collection[Any] = ()) -> bool:
     if is_dataclass(read):
         values = [(field, getattr(given, field.name), getattr(read, field.name)) for field in fields(read)]
         return all(is_equal(one, other, scales) or is_dropped(field, one, other) for field, one, other in values)
+    # Under `when: rest`, a struct without fields or bytes is read as absent.
+    if read is None and is_dataclass(given):
+        return not fields(given)
     if isinstance(read, list):
         is_list = isinstance(given, Sized) and not isinstance(given, str | dict | set)
         if not is_list or len(given) != len(read):
