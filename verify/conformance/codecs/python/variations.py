@@ -7,7 +7,7 @@ from array import array
 from collections.abc import Collection, Iterator, Sized
 from dataclasses import MISSING, Field, fields, is_dataclass
 from types import MappingProxyType
-from typing import Any
+from typing import Any, get_args, get_type_hints
 
 import numpy
 
@@ -99,11 +99,9 @@ def variations(value: Any) -> Iterator[tuple[Any, Any, bool]]:
 def is_equal(given: Any, read: Any, scales: Collection[Any] = ()) -> bool:
     """Whether a decoder has read what an encoder was given, or the nearest step of one of the scales."""
     if is_dataclass(read):
-        values = [(field, getattr(given, field.name), getattr(read, field.name)) for field in fields(read)]
+        compared = [field for field in fields(read) if not is_empty_struct(read, field)]
+        values = [(field, getattr(given, field.name), getattr(read, field.name)) for field in compared]
         return all(is_equal(one, other, scales) or is_dropped(field, one, other) for field, one, other in values)
-    # Under `when: rest`, a struct without fields or bytes is read as absent.
-    if read is None and is_dataclass(given):
-        return not fields(given)
     if isinstance(read, list):
         is_list = isinstance(given, Sized) and not isinstance(given, str | dict | set)
         if not is_list or len(given) != len(read):
@@ -126,6 +124,13 @@ def is_dropped(field: Field[Any], given: Any, read: Any) -> bool:
     """Encoders drop a field's default where its `when` does not hold."""
     default = field.default if field.default_factory is MISSING else field.default_factory()
     return read is None and type(given) is type(default) and bool(given == default)
+
+
+def is_empty_struct(record: Any, field: Field[Any]) -> bool:
+    """Whether an absent field is a struct without fields. Under `when: rest` it may have no bytes to be read from."""
+    if getattr(record, field.name) is not None:
+        return False
+    return any(is_dataclass(kind) and not fields(kind) for kind in get_args(get_type_hints(type(record))[field.name]))
 
 
 def rounded(value: Any, scale: Any) -> Any:
