@@ -6,7 +6,7 @@ export function changedIn({ versions }: Model, family: string, messages: readonl
   return versions.filter((_, at) => at > 0 && layouts[at] !== layouts[at - 1]).map(({ number }) => number);
 }
 
-/** Those of `changedIn` that only add fields, enum values or cases, and so can encode every message of the version before. */
+/** The versions that only add fields, enum values or cases to these messages. Each can encode all messages of the version before. */
 export function extendedIn(model: Model, family: string, messages: readonly string[]): readonly number[] {
   return changedIn(model, family, messages).filter((added) => {
     const [before, after] = model.versions
