@@ -4,7 +4,10 @@ import { isRunning, type Job } from "../protocol/replicated/jobs/job.ts";
 import { hasCustomKey } from "../protocol/replicated/jobs/job-port.ts";
 import type { ReplicatedState, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import { Schedule } from "../protocol/replicated/schedule.ts";
-import { type Choice, Scheduler, type SlotGroup } from "../protocol/server/jobs/scheduler.ts";
+import type { SlotGroup } from "../protocol/server/jobs/job-type.ts";
+import { ENDS_MAX } from "../protocol/server/jobs/leases.ts";
+import { type Choice, Scheduler } from "../protocol/server/jobs/scheduler.ts";
+import { roomForRequests } from "../protocol/server/jobs/worker-slots.ts";
 import { StateMachineFault } from "./fault.ts";
 import { textOf } from "./test-member.ts";
 
@@ -139,14 +142,12 @@ class ClientSlots implements SlotGroup {
 
   get room(): number {
     const { work, sessions, limits } = this.#replicated;
-    const session = sessions.get(this.sessionId);
-    if (session === undefined || this.#silent.has(this.sessionId)) return 0;
+    if (!sessions.has(this.sessionId) || this.#silent.has(this.sessionId)) return 0;
     const given = [...(work.givenTo(this.sessionId) ?? [])];
     const heldCount = given.filter(
       ({ stage, capability }) => stage === "Held" && capability === this.#capability,
     ).length;
-    const { workHeldMax, serverRequestsPendingMax } = limits.active;
-    return Math.min(workHeldMax - heldCount, serverRequestsPendingMax - session.outbox.length);
+    return roomForRequests(this.#replicated, this.sessionId, limits.active.workHeldMax - heldCount);
   }
 
   /** A server request has no field for a custom key. */
@@ -160,4 +161,3 @@ class ClientSlots implements SlotGroup {
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
-const ENDS_MAX = 0xffff;

@@ -321,7 +321,7 @@ export class ClientProcess extends SessionProcess {
     const core = this.core;
     const { nowMs: now } = this;
     const before = core.state;
-    const effects = core.step(event, now);
+    const effects = this.stepCore(event, now);
     const step = {
       event,
       effects,

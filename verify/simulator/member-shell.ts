@@ -12,6 +12,7 @@ import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
 import type { AppliedEntry } from "../../runtime/protocol/replicated/replicated-state.ts";
 import { testSeed } from "../../runtime/testing/test-seed.ts";
 import type { SimulatedDisk } from "./disk.ts";
+import { checkDispatcher } from "./jobs/dispatcher-invariants.ts";
 import { check } from "./violation.ts";
 
 export type Settle = (outcome: Outcome) => void;
@@ -35,11 +36,13 @@ type Required = "replicated" | "stateMachine" | "versions" | "logFormatMax";
 export class MemberShell {
   readonly core: MemberCore;
   readonly #host: MemberHost;
+  readonly #replicated: MemberOptions["replicated"];
   readonly #calls: (Settle | undefined)[] = [];
 
   /** By default the member is alone, its clocks are the host's, and it takes no snapshots by itself. */
   constructor(host: MemberHost, options: Pick<MemberOptions, Required> & Partial<MemberOptions>) {
     this.#host = host;
+    this.#replicated = options.replicated;
     host.disk?.boot(options);
     this.core = new MemberCore({
       stateFault: host.disk?.fault,
@@ -88,6 +91,7 @@ export class MemberShell {
     const effects = disk === undefined ? step() : disk.withFaults(step);
     const leak = disk?.hasFailed ? effects.find(showsState) : undefined;
     check(leak === undefined, "wrong state kept apart", () => `the effect ${leak?.type} follows a failed read`);
+    if (!disk?.hasFailed) checkDispatcher(this.core, this.#replicated, effects);
     return effects;
   }
 

@@ -4,6 +4,7 @@ import type { ClientEffect, ClientEvent } from "../../runtime/protocol/client/cl
 import type { ClientSession } from "../../runtime/protocol/client/client-session.ts";
 import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import { WireError } from "../../runtime/wire/index.ts";
+import { ClientInvariants } from "./client-invariants.ts";
 import type { SkewedClock } from "./clock.ts";
 import { describe } from "./describe.ts";
 import { LeaderProbe } from "./leader-probe.ts";
@@ -21,6 +22,7 @@ export abstract class SessionProcess extends SimulatedProcess implements Connect
   protected readonly readsBeforeTimers = true;
   protected readonly catchUpMs = 0;
   #probe: LeaderProbe | undefined;
+  #invariants: ClientInvariants | undefined;
 
   constructor(
     world: ClientWorld,
@@ -104,6 +106,12 @@ export abstract class SessionProcess extends SimulatedProcess implements Connect
   protected abstract heard(message: ServerMessage): void;
 
   protected abstract step(event: ClientEvent): void;
+
+  protected stepCore(event: ClientEvent, now: number): readonly ClientEffect[] {
+    // A restart replaces the core.
+    if (this.#invariants?.core !== this.core) this.#invariants = new ClientInvariants(this.core, this.name);
+    return this.#invariants.step(event, now);
+  }
 
   protected get nextDeadline(): number | undefined {
     return this.core.nextDeadline;

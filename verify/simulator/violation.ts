@@ -86,6 +86,8 @@ export type GuaranteeName =
   | "answers by rule"
   | "jobs by role"
   | "access ends"
+  | "client invariants"
+  | "dispatcher invariants"
   | "no internal error";
 
 /** Throws unless a condition holds. `problem` is only called then, because most checks pass. */

@@ -62,11 +62,11 @@ import { ServerRequestInbox } from "./server-request-inbox.ts";
  * the present one is silent. With `renewSession` a new session follows one that the cluster has ended.
  * `ClientWatches` has the application's watches, and `ClientJobs` the jobs of a worker.
  *
- * From version 3 on the client remembers the newest entry of the log that it has seen, and continues its session only in
- * a store that has this entry (see `history.ts`).
- *
- * Every connection begins in version 1. The server's answer to the handshake sets the version of all later frames, in
- * both directions. If the server then sends a frame in another version, the client closes the connection.
+ * Invariants, which the simulator checks (`verify/simulator/client-invariants.ts`, and the world of copied stores for the last):
+ * (1) the client has at most one connection, and sends no call over it before the session is granted there; (2) a connection
+ * begins in version 1, and the server's answer to the handshake sets the version of all later frames; (3) a client that
+ * wants a connection and lacks one has a deadline; (4) a client that has ended stays so, and has no waiting call; (5) from
+ * version 3 on, a session continues only in a store that has the newest entry that the client has seen (`history.ts`).
  */
 export class ClientSession {
   readonly #options: ClientSessionOptions;
@@ -89,7 +89,10 @@ export class ClientSession {
   #seen: Position | undefined;
   /** The store of the session, if a server has named it. */
   #storeId: string | undefined;
-  /** The user and tenant that a server has named for this client. The client checks each later session against them, so that no waiting call runs as another caller. */
+  /**
+   * The user and tenant that a server has named for this client. The client checks each later session against them, so that no
+   * waiting call runs as another caller.
+   */
   #identity: Identity | undefined;
   /** The last log entry before the current connection began, and whether its server sends job notices. */
   #welcome = { index: 0, hasNotices: false };
@@ -167,6 +170,7 @@ export class ClientSession {
     const ofWork = this.#work?.nextDeadline;
     if (this.#state.name === "idle") return earliest(this.#calls.nextCallDeadline, ofWork, undefined);
     const ofConnection = earliest(stateDeadline(this.#state), this.#search.nextDeadline, this.#watches.nextDeadline);
+    // The client saves no token before its session is granted, so until then only the calls' own deadlines count.
     const ofCalls = this.#isGranted ? this.#calls.nextDeadline : this.#calls.nextCallDeadline;
     return earliest(earliest(ofCalls, ofConnection, ofWork), this.#inbox.nextDeadline, undefined);
   }
@@ -179,7 +183,9 @@ export class ClientSession {
     // The event may have unblocked waiting commands.
     this.#calls.sendCommands(now);
     const state = this.#state;
-    if ((state.name === "connected" || state.name === "connecting") && this.#calls.size > 0) this.#search.waiting(now);
+    const hasConnection = state.name === "connected" || state.name === "connecting";
+    // A call that gets no answer is the first sign that the leader may have changed.
+    if (hasConnection && this.#calls.size > 0) this.#search.waiting(now);
     // Without keep-alives the client could not tell a dead server from a watch whose answer does not change.
     if (state.name === "connected" && this.#watches.size > 0 && this.#options.keepAliveIntervalMs === undefined) {
       state.keepAlives.sendBy(now + this.#limits.watchKeepAliveMs);
@@ -203,6 +209,7 @@ export class ClientSession {
         return;
       case "abort":
         this.#calls.abort(event.call, event.cause);
+        // The command may have its result already, and only wait for the watches to show its change.
         this.#watches.results.release((call) => call === event.call);
         return;
       case "taken":
@@ -313,6 +320,7 @@ export class ClientSession {
     if (name === "idle" || name === "closing" || name === "over") return;
     this.#calls.disconnect();
     this.#hangUp();
+    // The watches cannot catch up without a connection, so results no longer wait for them.
     this.#watches.results.release();
     this.#state = { name: "idle" };
     this.#output.report({ type: "disconnected", reason: "the application disconnected" });
@@ -322,6 +330,7 @@ export class ClientSession {
     const state = this.#state;
     if (state.name === "closing" || state.name === "over") return;
     this.#work?.close(this.#now, state.name === "connected");
+    // A worker's last reports must leave before the session closes.
     this.#calls.sendCommands(this.#now);
     this.#calls.close();
     this.#watches.end();
@@ -335,6 +344,7 @@ export class ClientSession {
     this.#state = { name: "closing", at: this.#now + this.#limits.closeTimeoutMs };
   }
 
+  /** Ends the client without closing its session, which another client may continue. */
   #leave(reason: string): void {
     if (this.#state.name === "over") return;
     const error = new RequestError("ERR_CLOSED", "not-applied", reason);
@@ -354,6 +364,7 @@ export class ClientSession {
       this.#handshake(state, version, message);
     } else if (state.name === "connected" && this.#noteContact(version)) {
       const messages = message.type === "Batch" ? message.items : [message];
+      // A message can end the connection, and the rest of its batch is then void.
       for (const each of messages) if (this.#state === state) this.#handleMessage(state, each);
       if (this.#owesConfirmation && this.#state === state) {
         this.#output.send({ type: "KeepAlive", timestamp: state.keepAlives.probe(this.#now) });
@@ -398,10 +409,11 @@ export class ClientSession {
   #handleMessage(state: Connected, message: ServerMessage): void {
     switch (message.type) {
       case "ClientResponse":
+        this.#commandAnswered(state, message);
+        return;
       case "QueryResponse":
-        this.#saw(state, message.type === "ClientResponse" ? message.commitIndex : message.logIndex);
-        if (message.type === "ClientResponse") this.#answering(state, message);
-        this.#calls.answered(message, this.#now, message.type === "ClientResponse" ? this.#watches.holds() : undefined);
+        this.#saw(state, message.logIndex);
+        this.#calls.answered(message, this.#now, undefined);
         this.#search.served();
         return;
       case "RequestError":
@@ -454,28 +466,40 @@ export class ClientSession {
     }
   }
 
-  #answering({ keepAlives }: Connected, answer: ClientResponse): void {
-    this.#work?.answering(answer.commitIndex);
+  #commandAnswered(state: Connected, answer: ClientResponse): void {
+    const { commitIndex } = answer;
+    this.#saw(state, commitIndex);
+    this.#work?.answering(commitIndex);
     const report = this.#gatewayWork && this.#calls.reportOf(answer);
-    if (report && this.#gatewayWork?.reported(report, answer.commitIndex, keepAlives.nextNumber))
-      this.#owesConfirmation = true;
+    const needsKeepAlive = report && this.#gatewayWork?.reported(report, commitIndex, state.keepAlives.nextNumber);
+    if (needsKeepAlive) this.#owesConfirmation = true;
+    // With consistent watches, the result waits until they show the command's change.
+    this.#calls.answered(answer, this.#now, this.#watches.holds());
+    this.#search.served();
   }
 
   #workArrived({ keepAlives }: Connected, request: WorkRequest): void {
     const storeId = storeIn(request.capability);
+    // A server that sends notices names its store before the first job of each connection.
     if (storeId !== undefined) {
       this.#storeId = storeId;
       this.#welcome.hasNotices = true;
-    } else if (this.#work !== undefined) {
-      this.#work.arrived(request, this.#storeId, this.#now);
-    } else {
-      const { index, hasNotices } = this.#welcome;
-      const isNew = hasNotices ? request.logIndex > index : undefined;
-      this.#owesConfirmation ||= this.#gatewayWork !== undefined && request.timeout !== 0;
-      if (this.#gatewayWork === undefined)
-        this.#output.add({ type: "startWork", request, storeId: this.#storeId, isNew });
-      else this.#gatewayWork.arrived({ request, isNew }, keepAlives.nextNumber, this.#now);
+      return;
     }
+    if (this.#work !== undefined) {
+      this.#work.arrived(request, this.#storeId, this.#now);
+      return;
+    }
+    // An attempt that began after this connection cannot have arrived over an earlier one.
+    const { index, hasNotices } = this.#welcome;
+    const isNew = hasNotices ? request.logIndex > index : undefined;
+    if (this.#gatewayWork === undefined) {
+      this.#output.add({ type: "startWork", request, storeId: this.#storeId, isNew });
+      return;
+    }
+    // A timeout of 0 says that the attempt is over, which needs no confirmation.
+    if (request.timeout !== 0) this.#owesConfirmation = true;
+    this.#gatewayWork.arrived({ request, isNew }, keepAlives.nextNumber, this.#now);
   }
 
   /**
@@ -521,34 +545,19 @@ export class ClientSession {
 
   #connected({ memberId }: Member, version: ProtocolVersion, answer: SessionCreated | SessionContinued): void {
     const continued = this.#sessionId !== undefined;
+    // An answer of the wrong kind grants nothing, and the handshake times out.
     if (continued !== (answer.type === "SessionContinued")) return;
     const sessionId = answer.type === "SessionCreated" ? answer.sessionId : this.#sessionId;
     if (sessionId === undefined) return;
-    if (this.#work !== undefined && !hasServices(version)) {
-      const outcome = continued ? "unknown" : "not-applied";
-      this.#refuseSession(
-        version,
-        new SessionError("ERR_UNSUPPORTED", outcome, tooOldText("the option work", version)),
-      );
-      return;
-    }
-    const { identity } = answer;
-    if (identity && this.#identity && isOtherCaller(identity, this.#identity)) {
-      this.#refuseSession(version, new SessionError("ERR_UNAUTHORIZED", "unknown", OTHER_CALLER));
-      return;
-    }
-    this.#schemaChanged(answer.schema);
-    const mismatch = this.#fit.mismatchOfIncoming(this.#work === undefined ? {} : this.#options.capabilities);
-    if (mismatch !== undefined) {
-      this.#refuseSession(
-        version,
-        new SessionError("ERR_UNSUPPORTED", continued ? "unknown" : "not-applied", mismatch),
-      );
+    const problem = this.#checkGrant(version, answer);
+    if (problem !== undefined) {
+      this.#refuseSession(version, problem);
       return;
     }
     // A leader without tenants, as during a rolling deploy, must not make the client forget its tenant.
-    if (this.#identity?.tenant === undefined) this.#identity = identity ?? this.#identity;
+    if (this.#identity?.tenant === undefined) this.#identity = answer.identity ?? this.#identity;
     this.#sessionId = sessionId;
+    // An earlier client with the same token may have used request ids that the token still shows as free.
     if (continued && !this.#isGranted) this.#calls.skipTo(this.#options.firstFreeId?.(sessionId) ?? 0);
     if (!continued) this.#gatewayWork?.renewed();
     this.#isGranted = true;
@@ -560,13 +569,30 @@ export class ClientSession {
     if (sessionTimeout > 0) this.#sessionTimeoutMs = sessionTimeout;
     this.#state = connected(version, this.#options, this.#sessionTimeoutMs, this.#now);
     this.#output.speak(version);
-    const said = sessionTimeout === 0 ? {} : { sessionTimeoutMs: sessionTimeout };
-    this.#output.report({ type: "connected", sessionId, memberId, continued, protocolVersion: version, ...said });
+    const timeout = sessionTimeout === 0 ? {} : { sessionTimeoutMs: sessionTimeout };
+    this.#output.report({ type: "connected", sessionId, memberId, continued, protocolVersion: version, ...timeout });
     this.#route.connected(answer.members, answer.leaderId);
     this.#inbox.connected();
     this.#calls.sendAll(this.#now);
     this.#watches.connected(version);
     this.#save();
+  }
+
+  /** Compares a granted session with what this client needs, and notes the server's schema. Returns why it cannot be used. */
+  #checkGrant(
+    version: ProtocolVersion,
+    { type, identity, schema }: SessionCreated | SessionContinued,
+  ): SessionError | undefined {
+    // Only a continued session can have sent commands before.
+    const outcome = type === "SessionContinued" ? "unknown" : "not-applied";
+    const isWorker = this.#work !== undefined;
+    if (isWorker && !hasServices(version))
+      return new SessionError("ERR_UNSUPPORTED", outcome, tooOldText("the option work", version));
+    if (identity && this.#identity && isOtherCaller(identity, this.#identity))
+      return new SessionError("ERR_UNAUTHORIZED", "unknown", OTHER_CALLER);
+    this.#schemaChanged(schema);
+    const mismatch = this.#fit.mismatchOfIncoming(isWorker ? this.#options.capabilities : {});
+    return mismatch === undefined ? undefined : new SessionError("ERR_UNSUPPORTED", outcome, mismatch);
   }
 
   #schemaChanged(schema: ServiceSchema | undefined): void {
@@ -597,6 +623,7 @@ export class ClientSession {
     } else if (reason === "Unauthorized" || this.#sessionId === undefined) {
       this.#end("sessionRejected", rejection(reason, this.#sessionId, detail));
     } else {
+      // The session may still exist, and giving it up would leave the outcomes of its commands unknown.
       this.#retry(`the session was not continued: ${reason}`);
     }
   }
@@ -675,7 +702,10 @@ export class ClientSession {
     this.#retry(reason);
   }
 
-  /** Closes the connection and tries again after a delay, which is at least as long as the server asks. */
+  /**
+   * Closes the connection and tries again after a delay, which is at least as long as the server asks. `isLeader`: the member
+   * has answered as the leader, so the client stays with it.
+   */
   #retry(reason: string, retryAfterMs = 0, isLeader = false): void {
     this.#hangUp(reason);
     // After a lost connection the client tries the same member first, because it is usually back at once.
@@ -710,7 +740,9 @@ export class ClientSession {
     this.#watches.deadline(this.#now);
     this.#work?.deadline(this.#now);
     this.#save();
-    if (this.#search.deadline(this.#now, this.#calls.payloadBytes) && state.name === "connected") {
+    // A keep-alive tells a slow leader, which answers it, from a dead one.
+    const wantsProbe = this.#search.deadline(this.#now, this.#calls.payloadBytes);
+    if (wantsProbe && state.name === "connected") {
       this.#output.send({ type: "KeepAlive", timestamp: state.keepAlives.probe(this.#now) });
     }
     if ((stateDeadline(state) ?? Number.POSITIVE_INFINITY) > this.#now) return;

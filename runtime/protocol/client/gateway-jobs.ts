@@ -78,8 +78,8 @@ export class GatewayJobs {
   }
 
   /**
-   * Notes that entry `index` has applied a report. Returns true if a supposed duplicate turns out to be a new
-   * assignment, which `keepAlive` must confirm.
+   * Notes that entry `index` has applied a report. A request for the same job that was set aside as a duplicate is a new
+   * assignment if it is not older than that entry. The method then returns true, and the keep-alive `keepAlive` must confirm it.
    */
   reported({ workId, attempt }: Pick<FinishWork, "workId" | "attempt">, index: number, keepAlive: number): boolean {
     const known = this.#taken.get(workId);

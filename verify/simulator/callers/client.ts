@@ -233,7 +233,7 @@ export class CallerClient extends SessionProcess {
   protected step(event: ClientEvent): void {
     if (!this.isUp) return;
     this.world.steps += 1;
-    for (const effect of this.core.step(event, this.nowMs)) this.#perform(effect);
+    for (const effect of this.stepCore(event, this.nowMs)) this.#perform(effect);
     this.arm();
     if (this.core.state !== "over") return;
     this.isUp = false;

@@ -59,6 +59,20 @@ export const clientMutations: readonly Mutation[] = [
     mutated: "state.soonestAt > state.at)",
   },
   {
+    name: "redirect-keeps-connection",
+    doc: "a client that follows a hint leaves its former connection open",
+    file: "client/client-session.ts",
+    original: "this.#hangUp();\n    this.#dial();",
+    mutated: "this.#dial();",
+  },
+  {
+    name: "calls-before-grant",
+    doc: "a client goes on sending calls after its connection has ended",
+    file: "client/client-session.ts",
+    original: "this.#calls.hold(reason);",
+    mutated: "",
+  },
+  {
     name: "silence-unnoticed",
     doc: "a call that waits does not make the client look for another leader",
     file: "client/client-session.ts",

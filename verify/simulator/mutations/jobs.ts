@@ -64,6 +64,13 @@ const bugs: readonly Mutation[] = [
     mutated: "",
   },
   {
+    name: "unlogged-attempt-sent",
+    doc: "a worker gets an attempt that the log does not have",
+    file: dispatcher,
+    original: "attempt: lease.attempt, capability, payload",
+    mutated: "attempt: lease.attempt + 1, capability, payload",
+  },
+  {
     name: "log-ends-attempts",
     doc: "a time limit passes without a record of the leader",
     file: queue,
@@ -109,15 +116,15 @@ const bugs: readonly Mutation[] = [
     name: "lowest-priority-first",
     doc: "within a job type the lowest priority comes first",
     file: "server/jobs/waiting-jobs.ts",
-    original: "atUnixMs: -priority",
-    mutated: "atUnixMs: priority",
+    original: "item.priority > other.priority",
+    mutated: "item.priority < other.priority",
   },
   {
     name: "types-have-no-priority",
     doc: "job types take turns whatever their priorities",
     file: scheduler,
-    original: "isFair ? 0 : item.atUnixMs - best.item.atUnixMs",
-    mutated: "0",
+    original: "!ignoresPriority && item.priority !== rival.item.priority",
+    mutated: "false",
   },
   {
     name: "backlog-starves",

@@ -255,7 +255,7 @@ export class ServiceClient extends SessionProcess {
 
   protected step(event: ClientEvent): void {
     this.world.steps += 1;
-    const effects = this.core.step(event, this.nowMs);
+    const effects = this.stepCore(event, this.nowMs);
     for (const effect of effects) this.#perform(effect);
     this.#group?.stepped(event, effects);
     this.arm();

@@ -14,13 +14,13 @@ import { isDismissed, type JobContent, JobDelivery, overNotice } from "./job-del
 import type { JobLeader, JobParts } from "./job-leader.ts";
 import { JobReaders } from "./job-readers.ts";
 import type { TranscodedJob } from "./job-transcoding.ts";
-import { Lease, Leases } from "./leases.ts";
+import { ENDS_MAX, Lease, Leases } from "./leases.ts";
 import { type Choice, Scheduler } from "./scheduler.ts";
 import { WorkerPool } from "./worker-pool.ts";
 import type { WorkerSlots } from "./worker-slots.ts";
 
 /**
- * The leader's job dispatcher for format 3 of the log. It decides when attempts begin, and when attempts without a report
+ * The leader's job dispatcher from format 3 of the log on. It decides when attempts begin, and when attempts without a report
  * end.
  *
  * Theory of operation. `decide` makes the decisions at the moment at which an entry is written, so none waits in a queue.
@@ -32,8 +32,9 @@ import type { WorkerSlots } from "./worker-slots.ts";
  * An attempt counts once its job was sent to a worker. A new leader cannot know whether the attempts that it finds were
  * sent. So it asks each reconnecting worker to return the attempts that the worker does not have.
  *
- * Invariants: (1) a job is sent only after its attempt is in the log; (2) every running attempt has a lease; (3) every
- * waiting job is in the scheduler, or in the choice that is in flight; (4) no timer or delay waits for any of this.
+ * Invariants, which `verify/simulator/jobs/` checks: (1) a job is sent only after its attempt is in the log; (2) every running
+ * attempt has a lease; (3) every waiting job is in the scheduler, or in the choice that is in flight; (4) no timer or delay
+ * waits for any of this.
  */
 export class Dispatcher implements JobLeader {
   readonly #parts: JobParts;
@@ -44,10 +45,9 @@ export class Dispatcher implements JobLeader {
   readonly #workers: WorkerPool;
   /** The attempts that the next entry is to end. */
   readonly #ending = new Set<Lease>();
-  /** The attempts that each gateway has not confirmed yet. */
-  readonly #unconfirmed = new Map<SessionId, Set<Lease>>();
   /** The scheduler's choice for the entry in flight, which is neither applied nor failed. */
   #underWay: Choice | undefined;
+  /** The service's active version when the waiting jobs were queued. */
   #version: number;
   #isDeciding = false;
   #hasAskedForEntry = false;
@@ -93,10 +93,18 @@ export class Dispatcher implements JobLeader {
     return this.#underWay !== undefined;
   }
 
+  /** Whether a job breaks invariant 2 or 3, and so would never end. */
+  hasLost(job: Job): boolean {
+    if (job.policy === undefined) return false;
+    if (isRunning(job)) return this.#leases.get(job.workId)?.attempt !== job.begun;
+    return job.stage === "Waiting" && !this.#scheduler.isQueued(job) && !this.#underWay?.jobs.includes(job);
+  }
+
   start(now: number): void {
     const { replicated, sessionOf } = this.#parts;
     this.#isDeciding = true;
     for (const job of replicated.work.jobs()) {
+      // A job without a policy has no counted attempts, and the replicated state assigns it.
       if (job.policy === undefined) continue;
       if (isRunning(job)) this.#inherit(job, now);
       else this.#scheduler.follow(job.workId, job.capability);
@@ -140,9 +148,11 @@ export class Dispatcher implements JobLeader {
     if (decisions !== undefined) this.#settle(now);
     if (service.version === this.#version) return;
     this.#version = service.version;
+    // A worker whose result the former version could not read may take its job again, so the jobs are grouped anew.
     for (const job of work.jobs()) if (job.policy !== undefined) this.#scheduler.follow(job.workId, job.capability);
   }
 
+  /** `record` is `undefined` for the entry as a whole, whose decisions have failed with it. */
   commitFailed(record: LogRecord | undefined, now: number): void {
     const { retryAfterMs } = this.#parts.limits;
     if (record === undefined) {
@@ -150,12 +160,15 @@ export class Dispatcher implements JobLeader {
       this.#restsUntil = now + retryAfterMs;
       this.#settle(now);
     } else if (record.type === "ExpireSession" || record.type === "CloseSession") {
+      // The session lives on, so it can get jobs again.
       this.#workers.heard(record.sessionId);
     }
     this.#failingSince ??= now;
     const outageMs = now - this.#failingSince + retryAfterMs;
     this.#leases.stalled(outageMs, now);
-    const lease = record?.type === "FinishWork" ? this.#leases.get((extensionIn(record) ?? record).workId) : undefined;
+    if (record?.type !== "FinishWork") return;
+    const { workId } = extensionIn(record) ?? record;
+    const lease = this.#leases.get(workId);
     if (lease?.lastRequest === undefined || lease.state !== "sent") return;
     // Extends the lease, so that the worker has time to send its report again.
     this.#ending.delete(lease);
@@ -170,8 +183,8 @@ export class Dispatcher implements JobLeader {
   stepEnded(now: number): void {
     this.#delivery.stepEnded();
     this.#leases.stepEnded(now);
-    if (!this.#isDeciding || this.#hasAskedForEntry || this.#underWay !== undefined || this.#restsUntil !== undefined)
-      return;
+    const expectsEntry = this.#hasAskedForEntry || this.#underWay !== undefined;
+    if (!this.#isDeciding || expectsEntry || this.#restsUntil !== undefined) return;
     this.#hasAskedForEntry = this.#ending.size > 0 || this.#scheduler.hasChoice(now);
     if (this.#hasAskedForEntry) this.#parts.output.wake();
   }
@@ -208,8 +221,7 @@ export class Dispatcher implements JobLeader {
     for (const worker of this.#workers.of(sessionId)) {
       // A gateway says again what it wants, and drops the jobs that it has not passed on.
       if (worker.way === "pulled") worker.limit = 0;
-      for (const lease of this.#leasesOf(worker))
-        if (lease.state === "unsent" || lease.state === "unconfirmed") this.#giveBack(lease);
+      for (const lease of this.#leasesOf(worker)) this.#takeBack(lease);
     }
   }
 
@@ -219,14 +231,14 @@ export class Dispatcher implements JobLeader {
 
   keptAlive({ sessionId }: LiveSession): void {
     this.#workers.heard(sessionId);
-    for (const lease of this.#unconfirmed.get(sessionId) ?? []) lease.state = "sent";
-    this.#unconfirmed.delete(sessionId);
+    this.#leases.confirmAll(sessionId);
   }
 
   hasNewerResult(report: FinishWork): boolean {
     return this.#readers.transcoded.hasNewerResult(report);
   }
 
+  /** Sees a worker's request on its way into the log, and returns the command to log. */
   requested(session: LiveSession, request: FinishWork | TakeWork, now: number): LoggedCommand {
     if (request.type === "TakeWork") {
       this.#demanded(session, request, now);
@@ -236,14 +248,19 @@ export class Dispatcher implements JobLeader {
     const { workId, attempt } = extension ?? request;
     const lease = this.#leases.get(workId);
     const worker = lease?.worker;
+    // A worker over HTTP may report to any member, and so through any gateway.
     const mayEnd = lease?.job.stage === "Taken" ? session.isGateway : worker?.session === session;
-    if (lease === undefined || lease.attempt !== attempt || !mayEnd || lease.state === "cancelled") {
+    const isCurrent = lease !== undefined && lease.attempt === attempt && lease.state !== "cancelled";
+    if (!isCurrent || !mayEnd) {
+      // The handler of a cancelled job has ended, which frees its slot.
       if (lease?.state === "cancelled" && mayEnd && extension === undefined) this.#release(lease);
+      // Even a late report shows that the worker is alive. The replicated state decides how it is answered.
       if (!session.isGateway) this.#workers.heard(session.sessionId);
       return request;
     }
     lease.requested({ session, requestId: request.requestId });
-    if (lease.state === "unconfirmed") this.#setState(lease, "sent");
+    this.#leases.change(lease, "confirmed");
+    // The request has come after the time limit but before the attempt's end is logged, so it gets its chance.
     if (lease.state === "sent" && this.#ending.delete(lease)) this.#leases.hold(lease, now + REPORT_CHECK_MS);
     if (extension !== undefined) return request;
     lease.isReported = true;
@@ -258,8 +275,8 @@ export class Dispatcher implements JobLeader {
   #ends(): readonly EndAttempt[] {
     const ends: EndAttempt[] = [];
     for (const { job, attempt, state } of this.#ending) {
-      const end = { workId: job.workId, attempt, until: job.until ?? 0, counts: state !== "returning" };
-      if (ends.push(end) === ENDS_MAX) break;
+      ends.push({ workId: job.workId, attempt, until: job.until ?? 0, counts: state !== "returning" });
+      if (ends.length === ENDS_MAX) break;
     }
     return ends;
   }
@@ -267,10 +284,12 @@ export class Dispatcher implements JobLeader {
   /** A report frees its slot for a job that begins in the same entry. */
   #noteReports(records: readonly LogRecord[]): void {
     for (const record of records) {
-      const lease = record.type === "FinishWork" ? this.#leases.get(record.workId) : undefined;
-      if (record.type !== "FinishWork" || lease?.lastRequest?.requestId !== record.requestId || !lease.isReported)
-        continue;
-      this.#scheduler.ending(lease.job.capability, lease.worker?.way === "pushed" ? lease.worker : undefined);
+      if (record.type !== "FinishWork") continue;
+      const lease = this.#leases.get(record.workId);
+      if (!lease?.isReported || lease.lastRequest?.requestId !== record.requestId) continue;
+      // A report gives no room to a gateway, which asks for each job, or to a full outbox.
+      const freed = lease.worker?.way === "pushed" ? lease.worker : undefined;
+      this.#scheduler.ending(lease.job.capability, freed);
     }
   }
 
@@ -283,11 +302,12 @@ export class Dispatcher implements JobLeader {
     for (const { workId, capability } of left) this.#scheduler.follow(workId, capability);
     if (left.length === 0) return;
     for (const slotGroup of slotGroups) this.#scheduler.wake(slotGroup);
-    // Backs off, because the same choice would fail again at once.
-    if (left.length === jobs.length && slotGroups.every(({ room }) => room > 0))
-      this.#restsUntil ??= now + limits.retryAfterMs;
+    // Backs off if nothing has changed, because the same choice would fail again at once.
+    const wouldRepeat = left.length === jobs.length && slotGroups.every(({ room }) => room > 0);
+    if (wouldRepeat) this.#restsUntil ??= now + limits.retryAfterMs;
   }
 
+  /** A gateway says how many jobs of a type it wants, or which versions of them its workers read. */
   #demanded(session: LiveSession, { capability, count }: TakeWork, now: number): void {
     const reads = readsIn(capability);
     const worker = this.#workers.demand(session, reads?.capability ?? capability);
@@ -325,14 +345,16 @@ export class Dispatcher implements JobLeader {
     this.#leases.hold(lease, now + lease.timeoutMs);
     this.#scheduler.expectJobs(job.capability, now, worker);
     if (worker?.way === "pulled") worker.limit = Math.max(0, worker.limit - 1);
-    if (worker?.way === "request") lease.state = "sent";
-    else if (!this.#send(lease, now)) this.#giveBack(lease);
+    // The entry has put the job into the session's outbox, which delivers it.
+    if (worker?.way === "request") this.#leases.change(lease, "sent");
+    else if (!this.#send(lease, now)) this.#takeBack(lease);
   }
 
+  /** Takes over an attempt of an earlier leader, which may have sent it. */
   #inherit(job: Job, now: number): void {
     const lease = this.#leaseFor(job, now);
     const restMs = (job.until ?? 0) - this.#parts.entryUnixMs();
-    lease.state = "sent";
+    this.#leases.change(lease, "sent");
     lease.isRepeated = true;
     this.#leases.hold(lease, now + restMs);
     this.#leases.holdAfter(lease, lease.timeoutMs - restMs, now);
@@ -348,8 +370,10 @@ export class Dispatcher implements JobLeader {
   #leaseFor(job: Job, now: number): Lease {
     const { holder, stage, capability } = job;
     const session = holder === undefined ? undefined : this.#parts.sessionOf(holder);
-    const worker = session && this.#workers[stage === "Taken" ? "demand" : "ownSlots"](session, capability);
-    worker?.jobs.add(job);
+    if (session === undefined) return new Lease(job, undefined, now);
+    const worker =
+      stage === "Taken" ? this.#workers.demand(session, capability) : this.#workers.ownSlots(session, capability);
+    worker.jobs.add(job);
     return new Lease(job, worker, now);
   }
 
@@ -373,19 +397,22 @@ export class Dispatcher implements JobLeader {
     if (state === "cancelled") this.#release(lease);
     else if (lease.awaitsCommit) this.#leases.hold(lease, now + REPORT_CHECK_MS);
     else if (state === "sent") this.#ending.add(lease);
-    else if (state !== "returning") this.#giveBack(lease);
+    else this.#takeBack(lease);
+    const hasTimedOut = this.#ending.has(lease) && state !== "returning";
+    if (!hasTimedOut || worker === undefined) return;
+    // A gateway that has confirmed the job is alive, and has other workers than the one that failed.
+    if (worker.way === "pulled" && state === "sent") return;
     // A dead worker keeps its session for a while, and would use up the attempts of one job after the other.
-    if (!this.#ending.has(lease) || state === "returning" || worker === undefined) return;
-    if (worker.way !== "pulled" || state !== "sent") this.#workers.silence(worker);
+    this.#workers.silence(worker);
   }
 
-  /** Ends an attempt that no worker has received, without counting it. */
-  #giveBack(lease: Lease): void {
-    const { worker, job, attempt } = lease;
+  /** Ends an attempt without counting it, unless a worker may have received it. */
+  #takeBack(lease: Lease): void {
+    const { worker, job, attempt, state } = lease;
+    if (!this.#leases.change(lease, "takenBack")) return;
     // The gateway may only be slow. It reads this notice before the answer to its keep-alive, and drops the job.
-    if (lease.state === "unconfirmed" && worker !== undefined)
+    if (state === "unconfirmed" && worker !== undefined)
       this.#delivery.addAtOnce(worker.session, overNotice({ ...job, attempt }));
-    this.#setState(lease, "returning");
     this.#ending.add(lease);
   }
 
@@ -393,11 +420,13 @@ export class Dispatcher implements JobLeader {
   #attemptOver(lease: Lease, isGone: boolean, now: number): void {
     const { worker, state, isReported } = lease;
     const isCancelled = isGone && state === "sent" && !isReported && !this.#ending.has(lease);
-    if (!isCancelled || worker?.way !== "pushed" || worker.limit === 0) {
+    // Only a worker with its own session has slots to protect. Its limit is 0 once that session has ended.
+    const holdsSlot = worker?.way === "pushed" && worker.limit !== 0;
+    if (!isCancelled || !holdsSlot) {
       this.#release(lease);
       return;
     }
-    lease.state = "cancelled";
+    this.#leases.change(lease, "cancelled");
     this.#send(lease, now);
   }
 
@@ -405,16 +434,7 @@ export class Dispatcher implements JobLeader {
     const { worker, job } = lease;
     this.#leases.delete(lease);
     this.#ending.delete(lease);
-    if (lease.state === "unconfirmed") this.#setState(lease, "sent");
     if (worker?.jobs.delete(job) === true) this.#scheduler.wake(worker);
-  }
-
-  #setState(lease: Lease, state: Lease["state"]): void {
-    const sessionId = lease.worker?.sessionId ?? "";
-    const unconfirmed = this.#unconfirmed.get(sessionId);
-    if (state === "unconfirmed") this.#unconfirmed.set(sessionId, (unconfirmed ?? new Set<Lease>()).add(lease));
-    else if (unconfirmed?.delete(lease) === true && unconfirmed.size === 0) this.#unconfirmed.delete(sessionId);
-    lease.state = state;
   }
 
   // ---------------------------------------------------------------- sending
@@ -423,40 +443,61 @@ export class Dispatcher implements JobLeader {
   #send(lease: Lease, now: number): boolean {
     const { worker } = lease;
     if (worker === undefined || worker.way === "request") return false;
-    return this.#delivery.add(worker.session, (at) => this.#contentOf(worker, lease, at), now);
+    return this.#delivery.add(worker.session, (at) => this.#handOver(worker, lease, at), now);
   }
 
   /**
-   * Builds what a worker gets, at the moment of sending. The timeout starts when the job is sent for the first time.
+   * Runs when the connection has space for a lease's job, which can be long after `#send`. Decides what the worker gets
+   * now, and updates the lease to match.
    */
-  #contentOf(worker: WorkerSlots, lease: Lease, now: number): JobContent | undefined {
-    const { replicated } = this.#parts;
+  #handOver(worker: WorkerSlots, lease: Lease, now: number): JobContent | undefined {
     const { job, attempt } = lease;
     const { workId, capability } = job;
-    const { session, way } = worker;
+    const { session } = worker;
     if (lease.state === "cancelled") return { workId, attempt, capability: cancelNotice, payload: NOTHING, timeout: 0 };
-    const isWanted = this.#leases.get(workId) === lease && !this.#ending.has(lease);
-    const isBarred = session.ending || isDismissed(replicated, session, capability);
-    const transcoded = isWanted && !isBarred ? this.#readers.transcodeFor(session, job) : undefined;
-    const isReadable = transcoded !== undefined && !this.#readers.lacksKeys(worker, job);
+    const isBarred = session.ending || isDismissed(this.#parts.replicated, session, capability);
+    // Otherwise the scheduler would choose this worker again before its session has ended.
     worker.isSilent ||= isBarred;
-    if (isWanted && lease.state === "sent" && !isBarred) {
-      lease.isRepeated = true;
-      // A worker that has forgotten the job would run it again, while its report is on the way.
-      if (!isReadable || lease.isReported || lease.workerEndsAt - now < 1) return this.#recall(lease, now);
-    } else if (!isReadable) {
-      if (isWanted && lease.state === "unsent") this.#giveBack(lease);
-      return way === "pulled" ? overNotice({ workId, attempt, capability }) : undefined;
-    } else {
-      lease.workerEndsAt = now + lease.timeoutMs;
-      this.#leases.hold(lease, lease.workerEndsAt);
-      this.#setState(lease, way === "pulled" ? "unconfirmed" : "sent");
-    }
-    if (!lease.isRepeated)
-      lease.guess = this.#readers.transcoded.hasNamed(session, capability) ? undefined : transcoded;
+    const isOver = this.#leases.get(workId) !== lease || this.#ending.has(lease);
+    if (isOver) return insteadOfJob(lease);
+    if (isBarred) return this.#withhold(lease);
+    const transcoded = this.#readableFor(worker, job);
+    if (lease.state === "sent") return this.#repeat(lease, transcoded, now);
+    if (transcoded === undefined) return this.#withhold(lease);
+    // The time limit starts now, so that a slow connection takes no time from the handler.
+    lease.workerEndsAt = now + lease.timeoutMs;
+    this.#leases.hold(lease, lease.workerEndsAt);
+    this.#leases.change(lease, worker.way === "pulled" ? "sentToGateway" : "sent");
+    lease.guess = this.#readers.transcoded.hasNamed(session, capability) ? undefined : transcoded;
+    return this.#contentOf(lease, transcoded, now);
+  }
+
+  /** A job in a version that the worker reads, if there is one. */
+  #readableFor(worker: WorkerSlots, job: Job): TranscodedJob | undefined {
+    const transcoded = this.#readers.transcodeFor(worker.session, job);
+    return transcoded === undefined || this.#readers.lacksKeys(worker, job) ? undefined : transcoded;
+  }
+
+  /** Handles a job that its worker may no longer get, or can no longer read. */
+  #withhold(lease: Lease): JobContent | undefined {
+    if (lease.state === "unsent") this.#takeBack(lease);
+    return insteadOfJob(lease);
+  }
+
+  /** Sends an attempt again over a new connection, because the former connection may have lost it. */
+  #repeat(lease: Lease, transcoded: TranscodedJob | undefined, now: number): JobContent {
+    lease.isRepeated = true;
+    // A worker that has forgotten the job would run it again, while its report is on the way.
+    const mayHaveForgotten = lease.isReported || lease.workerEndsAt - now < 1;
+    if (transcoded === undefined || mayHaveForgotten) return this.#recall(lease, now);
+    return this.#contentOf(lease, transcoded, now);
+  }
+
+  #contentOf(lease: Lease, { payload }: TranscodedJob, now: number): JobContent {
+    const { workId, capability } = lease.job;
     const timeout = Math.min(Math.round(lease.workerEndsAt - now), TIMEOUT_MAX_MS);
-    const content = { workId, attempt, capability, payload: (transcoded as TranscodedJob).payload, timeout };
-    const keys = replicated.jobPort?.keysOf(workId);
+    const content = { workId, attempt: lease.attempt, capability, payload, timeout };
+    const keys = this.#parts.replicated.jobPort?.keysOf(workId);
     return keys === undefined ? content : { ...content, ...keys };
   }
 
@@ -468,11 +509,14 @@ export class Dispatcher implements JobLeader {
   }
 }
 
+/** The request that replaces a job which is not sent. Only a gateway needs one, because it counts the jobs that it gets. */
+function insteadOfJob({ worker, job, attempt }: Lease): JobContent | undefined {
+  return worker?.way === "pulled" ? overNotice({ ...job, attempt }) : undefined;
+}
+
 const NEVER = Number.POSITIVE_INFINITY;
 const NOTHING = new Uint8Array(0);
 /** The greatest timeout that fits into a `WorkRequest`. */
 const TIMEOUT_MAX_MS = 2 ** 32 - 1;
-/** Keeps an entry within its size. */
-const ENDS_MAX = 4_096;
 /** How often an overdue attempt checks whether its report is still on the way into the log. */
 const REPORT_CHECK_MS = 100;

@@ -1,4 +1,4 @@
-import type { RequestId, WorkId } from "../../../../generated/protocol/messages.ts";
+import type { RequestId, SessionId, WorkId } from "../../../../generated/protocol/messages.ts";
 import { Deadlines } from "../../collections/deadlines.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
@@ -6,19 +6,32 @@ import type { LiveSession } from "../live-session.ts";
 import type { TranscodedJob } from "./job-transcoding.ts";
 import type { WorkerSlots } from "./worker-slots.ts";
 
-/** What the leader knows about a running attempt. Instants are monotonic milliseconds. */
+type LeaseState = "unsent" | "unconfirmed" | "sent" | "returning" | "cancelled";
+type LeaseEvent = "sent" | "sentToGateway" | "confirmed" | "takenBack" | "cancelled";
+
+/** The next state of a lease, by its state and an event. Other events leave the state as it is. A lease can end in any state. */
+const TRANSITIONS: Readonly<Record<LeaseState, Partial<Record<LeaseEvent, LeaseState>>>> = {
+  // The attempt is in the log, and its job waits for space on the worker's connection.
+  unsent: { sent: "sent", sentToGateway: "unconfirmed", takenBack: "returning" },
+  // A gateway passes a job on only after the answer to its next keep-alive. Until then no handler can have started.
+  unconfirmed: { confirmed: "sent", takenBack: "returning" },
+  // A handler may have started, so the attempt counts.
+  sent: { cancelled: "cancelled" },
+  // No worker has received the job, and none will. The next entry ends the attempt without counting it.
+  returning: {},
+  // The job is gone, but its handler may still have the worker's slot.
+  cancelled: {},
+};
+
+/** The leader's state for a running attempt. Instants are monotonic milliseconds. */
 export class Lease {
   readonly job: Job;
   readonly attempt: number;
   /** `undefined` if an earlier leader has given the job to a gateway that is gone. */
   readonly worker: WorkerSlots | undefined;
   readonly beganAt: number;
-  /**
-   * `unconfirmed`: sent to a gateway, which passes it on only after the answer to its next keep-alive. `returning`: no
-   * worker has received it, and none will. `cancelled`: the job is gone, but its handler may still have the worker's
-   * slot.
-   */
-  state: "unsent" | "unconfirmed" | "sent" | "returning" | "cancelled" = "unsent";
+  /** Only `Leases.change` sets the state. */
+  state: LeaseState = "unsent";
   /** When the leader ends the attempt. */
   endsAt: number = Number.NEGATIVE_INFINITY;
   /**
@@ -35,6 +48,7 @@ export class Lease {
   isRepeated = false;
   /** Whether the worker was asked to return the attempt unless it is running it. */
   isRecalled = false;
+  /** Whether the worker has reported the outcome. The report may not be in the log yet. */
   isReported = false;
   /** The job as it was sent to a worker that has named no versions. */
   guess: TranscodedJob | undefined;
@@ -79,7 +93,7 @@ function isProposed({ session, requestId }: LeaseRequest): boolean {
 }
 
 /**
- * A timer for each running attempt. An outage postpones these timers, and no others.
+ * The lease and the timer of each running attempt. An outage postpones these timers, and no others.
  *
  * A worker with exponential backoff reconnects at most one outage's length after the outage ends. So an attempt waits for
  * 1.5 times the outage, up to `limits.workGraceMaxMs`. Only a longer outage postpones the attempt's end again. Otherwise a
@@ -89,6 +103,8 @@ export class Leases {
   readonly #all = new Map<WorkId, Lease>();
   readonly #limits: ServerEndpointLimits;
   readonly #ends = new Deadlines<WorkId>();
+  /** The attempts that each gateway has not confirmed yet. */
+  readonly #unconfirmed = new Map<SessionId, Set<Lease>>();
   #checkAt: number | undefined;
   #outage = { at: Number.NEGATIVE_INFINITY, lengthMs: 0, waitsUntil: Number.NEGATIVE_INFINITY };
 
@@ -108,6 +124,25 @@ export class Leases {
     return this.#all.get(workId);
   }
 
+  /** Returns whether the event has changed the lease's state. */
+  change(lease: Lease, event: LeaseEvent): boolean {
+    const next = TRANSITIONS[lease.state][event];
+    if (next === undefined) return false;
+    this.#unlist(lease);
+    lease.state = next;
+    if (next === "unconfirmed" && lease.worker !== undefined) {
+      const { sessionId } = lease.worker;
+      const listed = this.#unconfirmed.get(sessionId) ?? new Set();
+      this.#unconfirmed.set(sessionId, listed.add(lease));
+    }
+    return true;
+  }
+
+  /** Confirms all attempts that a gateway was sent. */
+  confirmAll(sessionId: SessionId): void {
+    for (const lease of this.#unconfirmed.get(sessionId) ?? []) this.change(lease, "confirmed");
+  }
+
   /** Lets a lease last at least until this instant. */
   hold(lease: Lease, endsAt: number): void {
     lease.endsAt = Math.max(lease.endsAt, endsAt);
@@ -124,9 +159,10 @@ export class Leases {
     this.hold(lease, now + Math.min(waitMs, this.#limits.workGraceMaxMs));
   }
 
-  delete({ job }: Lease): void {
-    this.#all.delete(job.workId);
-    this.#ends.delete(job.workId);
+  delete(lease: Lease): void {
+    this.#all.delete(lease.job.workId);
+    this.#ends.delete(lease.job.workId);
+    this.#unlist(lease);
   }
 
   /** Notes that the leader could take no report for at least this time. */
@@ -154,14 +190,24 @@ export class Leases {
     const { at, lengthMs, waitsUntil } = this.#outage;
     for (let workId = this.#ends.takeDue(now); workId !== undefined; workId = this.#ends.takeDue(now)) {
       const lease = this.#all.get(workId) as Lease;
-      if (now >= waitsUntil || lease.beganAt >= at || lengthMs <= lease.graceMs) return lease;
+      const getsGrace = now < waitsUntil && lease.beganAt < at && lengthMs > lease.graceMs;
+      if (!getsGrace) return lease;
       lease.graceMs = lengthMs;
       this.hold(lease, waitsUntil);
     }
     return undefined;
   }
+
+  #unlist(lease: Lease): void {
+    if (lease.state !== "unconfirmed" || lease.worker === undefined) return;
+    const listed = this.#unconfirmed.get(lease.worker.sessionId);
+    listed?.delete(lease);
+    if (listed?.size === 0) this.#unconfirmed.delete(lease.worker.sessionId);
+  }
 }
 
+/** An entry ends at most this many attempts, so that it stays within its size. */
+export const ENDS_MAX = 4_096;
 const RETURN_FACTOR = 1.5;
 /** A timer that is later than this shows that the process has stalled. */
 const LATE_MS = 20;

@@ -1,26 +1,10 @@
 import type { BeginAttempts, JobDecisions, JobLimits } from "../../../../generated/log/messages.ts";
-import type { SessionId, WorkId } from "../../../../generated/protocol/messages.ts";
+import type { WorkId } from "../../../../generated/protocol/messages.ts";
 import { Deadlines } from "../../collections/deadlines.ts";
-import { Fifo } from "../../collections/fifo.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
-import type { JobScheduling } from "../../replicated/jobs/job-port.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
-import { type WaitingJob, WaitingJobs } from "./waiting-jobs.ts";
-
-/** Slots for jobs that one or more job types of a session share. */
-export interface SlotGroup {
-  readonly sessionId: SessionId;
-  readonly isGateway: boolean;
-  /**
-   * How many more jobs it can take now; `-Infinity` if it takes none, even when jobs end. Call `Scheduler.wake` when
-   * this may have grown.
-   */
-  readonly room: number;
-  /** Whether the group accepts the job. `chosen`: the other jobs that the group gets in the same entry. */
-  accepts(job: Job, chosen: readonly Job[]): boolean;
-  /** Whether the group would accept any job of a type that a handler adds next. */
-  acceptsNew(capability: string): boolean;
-}
+import { freeSlotsOf, JobType, type SlotGroup, type Slots, type TypeSlots } from "./job-type.ts";
+import type { WaitingJob } from "./waiting-jobs.ts";
 
 export interface SchedulerParts {
   readonly replicated: ReplicatedState;
@@ -44,6 +28,9 @@ export interface SchedulerParts {
  *
  * The cost of a choice does not depend on idle types or full workers: it checks only types that have gained a job or a
  * free slot.
+ *
+ * Invariants, which `verify/simulator/jobs/` checks: (1) jobs begin in that order; (2) a slot group gets no more jobs than it
+ * has room for; (3) no job begins while its type is paused, or beyond its type's concurrency or rate.
  */
 export class Scheduler {
   readonly #parts: SchedulerParts;
@@ -77,6 +64,10 @@ export class Scheduler {
     return this.#types.has(capability);
   }
 
+  isQueued({ capability, workId }: Job): boolean {
+    return this.#types.get(capability)?.waiting.has(workId) === true;
+  }
+
   slotGroupsOf(capability: string): readonly SlotGroup[] {
     return Array.from(this.#types.get(capability)?.typeSlots ?? [], ({ slots }) => slots.slotGroup);
   }
@@ -89,6 +80,7 @@ export class Scheduler {
       slots.typeSlots.push(candidate);
       candidate.type.typeSlots.add(candidate);
     }
+    // A worker with several types takes over `leftChoices` from its first type, and `leave` returns them there.
     const first = slots.typeSlots[0]?.type;
     if (first !== undefined) {
       slots.choiceCount = Math.min(first.leftChoices, FAIR_EVERY - 1);
@@ -105,8 +97,7 @@ export class Scheduler {
       const { type } = candidate;
       type.typeSlots.delete(candidate);
       // Workers that come and go would otherwise pile up in the round-robin queue of an idle type.
-      if (type.turns.size > 2 * type.typeSlots.size)
-        for (const other of type.turns.takeAll()) if (type.typeSlots.has(other)) type.turns.push(other);
+      if (type.turns.size > 2 * type.typeSlots.size) type.dropFormerTurns();
       this.#forgetIfUnused(type);
     }
     this.#slots.delete(slotGroup);
@@ -148,11 +139,12 @@ export class Scheduler {
     const type = this.#types.get(capability);
     if (type === undefined) return;
     this.#offeredUntil.set(type, now + OFFER_PERIOD_MS);
-    if (type.offered !== slotGroup || type.turns.first?.slots.slotGroup !== slotGroup || slotGroup === undefined)
-      return;
+    // `choose` has passed the turn on for each job that it chose, but could not know whether an offer would be used.
+    const hasUsedOffer = slotGroup !== undefined && type.offered === slotGroup;
+    if (!hasUsedOffer || type.turns.first?.slots.slotGroup !== slotGroup) return;
     type.offered = undefined;
     type.lastTurn = ++this.#lastTurn;
-    type.turns.push(type.turns.shift() as TypeSlots);
+    type.passTurn();
   }
 
   deadline(now: number): void {
@@ -168,7 +160,8 @@ export class Scheduler {
 
   /** Tells the next `choose` that its entry ends an attempt. */
   ending(capability: string, slotGroup: SlotGroup | undefined): void {
-    const [type, slots] = [this.#types.get(capability), slotGroup && this.#slots.get(slotGroup)];
+    const type = this.#types.get(capability);
+    const slots = slotGroup && this.#slots.get(slotGroup);
     if (type !== undefined) {
       type.freed += 1;
       this.#touched.add(type);
@@ -186,20 +179,13 @@ export class Scheduler {
    */
   choose(now: number): Choice {
     if (this.#ready.size + this.#offeredUntil.size + this.#touched.size === 0) return NO_CHOICE;
-    const records = new Map<Slots, BeginAttempts & { readonly offers: string[] }>();
+    const records = new Map<Slots, OpenRecord>();
     const limited = new Set<JobType>();
     const jobs: Job[] = [];
     const recordOf = (slots: Slots, type: JobType) => {
-      const { sessionId, isGateway, room } = slots.slotGroup;
-      const known = records.get(slots);
-      const record = known ?? {
-        sessionId,
-        isGateway,
-        room: Math.min(room + slots.freed, CHOICES_MAX),
-        workIds: [],
-        offers: [],
-      };
-      if (known === undefined) records.set(slots, record);
+      const record = records.get(slots) ?? emptyRecord(slots);
+      records.set(slots, record);
+      // Members check the limits again when they apply the entry, also for jobs that begin by an offer.
       if (type.limits !== undefined) limited.add(type);
       return record;
     };
@@ -207,15 +193,19 @@ export class Scheduler {
       while (jobs.length < CHOICES_MAX) {
         const candidate = this.#nextTypeSlots(ready, now);
         if (candidate === undefined) break;
-        ready.turns.push(ready.turns.shift() as TypeSlots);
+        ready.passTurn();
+        // The worker may get a job of another of its types, if that job comes first.
         const job = this.#take(candidate.slots, now);
-        (recordOf(candidate.slots, this.#typeOf(job.capability)).workIds as WorkId[]).push(job.workId);
+        recordOf(candidate.slots, this.#typeOf(job.capability)).workIds.push(job.workId);
         jobs.push(job);
       }
     }
     for (const { slots, type } of this.#offers(now)) recordOf(slots, type).offers.push(type.name);
     const slotGroups = Array.from(records.keys(), ({ slotGroup }) => slotGroup);
-    for (const touched of this.#touched) Object.assign(touched, { chosen: [], freed: 0 });
+    for (const touched of this.#touched) {
+      touched.chosen = [];
+      touched.freed = 0;
+    }
     this.#touched.clear();
     return {
       begins: [...records.values()],
@@ -231,11 +221,13 @@ export class Scheduler {
    */
   #nextTypeSlots(type: JobType, now: number): TypeSlots | undefined {
     const { turns } = type;
-    for (let left = this.#mayBegin(type, now) ? turns.size : 0; left > 0; left--) {
+    const candidateCount = this.#mayBegin(type, now) ? turns.size : 0;
+    for (let tried = 0; tried < candidateCount; tried++) {
       const candidate = turns.first as TypeSlots;
       candidate.hasTurn = freeSlotsOf(candidate.slots) > 0;
       if (candidate.hasTurn && this.#firstFor(candidate) !== undefined) return candidate;
       turns.shift();
+      // A full worker leaves the queue until `wake`. A worker that only refuses the waiting jobs may accept the next one.
       if (candidate.hasTurn) turns.push(candidate);
     }
     this.#ready.delete(type);
@@ -244,17 +236,16 @@ export class Scheduler {
 
   /** Takes the best job for a worker that has at least one to choose from. */
   #take(slots: Slots, now: number): Job {
-    const isFair = ++slots.choiceCount % FAIR_EVERY === 0;
-    let best: { readonly type: JobType; readonly item: WaitingJob } | undefined;
+    const ignoresPriority = ++slots.choiceCount % FAIR_EVERY === 0;
+    let best: FirstJob | undefined;
     for (const candidate of slots.typeSlots) {
       const { type } = candidate;
       const item = this.#mayBegin(type, now) ? this.#firstFor(candidate) : undefined;
       if (item === undefined) continue;
-      const byPriority = best === undefined ? -1 : isFair ? 0 : item.atUnixMs - best.item.atUnixMs;
-      const order = byPriority || type.lastTurn - (best?.type.lastTurn ?? 0) || item.name - (best?.item.name ?? 0);
-      if (order < 0) best = { type, item };
+      const first = { type, item };
+      if (best === undefined || comesFirst(first, best, ignoresPriority)) best = first;
     }
-    const { type, item } = best as NonNullable<typeof best>;
+    const { type, item } = best as FirstJob;
     type.waiting.delete(item.name);
     type.lastTurn = ++this.#lastTurn;
     for (const touched of [slots, type]) {
@@ -276,7 +267,8 @@ export class Scheduler {
     const { replicated, entryUnixMs } = this.#parts;
     const { counts, rates } = replicated.work;
     const { capability, concurrency = Number.POSITIVE_INFINITY, perSecond } = type.limits;
-    if ((counts.get(capability)?.running ?? 0) - type.freed + type.chosen.length >= concurrency) return false;
+    const runningAfterEntry = (counts.get(capability)?.running ?? 0) - type.freed + type.chosen.length;
+    if (runningAfterEntry >= concurrency) return false;
     if (perSecond === undefined) return true;
     const unixMs = Math.floor(entryUnixMs());
     if (rates.room(capability, perSecond, unixMs) > type.chosen.length) return true;
@@ -287,24 +279,20 @@ export class Scheduler {
 
   /** For each type that is in use and has no waiting job, returns the next slots that are not all taken. */
   #offers(now: number): readonly TypeSlots[] {
-    const typeSlots: TypeSlots[] = [];
+    const offers: TypeSlots[] = [];
     for (const [type, until] of this.#offeredUntil) {
       if (until < now) this.#offeredUntil.delete(type);
-      const { turns, waiting, name } = type;
-      if (this.#parts.replicated.withholds(name)) continue;
-      for (let left = waiting.size === 0 ? turns.size : 0; left > 0; left--) {
-        const candidate = turns.first as TypeSlots;
-        candidate.hasTurn = freeSlotsOf(candidate.slots) > 0;
-        if (candidate.hasTurn && candidate.slots.slotGroup.acceptsNew(name)) typeSlots.push(candidate);
-        // A worker that takes no offers keeps its turn, and gets the next job in an entry of its own.
-        if (candidate.hasTurn) break;
-        turns.shift();
-      }
-      type.offered = typeSlots.at(-1)?.type === type ? typeSlots.at(-1)?.slots.slotGroup : undefined;
+      if (this.#parts.replicated.withholds(type.name)) continue;
+      type.offered = undefined;
+      // A new job must not overtake the waiting jobs.
+      if (type.waiting.size > 0) continue;
+      const candidate = type.firstFree();
+      // A worker that takes no offers keeps its turn, and gets the next job in an entry of its own.
+      if (!candidate?.slots.slotGroup.acceptsNew(type.name)) continue;
+      type.offered = candidate.slots.slotGroup;
+      offers.push(candidate);
     }
-    return typeSlots.sort(
-      ({ type: one }, { type: other }) => other.priority - one.priority || one.lastTurn - other.lastTurn,
-    );
+    return offers.sort((a, b) => b.type.priority - a.type.priority || a.type.lastTurn - b.type.lastTurn);
   }
 
   #priorityOf(type: JobType, job: Job): number {
@@ -349,56 +337,28 @@ export interface Choice extends Omit<JobDecisions, "ends"> {
   readonly slotGroups: readonly SlotGroup[];
 }
 
-class JobType {
-  readonly name: string;
-  readonly scheduling: JobScheduling;
-  /** The priority of all its jobs, unless a function gives each its own. */
-  readonly priority: number;
-  readonly limits: JobLimits | undefined;
-  readonly waiting: WaitingJobs = new WaitingJobs();
-  readonly typeSlots: Set<TypeSlots> = new Set();
-  /** The slots that may be free, in round-robin order. */
-  readonly turns: Fifo<TypeSlots> = new Fifo();
-  /** A sequence number that shows when this type last got a slot. */
-  lastTurn = 0;
-  /**
-   * How many choices former workers made after their last choice that ignored priorities. New workers continue the count,
-   * because otherwise short-lived workers would never make such a choice.
-   */
-  leftChoices = 0;
-  /** The worker that got the last offer of this type. It loses its turn if a job begins by that offer. */
-  offered: SlotGroup | undefined;
-  /** The attempts that the present choice begins, and the number of attempts that its entry ends. */
-  chosen: Job[] = [];
-  freed = 0;
-
-  constructor(name: string, scheduling: JobScheduling) {
-    const { priority, concurrency, attemptsPerSecond: perSecond } = scheduling;
-    this.name = name;
-    this.scheduling = scheduling;
-    this.priority = typeof priority === "number" ? priority : 0;
-    this.limits = (concurrency ?? perSecond) === undefined ? undefined : { capability: name, concurrency, perSecond };
-  }
+/** The attempts and offers of one slot group, while a choice adds to them. */
+interface OpenRecord extends BeginAttempts {
+  readonly workIds: WorkId[];
+  readonly offers: string[];
 }
 
-/** What the scheduler knows of a slot group. `chosen` and `freed` are like those of a type. */
-interface Slots {
-  readonly slotGroup: SlotGroup;
-  readonly typeSlots: TypeSlots[];
-  chosen: Job[];
-  freed: number;
-  choiceCount: number;
+function emptyRecord({ slotGroup, freed }: Slots): OpenRecord {
+  const { sessionId, isGateway, room } = slotGroup;
+  return { sessionId, isGateway, room: Math.min(room + freed, CHOICES_MAX), workIds: [], offers: [] };
 }
 
-/** A slot group's place in one job type. */
-interface TypeSlots {
-  readonly slots: Slots;
+/** The first job of a type that a worker accepts. */
+interface FirstJob {
   readonly type: JobType;
-  hasTurn: boolean;
+  readonly item: WaitingJob;
 }
 
-function freeSlotsOf({ slotGroup, freed, chosen }: Slots): number {
-  return slotGroup.room + freed - chosen.length;
+function comesFirst({ type, item }: FirstJob, rival: FirstJob, ignoresPriority: boolean): boolean {
+  if (!ignoresPriority && item.priority !== rival.item.priority) return item.priority > rival.item.priority;
+  // Job types take turns, so that the backlog of one type cannot starve the others.
+  if (type.lastTurn !== rival.type.lastTurn) return type.lastTurn < rival.type.lastTurn;
+  return item.job.workId < rival.item.job.workId;
 }
 
 const NO_CHOICE: Choice = { begins: [], limits: [], jobs: [], slotGroups: [] };

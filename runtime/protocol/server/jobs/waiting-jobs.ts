@@ -1,10 +1,10 @@
+import { type HeapItem, NamedHeap } from "../../collections/named-heap.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
-import { Schedule, type Scheduled } from "../../replicated/schedule.ts";
 import type { WorkId } from "../../replicated/state-machine.ts";
 
-/** A waiting job. The heap orders by `atUnixMs` and then by the id, so that field is the negated priority. */
-export interface WaitingJob extends Scheduled<WorkId> {
+export interface WaitingJob extends HeapItem<WorkId> {
   readonly job: Job;
+  readonly priority: number;
   group: string;
 }
 
@@ -15,7 +15,7 @@ export interface WaitingJob extends Scheduled<WorkId> {
  * group is checked again. So such jobs block no others, and a choice takes logarithmic time however many of them wait.
  */
 export class WaitingJobs {
-  readonly #groups = new Map<string, Schedule<WorkId, WaitingJob>>();
+  readonly #groups = new Map<string, NamedHeap<WorkId, WaitingJob>>();
 
   get size(): number {
     let size = 0;
@@ -23,8 +23,12 @@ export class WaitingJobs {
     return size;
   }
 
+  has(workId: WorkId): boolean {
+    return [...this.#groups.values()].some((group) => group.get(workId) !== undefined);
+  }
+
   add(job: Job, priority: number): void {
-    this.#put({ name: job.workId, atUnixMs: -priority, position: 0, job, group: UNSORTED });
+    this.#put({ name: job.workId, priority, position: 0, job, group: UNSORTED });
   }
 
   delete(workId: WorkId): void {
@@ -37,26 +41,32 @@ export class WaitingJobs {
   first(accepts: (job: Job) => boolean, groupOf: (job: Job) => string): WaitingJob | undefined {
     let best: WaitingJob | undefined;
     for (const [name, group] of this.#groups) {
-      let item = group.first;
-      while (item !== undefined && !accepts(item.job)) {
-        const own = groupOf(item.job);
-        if (own !== name) {
-          this.delete(item.name);
-          this.#put(Object.assign(item, { group: own }));
+      for (let item = group.first; item !== undefined; item = group.first) {
+        if (accepts(item.job)) {
+          if (best === undefined || comesFirst(item, best)) best = item;
+          break;
         }
-        item = own === name ? undefined : group.first;
+        const properGroup = groupOf(item.job);
+        // The worker would refuse the rest of this group too.
+        if (properGroup === name) break;
+        this.delete(item.name);
+        item.group = properGroup;
+        this.#put(item);
       }
-      if (item !== undefined && (best === undefined || (item.atUnixMs - best.atUnixMs || item.name - best.name) < 0))
-        best = item;
     }
     return best;
   }
 
   #put(item: WaitingJob): void {
-    const group = this.#groups.get(item.group) ?? new Schedule<WorkId, WaitingJob>();
+    const group = this.#groups.get(item.group) ?? new NamedHeap<WorkId, WaitingJob>(comesFirst);
     this.#groups.set(item.group, group);
     group.set(item);
   }
 }
 
+function comesFirst(item: WaitingJob, other: WaitingJob): boolean {
+  return item.priority === other.priority ? item.name < other.name : item.priority > other.priority;
+}
+
+/** The group of the jobs that no worker has refused yet. */
 const UNSORTED = "";

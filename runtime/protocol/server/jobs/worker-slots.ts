@@ -5,7 +5,7 @@ import type { Worker } from "../../replicated/jobs/workers.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import { hasServices } from "../../shared/versions.ts";
 import type { LiveSession } from "../live-session.ts";
-import type { SlotGroup } from "./scheduler.ts";
+import type { SlotGroup } from "./job-type.ts";
 
 /** What the slots ask about the jobs that a session can read. */
 export interface Reading {
@@ -16,6 +16,7 @@ export interface Reading {
 /** A worker's slots for all its job types. A gateway, and a client that gets jobs as server requests, have such slots for each type. */
 export class WorkerSlots implements SlotGroup {
   readonly session: LiveSession;
+  /** How jobs are delivered: `pushed` to a worker, `pulled` by a gateway, or as a server `request` to any other client. */
   readonly way: Worker["way"];
   /** How many jobs the worker takes at once, or how many more the gateway wants. */
   limit: number;
@@ -45,11 +46,7 @@ export class WorkerSlots implements SlotGroup {
   get room(): number {
     const { connection, ending } = this.session;
     if (connection === undefined || ending || this.isSilent || this.limit === 0) return NO_CAPACITY;
-    if (this.way === "request") {
-      const { sessions, limits } = this.#replicated;
-      const unacknowledged = sessions.get(this.sessionId)?.outbox.length ?? 0;
-      return Math.min(this.limit - this.jobs.size, limits.active.serverRequestsPendingMax - unacknowledged);
-    }
+    if (this.way === "request") return roomForRequests(this.#replicated, this.sessionId, this.limit - this.jobs.size);
     if (!hasServices(connection.version)) return NO_CAPACITY;
     return this.way === "pulled" ? this.limit : this.limit - this.jobs.size;
   }
@@ -73,6 +70,16 @@ export class WorkerSlots implements SlotGroup {
     }
     return suspect === undefined || (isolationOf(job) === "suspect" && isolationOf(suspect) === "suspect");
   }
+}
+
+/** How many jobs a session can get as server requests. Each needs a free slot, and space in the session's outbox. */
+export function roomForRequests(
+  { sessions, limits }: ReplicatedState,
+  sessionId: SessionId,
+  freeSlots: number,
+): number {
+  const unacknowledged = sessions.get(sessionId)?.outbox.length ?? 0;
+  return Math.min(freeSlots, limits.active.serverRequestsPendingMax - unacknowledged);
 }
 
 const NO_CAPACITY = Number.NEGATIVE_INFINITY;
