@@ -5,7 +5,7 @@ import { Readable } from "node:stream";
 import type { ReadableStream } from "node:stream/web";
 import type { Incoming } from "../http/exchange.ts";
 import { Problem } from "../http/problem.ts";
-import { wholeUrl } from "../http/routes.ts";
+import { wholeUrl } from "../http/requests/routes.ts";
 
 /** The path and the query of a request's target, which may be a whole URL. */
 export function localTarget(target = ""): string {

@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { addressOf } from "../access/visitor.ts";
+import { incomingOfNode } from "../http/connections/node-exchange.ts";
 import type { Incoming } from "../http/exchange.ts";
 import { limits } from "../http/limits.ts";
-import { incomingOfNode } from "../http/node-exchange.ts";
 import { overloaded, Problem, problemOf, stopping } from "../http/problem.ts";
 import { accountKey } from "../protocol/server/client-accounts.ts";
 import { isRequestError, isSessionError } from "../protocol/shared/errors.ts";

@@ -2,12 +2,12 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { assertProtected } from "../access/exposure.ts";
 import { checkKeys, text } from "../shell/check-options.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
+import { exchangeByFetch } from "./connections/fetch-exchange.ts";
+import { HttpListener, type ListenOptions } from "./connections/listener.ts";
+import { incomingOfNode } from "./connections/node-exchange.ts";
+import { sendToNode } from "./connections/node-reply.ts";
 import type { Peer } from "./exchange.ts";
-import { exchangeByFetch } from "./fetch-exchange.ts";
 import { limits } from "./limits.ts";
-import { HttpListener, type ListenOptions } from "./listener.ts";
-import { incomingOfNode } from "./node-exchange.ts";
-import { sendToNode } from "./node-reply.ts";
 import { type CheckedHttpApiOptions, checkHttpApiOptions, type HttpApiOptions } from "./options.ts";
 import { Responder } from "./responder.ts";
 

@@ -5,8 +5,8 @@ import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, describe, flag, withMethods } from "../shell/check-options.ts";
 import { type Logger, safeLogger } from "../telemetry/logging.ts";
-import type { ApiDefinition } from "./api-definition.ts";
 import { limits } from "./limits.ts";
+import type { ApiDefinition } from "./messages/api-definition.ts";
 
 /** Options of `httpApi`. */
 export interface HttpApiOptions {

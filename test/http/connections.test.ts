@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { HttpListener } from "../../runtime/http/listener.ts";
+import { HttpListener } from "../../runtime/http/connections/listener.ts";
 import { post, startBank, watch, withLimits } from "./stage.ts";
 
 /** Tests the parts of HTTP/1.1 that `fetch` never uses. */

@@ -8,9 +8,9 @@ import { connect as connectTls, type TLSSocket } from "node:tls";
 import type { HttpApiOptions } from "hawser/http";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { Http2Connections, http2StreamOf } from "../../runtime/http/http2-connections.ts";
-import { HttpListener } from "../../runtime/http/listener.ts";
-import { incomingOfNode } from "../../runtime/http/node-exchange.ts";
+import { Http2Connections, http2StreamOf } from "../../runtime/http/connections/http2-connections.ts";
+import { HttpListener } from "../../runtime/http/connections/listener.ts";
+import { incomingOfNode } from "../../runtime/http/connections/node-exchange.ts";
 import { Http2Caller, newTls, type Tls } from "./http2-stage.ts";
 import { startBank, withLimits } from "./stage.ts";
 

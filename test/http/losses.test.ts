@@ -1,6 +1,6 @@
 /** The checks that find out whether a value survives another version, another order or other code. */
 import { expect, test } from "vitest";
-import { FrameVersions } from "../../runtime/http/frame-versions.ts";
+import { FrameVersions } from "../../runtime/http/messages/frame-versions.ts";
 import type { ServiceCatalog } from "../../runtime/service/layouts.ts";
 import { fieldsLost, firstLost } from "../../runtime/service/lost-fields.ts";
 import { isLossless } from "../../runtime/service/service-messages.ts";

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { formatOfBody } from "../../runtime/http/headers.ts";
-import { LateCommands } from "../../runtime/http/late-commands.ts";
+import { LateCommands } from "../../runtime/http/calls/late-commands.ts";
+import { answerQuery } from "../../runtime/http/calls/queries.ts";
 import { problemOf } from "../../runtime/http/problem.ts";
-import { answerQuery } from "../../runtime/http/queries.ts";
+import { formatOfBody } from "../../runtime/http/requests/headers.ts";
 import { RequestError, SessionError } from "../../runtime/protocol/shared/errors.ts";
 
 const failed = (code: RequestError["code"], message = "") => new RequestError(code, "not-applied", message);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { connect } from "hawser/client";
 import type { StateMachine } from "hawser/server";
 import { describe, expect, test } from "vitest";
-import { fieldsOfUrl } from "../../runtime/http/url-fields.ts";
+import { fieldsOfUrl } from "../../runtime/http/messages/url-fields.ts";
 import { MIGRATOR } from "../../runtime/protocol/replicated/migrator.ts";
 import { withSortedMaps } from "../../runtime/service/sorted-maps.ts";
 import { inlineService } from "./inline-service.ts";

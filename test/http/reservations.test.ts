@@ -1,6 +1,6 @@
 import { httpApi } from "hawser/http";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { Reservations } from "../../runtime/http/reservations.ts";
+import { Reservations } from "../../runtime/http/jobs/reservations.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";

@@ -9,7 +9,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { service } from "hawser/service";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { JobPolls } from "../../runtime/http/job-polls.ts";
+import { JobPolls } from "../../runtime/http/jobs/job-polls.ts";
 import { until } from "../support/until.ts";
 import { outcomes, post } from "./stage.ts";
 import { type AnyMessage, type Release, release } from "./work-releases.ts";

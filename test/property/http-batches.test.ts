@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { beginningOf, commandItemOf, itemsOf, reportItemOf } from "../../runtime/http/batch-bodies.ts";
-import { outcomeOf, replyWithOutcomes } from "../../runtime/http/batch-replies.ts";
+import { beginningOf, commandItemOf, itemsOf, reportItemOf } from "../../runtime/http/calls/batch-bodies.ts";
+import { outcomeOf, replyWithOutcomes } from "../../runtime/http/calls/batch-replies.ts";
 import { Problem } from "../../runtime/http/problem.ts";
 
 const bodyOf = (json: unknown) => ({ format: "json", bytes: Buffer.from(JSON.stringify(json)) }) as const;

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { formatOfAnswer, idempotencyKeyOf } from "../../runtime/http/headers.ts";
 import { Problem } from "../../runtime/http/problem.ts";
-import { parametersOf } from "../../runtime/http/routes.ts";
+import { formatOfAnswer, idempotencyKeyOf } from "../../runtime/http/requests/headers.ts";
+import { parametersOf } from "../../runtime/http/requests/routes.ts";
 import { requestPath } from "../../runtime/network/request-path.ts";
 
 test("any key of printable ASCII comes back from its quoted form", () => {

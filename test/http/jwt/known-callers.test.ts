@@ -2,7 +2,7 @@
 import { service } from "hawser/service";
 import { expect, test } from "vitest";
 import { Gate } from "../../../runtime/access/gate.ts";
-import { DerivedCallers } from "../../../runtime/http/derived-callers.ts";
+import { DerivedCallers } from "../../../runtime/http/callers/derived-callers.ts";
 import { definition } from "./generated/service.ts";
 import { fileWith, Signer, setLimits, startMirror } from "./stage.ts";
 

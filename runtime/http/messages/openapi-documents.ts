@@ -1,0 +1,37 @@
+import type { CheckedHttpApiOptions } from "../options.ts";
+
+/**
+ * The OpenAPI documents that an API serves. They add what the generator cannot know: where the API is served, and whether
+ * callers need tokens.
+ */
+export class OpenApiDocuments {
+  readonly #options: CheckedHttpApiOptions;
+  readonly #made = new Map<number | undefined, Uint8Array>();
+
+  constructor(options: CheckedHttpApiOptions) {
+    this.#options = options;
+  }
+
+  /** `undefined`: the document of the paths without a version. */
+  of(named: number | undefined): Uint8Array {
+    const bytes = this.#made.get(named) ?? Buffer.from(JSON.stringify(this.#document(named)));
+    this.#made.set(named, bytes);
+    return bytes;
+  }
+
+  #document(named: number | undefined): object {
+    const { api, basePath, user, legacy, jsonVersion } = this.#options;
+    const document = JSON.parse(api.openApi);
+    const patch = api.versions?.[named ?? jsonVersion ?? 0]?.openApiPatch ?? "[]";
+    for (const [path, ...value] of JSON.parse(patch) as [string[], unknown?][]) {
+      const parent = path.slice(0, -1).reduce((outer, key) => outer[key], document);
+      if (value.length === 0) delete parent[path.at(-1) ?? ""];
+      else parent[path.at(-1) ?? ""] = value[0];
+    }
+    if (legacy.includes("no-batches")) delete document.paths["/commands/batch"];
+    const security = user === undefined ? [] : [{ bearer: [] }];
+    const infix = named === undefined ? "" : `v${named}/`;
+    const paths = Object.entries(document.paths).map(([path, item]) => [path.replace(/^\/\w+\//, `$&${infix}`), item]);
+    return { ...document, paths: Object.fromEntries(paths), security, servers: [{ url: basePath || "/" }] };
+  }
+}

@@ -1,0 +1,114 @@
+import type { TraceContext } from "../../protocol/shared/trace-context.ts";
+import { httpMetrics } from "../../telemetry/http-metrics.ts";
+import type { Logger } from "../../telemetry/logging.ts";
+import type { Observe, Recorder, Span, Telemetry } from "../../telemetry/telemetry.ts";
+import type { UnsentAnswers } from "../callers/unsent-answers.ts";
+import type { Incoming, Reply } from "../exchange.ts";
+import { parseTraceparent } from "./traceparent.ts";
+
+/** The observer keeps these facts of a request, because it counts and logs the request only at its answer. */
+export interface ObservedRequest {
+  readonly method: string;
+  readonly route: string;
+  readonly begunAt: number;
+  readonly parent: TraceContext | undefined;
+  readonly span: Span | undefined;
+  address: string | undefined;
+  user: string | undefined;
+}
+
+/** Counts, times, traces and logs the requests of one HTTP API. It never sees a URL or a request's body, which have callers' data. */
+export class RequestObserver {
+  readonly open = { watch: 0, poll: 0 };
+  readonly #member: string;
+  readonly #answers: UnsentAnswers;
+  readonly #recorder: Recorder | undefined;
+  readonly #logger: Logger | undefined;
+  readonly #routes = new Map<string, RouteMeasurements>();
+
+  constructor(member: string, telemetry: Telemetry | undefined, logger: Logger | undefined, answers: UnsentAnswers) {
+    this.#answers = answers;
+    this.#member = member;
+    this.#logger = logger;
+    this.#recorder = telemetry?.attach({ attributes: { member }, collect: (observe) => this.#collect(observe) });
+  }
+
+  /** All unknown paths share one route, so that callers cannot add series. */
+  begin({ method, headers, peer }: Incoming, route = "other"): ObservedRequest {
+    const parent = (this.#recorder?.tracer ?? this.#logger) && parseTraceparent(headers["traceparent"]);
+    const span = this.#startSpan(method, route, parent, true);
+    return { method, route, begunAt: performance.now(), parent, span, address: peer.address, user: undefined };
+  }
+
+  /** Begins an item of a batch, under the route of the single request that it stands for. */
+  beginItem(batch: ObservedRequest, route: string): ObservedRequest {
+    const { method, begunAt, parent, address, user } = batch;
+    const sampled = batch.span?.context;
+    const span = sampled && this.#startSpan(method, route, sampled, false);
+    return { method, route, begunAt, parent, span, address, user };
+  }
+
+  end({ method, route, begunAt, parent, span, address, user }: ObservedRequest, reply: Reply): void {
+    const { status } = reply;
+    const elapsedMs = performance.now() - begunAt;
+    (this.#routes.get(route) ?? this.#add(route)).add(status, elapsedMs / 1_000);
+    span?.end(status >= 500 ? codeOf(reply) : undefined, { "http.response.status_code": status });
+    if (this.#logger === undefined) return;
+    const trace = span?.context ?? parent;
+    const traceId = trace && Buffer.from(trace.traceId).toString("hex");
+    const fields = { method, route, status, code: codeOf(reply), durationMs: Number(elapsedMs.toFixed(2)) };
+    const line = { member: this.#member, event: "request", ...fields, address, user, traceId };
+    this.#logger.info(line, "a request was answered");
+  }
+
+  detach(): void {
+    this.#recorder?.detach();
+  }
+
+  #startSpan(method: string, route: string, parent: TraceContext | undefined, isRemote: boolean): Span | undefined {
+    return this.#recorder?.tracer?.startSpan(`${method} ${route}`, {
+      kind: "server",
+      parent,
+      isRemote,
+      attributes: { "http.request.method": method, "http.route": route },
+    });
+  }
+
+  #add(route: string): RouteMeasurements {
+    const figures = new RouteMeasurements();
+    this.#routes.set(route, figures);
+    return figures;
+  }
+
+  #collect(observe: Observe): void {
+    for (const kind of ["watch", "poll"] as const) observe("hawser.server.http.open", this.open[kind], { kind });
+    observe("hawser.server.http.unsent", this.#answers.unsentBytes);
+    for (const [route, figures] of this.#routes) figures.collect(route, observe);
+  }
+}
+
+class RouteMeasurements {
+  readonly #statuses = new Map<number, number>();
+  readonly #buckets = BOUNDS.map((seconds) => ({ seconds, bound: Number(seconds), count: 0 }));
+  #seconds = 0;
+
+  add(status: number, seconds: number): void {
+    this.#statuses.set(status, (this.#statuses.get(status) ?? 0) + 1);
+    this.#seconds += seconds;
+    for (const bucket of this.#buckets) if (seconds <= bucket.bound) bucket.count += 1;
+  }
+
+  collect(route: string, observe: Observe): void {
+    for (const [status, count] of this.#statuses)
+      observe("hawser.server.http.requests", count, { route, status: `${status}` });
+    observe("hawser.server.http.time", this.#seconds, { route });
+    for (const { seconds, count } of this.#buckets)
+      observe("hawser.server.http.requests.within", count, { route, seconds });
+  }
+}
+
+function codeOf({ headers, body }: Reply): string | undefined {
+  return headers["content-type"] === "application/problem+json" ? JSON.parse(`${body}`).code : undefined;
+}
+
+const BOUNDS = httpMetrics["hawser.server.http.requests.within"].attributes.seconds;
