@@ -1,6 +1,6 @@
 import type { KeyField, KeyType, Message, ServiceDefinition, ServiceFamily } from "../../runtime/service/definition.ts";
-import { type Layout, misreading } from "../../runtime/service/layouts.ts";
-import { timerName, timerNamed } from "../../runtime/service/timer-names.ts";
+import { timerName, timerNamed } from "../../runtime/service/transactions/timer-names.ts";
+import { type Layout, misreading } from "../../runtime/service/upgrades/layouts.ts";
 import { type JsonShape, type JsonShapes, type JsonUnionShape, jsonCodec } from "../../runtime/wire/index.ts";
 import { JsonReader } from "../../runtime/wire/json/json-reader.ts";
 import type { CarriedFrame, DraftFields } from "./draft-fields.ts";

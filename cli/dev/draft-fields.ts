@@ -12,8 +12,8 @@ import {
   type ServiceDefinition,
   type ServiceFamily,
 } from "../../runtime/service/definition.ts";
-import { type AnnotatedField, tableRowsOf } from "../../runtime/service/row-shapes.ts";
-import { rowIn } from "../../runtime/service/stored-table.ts";
+import { type AnnotatedField, tableRowsOf } from "../../runtime/service/inspection/row-shapes.ts";
+import { rowIn } from "../../runtime/service/tables/stored-table.ts";
 import type { JsonShapes } from "../../runtime/wire/index.ts";
 import { converted } from "../../runtime/wire/json/converted-values.ts";
 import { isRecord } from "../../runtime/wire/values.ts";

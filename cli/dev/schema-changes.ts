@@ -11,7 +11,7 @@ import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadStoredSchema } from "../../codegen/schema/stored-schema.ts";
 import type { ServiceDefinition } from "../../runtime/service/definition.ts";
-import { misreading } from "../../runtime/service/layouts.ts";
+import { misreading } from "../../runtime/service/upgrades/layouts.ts";
 import type { JsonShapes } from "../../runtime/wire/index.ts";
 import type { FitField } from "./fit-json.ts";
 import { ShortFormWords } from "./short-form-words.ts";

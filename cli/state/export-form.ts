@@ -3,7 +3,7 @@
  * doubtful value only gets a warning if its file has exactly the form of an export. Another program can write that form
  * too, which is why a strict service refuses such a value all the same.
  */
-import { resolved } from "../../runtime/service/row-shapes.ts";
+import { resolved } from "../../runtime/service/inspection/row-shapes.ts";
 import type { JsonField } from "../../runtime/wire/json/shapes.ts";
 import type { TableShape } from "./table-shape.ts";
 

@@ -6,7 +6,7 @@ import {
   type JsonRewrite,
   jsonText,
   rewritten,
-} from "../../runtime/service/row-shapes.ts";
+} from "../../runtime/service/inspection/row-shapes.ts";
 import { parseJson, RoundedNumber } from "../../runtime/wire/json/parse-json.ts";
 import type { JsonShape } from "../../runtime/wire/json/shapes.ts";
 import { WireError } from "../../runtime/wire/wire-error.ts";

@@ -1,5 +1,5 @@
-import { isoTimeOf, NANOSECONDS_IN, parseIsoTime, type TimeUnit } from "../../runtime/service/iso-times.ts";
-import type { TimeAnnotation } from "../../runtime/service/row-shapes.ts";
+import { isoTimeOf, NANOSECONDS_IN, parseIsoTime, type TimeUnit } from "../../runtime/service/inspection/iso-times.ts";
+import type { TimeAnnotation } from "../../runtime/service/inspection/row-shapes.ts";
 import { shown, ValueError } from "./value-error.ts";
 
 /** What the user says about the times of a file. */

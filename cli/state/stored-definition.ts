@@ -5,7 +5,7 @@ import { isVersioned } from "../../codegen/plan/frame-parts.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import type { Catalog } from "../../runtime/engine/inspection/index.ts";
 import type { FamilyCodec, Message, ServiceDefinition, TableDefinition } from "../../runtime/service/definition.ts";
-import { isShortForm, type Layout } from "../../runtime/service/layouts.ts";
+import { isShortForm, type Layout } from "../../runtime/service/upgrades/layouts.ts";
 import * as wire from "../../runtime/wire/index.ts";
 import { converted } from "../../runtime/wire/json/converted-values.ts";
 import type { JsonRecordShape, JsonShapes } from "../../runtime/wire/json/shapes.ts";

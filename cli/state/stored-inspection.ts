@@ -1,11 +1,11 @@
 import type { ExportedRow, RowSelection, ScheduledState } from "../../runtime/protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
 import { lacksFieldOf } from "../../runtime/protocol/shared/removed-fields.ts";
-import type { Database } from "../../runtime/service/database.ts";
 import { isConverted } from "../../runtime/service/definition.ts";
-import { ServiceInspection } from "../../runtime/service/service-inspection.ts";
-import { ServiceMessages } from "../../runtime/service/service-messages.ts";
-import type { StoredTable } from "../../runtime/service/stored-table.ts";
+import { ServiceInspection } from "../../runtime/service/inspection/service-inspection.ts";
+import { ServiceMessages } from "../../runtime/service/messages/service-messages.ts";
+import type { Database } from "../../runtime/service/tables/database.ts";
+import type { StoredTable } from "../../runtime/service/tables/stored-table.ts";
 import type { StoredDefinition } from "./stored-definition.ts";
 
 /** Shows the state of a directory or a backup, which lack the functions of conversions. */

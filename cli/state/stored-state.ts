@@ -12,7 +12,7 @@ import {
 } from "../../runtime/engine/inspection/index.ts";
 import type { Inspection } from "../../runtime/protocol/replicated/system-port.ts";
 import { readBackup } from "../../runtime/server/backup/backup-file.ts";
-import type { Database } from "../../runtime/service/database.ts";
+import type { Database } from "../../runtime/service/tables/database.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { RowFiles } from "./row-files.ts";
 import { type StoredDefinition, storedDefinition } from "./stored-definition.ts";

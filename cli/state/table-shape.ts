@@ -1,5 +1,5 @@
-import { isShortForm } from "../../runtime/service/layouts.ts";
-import { type AnnotatedShape, rowShapeOf, tableRowsOf } from "../../runtime/service/row-shapes.ts";
+import { type AnnotatedShape, rowShapeOf, tableRowsOf } from "../../runtime/service/inspection/row-shapes.ts";
+import { isShortForm } from "../../runtime/service/upgrades/layouts.ts";
 import type { JsonRecordShape, JsonShapes } from "../../runtime/wire/json/shapes.ts";
 import { CommandError } from "../command.ts";
 import { storedShapes } from "./stored-schema.ts";

@@ -13,8 +13,8 @@ import type {
   WithCallVersion,
   WorkHandlers,
 } from "./handlers.ts";
+import type { ServiceMessages } from "./messages/service-messages.ts";
 import type { ServiceGuard } from "./service-guard.ts";
-import type { ServiceMessages } from "./service-messages.ts";
 
 /** The types of any service, with all that a context can have. */
 export type AnyTypes = ServiceTypes & { readonly systemTables: true };

@@ -7,7 +7,7 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { ServiceTypes } from "../service/definition.ts";
 import type { Service } from "../service/service.ts";
 import type { ShortService, ShortTypes } from "../service/short-form/short-handlers.ts";
-import type { PagedTables, ReadTables } from "../service/table-types.ts";
+import type { PagedTables, ReadTables } from "../service/tables/table-types.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { type Replay, type ReplayOptions, replayed } from "./replay.ts";
 import type { TestLog } from "./test-log.ts";

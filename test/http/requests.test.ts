@@ -4,7 +4,7 @@ import type { StateMachine } from "hawser/server";
 import { describe, expect, test } from "vitest";
 import { fieldsOfUrl } from "../../runtime/http/messages/url-fields.ts";
 import { MIGRATOR } from "../../runtime/protocol/replicated/migrator.ts";
-import { withSortedMaps } from "../../runtime/service/sorted-maps.ts";
+import { withSortedMaps } from "../../runtime/service/messages/sorted-maps.ts";
 import { inlineService } from "./inline-service.ts";
 import { post, startBank, watch } from "./stage.ts";
 

@@ -3,7 +3,7 @@ import { startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { service } from "hawser/service";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ServiceMigrator } from "../../runtime/service/service-migrator.ts";
+import { ServiceMigrator } from "../../runtime/service/upgrades/service-migrator.ts";
 import { clubApi, startMigratingClub } from "../support/migrating-club.ts";
 
 /** Runs `meanwhile` between the first checks of the next dry run and its verdict. */

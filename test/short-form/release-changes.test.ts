@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { historyIn } from "../../runtime/service/layouts.ts";
 import { historyDifferences } from "../../runtime/service/short-form/release-changes.ts";
+import { historyIn } from "../../runtime/service/upgrades/layouts.ts";
 
 const frozen = { status: "frozen" };
 const plain = { versions: { 1: frozen, 2: frozen }, messages: {}, shortForm: {} };

@@ -9,7 +9,7 @@ import { type ReadOptions, readCsv } from "../../cli/state/csv/read-csv.ts";
 import { CsvWriter } from "../../cli/state/csv/write-csv.ts";
 import { tableShapeOf } from "../../cli/state/table-shape.ts";
 import { decoded, inUtf8, LineError } from "../../cli/state/text-lines.ts";
-import { stateJsonOf } from "../../runtime/service/state-json.ts";
+import { stateJsonOf } from "../../runtime/service/inspection/state-json.ts";
 import { build, schemaOf } from "../support/club.ts";
 
 const FIELDS = {

@@ -3,10 +3,10 @@ import { jobState, service } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
-import { DryRunMemory } from "../../runtime/service/dry-run-memory.ts";
-import { ServiceMessages } from "../../runtime/service/service-messages.ts";
-import { stateJsonOf } from "../../runtime/service/state-json.ts";
-import { timerNamed } from "../../runtime/service/timer-names.ts";
+import { DryRunMemory } from "../../runtime/service/dry-run/dry-run-memory.ts";
+import { stateJsonOf } from "../../runtime/service/inspection/state-json.ts";
+import { ServiceMessages } from "../../runtime/service/messages/service-messages.ts";
+import { timerNamed } from "../../runtime/service/transactions/timer-names.ts";
 import { beginTest } from "../../runtime/testing/test-machine.ts";
 import { begin, build, type Context, clubOf, count, mail, type Own, START, schemaOf } from "../support/club.ts";
 

@@ -4,7 +4,7 @@ import { layoutsOf } from "../../codegen/emit/typescript/service/layouts.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { type Layout, misreading } from "../../runtime/service/layouts.ts";
+import { type Layout, misreading } from "../../runtime/service/upgrades/layouts.ts";
 import { tries } from "../support/effort.ts";
 
 type Fields = Readonly<Record<string, unknown>>;

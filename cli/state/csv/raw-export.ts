@@ -1,6 +1,6 @@
 /** Recognizes the CSV that `hawser rows --csv --raw` writes. ../export-form.ts explains why. */
 import { VERSION_PROPERTY } from "../../../runtime/protocol/replicated/system-port.ts";
-import { isoTimeOf } from "../../../runtime/service/iso-times.ts";
+import { isoTimeOf } from "../../../runtime/service/inspection/iso-times.ts";
 import { areExportedColumns } from "../export-form.ts";
 import type { TableShape } from "../table-shape.ts";
 import type { Column } from "./columns.ts";

@@ -7,7 +7,7 @@ import { RecentMap } from "../../protocol/collections/recent-map.ts";
 import { isRequestError } from "../../protocol/shared/errors.ts";
 import { capabilityOf } from "../../protocol/shared/job-names.ts";
 import type { FlowDefinition, ServiceDefinition } from "../../service/definition.ts";
-import { ServiceMessages } from "../../service/service-messages.ts";
+import { ServiceMessages } from "../../service/messages/service-messages.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { withTimeout } from "../../shell/with-timeout.ts";
 import type { Allowances } from "../callers/allowances.ts";

@@ -6,7 +6,7 @@ import {
   type ServiceDefinition,
   type ServiceFamily,
 } from "../../service/definition.ts";
-import { attempt, isLossless } from "../../service/service-messages.ts";
+import { attempt, isLossless } from "../../service/messages/service-messages.ts";
 import { WireError } from "../../wire/index.ts";
 import { isInVersion, type VersionedValue } from "../../wire/json/versions.ts";
 import { Problem, tooNew, unknownVersion } from "../problem.ts";

@@ -1,6 +1,6 @@
 import { isRequestError } from "../../protocol/shared/errors.ts";
 import type { FamilyCodec, FlowDefinition, Message, ServiceFamily } from "../../service/definition.ts";
-import { withSortedMaps } from "../../service/sorted-maps.ts";
+import { withSortedMaps } from "../../service/messages/sorted-maps.ts";
 import { parseJson, WireError } from "../../wire/index.ts";
 import type { VersionedValue } from "../../wire/json/versions.ts";
 import { offHeap, type Reply } from "../exchange.ts";

@@ -5,7 +5,7 @@ import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts"
 import { awaitsUpgradeError } from "../../protocol/shared/locked-tables.ts";
 import { replaceDate, watchDateVariable } from "../../shell/observed-date.ts";
 import { observePlatform } from "../../shell/platform.ts";
-import type { Database } from "../database.ts";
+import type { Database } from "../tables/database.ts";
 import { Allowance } from "./budget.ts";
 import type { Handler, HandlerTable } from "./handler-table.ts";
 import { RunningCall } from "./running-call.ts";

@@ -6,7 +6,7 @@
 import type { JsonUnionShape } from "../../wire/json/shapes.ts";
 import { WireError } from "../../wire/wire-error.ts";
 import type { FamilyCodec, Message, ServiceFamily } from "../definition.ts";
-import { rowIn } from "../stored-table.ts";
+import { rowIn } from "../tables/stored-table.ts";
 import { ConversionError } from "./conversion-error.ts";
 import type { Fields } from "./field-converter.ts";
 import type { ConversionFunctions } from "./functions.ts";

@@ -3,19 +3,19 @@ import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import type { DryRunInput, DryRunStage, VersionDryRun } from "../../protocol/replicated/migrator.ts";
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import { CarriedRows } from "../carried-rows.ts";
-import type { Database } from "../database.ts";
 import { existsIn } from "../definition.ts";
-import { Findings, lineOfFault } from "../findings.ts";
-import { findStranded, type RowTarget } from "../row-fit.ts";
-import { queuedJobChecks, storedMessageProblems, type TriedChange } from "../stored-message-checks.ts";
 import { changeProblems, rowsLeftIn } from "../system/change-checks.ts";
 import { migrationStepsOf } from "../system/migration-steps.ts";
 import { StepDryRun } from "../system/step-dry-run.ts";
-import { Transactions } from "../transactions.ts";
+import type { Database } from "../tables/database.ts";
+import { Transactions } from "../transactions/transactions.ts";
+import { CarriedRows } from "../upgrades/carried-rows.ts";
+import { Findings, lineOfFault } from "../upgrades/findings.ts";
+import { findStranded, type RowTarget } from "../upgrades/row-fit.ts";
 import type { BackgroundChecks } from "./background-checks.ts";
 import { KeyChecks } from "./key-checks.ts";
 import { fitJudge, RowChecks } from "./row-checks.ts";
+import { queuedJobChecks, storedMessageProblems, type TriedChange } from "./stored-message-checks.ts";
 import { tablesToCheck } from "./tables-to-check.ts";
 
 /** Starts the dry run of an upgrade or a rollback. */

@@ -2,11 +2,11 @@ import type { KeyRecord } from "../../protocol/replicated/keys/key-records.ts";
 import { type StoredMessages, UNKNOWN_VERSION } from "../../protocol/replicated/migrator.ts";
 import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
-import { shown } from "../findings.ts";
-import { ACCEPT_LOSS } from "../row-fit.ts";
 import type { ServiceCode } from "../service-code.ts";
-import { lossOf, type Rollback } from "../stored-message-checks.ts";
+import { shown } from "../upgrades/findings.ts";
+import { ACCEPT_LOSS } from "../upgrades/row-fit.ts";
 import { type BackgroundCheck, inBatches, runAtOnce, type Work } from "./background-checks.ts";
+import { lossOf, type Rollback } from "./stored-message-checks.ts";
 
 /** Finds the idempotency keys whose answers this code cannot read, or a rollback would change. */
 export class KeyChecks implements BackgroundCheck {

@@ -1,10 +1,10 @@
 import type { Tree } from "../../state/tree.ts";
-import type { Database } from "../database.ts";
-import type { Finding, Findings } from "../findings.ts";
-import type { TreeKey } from "../keys.ts";
-import { fitOf, misfitOf, type RowTarget } from "../row-fit.ts";
-import type { RowText } from "../row-text.ts";
-import type { StoredTable } from "../stored-table.ts";
+import type { Database } from "../tables/database.ts";
+import type { TreeKey } from "../tables/keys.ts";
+import type { RowText } from "../tables/row-text.ts";
+import type { StoredTable } from "../tables/stored-table.ts";
+import type { Finding, Findings } from "../upgrades/findings.ts";
+import { fitOf, misfitOf, type RowTarget } from "../upgrades/row-fit.ts";
 import { BATCH_ITEMS, type BackgroundCheck, inBatches, runAtOnce, type Work } from "./background-checks.ts";
 import { TrackedCopy } from "./tracked-copy.ts";
 

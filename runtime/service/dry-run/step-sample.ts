@@ -1,14 +1,14 @@
 import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
-import { type DryRunMemory, heapToReplace, type StepCost } from "../dry-run-memory.ts";
-import type { TreeKey } from "../keys.ts";
-import { weightOf } from "../row-sums.ts";
-import type { RowText } from "../row-text.ts";
-import type { StoredTable } from "../stored-table.ts";
 import type { StepDefinition } from "../system/migration-steps.ts";
 import { runStep } from "../system/run-step.ts";
-import type { Transactions } from "../transactions.ts";
+import type { TreeKey } from "../tables/keys.ts";
+import { weightOf } from "../tables/row-sums.ts";
+import type { RowText } from "../tables/row-text.ts";
+import type { StoredTable } from "../tables/stored-table.ts";
+import type { Transactions } from "../transactions/transactions.ts";
 import { inBatches, type Work } from "./background-checks.ts";
+import { type DryRunMemory, heapToReplace, type StepCost } from "./dry-run-memory.ts";
 
 /**
  * Runs migration steps on a sample of their rows, and says if the heap is too small for all of them. That spares the server

@@ -1,8 +1,8 @@
 import { pageOf } from "../../state/layers/layered-tree.ts";
-import type { Database } from "../database.ts";
 import { isConverted } from "../definition.ts";
-import { fitOf, type RowTarget } from "../row-fit.ts";
-import type { StoredTable } from "../stored-table.ts";
+import type { Database } from "../tables/database.ts";
+import type { StoredTable } from "../tables/stored-table.ts";
+import { fitOf, type RowTarget } from "../upgrades/row-fit.ts";
 import { BATCH_ITEMS } from "./background-checks.ts";
 
 export interface TablesToCheck {

@@ -1,7 +1,7 @@
 import { keysOf, type Tree } from "../../state/tree.ts";
-import type { ChangeTracker, Database } from "../database.ts";
-import type { TreeKey } from "../keys.ts";
-import type { StoredTable } from "../stored-table.ts";
+import type { ChangeTracker, Database } from "../tables/database.ts";
+import type { TreeKey } from "../tables/keys.ts";
+import type { StoredTable } from "../tables/stored-table.ts";
 
 /** A copy of a database, with the keys that its source has changed since. On disk those keys need no heap. */
 export class TrackedCopy implements ChangeTracker {

@@ -7,10 +7,10 @@ import type { FaultLatch } from "../../state/fault-latch.ts";
 import { pageOf } from "../../state/layers/layered-tree.ts";
 import { NoSpaceError } from "../../state/ordered-store.ts";
 import { successor } from "../../state/tree.ts";
-import type { TreeKey } from "../keys.ts";
-import type { RowOrder } from "../row-order.ts";
-import type { RowText } from "../row-text.ts";
-import type { Row, StoredTable } from "../stored-table.ts";
+import type { TreeKey } from "../tables/keys.ts";
+import type { RowOrder } from "../tables/row-order.ts";
+import type { RowText } from "../tables/row-text.ts";
+import type { Row, StoredTable } from "../tables/stored-table.ts";
 
 export type DecodeRow = (text: RowText) => Row;
 

@@ -2,8 +2,8 @@ import type { BuildSummary } from "../../../generated/state/messages.ts";
 import type { CallSupervisor } from "../../protocol/replicated/call-watcher.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
-import type { RowOrder } from "../row-order.ts";
-import type { StoredTable } from "../stored-table.ts";
+import type { RowOrder } from "../tables/row-order.ts";
+import type { StoredTable } from "../tables/stored-table.ts";
 import { type BuildParts, IndexBuild } from "./index-build.ts";
 
 /** The unbuilt indexes of one database. `protocol/member/unbuilt-indexes.ts` explains the rules for their readers. */

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import type { JsonRecordShape } from "../../wire/json/shapes.ts";
 import { isConverted, type KeyField, type ServiceDefinition, type TableDefinition } from "../definition.ts";
-import type { Layout } from "../layouts.ts";
-import { stateJsonOf } from "../state-json.ts";
+import { stateJsonOf } from "../inspection/state-json.ts";
+import type { Layout } from "../upgrades/layouts.ts";
 
 /**
  * Describes how this code computes keys from the stored bytes of a table's rows. A tree on disk is right for any code that

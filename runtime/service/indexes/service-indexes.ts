@@ -1,6 +1,6 @@
 import type { IndexPort } from "../../protocol/replicated/index-port.ts";
 import { migrationStepsOf } from "../system/migration-steps.ts";
-import type { Transactions } from "../transactions.ts";
+import type { Transactions } from "../transactions/transactions.ts";
 import type { IndexBuild } from "./index-build.ts";
 
 /** Shows a member the indexes of a service's current state. */

@@ -2,10 +2,10 @@
 import type { IndexSummary, TableSummary, TablesSummary } from "../../../generated/state/messages.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import type { StateStore } from "../../state/state-store.ts";
-import type { Database } from "../database.ts";
-import type { RowOrder } from "../row-order.ts";
-import { bytesOf } from "../row-text.ts";
-import type { Row, StoredTable } from "../stored-table.ts";
+import type { Database } from "../tables/database.ts";
+import type { RowOrder } from "../tables/row-order.ts";
+import { bytesOf } from "../tables/row-text.ts";
+import type { Row, StoredTable } from "../tables/stored-table.ts";
 import { BATCH_ROWS, type DecodeRow, type IndexBuild } from "./index-build.ts";
 import { KeySignatures } from "./key-signatures.ts";
 

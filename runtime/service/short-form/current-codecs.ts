@@ -3,7 +3,7 @@ import { withoutRemoved, withRemovedFields } from "../../wire/json/converted-val
 import { ConvertingCodec, type PlainCodec } from "../conversions/converting-codec.ts";
 import type { ConversionFunctions } from "../conversions/functions.ts";
 import type { FamilyCodec, ServiceDefinition, ServiceFamily } from "../definition.ts";
-import { withSubstitutes } from "../service-messages.ts";
+import { withSubstitutes } from "../messages/service-messages.ts";
 import type { ShortForm } from "./short-handlers.ts";
 
 export function currentCodecs(

@@ -5,7 +5,7 @@ import { lacksFieldOf } from "../../protocol/shared/removed-fields.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import type { JsonField, JsonRecordShape, JsonShapes } from "../../wire/json/shapes.ts";
 import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
-import { resolved } from "../row-shapes.ts";
+import { resolved } from "../inspection/row-shapes.ts";
 import { fieldsAddedTo } from "../unfilled/new-fields.ts";
 import type { ChangedChoice, MigrationPlans, ReleasePlan, TablePlan } from "../unfilled/plans.ts";
 import { type OwnMigration, ownMigrations } from "./migration-steps.ts";

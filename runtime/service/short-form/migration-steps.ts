@@ -11,7 +11,7 @@ import {
   type TableDefinition,
 } from "../definition.ts";
 import type { Context } from "../service-code.ts";
-import { keyPartsOf, type Row, rowIn } from "../stored-table.ts";
+import { keyPartsOf, type Row, rowIn } from "../tables/stored-table.ts";
 import type { ShortForm } from "./short-handlers.ts";
 
 type Step = (row: Row, context: Context) => unknown;

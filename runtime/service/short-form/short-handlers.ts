@@ -20,7 +20,7 @@ import type {
   WriteExtras,
 } from "../handlers.ts";
 import type { Service } from "../service.ts";
-import type { Tables } from "../table-types.ts";
+import type { Tables } from "../tables/table-types.ts";
 
 /** The types of a service in its current release. The generated `server.ts` has them as `Types`. */
 export interface ShortTypes extends ServiceTypes {

@@ -1,6 +1,6 @@
 import { existsIn } from "../definition.ts";
 import type { ServiceCode } from "../service-code.ts";
-import type { Transactions } from "../transactions.ts";
+import type { Transactions } from "../transactions/transactions.ts";
 import { plansBetween, skippedTables } from "../unfilled/plans.ts";
 import { migrationStepsOf, versionsBetween } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";

@@ -2,7 +2,7 @@ import { Cron, CronPattern } from "croner";
 import type { Period } from "../../../generated/tables/messages.ts";
 import { RecentMap } from "../../protocol/collections/recent-map.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
-import { shown } from "../findings.ts";
+import { shown } from "../upgrades/findings.ts";
 
 /**
  * The first time after `afterUnixMs` at which an expression fires, in a zone with these periods or in UTC; `undefined`

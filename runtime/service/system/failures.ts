@@ -9,7 +9,7 @@ import { isLockedTable } from "../../protocol/shared/locked-tables.ts";
 import { escapedEnding } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { Context } from "../service-code.ts";
-import type { Transactor } from "../transactor.ts";
+import type { Transactor } from "../transactions/transactor.ts";
 import type { SystemTables } from "./system-tables.ts";
 import type { WaitingEvents } from "./waiting-events.ts";
 

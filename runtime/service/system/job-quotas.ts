@@ -7,7 +7,7 @@ import { reserveOf } from "../../protocol/replicated/jobs/job-reserve.ts";
 import { howToRaise, limitError } from "../../protocol/replicated/limits.ts";
 import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
-import type { Transactor } from "../transactor.ts";
+import type { Transactor } from "../transactions/transactor.ts";
 import type { SystemTables } from "./system-tables.ts";
 
 /** Refuses a new job while failed and waiting ones take too much memory, because a failure itself can never be refused. */

@@ -1,10 +1,10 @@
 import type { WireError } from "../../wire/wire-error.ts";
-import type { RowVersions } from "../database.ts";
 import { existsIn, isConverted, type ServiceDefinition, type TableDefinition } from "../definition.ts";
-import type { TreeKey } from "../keys.ts";
-import { fieldsLost, firstLost, versionsFrom } from "../lost-fields.ts";
-import { rowName } from "../row-fit.ts";
-import type { Row, StoredTable } from "../stored-table.ts";
+import type { RowVersions } from "../tables/database.ts";
+import type { TreeKey } from "../tables/keys.ts";
+import type { Row, StoredTable } from "../tables/stored-table.ts";
+import { fieldsLost, firstLost, versionsFrom } from "../upgrades/lost-fields.ts";
+import { rowName } from "../upgrades/row-fit.ts";
 import type { StepDefinition } from "./migration-steps.ts";
 
 /** The progress of the migration steps of a version change. */

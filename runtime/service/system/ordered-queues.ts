@@ -6,7 +6,7 @@ import { partBytes } from "../../protocol/shared/frame-draft.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
 import type { Message } from "../definition.ts";
-import type { Transactor } from "../transactor.ts";
+import type { Transactor } from "../transactions/transactor.ts";
 import type { SystemRow, SystemTables } from "./system-tables.ts";
 
 /** The job that becomes the head of an ordered queue, and the queued jobs that it combines. */

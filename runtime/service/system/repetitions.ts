@@ -1,7 +1,7 @@
 import type { Rule } from "../../../generated/tables/messages.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
-import type { Repetition } from "../system-types.ts";
+import type { Repetition } from "./system-types.ts";
 
 /** Checks what a handler has given to `repeat`. */
 export function ruleOf(repetition: Repetition): Rule {

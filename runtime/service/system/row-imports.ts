@@ -6,10 +6,10 @@ import { lockedTableError } from "../../protocol/shared/locked-tables.ts";
 import { saysStepFailed } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { ReleaseRows } from "../conversions/release-rows.ts";
 import { existsIn } from "../definition.ts";
-import { rowName } from "../row-fit.ts";
-import type { Row, StoredTable } from "../stored-table.ts";
-import type { Transactions } from "../transactions.ts";
-import type { UniqueIndex } from "../unique-index.ts";
+import type { UniqueIndex } from "../indexes/unique-index.ts";
+import type { Row, StoredTable } from "../tables/stored-table.ts";
+import type { Transactions } from "../transactions/transactions.ts";
+import { rowName } from "../upgrades/row-fit.ts";
 import { migrationStepsOf } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 

@@ -1,14 +1,14 @@
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { stepFailureStart } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import type { RowGuard } from "../database.ts";
 import { existsIn } from "../definition.ts";
-import type { TreeKey } from "../keys.ts";
-import { rowName } from "../row-fit.ts";
-import type { RowText } from "../row-text.ts";
 import type { Context } from "../service-code.ts";
-import type { Row, StoredTable } from "../stored-table.ts";
-import type { Transactor } from "../transactor.ts";
+import type { RowGuard } from "../tables/database.ts";
+import type { TreeKey } from "../tables/keys.ts";
+import type { RowText } from "../tables/row-text.ts";
+import type { Row, StoredTable } from "../tables/stored-table.ts";
+import type { Transactor } from "../transactions/transactor.ts";
+import { rowName } from "../upgrades/row-fit.ts";
 import { laterStep, rowVersionsAt } from "./migrated-rows.ts";
 import type { StepDefinition } from "./migration-steps.ts";
 

@@ -10,7 +10,7 @@ import type {
   SystemMeasurements,
   SystemPort,
 } from "../../protocol/replicated/system-port.ts";
-import type { Transactions } from "../transactions.ts";
+import type { Transactions } from "../transactions/transactions.ts";
 import { applyAdminCommand, checkRows, encodeAdminCommand } from "./admin-commands.ts";
 import { migrationStepsOf } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { encodeTablesMessage } from "../../../generated/tables/codec.ts";
 import type { TablesMessage } from "../../../generated/tables/messages.ts";
 import type { CommandLayouts } from "../../protocol/replicated/system-port.ts";
-import { isShortForm, type Layout, misreading, type Renames, type ServiceCatalog } from "../layouts.ts";
+import { isShortForm, type Layout, misreading, type Renames, type ServiceCatalog } from "../upgrades/layouts.ts";
 
 type AnyLayout = Omit<Layout, "kind"> & { readonly kind: Layout["kind"] | "command" };
 

@@ -9,10 +9,10 @@ import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/s
 import { refusalOf } from "../../protocol/shared/refusal.ts";
 import { checkKeys } from "../../shell/check-options.ts";
 import type { Message } from "../definition.ts";
-import type { JobState } from "../job-state.ts";
 import { type Context, ownOption } from "../service-code.ts";
 import { Forbidden, textOfClaims } from "../service-guard.ts";
-import type { Transactor } from "../transactor.ts";
+import type { JobState } from "../transactions/job-state.ts";
+import type { Transactor } from "../transactions/transactor.ts";
 import { type Failures, Rejection, sessionInfoOf } from "./failures.ts";
 import { checkFailures, checkQueued } from "./job-quotas.ts";
 import { OrderedQueues } from "./ordered-queues.ts";

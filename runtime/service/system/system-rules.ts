@@ -1,6 +1,6 @@
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext, SessionEndReason } from "../../protocol/replicated/state-machine.ts";
-import type { Transactor } from "../transactor.ts";
+import type { Transactor } from "../transactions/transactor.ts";
 import { Failures, sessionInfoOf } from "./failures.ts";
 import { Migrations } from "./migrations.ts";
 import { SystemJobs } from "./system-jobs.ts";

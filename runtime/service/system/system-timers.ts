@@ -4,15 +4,15 @@ import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext, SessionEndReason, SessionInfo } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
-import { shown } from "../findings.ts";
 import type { Context } from "../service-code.ts";
-import type { Repetition, TimerState } from "../system-types.ts";
-import { timerNamed } from "../timer-names.ts";
-import type { Transactor } from "../transactor.ts";
+import { timerNamed } from "../transactions/timer-names.ts";
+import type { Transactor } from "../transactions/transactor.ts";
+import { shown } from "../upgrades/findings.ts";
 import { nextOfCron } from "./cron.ts";
 import { type Failures, sessionInfoOf, storedSession } from "./failures.ts";
 import { repetitionOf, ruleOf, zoneOf } from "./repetitions.ts";
 import type { SystemRow, SystemTables } from "./system-tables.ts";
+import type { Repetition, TimerState } from "./system-types.ts";
 
 type Schedule = SystemRow<"Schedule">;
 

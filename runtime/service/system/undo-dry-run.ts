@@ -5,10 +5,10 @@ import { existsIn } from "../definition.ts";
 import type { BackgroundChecks } from "../dry-run/background-checks.ts";
 import { KeyChecks } from "../dry-run/key-checks.ts";
 import { fitJudge, RowChecks } from "../dry-run/row-checks.ts";
-import { Findings } from "../findings.ts";
-import { ACCEPT_LOSS, type RowTarget } from "../row-fit.ts";
-import { queuedJobChecks, storedMessageProblems } from "../stored-message-checks.ts";
-import { Transactions } from "../transactions.ts";
+import { queuedJobChecks, storedMessageProblems } from "../dry-run/stored-message-checks.ts";
+import { Transactions } from "../transactions/transactions.ts";
+import { Findings } from "../upgrades/findings.ts";
+import { ACCEPT_LOSS, type RowTarget } from "../upgrades/row-fit.ts";
 import { rowsLeftIn } from "./change-checks.ts";
 import type { SystemRules } from "./system-rules.ts";
 

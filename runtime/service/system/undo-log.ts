@@ -3,11 +3,11 @@ import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import type { FamilyCodec } from "../definition.ts";
-import type { TreeKey } from "../keys.ts";
-import { bytesOf, type RowText, textOf } from "../row-text.ts";
-import { keyPartsOf, rowIn, type StoredTable } from "../stored-table.ts";
-import { keyInJson, keyOfJson } from "../timer-names.ts";
-import type { Transactor } from "../transactor.ts";
+import type { TreeKey } from "../tables/keys.ts";
+import { bytesOf, type RowText, textOf } from "../tables/row-text.ts";
+import { keyPartsOf, rowIn, type StoredTable } from "../tables/stored-table.ts";
+import { keyInJson, keyOfJson } from "../transactions/timer-names.ts";
+import type { Transactor } from "../transactions/transactor.ts";
 import { type SystemRow, type SystemTables, systemCodec } from "./system-tables.ts";
 import type { WaitingEvents } from "./waiting-events.ts";
 

@@ -1,5 +1,5 @@
 import type { Event } from "../../../generated/tables/messages.ts";
-import type { Transactor } from "../transactor.ts";
+import type { Transactor } from "../transactions/transactor.ts";
 import type { SystemRow, SystemTables } from "./system-tables.ts";
 
 export type Waiting = SystemRow<"Waiting">;

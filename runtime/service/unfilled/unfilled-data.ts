@@ -3,9 +3,9 @@ import type { ApplyContext, RuleReader } from "../../protocol/replicated/state-m
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { awaitsUpgradeError } from "../../protocol/shared/locked-tables.ts";
 import { withRefusal } from "../../protocol/shared/refusal.ts";
-import type { RowOrder } from "../row-order.ts";
-import type { RowText } from "../row-text.ts";
-import type { Row, StoredTable } from "../stored-table.ts";
+import type { RowOrder } from "../tables/row-order.ts";
+import type { RowText } from "../tables/row-text.ts";
+import type { Row, StoredTable } from "../tables/stored-table.ts";
 import { type FieldTrap, trapFields } from "./new-fields.ts";
 import type { MigrationPlans, ReleasePlan, TablePlan } from "./plans.ts";
 

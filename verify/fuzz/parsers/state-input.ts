@@ -5,7 +5,7 @@ import type * as csv from "../../../cli/state/csv/read-csv.ts";
 import type * as json from "../../../cli/state/import-json.ts";
 import type { TableShape } from "../../../cli/state/table-shape.ts";
 import type * as lines from "../../../cli/state/text-lines.ts";
-import type { AnnotatedShape } from "../../../runtime/service/row-shapes.ts";
+import type { AnnotatedShape } from "../../../runtime/service/inspection/row-shapes.ts";
 import type { Parser } from "../parser-targets.ts";
 
 const textLines: Parser<typeof lines> = {

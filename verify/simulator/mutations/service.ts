@@ -8,7 +8,7 @@ const watches = "server/watches/watches.ts";
 const clientWatches = "client/client-watches.ts";
 const clientWork = "client/client-jobs.ts";
 const leaderWork = "server/old-formats/old-dispatcher.ts";
-const storedTable = "../service/stored-table.ts";
+const storedTable = "../service/tables/stored-table.ts";
 
 const ofTables: readonly Mutation[] = [
   {
@@ -21,7 +21,7 @@ const ofTables: readonly Mutation[] = [
   {
     name: "refusal-keeps-actions",
     doc: "the timers, jobs and sends of a refused command stay queued",
-    file: "../service/transactions.ts",
+    file: "../service/transactions/transactions.ts",
     original: "      context.discard();\n",
     mutated: "",
   },
@@ -35,7 +35,7 @@ const ofTables: readonly Mutation[] = [
   {
     name: "view-is-no-clone",
     doc: "a snapshot has rows of later entries",
-    file: "../service/table-snapshots.ts",
+    file: "../service/snapshots/table-snapshots.ts",
     original: "rows.walk({})",
     mutated: "({ [Symbol.iterator]: () => rows.walk({}) })",
   },
@@ -56,14 +56,14 @@ const ofTables: readonly Mutation[] = [
   {
     name: "range-ends-early",
     doc: "a watch of a full page does not depend on its last row",
-    file: "../service/row-order.ts",
+    file: "../service/tables/row-order.ts",
     original: "else high = key;",
     mutated: "else high = this.tree.visit({ high: key, reverse: true }, () => false) ?? low;",
   },
   {
     name: "rows-not-rewritten",
     doc: "rows stay in the old version after an upgrade",
-    file: "../service/row-rewriting.ts",
+    file: "../service/upgrades/row-rewriting.ts",
     original: "stored.version !== version)",
     mutated: "stored.version > version)",
   },

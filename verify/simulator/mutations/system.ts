@@ -5,7 +5,7 @@ const jobs = "../service/system/system-jobs.ts";
 const lines = "../service/system/ordered-queues.ts";
 const timers = "../service/system/system-timers.ts";
 const migrations = "../service/system/migrations.ts";
-const database = "../service/database.ts";
+const database = "../service/tables/database.ts";
 
 const bugs: readonly Mutation[] = [
   {
@@ -144,7 +144,7 @@ const bugs: readonly Mutation[] = [
   {
     name: "system-rows-not-in-snapshot",
     doc: "a restart forgets failures, ordered queues and repeating timers",
-    file: "../service/table-snapshots.ts",
+    file: "../service/snapshots/table-snapshots.ts",
     original: "rowsOf(system?.stored ?? [])",
     mutated: "[]",
   },
@@ -158,7 +158,7 @@ const bugs: readonly Mutation[] = [
   {
     name: "duplicate-by-update",
     doc: "a unique index checks only new rows",
-    file: "../service/unique-index.ts",
+    file: "../service/indexes/unique-index.ts",
     original: "prefix !== (old && this.#prefixOf(old))",
     mutated: "old === undefined",
   },

@@ -1,0 +1,244 @@
+import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import type { JobEnd, SessionEvents } from "../../../generated/tables/messages.ts";
+import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
+import type {
+  ExportedRow,
+  Inspection,
+  JobSummary,
+  RowSelection,
+  ScheduledState,
+  StateJson,
+  TableSummary,
+  TimerSummary,
+} from "../../protocol/replicated/system-port.ts";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { saysLockedTable } from "../../protocol/shared/old-protocols/error-texts.ts";
+import { ReleaseRows } from "../conversions/release-rows.ts";
+import { existsIn } from "../definition.ts";
+import type { ServiceMessages } from "../messages/service-messages.ts";
+import { NEVER } from "../system/failures.ts";
+import { jobTimer } from "../system/system-jobs.ts";
+import type { SystemTables } from "../system/system-tables.ts";
+import { timerStateOf } from "../system/system-timers.ts";
+import type { Database } from "../tables/database.ts";
+import { bytesOf, type RowText } from "../tables/row-text.ts";
+import type { Row, StoredTable } from "../tables/stored-table.ts";
+import { JOB_STATES } from "../transactions/job-state.ts";
+import { timerNamed } from "../transactions/timer-names.ts";
+import { unknownName } from "../upgrades/findings.ts";
+import { isShortForm } from "../upgrades/layouts.ts";
+import { stateJsonOf } from "./state-json.ts";
+
+/** Shows an operator the rows, jobs and timers of a service. It needs no handler. */
+export class ServiceInspection implements Inspection {
+  readonly #database: Database;
+  readonly #messages: ServiceMessages;
+  readonly #scheduled: ScheduledState;
+
+  constructor(database: Database, messages: ServiceMessages, scheduled: ScheduledState) {
+    this.#database = database;
+    this.#messages = messages;
+    this.#scheduled = scheduled;
+  }
+
+  tables(): readonly TableSummary[] {
+    return this.#database.stored.map(({ definition, rows, indexes, bytes }) => ({
+      name: definition.name,
+      rows: rows.tree.size,
+      bytes,
+      key: definition.key.map(({ name }) => name),
+      indexes: Object.fromEntries(
+        [...indexes].map(([index, { keys }]) => [index, keys.fields.map(({ name }) => name)]),
+      ),
+      isClosed: this.isMixed(this.#database.table(definition.name)),
+    }));
+  }
+
+  rows(name: string, selection: RowSelection = {}): Iterable<Row> {
+    const table = this.#database.table(name);
+    return mapped(selected(table, selection), (text) => table.decode(text));
+  }
+
+  exportedRows(name: string, selection: RowSelection): Iterable<ExportedRow> {
+    const { definition, activeVersion: release } = this.#database;
+    const table = this.#database.table(name);
+    if (!isShortForm(this.json().schema) || this.isMixed(table) || !existsIn(release, table.definition))
+      return mapped(this.rows(name, selection), (row) => ({ row, current: () => row }));
+    const rows = new ReleaseRows(definition, table.definition);
+    return mapped(selected(table, selection), (text) => ({
+      row: rows.exported(bytesOf(text), release),
+      release,
+      current: () => table.decode(text),
+    }));
+  }
+
+  read<Value>(run: (tables: object) => Value): Value {
+    const copy = this.#database.copy();
+    try {
+      return copy.read(undefined, () => run(copy.tables));
+    } finally {
+      copy.release();
+    }
+  }
+
+  jobTypes(): readonly string[] {
+    // A definition that was read from a store has a catalog, but no flows.
+    const layouts = this.#database.definition.catalog?.layouts ?? [];
+    return [...new Set(layouts.filter(({ kind }) => kind === "work").map(({ name }) => name))].sort();
+  }
+
+  jobs({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<JobSummary> {
+    const copy = this.#database.copy();
+    const tables = copy.system;
+    const jobs = this.#jobs(tables, onlyFailed ? undefined : this.#scheduled.work());
+    return releasing(copy, tables === undefined ? jobs : withKeys(jobs, tables));
+  }
+
+  timers({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<TimerSummary> {
+    const copy = this.#database.copy();
+    return releasing(copy, this.#timers(copy.system, onlyFailed ? undefined : this.#scheduled.timers()));
+  }
+
+  json(): StateJson {
+    return stateJsonOf(this.#database.definition);
+  }
+
+  /** Whether some rows of a table may lack their values in the active version. */
+  protected isMixed({ definition }: StoredTable): boolean {
+    return this.#database.system?.migration.first()?.closed.includes(definition.tag) === true;
+  }
+
+  /** An operator must also see the value that a conversion refuses. */
+  #messageIn(family: "work" | "workResult", frame: Uint8Array): JobSummary["piece"] {
+    return (this.#messages.tryDecode(family, frame) ?? this.#messages.asWritten(family, frame))?.message;
+  }
+
+  *#jobs(tables: SystemTables | undefined, records: Iterable<SnapshotRecord> | undefined): Generator<JobSummary> {
+    const pieceOf = (frame: Uint8Array) => this.#messageIn("work", frame);
+    const lineOf = (workId: number) => tables?.heads.firstInIndex(workId)?.line;
+    const outcomeOf = (end: JobEnd) =>
+      end.type === "Done" ? { result: this.#messageIn("workResult", end.result) } : { problem: end.problem };
+    for (const { workId, piece, attempts, end, failedAt, throws } of tables?.failedJobs.all() ?? []) {
+      const job = { workId, state: "failed", piece: pieceOf(piece), line: lineOf(workId), attempts } as const;
+      const name = jobTimer(workId);
+      const thrown = throws > 0 && {
+        throws,
+        error: tables?.problems.get(name)?.text,
+        untilUnixMs: this.#nextTry(name),
+      };
+      const summary = { ...job, failedAtUnixMs: failedAt, ...outcomeOf(end), ...thrown };
+      if (!isRetriedForMigration(tables, name)) yield summary;
+      else if (records !== undefined) yield { ...summary, state: "running", waitsForMigration: true };
+    }
+    for (const { workId, piece, attempts, problem, failedAt } of tables?.handledJobs.all() ?? [])
+      yield { workId, state: "handled", piece: pieceOf(piece), attempts, failedAtUnixMs: failedAt, problem };
+    if (records === undefined) return;
+    for (const { event } of tables?.waiting.all() ?? []) {
+      if (event.type !== "Job") continue;
+      const { workId, piece, attempts, end } = event;
+      const job = { workId, state: "running", piece: pieceOf(piece), line: lineOf(workId), attempts } as const;
+      yield { ...job, ...outcomeOf(end), waitsForMigration: true };
+    }
+    for (const record of records) {
+      if (record.type !== "Work") continue;
+      const { workId, payload, attempts: { stage = "Waiting", begun = 0, until = undefined } = {} } = record;
+      yield {
+        workId,
+        state: JOB_STATES[stage],
+        piece: pieceOf(payload),
+        line: lineOf(workId),
+        attempts: begun,
+        untilUnixMs: until,
+      };
+    }
+    for (const { workId, piece, line } of tables?.queued.all() ?? [])
+      yield { workId, state: "queued", piece: pieceOf(piece), line, attempts: 0 };
+  }
+
+  *#timers(tables: SystemTables | undefined, records: Iterable<SnapshotRecord> | undefined): Generator<TimerSummary> {
+    for (const { name, failedAt, dueAt, events } of tables?.failedTimers.all() ?? []) {
+      const tries = {
+        failedAtUnixMs: failedAt,
+        retryAtUnixMs: this.#nextTry(name),
+        error: tables?.problems.get(name)?.text,
+      };
+      const subject = this.#subjectOf(name, events);
+      const summary = { name, ...subject, state: "failed", ...timerStateOf(tables, name, dueAt), ...tries } as const;
+      if (!isRetriedForMigration(tables, name)) yield summary;
+      else if (records !== undefined) yield { ...summary, ...WAITS };
+    }
+    if (records === undefined) return;
+    for (const { name, event } of tables?.waiting.all() ?? []) {
+      if (event.type === "Session") {
+        const subject = this.#subjectOf(name, { ...event, isNew: event.endReason === undefined });
+        yield { name, ...subject, ...WAITS, dueAtUnixMs: undefined };
+      } else if (event.type === "Timer" && name.startsWith("[")) {
+        const { throws, ...state } = timerStateOf(tables, name, event.dueAt);
+        if (throws === 0) yield { name, ...this.#subjectOf(name), ...WAITS, ...state };
+      }
+    }
+    for (const record of records) {
+      if (record.type !== "Timer" || !record.name.startsWith("[")) continue;
+      const { throws, ...state } = timerStateOf(tables, record.name, record.at);
+      if (throws === 0) yield { name: record.name, ...this.#subjectOf(record.name), state: "waiting", ...state };
+    }
+  }
+
+  #subjectOf(name: string, events?: SessionEvents): Pick<TimerSummary, "kind" | "key"> {
+    if (events) return { kind: events.isNew ? "sessionCreated" : "sessionEnded", key: events.session.sessionId };
+    if (name === REWRITE_TIMER) return { kind: "migration", key: this.#database.system?.migration.first()?.to };
+    try {
+      return timerNamed(name, this.#database.definition.timers);
+    } catch {
+      return { kind: "unknown", key: undefined };
+    }
+  }
+
+  #nextTry(name: string): number | undefined {
+    const atUnixMs = this.#scheduled.timerAt(name);
+    return atUnixMs === NEVER ? undefined : atUnixMs;
+  }
+}
+
+/**
+ * Whether a failure is only an event that waits for a migration. The rules of 0.2.0 store an event that hits a locked table
+ * like a failure, and only its error text tells it from a real failure.
+ */
+function isRetriedForMigration(tables: SystemTables | undefined, name: string): boolean {
+  const migration = tables?.migration.first();
+  return migration !== undefined && !migration.isOrdered && saysLockedTable(tables?.problems.get(name)?.text ?? "");
+}
+
+function selected({ definition, rows, indexes }: StoredTable, { index, ...range }: RowSelection): Iterable<RowText> {
+  const order = index === undefined ? rows : indexes.get(index);
+  if (order === undefined) throw unknownName(`${definition.name} has no index`, index, [...indexes.keys()]);
+  if (order.build !== undefined)
+    throw new InvalidArgumentError(`the index ${order.name} is being built: leave the index out, or try again later`);
+  return order.walk(range);
+}
+
+function* mapped<Item, Result>(items: Iterable<Item>, map: (item: Item) => Result): Generator<Result> {
+  for (const item of items) yield map(item);
+}
+
+const WAITS = { state: "waiting", waitsForMigration: true } as const;
+
+function* withKeys(jobs: Iterable<JobSummary>, { jobDetails, jobParts }: SystemTables): Generator<JobSummary> {
+  const keyOf = (workId: number) => {
+    const key = jobDetails.get(workId)?.key;
+    return key !== undefined && { key };
+  };
+  for (const job of jobs) {
+    const rows = job.line === undefined || job.state === "queued" ? [] : jobParts.all({ prefix: [job.line] });
+    const parts = Array.from(rows, ({ workId }) => ({ workId, ...keyOf(workId) }));
+    yield { ...job, ...keyOf(job.workId), ...(parts.length > 0 && { parts }) };
+  }
+}
+
+function* releasing<Item>(copy: Database, items: Iterable<Item>): Generator<Item> {
+  try {
+    yield* items;
+  } finally {
+    copy.release();
+  }
+}

@@ -1,0 +1,50 @@
+import type { ServiceSchema } from "../../../generated/protocol/messages.ts";
+import type { CallVersions } from "../../protocol/replicated/migrator.ts";
+import { limits } from "../../protocol/shared/limits.ts";
+import { lacksFieldOf } from "../../protocol/shared/removed-fields.ts";
+import type { ServiceCode } from "../service-code.ts";
+
+/** Lets a service serve clients that have another version of its schema. */
+export class ServiceCallVersions implements CallVersions {
+  readonly #code: ServiceCode;
+  #layouts: readonly number[] | undefined;
+
+  constructor(code: ServiceCode) {
+    this.#code = code;
+    // Two branches can give one number to different releases. Clients from before `strict` may have other digests.
+    const { shortForm, strictSince = Number.POSITIVE_INFINITY, versions } = code.definition;
+    if (shortForm !== undefined && strictSince <= (versions[0] ?? 1)) this.announceLayouts();
+  }
+
+  schemaIn(version: number): ServiceSchema {
+    const { versions } = this.#code.definition;
+    const [oldest = 1, newest = oldest] = [versions[0], versions.at(-1)];
+    return { oldest, active: this.#code.schemaVersionOf(version), newest, layouts: this.#layouts };
+  }
+
+  announceLayouts(): void {
+    const { layoutDigests = [] } = this.#code.definition;
+    if (layoutDigests.length > 0 && layoutDigests.length <= LAYOUTS_MAX) this.#layouts = layoutDigests;
+  }
+
+  commandsIn(version: number, commands: readonly Uint8Array[]): readonly Uint8Array[] {
+    const { messages, definition, schemaVersionOf } = this.#code;
+    const active = schemaVersionOf(version);
+    if (active === definition.versions.at(-1)) return commands;
+    return commands.map((frame) => {
+      const given = messages.tryDecode("command", frame);
+      if (given === undefined || given.version <= active) return frame;
+      if (lacksFieldOf(active, given.version, definition.removedFields?.command?.[given.message.type])) return frame;
+      const older = messages.transcoded("command", frame, active);
+      // The older version may need more bytes, which can make a command too long for the log.
+      return older !== undefined && older.length <= limits.payloadBytesMax ? older : frame;
+    });
+  }
+
+  saysAnswerTooNew(detail: string): boolean {
+    return this.#code.messages.saysAnswerTooNew(detail);
+  }
+}
+
+/** As many as `ServiceSchema.layouts` holds. */
+const LAYOUTS_MAX = 65_535;

@@ -1,0 +1,128 @@
+import { isDeepStrictEqual } from "node:util";
+import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import { ownError } from "../../protocol/shared/own-errors.ts";
+import { HandlerRunner } from "../calls/handler-runner.ts";
+import type { Handler } from "../calls/handler-table.ts";
+import type { RowChange } from "../handlers.ts";
+import type { Context, ServiceCode } from "../service-code.ts";
+import { SystemRules } from "../system/system-rules.ts";
+import type { Database } from "../tables/database.ts";
+import type { Row } from "../tables/stored-table.ts";
+import { ServiceActions } from "./service-actions.ts";
+import type { Transactor } from "./transactor.ts";
+
+/**
+ * Runs handlers on one database. The rows, timers, jobs and server requests of each handler take effect together, or not at
+ * all.
+ */
+export class Transactions implements Transactor {
+  readonly code: ServiceCode;
+  readonly database: Database;
+  readonly runner: HandlerRunner;
+  readonly actions: ServiceActions;
+  /** `undefined` unless the schema has `systemTables`. */
+  readonly system: SystemRules | undefined;
+  schemaVersion = 1;
+  #context: ApplyContext | undefined;
+
+  constructor(code: ServiceCode, database: Database) {
+    this.code = code;
+    this.database = database;
+    this.runner = new HandlerRunner(code.functions, database, code.version);
+    this.system = database.system && new SystemRules(this, database.system);
+    this.actions = new ServiceActions(this, this.system);
+    for (const table of database.stored)
+      table.isFollowed = this.system !== undefined && code.handlers.changed?.[table.definition.name] !== undefined;
+  }
+
+  get context(): ApplyContext {
+    if (this.#context !== undefined) return this.#context;
+    throw ownError(
+      new TypeError("timers, jobs and send work only during the call of a handler; use them before you return"),
+    );
+  }
+
+  call(handler: Handler | undefined, ...args: readonly unknown[]): unknown {
+    return this.runner.call(handler, this.context, args);
+  }
+
+  run(context: ApplyContext, body: (own: Context) => unknown): void {
+    const { id, index, version, atUnixMs } = context;
+    const { timers, work, send, random } = this.actions;
+    const tables = this.database.tables as Context["tables"];
+    let isKept = false;
+    this.begin(context, this.code.schemaVersionOf(version));
+    try {
+      const own = { id, index, version, atUnixMs, tables, timers, work, jobs: work, send, random };
+      body(own);
+      if (this.database.opensAll && this.system) this.system.migrations.endTransaction(() => this.followChanges(own));
+      else this.followChanges(own);
+      this.database.rethrowClosed();
+      isKept = true;
+    } catch (error) {
+      this.database.rethrowClosed();
+      throw error;
+    } finally {
+      this.end(isKept);
+    }
+  }
+
+  begin(context: ApplyContext, schemaVersion: number): void {
+    this.#context = context;
+    this.schemaVersion = schemaVersion;
+    this.database.activeVersion = context.version;
+    this.runner.causing = undefined;
+    this.runner.applying = context;
+    this.database.begin(context, schemaVersion);
+  }
+
+  followChanges(own: Context): void {
+    for (let round = 1; this.database.hasFollowedChanges; round++) {
+      for (const { table: stored, old, text } of this.database.takeChanges()) {
+        const table = stored.definition.name;
+        const before = old === undefined ? undefined : stored.decode(old);
+        const after = text === undefined ? undefined : stored.decode(text);
+        // Skips a row that was only rewritten in another version.
+        if (before !== undefined && after !== undefined && areEqual(before, after)) continue;
+        if (round > ROUNDS_MAX)
+          throw ownError(
+            new RangeError(`changed.${table} is called again and again, because handlers of changes change its rows`),
+          );
+        const handler = this.code.functions.changed.get(table) as Handler;
+        const { unfilled } = this.database;
+        if (old && before) unfilled?.protect(stored, old, before, { handler, context: this.context });
+        if (text && after) unfilled?.protect(stored, text, after, { handler, context: this.context });
+        const change = { before, after, row: after ?? before } as RowChange<Row>;
+        this.call(handler, change, own);
+      }
+    }
+  }
+
+  /**
+   * Commits or rolls back. A rollback drops everything that the state machine's call has staged, including what was staged
+   * before this transaction began.
+   */
+  end(isKept: boolean): void {
+    this.runner.applying = undefined;
+    const { context } = this;
+    this.#context = undefined;
+    if (isKept) {
+      this.database.commit();
+    } else {
+      this.database.rollBack();
+      context.discard();
+    }
+  }
+}
+
+/**
+ * Whether two rows are equal. Most changes show in a number or a text, and checking those first is ten times as fast as the
+ * full comparison.
+ */
+function areEqual(one: Row, other: Row): boolean {
+  for (const name in one) if (typeof one[name] !== "object" && !Object.is(one[name], other[name])) return false;
+  return isDeepStrictEqual(one, other);
+}
+
+/** The limit allows for a tree in which each row sums up its children, which needs one round for each level. */
+const ROUNDS_MAX = 100;

@@ -1,0 +1,268 @@
+import type { CallSupervisor, CallWatcher, Supervision } from "../../protocol/replicated/call-watcher.ts";
+import {
+  type DryRunInput,
+  type FirstCommand,
+  type Migrator,
+  type StoredMessages,
+  type TranscodedResult,
+  type Transcoding,
+  UNKNOWN_VERSION,
+  type VersionDryRun,
+} from "../../protocol/replicated/migrator.ts";
+import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
+import type { Inspection, ScheduledState, SystemPort } from "../../protocol/replicated/system-port.ts";
+import { observePlatform } from "../../shell/platform.ts";
+import type { StoredState, TableStorage } from "../../state/stored-state.ts";
+import type { FamilyCodec } from "../definition.ts";
+import { BackgroundChecks, runAtOnce } from "../dry-run/background-checks.ts";
+import { tryChange } from "../dry-run/change-dry-run.ts";
+import { KeyChecks } from "../dry-run/key-checks.ts";
+import { queuedJobChecks, storedMessageProblems } from "../dry-run/stored-message-checks.ts";
+import { ServiceIndexes } from "../indexes/service-indexes.ts";
+import { ServiceInspection } from "../inspection/service-inspection.ts";
+import { ServiceCallVersions } from "../messages/call-versions.ts";
+import type { ServiceMessages } from "../messages/service-messages.ts";
+import { withSortedMaps } from "../messages/sorted-maps.ts";
+import type { ServiceCode } from "../service-code.ts";
+import { viewOf } from "../snapshots/table-snapshots.ts";
+import { summaryOf } from "../snapshots/table-summaries.ts";
+import { rowsLeftIn } from "../system/change-checks.ts";
+import { ServiceSystem } from "../system/service-system.ts";
+import { tryUndo } from "../system/undo-dry-run.ts";
+import { Database } from "../tables/database.ts";
+import { textOf } from "../tables/row-text.ts";
+import { Transactions } from "../transactions/transactions.ts";
+import { outdatedRows } from "./row-fit.ts";
+
+/** The state of a service. A snapshot replaces it. */
+export interface CurrentState {
+  calls: Transactions;
+  /** The store for the next `restore`. */
+  nextStore?: StoredState | undefined;
+}
+
+/**
+ * Does the dry runs of a service's version changes, and transcodes its stored jobs and the results of idempotency keys.
+ */
+export class ServiceMigrator implements Migrator {
+  readonly system: SystemPort | undefined;
+  readonly guard: Migrator["guard"];
+  readonly strictSince: number | undefined;
+  readonly ahead: Migrator["ahead"];
+  readonly callVersions: Migrator["callVersions"];
+  readonly indexes: ServiceIndexes;
+  readonly storage: TableStorage = {
+    isWrappedBy: ({ restore, snapshotView }) =>
+      restore !== this.#own.restore || snapshotView !== this.#own.snapshotView,
+    startIn: ({ store }) => {
+      this.#current.calls = new Transactions(this.#code, new Database(this.#code.definition, store));
+    },
+    restoreInto: (stored) => {
+      this.#current.nextStore = stored;
+    },
+    withoutRows: (service) => {
+      const version = { service, schema: this.#code.schemaVersionOf(service) };
+      return {
+        chunks: [...viewOf(this.#database, version, false)],
+        summary: summaryOf(this.#database, version.schema),
+      };
+    },
+  };
+  readonly #code: ServiceCode;
+  readonly #messages: ServiceMessages;
+  readonly #current: CurrentState;
+  readonly #own: Pick<StateMachine, "restore" | "snapshotView">;
+
+  constructor(
+    present: CurrentState,
+    { restore, snapshotView }: Required<Pick<StateMachine, "restore" | "snapshotView">>,
+  ) {
+    this.#own = { restore, snapshotView };
+    const { code, system } = present.calls;
+    this.#code = code;
+    this.guard = code.guard;
+    this.strictSince = code.definition.strictSince;
+    this.ahead = code.definition.migrationPlans?.ahead;
+    this.callVersions = new ServiceCallVersions(code);
+    this.indexes = new ServiceIndexes(present);
+    this.#messages = code.messages;
+    this.#current = present;
+    this.system = system && new ServiceSystem(() => present.calls);
+  }
+
+  get rowBytes(): number {
+    return this.#database.sums.bytes;
+  }
+
+  inspect(scheduled: ScheduledState): Inspection {
+    return new ServiceInspection(this.#database, this.#messages, scheduled);
+  }
+
+  watchCalls(watcher: CallWatcher): ReturnType<Migrator["watchCalls"]> {
+    this.#code.functions.watchers.push(watcher);
+    return this.#code.functions.all;
+  }
+
+  supervise(supervisor: CallSupervisor): Supervision {
+    this.#code.functions.supervisor = supervisor;
+    return { handlers: this.#code.functions.all, outsideHandler };
+  }
+
+  handlersIn(index: number): readonly string[] {
+    return this.#code.functions.recent.pathsIn(index);
+  }
+
+  unreadable(kept: StoredMessages): readonly string[] {
+    const database = this.#database;
+    const queued = queuedJobChecks(this.#code, database);
+    const keys = new KeyChecks(this.#code, kept);
+    try {
+      const { isOnDisk, system, storedCatalog } = database;
+      const readsJobs = isOnDisk && !this.#mayMisreadJobs;
+      // A failed job also has a result and claims, so the whole schema must be the stored one.
+      const stored = { system, storedCatalog, readsFailedJobs: readsJobs && storedCatalog === undefined };
+      if (!readsJobs) runAtOnce(queued.scan());
+      runAtOnce(keys.scan());
+      const problems = [...storedMessageProblems(this.#code, kept, stored, queued), ...keys.problems(kept.nowUnixMs)];
+      if (problems.length === 0) database.storedCatalog = undefined;
+      return problems;
+    } finally {
+      queued.release();
+    }
+  }
+
+  async remainingProblems(serviceVersion: number): Promise<readonly string[]> {
+    const version = this.#code.schemaVersionOf(serviceVersion);
+    const { system } = this.#current.calls;
+    const kept = system && serviceVersion < system.since ? rowsLeftIn(system) : [];
+    if (this.#code.definition.versions.at(-1) === 1) return kept;
+    const advice = `let versionChanged of a later version fix, copy or delete it. If version ${serviceVersion} of the service has run with that version of the schema, schemaVersionOf must still say so`;
+    return [...kept, ...this.#database.stored.flatMap((table) => outdatedRows(table, version, advice) ?? [])];
+  }
+
+  async startDryRun(tried: DryRunInput): Promise<VersionDryRun> {
+    this.indexes.completeForChange(tried.from, tried.to);
+    const code = this.#code;
+    const { to, acceptsLoss } = tried;
+    const version = code.schemaVersionOf(to);
+    const target = { codec: this.#rowCodec, version, from: code.schemaVersionOf(tried.from), acceptsLoss };
+    const { calls } = this.#current;
+    const checks = new BackgroundChecks();
+    try {
+      const dryRun = await (tried.mode === "Undo" ? tryUndo : tryChange)(calls, tried, target, checks);
+      await checks.catchUp();
+      return {
+        get steps() {
+          return dryRun.steps;
+        },
+        finish: (stage) =>
+          calls === this.#current.calls
+            ? dryRun.finish(stage)
+            : ["a snapshot has replaced the state during the dry run: try again"],
+        release: () => checks.release(),
+      };
+    } catch (error) {
+      checks.release();
+      throw error;
+    }
+  }
+
+  transcoding(fromVersion: number, toVersion: number): Transcoding | undefined {
+    const [from, to] = [this.#code.schemaVersionOf(fromVersion), this.#code.schemaVersionOf(toVersion)];
+    const messages = this.#messages;
+    if (from === to) return undefined;
+    // An upgrade leaves results unchanged, because the clients of the older version may still retry their commands.
+    if (from < to)
+      return { version: to, job: (payload) => messages.transcoded("work", payload, to) ?? payload, result: undefined };
+    return {
+      version: to,
+      job: (payload) => messages.atMost("work", payload, to) ?? payload,
+      result: (result) => this.#resultIn(to, result),
+    };
+  }
+
+  repetition(
+    command: Uint8Array,
+    { result, neededVersion, hadBytes }: FirstCommand,
+  ): ReturnType<Migrator["repetition"]> {
+    const messages = this.#messages;
+    const asked = messages.asWritten("command", command);
+    if (asked === undefined) return undefined;
+    const answer = result && messages.asWritten("result", result)?.message;
+    const isComparable = neededVersion <= (this.#code.definition.versions.at(-1) ?? 1);
+    const couldBeSame = !isComparable && (answer === undefined || messages.belongsTo(asked.message, answer.type));
+    // The HTTP API has sorted the maps of the first command, if that command came over HTTP.
+    const frames = new Set([command, withSortedMaps(messages.codec("command"), command)]);
+    const isSame = () => [...frames].some((frame) => messages.otherFrames("command", frame).some(hadBytes));
+    if (!couldBeSame && !isSame()) return undefined;
+    return { bytes: result && messages.storedAnswer(result, asked.version) };
+  }
+
+  storedAnswer(command: Uint8Array, result: Uint8Array): Uint8Array | undefined {
+    const asked = this.#code.definition.convertedIn?.result && this.#messages.asWritten("command", command);
+    return asked === undefined ? result : this.#messages.storedAnswer(result, asked.version);
+  }
+
+  readonly versionOfResult = (result: Uint8Array): number =>
+    this.#messages.asWritten("result", result)?.version ?? UNKNOWN_VERSION;
+
+  forgetRows(): void {
+    this.#current.calls = new Transactions(this.#code, new Database(this.#code.definition));
+    this.indexes.replaced();
+  }
+
+  snapshotOf(rows: Readonly<Record<string, readonly object[]>>, serviceVersion: number): Iterable<Uint8Array> {
+    const { definition } = this.#code;
+    // Only the restore converts the rows, so that it fails as the start of a server would.
+    const plain = definition.codecs.row?.unconverted;
+    const database = new Database(plain ? { ...definition, codecs: { ...definition.codecs, row: plain } } : definition);
+    const version = this.#code.schemaVersionOf(serviceVersion);
+    for (const [name, given] of Object.entries(rows)) {
+      const table = database.table(name);
+      for (const row of given) {
+        const bytes = table.encode(row, version);
+        const key = table.keyOf(table.decodeBytes(bytes));
+        table.replace(key, table.rows.tree.get(key), textOf(bytes));
+      }
+    }
+    return viewOf(database, { service: serviceVersion, schema: version });
+  }
+
+  /** Whether the layouts leave open if this code can read all jobs. A conversion may refuse any job of an older version. */
+  get #mayMisreadJobs(): boolean {
+    const { storedCatalog, activeVersion, system, definition } = this.#database;
+    if (storedCatalog?.hasSameJobs === false) return true;
+    const hasOlderJobs = activeVersion < this.#code.version || system?.migration.first() !== undefined;
+    return hasOlderJobs && definition.codecs.work?.unconverted !== undefined;
+  }
+
+  get #database(): Database {
+    return this.#current.calls.database;
+  }
+
+  #resultIn(version: number, frame: Uint8Array): TranscodedResult | undefined {
+    const given = this.#messages.tryDecode("result", frame);
+    if (given === undefined || given.version <= version) return undefined;
+    const isComparable = this.#code.definition.flows.every(
+      ({ kind, ask, changedIn }) =>
+        kind !== "command" ||
+        !this.#messages.belongsTo({ type: ask }, given.message.type) ||
+        changedIn?.every((changed) => changed <= version || changed > given.version),
+    );
+    return { result: this.#messages.atMost("result", frame, version), neededVersion: isComparable ? 0 : given.version };
+  }
+
+  /** A schema without this family has no tables, so the codec is never used. */
+  get #rowCodec(): FamilyCodec {
+    return this.#code.definition.codecs.row as FamilyCodec;
+  }
+}
+
+function outsideHandler<Value>(run: () => Value): Value {
+  const observer = observePlatform(undefined);
+  try {
+    return run();
+  } finally {
+    observePlatform(observer);
+  }
+}
