@@ -15,13 +15,15 @@ import { CLUSTER_SETTINGS } from "../../runtime/run/membership.ts";
 import type { ProgramOptions } from "../../runtime/run/options.ts";
 import type { SettingName } from "../../runtime/run/setting-table.ts";
 import type { Settings } from "../../runtime/run/settings.ts";
-import "../../runtime/index.ts";
 import type { CarryTarget } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
 import { keepStore, lastChangeInStore, prepareStore, undoCarry } from "./dev-store.ts";
 import { loaderOf, siblingModule } from "./load-program.ts";
 import { SILENCE_MAX_MS } from "./loop-core.ts";
 import type { LoadRequest, ServerNotice, ServerRequest } from "./server-messages.ts";
+
+// The build would drop an import declaration that binds no name.
+await import("../../runtime/index.ts");
 
 const orders = on(process, "message");
 const tell = (news: ServerNotice): unknown => process.connected && process.send?.(news, undefined, {}, () => {});

@@ -1,33 +1,43 @@
 /**
  * Node takes about a millisecond for each file that it imports, and a server has hundreds of modules. So the build joins the
- * modules of the usual starts into a few files, the *chunks*, which chunks.ts chooses. The other modules then import from those.
- * A path that programs or `import()` name stays, as a file that exports from its chunk.
- *
- * esbuild's own splitting makes a chunk for each combination of lazy imports, which leaves a server with more than 140 files.
+ * modules of the usual starts into a few files, the *chunks*. chunks.ts chooses them, and Rollup links them and splits the
+ * remaining modules. A path that package.json names stays, as a file that exports from its chunks.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { posix, relative, resolve } from "node:path";
-import { build, buildSync, type Plugin } from "esbuild";
-import { closureOf, type Module, type Modules, planChunks } from "./chunks.ts";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { posix, relative } from "node:path";
+import { buildSync } from "esbuild";
+import { type AstNode, type Plugin, type ProgramNode, rollup } from "rollup";
+import { closureOf, type Modules, planChunks } from "./chunks.ts";
 
-/** Rewrites `dist/` in the current directory. Its modules must be as esbuild prints them. */
+/** Rewrites `dist/` in the current directory. */
 export async function bundle(): Promise<void> {
   const manifest: Manifest = JSON.parse(readFileSync("package.json", "utf8"));
   const modules = readModules(manifest);
   const chunks = planChunks(modules, loadsOf(modules, manifest));
-  const links = new Links(modules, chunks);
-  const named = new Set([...modulesIn(manifest), ...[...modules.values()].flatMap(({ lazyImports }) => lazyImports)]);
-  for (const path of modules.keys()) writeFileSync(path, links.redirected(path));
-  const stubs = [...named, ...links.namespaces].filter((path) => links.isJoined(path));
-  const stubTexts = new Map(stubs.map((path) => [path, links.stub(path)]));
-  mkdirSync("dist/chunks");
-  for (const [chunk, members] of chunks) {
-    const texts = members.map((path) => readFileSync(path, "utf8")).join("");
-    const code = withClassNames(await join(chunk, members, links.exportsOf(chunk)), texts);
-    writeFileSync(chunk, isPortable(modules, members) ? withPureConstants(code) : withFunctionNames(code, texts));
-  }
-  for (const path of [...chunks.values()].flat()) rmSync(path);
-  for (const [path, text] of stubTexts) writeFileSync(path, text);
+  const chunkOf = new Map([...chunks].flatMap(([chunk, members]) => members.map((path) => [path, chunk] as const)));
+  const imported = new Set([...modules.values()].flatMap(({ imports, lazyImports }) => [...imports, ...lazyImports]));
+  // A module that nothing imports is a program, such as a process of `hawser dev`.
+  const entries = new Set([...modulesIn(manifest), ...[...modules.keys()].filter((path) => !imported.has(path))]);
+  for (const [path, { isPinned }] of modules) if (isPinned && !entries.has(path)) chunkOf.set(path, path);
+  const forPages = new Set([...chunks.values()].filter((members) => isPortable(modules, members)).flat());
+  await using linked = await rollup({
+    input: Object.fromEntries([...entries].map((path) => [path, `./${path}`])),
+    external: (specifier, _, isResolved) => !isResolved && !specifier.startsWith("."),
+    treeshake: { moduleSideEffects: false },
+    plugins: [pureConstants(forPages), sourceNames(forPages), withoutBareImports],
+  });
+  const { output } = await linked.write({
+    dir: ".",
+    entryFileNames: "[name]",
+    chunkFileNames: ({ name }) => (name.endsWith(".js") ? name : "dist/chunks/[name].js"),
+    manualChunks: (id) => chunkOf.get(pathOf(id)),
+    onlyExplicitManualChunks: true,
+    hoistTransitiveImports: false,
+    minifyInternalExports: false,
+    generatedCode: "es2015",
+  });
+  const written = new Set(output.map(({ fileName }) => fileName));
+  for (const path of modules.keys()) if (!written.has(path)) rmSync(path);
 }
 
 interface Manifest {
@@ -59,27 +69,24 @@ function modulesIn(part: unknown): readonly string[] {
   return JSON.stringify(part).match(/dist\/[^"]+\.js/g) ?? [];
 }
 
-interface ModuleWithExports extends Module {
-  /** Without those of `export *`. */
-  readonly exports: readonly string[];
-}
-
-function readModules(manifest: Manifest): ReadonlyMap<string, ModuleWithExports> {
+function readModules(manifest: Manifest): Modules {
   const names = readdirSync("dist", { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".js"));
   const entryPoints = names.map((name) => `dist/${name.replaceAll("\\", "/")}`).sort();
   const { outputs } = buildSync({
-    ...OPTIONS,
+    platform: "node",
+    logLevel: "error",
+    format: "esm",
+    tsconfigRaw: {},
     entryPoints,
     outdir: "unwritten",
     write: false,
     metafile: true,
   }).metafile;
-  const modules = Object.values(outputs).map(({ entryPoint = "", imports, exports }) => {
-    const specifiers = (kind: string) => imports.filter((one) => one.kind === kind).map(({ path }) => path);
+  const modules = Object.values(outputs).map(({ entryPoint = "", imports }) => {
+    const specifiers = (kind: string) => imports.filter((each) => each.kind === kind).map(({ path }) => path);
     const own = (kind: string) => specifiers(kind).flatMap((path) => (path[0] === "." ? target(entryPoint, path) : []));
     const declared = specifiers("import-statement");
     const module = {
-      exports,
       imports: own("import-statement"),
       lazyImports: own("dynamic-import"),
       conditionalImports: declared.flatMap((path) => modulesIn(manifest.imports[path] ?? "")),
@@ -91,158 +98,72 @@ function readModules(manifest: Manifest): ReadonlyMap<string, ModuleWithExports>
   return new Map(modules.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Redirects imports to the chunks, and notes what each chunk must export for that. */
-class Links {
-  /** The modules that another file imports by `import * as`. */
-  readonly namespaces = new Set<string>();
-  readonly #modules: ReadonlyMap<string, ModuleWithExports>;
-  readonly #texts: ReadonlyMap<string, string>;
-  readonly #chunkOf: ReadonlyMap<string, string>;
-  /** For each chunk: the module and the name behind each of its exports. */
-  readonly #exports: ReadonlyMap<string, Map<string, { readonly path: string; readonly name: string }>>;
-
-  constructor(modules: ReadonlyMap<string, ModuleWithExports>, chunks: ReadonlyMap<string, readonly string[]>) {
-    this.#modules = modules;
-    this.#texts = new Map([...modules.keys()].map((path) => [path, readFileSync(path, "utf8")]));
-    this.#chunkOf = new Map([...chunks].flatMap(([chunk, members]) => members.map((path) => [path, chunk] as const)));
-    this.#exports = new Map([...chunks.keys()].map((chunk) => [chunk, new Map()]));
-  }
-
-  isJoined(path: string): boolean {
-    return this.#chunkOf.has(path);
-  }
-
-  /** The text of a module, with each import from another chunk redirected to that chunk. */
-  redirected(path: string): string {
-    return (this.#texts.get(path) ?? "").replace(
-      DECLARATION,
-      (whole, verb: string, what: string, specifier: string) => {
-        const from = target(path, specifier);
-        if (what === "*") return this.#declaration(verb, this.#namesOf(from), path, from);
-        if (what.startsWith("{")) return this.#declaration(verb, what.match(/[\w$]+( as [\w$]+)?/g) ?? [], path, from);
-        if (this.#chunkOf.get(from) !== this.#chunkOf.get(path)) this.namespaces.add(from);
-        return whole;
-      },
-    );
-  }
-
-  /** The stub that replaces a module which has moved into a chunk. */
-  stub(path: string): string {
-    return `${this.#fromChunk("export", this.#namesOf(path), path, path)}\n`;
-  }
-
-  /**
-   * The text of a module that re-exports whatever other files need from a chunk. Its paths start at the root of the
-   * package.
-   */
-  exportsOf(chunk: string): string {
-    const exports = [...(this.#exports.get(chunk) ?? [])];
-    return exports.map(([alias, { path, name }]) => `export { ${name} as ${alias} } from "./${path}";`).join("\n");
-  }
-
-  #declaration(verb: string, items: readonly string[], path: string, from: string): string {
-    if (this.isJoined(from) && this.#chunkOf.get(from) !== this.#chunkOf.get(path))
-      return this.#fromChunk(verb, items, path, from);
-    return `${verb} { ${items.join(", ")} } from "${specifierOf(path, from)}";`;
-  }
-
-  #fromChunk(verb: string, items: readonly string[], path: string, from: string): string {
-    const chunk = this.#chunkOf.get(from) ?? "";
-    const exports = this.#exports.get(chunk);
-    const renamed = items.map((item) => {
-      const [name = "", local = name] = item.split(" as ");
-      let alias = name;
-      for (let count = 2; (exports?.get(alias)?.path ?? from) !== from; count++) alias = `${name}$${count}`;
-      exports?.set(alias, { path: from, name });
-      return alias === local ? local : `${alias} as ${local}`;
-    });
-    return `${verb} { ${renamed.join(", ")} } from "${specifierOf(path, chunk)}";`;
-  }
-
-  #namesOf(path: string): readonly string[] {
-    const stars = [...(this.#texts.get(path) ?? "").matchAll(DECLARATION)].filter(([, , what]) => what === "*");
-    const inherited = stars.flatMap(([, , , specifier = ""]) => this.#namesOf(target(path, specifier)));
-    return [...new Set([...(this.#modules.get(path)?.exports ?? []), ...inherited])];
-  }
-}
-
-async function join(chunk: string, members: readonly string[], contents: string): Promise<string> {
-  const onlyMembers: Plugin = {
-    name: "only members",
-    setup: ({ onResolve }) =>
-      onResolve({ filter: /./ }, ({ path, kind, importer }) => {
-        if (path[0] !== ".") return { path, external: true };
-        const found = target(relative(".", importer).replaceAll("\\", "/"), path);
-        if (kind === "import-statement" && members.includes(found)) return { path: resolve(found), sideEffects: false };
-        return { path: specifierOf(chunk, found), external: true };
-      }),
-  };
-  const stdin = { contents, resolveDir: ".", sourcefile: "exports.js" };
-  // esbuild would replace `require` by a function of its own, which a user's bundler does not follow.
-  const define = { require: "require$" };
-  const { outputFiles } = await build({
-    ...OPTIONS,
-    stdin,
-    define,
-    bundle: true,
-    write: false,
-    plugins: [onlyMembers],
-  });
-  return outputFiles[0]?.text.replaceAll(define.require, "require") ?? "";
-}
-
-/**
- * Restores class names. esbuild calls a class `_Name` if the class refers to itself, and `Name2` if the chunk has that name
- * twice. Programs see these names, and the replicated state stores the name of an error. esbuild's own `keepNames` would
- * slow down every closure.
- */
-function withClassNames(code: string, original: string): string {
-  const declared = new Set(original.match(/(?<=\bclass )\w+/g));
-  const inner = [...code.matchAll(/^var (\w+) = class _\1\b/gm)].map(([, name]) => name);
-  const unprefixed = inner.length === 0 ? code : code.replace(new RegExp(`\\b_(${inner.join("|")})\\b`, "g"), "$1");
-  return unprefixed.replace(/^var (\w+?)(\d+) = class\b.*\{$/gm, (line, name: string, count: string) =>
-    declared.has(name + count) ? line : `${line}\n  static name = "${name}";`,
-  );
-}
-
-/**
- * Restores function names likewise. Chunks for pages omit these statements, because bundlers keep every function that they
- * mention.
- */
-function withFunctionNames(code: string, original: string): string {
-  const declared = new Set(original.match(/(?<=\bfunction\*? )\w+/g));
-  const renamed = [...code.matchAll(/(?<=^(?:async )?function\*? )(\w+?)\d+(?=\()/gm)].filter(
-    ([now]) => !declared.has(now),
-  );
-  return code + renamed.map(([now, name]) => `Object.defineProperty(${now}, "name", { value: "${name}" });\n`).join("");
-}
-
 /**
  * A page's bundler drops a whole file that the page does not use. Within a chunk, the bundler must keep each constant that
- * a call computes, unless the call is marked as pure. The package has no side effects, so this marks all such calls.
+ * a call computes, unless the call is marked as pure. The package has no side effects, so this marks all such constants.
  */
-function withPureConstants(code: string): string {
-  return code.replace(/^(var \w+ = )(.*(?:\n[ })\]].*)*);$/gm, (whole, start: string, value: string) => {
-    const isPlain = /^(class\b|function\b|async\b|\(.*\) =>|\/\* @__PURE__ \*\/ new \w+\(\)$|[\de.-]+$|"[^"]*"$)/.test(
-      value,
-    );
-    // The end of a statement is only certain outside of a template.
-    const isCut = value.split("`").length % 2 === 0;
-    return isPlain || isCut || /\bawait\b/.test(value) ? whole : `${start}/* @__PURE__ */ (() => (${value}))();`;
-  });
+function pureConstants(paths: ReadonlySet<string>): Plugin {
+  return {
+    name: "pure constants",
+    transform(code, id) {
+      if (!paths.has(pathOf(id))) return undefined;
+      let marked = code;
+      for (const { start, end } of computedConstants(this.parse(code)).toReversed())
+        marked = `${marked.slice(0, start)}/* @__PURE__ */ (() => (${code.slice(start, end)}))()${marked.slice(end)}`;
+      return marked;
+    },
+  };
+}
+
+function computedConstants({ body }: ProgramNode): readonly AstNode[] {
+  return body
+    .map((statement) => (statement.type === "ExportNamedDeclaration" ? statement.declaration : statement))
+    .flatMap((statement) => (statement?.type === "VariableDeclaration" ? statement.declarations : []))
+    .flatMap(({ init }) => (init && !PLAIN_VALUES.has(init.type) ? [init as AstNode] : []));
+}
+
+/** Keeps stack traces readable: a comment names each module of a chunk, and functions keep their names. */
+function sourceNames(forPages: ReadonlySet<string>): Plugin {
+  return {
+    name: "source names",
+    renderChunk(code, { modules }) {
+      const parts = [];
+      let end = 0;
+      for (const [id, rendered] of Object.entries(modules)) {
+        if (!rendered.code) continue;
+        const start = code.indexOf(rendered.code, end);
+        if (start < 0) this.error(`the code of ${id} is not in its chunk`);
+        parts.push(code.slice(end, start), `// ${pathOf(id)}\n`, rendered.code);
+        end = start + rendered.code.length;
+        // A page's bundler would have to keep every function that these statements mention.
+        if (!forPages.has(pathOf(id))) parts.push(...nameStatements(rendered.code));
+      }
+      return parts.join("") + code.slice(end);
+    },
+  };
+}
+
+/** Rollup calls a function `name$1` if its chunk has that name twice. Classes keep their names without help. */
+function nameStatements(code: string): readonly string[] {
+  const renamed = [...code.matchAll(/(?<=^(?:async )?function\*? )(\w+)\$\w+(?=\()/gm)];
+  return renamed.map(([local, name]) => `\nObject.defineProperty(${local}, "name", { value: "${name}" });`);
+}
+
+/** Rollup lets an entry point import some chunks for their side effects. They have none, and a user's bundler would warn. */
+const withoutBareImports: Plugin = {
+  name: "without bare imports",
+  renderChunk: (code) => code.replace(/^import '\.[^']+\.js';\n/gm, ""),
+};
+
+function pathOf(moduleId: string): string {
+  return relative(".", moduleId).replaceAll("\\", "/");
 }
 
 function target(importer: string, specifier: string): string {
   return posix.join(posix.dirname(importer), specifier);
 }
 
-function specifierOf(importer: string, path: string): string {
-  return posix.relative(posix.dirname(importer), path).replace(/^(?!\.)/, "./");
-}
-
-const OPTIONS = { format: "esm", platform: "node", tsconfigRaw: {}, logLevel: "error" } as const;
-/** An `import` or `export` with a relative path. */
-const DECLARATION = /^(import|export) (\{[^}]*\}|\*|\* as \w+) from "(\.[^"]+)";$/gm;
+const PLAIN_VALUES = new Set(["Literal", "ClassExpression", "FunctionExpression", "ArrowFunctionExpression"]);
 const inRuntime = (...paths: readonly string[]) => paths.map((path) => `dist/runtime/${path}.js`);
 const ALONE = [...inRuntime("react/index", "security/index", "service/index"), "dist/cli/main.js"];
 const BARE_SERVER = inRuntime("server/index", "engine/lmdb/index", "telemetry/prometheus", "http/index", "admin/index");

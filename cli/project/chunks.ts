@@ -19,7 +19,7 @@ export type Modules = ReadonlyMap<string, Module>;
 /**
  * Says which modules share a file, by the path of that file. A *load* is a list of modules that a program imports together.
  * Modules share a file if exactly the same loads need them, so no load gets code that it does not need, and each module exists once.
- * A module that no load needs keeps its own file.
+ * The bundler places the other modules.
  */
 export function planChunks(
   modules: Modules,

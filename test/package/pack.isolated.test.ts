@@ -61,7 +61,7 @@ test("holds what its users need, and nothing else", () => {
 });
 
 test("is small", () => {
-  expect(files.length).toBeLessThanOrEqual(1_350);
+  expect(files.length).toBeLessThanOrEqual(1_000);
   expect(unpackedSize).toBeLessThanOrEqual(12_400_000);
 });
 
@@ -117,7 +117,7 @@ describe("the chunks of the build", () => {
         for (const [name, value] of Object.entries(await import(entryPoint))) {
           if (!first.has(value)) first.set(value, entryPoint + " " + name);
           // In a chunk for pages, a function that shares its name with another one has a number.
-          const own = typeof value === "function" && (/^[a-z]/.test(name) ? value.name.replace(/\\d+$/, "") : value.name);
+          const own = typeof value === "function" && (/^[a-z]/.test(name) ? value.name.replace(/[$]\\w+$/, "") : value.name);
           console.log(entryPoint, name, own, first.get(value));
         }
       }`;
@@ -130,8 +130,9 @@ describe("the chunks of the build", () => {
     const joined = texts.flatMap((text) => [...new Set(text.match(/(?<=^\/\/ )dist\/.*\.js$/gm))]);
     expect(joined.length).toBeGreaterThan(500);
     expect(new Set(joined).size).toBe(joined.length);
-    const rests = joined.flatMap((file) => texts[scripts.indexOf(file)] ?? []);
-    expect(rests.filter((text) => !/^export \{[^}]*\} from "[^"]+";\n$/.test(text))).toEqual([]);
+    const moved = joined.filter((file) => !texts[scripts.indexOf(file)]?.includes(`// ${file}\n`));
+    const rests = moved.flatMap((file) => texts[scripts.indexOf(file)] ?? []);
+    expect(rests.filter((text) => !/^(export \{[^}]*\} from '[^']+';\n)+$/.test(text))).toEqual([]);
     const contents = scripts.map((file) => `import("./${file}");`).join("\n");
     const options = { bundle: true, format: "esm", platform: "node", packages: "external", write: false } as const;
     expect(buildSync({ ...options, stdin: { contents, resolveDir: root }, logLevel: "silent" }).errors).toEqual([]);
@@ -177,7 +178,7 @@ describe("the chunks of the build", () => {
 
   test("let hawser check run from few files, and without Ajv", () => {
     const output = scriptsOfCommand("check", "examples/tickets/tickets.yaml");
-    expect(ownScripts(output).length).toBeLessThanOrEqual(50);
+    expect(ownScripts(output).length).toBeLessThanOrEqual(40);
     expect(output).toContain("/node_modules/yaml/");
     expect(output).not.toContain("/node_modules/ajv/");
   });
