@@ -17,8 +17,10 @@ import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";
 import { withLimits } from "./stage.ts";
 
-/** Runs the lines for pages and for nginx that docs/services/http.md shows. */
-const manual = readFileSync(join(root, "docs/services/http.md"), "utf8");
+/** Runs the lines for pages and for nginx that the manual shows. */
+const manual = ["docs/services/http-watches.md", "docs/services/other-machines.md"]
+  .map((path) => readFileSync(join(root, path), "utf8"))
+  .join("\n");
 const blockOf = (language: string): string => new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(manual)?.[1] ?? "";
 
 let browser: Browser;

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { installPackages } from "../support/npm-packages.ts";
 import { post, startBank, watch, withLimits } from "./stage.ts";
 
-/** The API inside the servers of frameworks, each in the way that docs/services/http.md shows. */
+/** The API inside the servers of frameworks, each in the way that docs/services/own-server.md shows. */
 const PROGRAMS = `
 import { serve } from "@hono/node-server";
 import compression from "compression";

@@ -17,7 +17,7 @@ async function started(conversions: object = {}, upgrade?: "manual", euros = ord
 }
 
 test("the program of the guide", async () => {
-  const guide = readFileSync(join(import.meta.dirname, "../../docs/services/testing.md"), "utf8");
+  const guide = readFileSync(join(import.meta.dirname, "../../docs/services/testing-releases.md"), "utf8");
   const [, program] = /## Conversions.*?```js(.*?)```/s.exec(guide) ?? [];
   expect(program).toContain("assert");
   const { service, clientCodec } = (await shopBuild(2)) as Untyped;

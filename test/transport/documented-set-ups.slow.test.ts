@@ -14,13 +14,15 @@ import { nginxPath, nginxProblem, startNginx } from "../support/nginx.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { useRegistry } from "../support/registry.ts";
 
-/** Runs the programs for frameworks and the configuration of nginx that docs/services/websocket.md shows. */
+/** Runs the programs for frameworks and the configuration of nginx that the manual shows. */
 const stage = new Stage();
 afterEach(() => stage.clear());
-const page = readFileSync(join(import.meta.dirname, "../../docs/services/websocket.md"), "utf8");
+const pages = ["../../examples/web-servers/README.md", "../../docs/services/other-machines.md"]
+  .map((path) => readFileSync(join(import.meta.dirname, path), "utf8"))
+  .join("\n");
 
 function blocksOf(language: string): readonly string[] {
-  return [...page.matchAll(new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``, "g"))].map(([, block = ""]) => block);
+  return [...pages.matchAll(new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``, "g"))].map(([, block = ""]) => block);
 }
 
 function start(program: string, args: readonly string[]): void {

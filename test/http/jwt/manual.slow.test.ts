@@ -9,13 +9,14 @@ import { api } from "../../../templates/typescript/src/generated/http.ts";
 import { warehouse } from "../../../templates/typescript/src/warehouse.ts";
 import { fileWith, jwks, Signer, serve, startMirror } from "./stage.ts";
 
-/** Runs what docs/services/access.md says about JWTs. Only the places of the keys are replaced. */
+/** Runs what the manual and examples/jwt say about JWTs. Only the places of the keys are replaced. */
 const root = join(import.meta.dirname, "../../..");
-const page = readFileSync(join(root, "docs/services/access.md"), "utf8");
+const page = readFileSync(join(root, "examples/jwt/README.md"), "utf8");
+const issuersPage = readFileSync(join(root, "docs/services/jwt-issuers.md"), "utf8");
 const signer = new Signer("one");
 
 const recipes = new Map(
-  [...page.matchAll(/^#### (\w+)\n\n```sh\n(.*?)\n```/gms)].map(([, name = "", block = ""]) => [name, block]),
+  [...page.matchAll(/^## (\w+)\n\n```sh\n(.*?)\n```/gms)].map(([, name = "", block = ""]) => [name, block]),
 );
 
 function settingsOf(recipe: string): SettingValues {
@@ -175,7 +176,7 @@ test("an audience from another claim gets a warning while nothing is required of
 
 test("each provider of the file has only its own keys, rules and names", async () => {
   const [staff, partners] = [new Signer("one"), new Signer("one")];
-  const file = JSON.parse(/```json\n(\{\n {2}"staff".*?)```/s.exec(page)?.[1] ?? "");
+  const file = JSON.parse(/```json\n(\{\n {2}"staff".*?)```/s.exec(issuersPage)?.[1] ?? "");
   file.staff.keys = await serve((_, response) => response.end(jwks(staff)));
   file.partners.keys = fileWith(partners.pem);
   const httpJwtProviders = fileWith(JSON.stringify(file));
