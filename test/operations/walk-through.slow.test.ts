@@ -25,18 +25,18 @@ const STORY = [
   "cluster: Start etcd",
   "security: Keys",
   "cluster: Start the servers",
-  "cluster: Restart the servers",
+  "members: Restart the servers",
   "etcd: Monitor etcd",
   "etcd: Upgrade or restart etcd",
   "etcd: Replace or add a member",
-  "cluster: Replace a server",
-  "backups: Back up etcd",
+  "members: Replace a server",
+  "etcd: Back up etcd",
   "recovery: Restore etcd",
-  "etcd: When etcd is full",
-  "etcd: When a certificate is not valid",
+  "etcd-failures: When etcd is full",
+  "etcd-failures: When a certificate is not valid",
 ];
 
-const sections = ["one-machine", "backups", "security", "cluster", "etcd", "recovery"]
+const sections = ["one-machine", "backups", "security", "cluster", "members", "etcd", "etcd-failures", "recovery"]
   .flatMap((page) =>
     readFileSync(join(root, `docs/operating/${page}.md`), "utf8")
       .split(/^## /m)
@@ -117,12 +117,12 @@ describe.skipIf(missing.length > 0)("the pages on operations", () => {
   const before: Readonly<Record<string, () => Promise<void>>> = {
     "backups: Restore": async () => expect(await overHttp("10.0.0.1", "commands/Add", 1_000)).toBe(1_005),
     "cluster: Certificates": async () => expect(await overHttp("10.0.0.1", "commands/Add", 2)).toBe(7),
-    "backups: Back up etcd": async () => void (await overHttp("10.0.0.1", "commands/Add", 10)),
+    "etcd: Back up etcd": async () => void (await overHttp("10.0.0.1", "commands/Add", 10)),
     "recovery: Restore etcd": async () => {
       await ledger?.close();
       ledger = undefined;
     },
-    "etcd: When etcd is full": async () => {
+    "etcd-failures: When etcd is full": async () => {
       const fill = 'for at in $(seq 200); do head -c 1000000 /dev/zero | tr "\\\\0" x | etcdctl put filler; done';
       await expect(machines.run(fill)).rejects.toThrow("database space exceeded");
       expect(await machines.run("etcdctl alarm list")).toContain("NOSPACE");
@@ -138,7 +138,7 @@ describe.skipIf(missing.length > 0)("the pages on operations", () => {
         expect(await overHttp(machine, "queries/Read")).toBe(7);
       ledger = await startLedger();
     },
-    "backups: Back up etcd": async () => expect(await overHttp("10.0.0.2", "commands/Add", 100)).toBe(117),
+    "etcd: Back up etcd": async () => expect(await overHttp("10.0.0.2", "commands/Add", 100)).toBe(117),
     "recovery: Restore etcd": async () => {
       expect(await overHttp("10.0.0.4", "queries/Read")).toBe(17);
       expect(machines.linesOf("my-service").filter((line) => line.includes('"storeCopied"'))).toEqual([
@@ -146,7 +146,7 @@ describe.skipIf(missing.length > 0)("the pages on operations", () => {
       ]);
       ledger = await startLedger();
     },
-    "etcd: When etcd is full": async () => {
+    "etcd-failures: When etcd is full": async () => {
       expect(await machines.run("etcdctl alarm list")).not.toContain("NOSPACE");
     },
   };
