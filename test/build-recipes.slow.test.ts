@@ -7,7 +7,7 @@ import { lacks } from "../verify/conformance/codecs/language.ts";
 import { pathWithNpx } from "./support/npx-from-sources.ts";
 import { root } from "./support/run-program.ts";
 
-/** The recipes of the guides build a program that prints the size of a frame, while the files of its schema change. */
+/** The recipes of examples/builds build a program that prints the size of a frame, while the files of its schema change. */
 const schema = (imported: string, more = "") => `protocol: lamp
 doc: A lamp.
 ${more}
@@ -32,9 +32,9 @@ const mainInRust = `fn main() {
 }
 `;
 
-/** The block of a guide that has this text. */
+/** The block of a page that has this text. */
 function recipe(page: string, text: string): string {
-  const blocks = [...readFileSync(join(root, "docs/protocols", page), "utf8").matchAll(/^```\w+\n(.*?)^```$/gms)];
+  const blocks = [...readFileSync(join(root, "examples/builds", page), "utf8").matchAll(/^```\w+\n(.*?)^```$/gms)];
   const found = blocks.map(([, body = ""]) => body).filter((body) => body.includes(text));
   expect(found).toHaveLength(1);
   return found.join("");
@@ -99,7 +99,7 @@ function followChanges(project: Project, build: (isAfterDeletion?: boolean) => s
 }
 
 test.skipIf(lacks("make", "--version"))("the recipe for Make follows the schema", () => {
-  const project = new Project({ Makefile: recipe("c.md", "include generated/lamp.d"), "main.c": mainInC });
+  const project = new Project({ Makefile: recipe("make-and-cmake.md", "include generated/lamp.d"), "main.c": mainInC });
   const build = () => project.build("make", "main");
   followChanges(project, build, "a #1 $b:c");
   rmSync(join(project.folder, "generated/lamp.c"));
@@ -113,7 +113,10 @@ for (const [generator, program] of [
   test.skipIf(lacks("cmake", "--version") || lacks(program, "--version"))(
     `the recipe for CMake follows the schema, with ${generator}`,
     () => {
-      const project = new Project({ "CMakeLists.txt": recipe("c.md", "add_custom_command"), "main.c": mainInC });
+      const project = new Project({
+        "CMakeLists.txt": recipe("make-and-cmake.md", "add_custom_command"),
+        "main.c": mainInC,
+      });
       project.run(`cmake -B build -G "${generator}"`);
       // The guide names both limits of CMake: it does not escape # and $ for Ninja, and never forgets an input for Make.
       const build = (isAfterDeletion = false) =>
@@ -138,13 +141,13 @@ build main: cc main.c generated/lamp.c | generated/lamp.h
 });
 
 test.skipIf(lacks("cargo", "clippy", "--version"))("the recipe for build.rs follows the schema", () => {
-  const module = recipe("rust.md", "include!")
+  const module = recipe("cargo.md", "include!")
     .replace(/fn main.*/s, "")
     .replaceAll("ntp", "lamp");
   const manifest = '[package]\nname = "app"\nedition = "2021"\n';
   const project = new Project({
     "Cargo.toml": manifest,
-    "build.rs": recipe("rust.md", "--cargo").replace(/"[^"]*ntp\.yaml"/, '"lamp.yaml"'),
+    "build.rs": recipe("cargo.md", "--cargo").replace(/"[^"]*ntp\.yaml"/, '"lamp.yaml"'),
     "src/main.rs": module + mainInRust,
   });
   const build = () => project.build("cargo build", "target/debug/app");

@@ -24,11 +24,13 @@ test.runIf(hasRust)(
 
     const env = { CARGO_NET_OFFLINE: "true", PATH: pathWithNpx(folder) };
 
-    await followPage("docs/protocols/rust.md", {
-      folder,
-      env,
-      shortcut: (command) => (command.startsWith("npx hawser ") ? runHawser(command.split(" ").slice(2)) : undefined),
-    });
+    for (const page of ["docs/protocols/rust.md", "examples/builds/cargo.md"]) {
+      await followPage(page, {
+        folder,
+        env,
+        shortcut: (command) => (command.startsWith("npx hawser ") ? runHawser(command.split(" ").slice(2)) : undefined),
+      });
+    }
 
     for (const command of [
       "fmt --all --check",

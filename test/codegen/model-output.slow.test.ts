@@ -66,7 +66,7 @@ messages:
 test("the program in the docs prints the sizes of messages", () => {
   const [, program = "", printed = ""] =
     /```js\n(\/\/ sizes\.mjs[\s\S]*?)```\n\n```\n([\s\S]*?)…/.exec(
-      readFileSync(join(root, "docs/protocols/other-languages.md"), "utf8"),
+      readFileSync(join(root, "examples/own-generator/README.md"), "utf8"),
     ) ?? [];
   const folder = mkdtempSync(join(tmpdir(), "hawser-model-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));

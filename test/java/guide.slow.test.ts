@@ -18,9 +18,13 @@ test.skipIf(isJavaMissing())("docs/protocols/java.md shows what its programs pri
     const classPath = await compileScala(sources, join(folder, "scala"), [join(folder, "target/classes")]);
     return { exitCode: 0, printed: await outputOf(javaCommand(classPath, "ping")) };
   };
+  const env = { PATH: pathWithNpx(folder) };
   await followPage("docs/protocols/java.md", {
     folder,
-    env: { PATH: pathWithNpx(folder) },
+    env,
     shortcut: (command) => (command.startsWith("scala ") ? runScala() : undefined),
   });
+  // Maven must build the program without the classes that javac has left.
+  rmSync(join(folder, "target"), { recursive: true });
+  await followPage("examples/builds/maven.md", { folder, env });
 });

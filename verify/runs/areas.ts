@@ -64,7 +64,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/archive/": servers,
   "test/bench": [...product, "bench"],
   "test/browser/": [...projects, "examples/tickets", "docs/services"],
-  "test/build-recipes": [...toolkit, "docs/protocols"],
+  "test/build-recipes": [...toolkit, "examples/builds"],
   "test/calls/": [...core, ...generator, "runtime/calls"],
   "test/capture/": [...generator, "generated", "cli/capture", "cli/frames"],
   "test/cluster-example": [...servers, "examples"],

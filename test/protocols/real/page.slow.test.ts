@@ -9,8 +9,10 @@ import { root, runProgram } from "../../support/run-program.ts";
 import { shippedSchema } from "../../support/shipped-codecs.ts";
 import { lacks, run, startMosquitto } from "./programs.ts";
 
-/** Follows docs/protocols/existing.md. */
-const page = readFileSync(join(root, "docs/protocols/existing.md"), "utf8");
+/** Follows docs/protocols/existing.md and captures.md. */
+const page = ["docs/protocols/existing.md", "docs/protocols/captures.md"]
+  .map((path) => readFileSync(join(root, path), "utf8"))
+  .join("\n");
 const folder = mkdtempSync(join(root, "test/tmp-page-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 for (const name of ["mqtt", "mqtt5"]) cpSync(shippedSchema(name), join(folder, `${name}.yaml`));

@@ -2,13 +2,20 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { followPage } from "../../../../test/support/follow-page.ts";
+import { followPage, type PageOptions } from "../../../../test/support/follow-page.ts";
 import { pathWithNpx } from "../../../../test/support/npx-from-sources.ts";
 import { runHawser } from "../../../../test/support/run-hawser.ts";
 import { lacks } from "../language.ts";
 
+const pages = [
+  "docs/protocols/c.md",
+  "docs/protocols/c-streams.md",
+  "examples/c-search/README.md",
+  "examples/builds/make-and-cmake.md",
+];
+
 test.skipIf(["arm-none-eabi-gcc", "make", "cmake"].some((program) => lacks(program, "--version")))(
-  "docs/protocols/c.md works as printed, with cc, make, cmake and arm-none-eabi-gcc",
+  "the pages on C work as printed, with cc, make, cmake and arm-none-eabi-gcc",
   async () => {
     const home = process.cwd();
     const folder = mkdtempSync(join(tmpdir(), "hawser-c-guide-"));
@@ -17,11 +24,13 @@ test.skipIf(["arm-none-eabi-gcc", "make", "cmake"].some((program) => lacks(progr
       process.chdir(home);
       rmSync(folder, { recursive: true });
     });
-    const commands = await followPage("docs/protocols/c.md", {
+    const options: PageOptions = {
       folder,
       env: { PATH: pathWithNpx(folder) },
       shortcut: (command) => (command.startsWith("npx hawser ") ? runHawser(command.split(" ").slice(2)) : undefined),
-    });
+    };
+    const commands: string[] = [];
+    for (const page of pages) commands.push(...(await followPage(page, options)));
     expect(commands).toHaveLength(8);
   },
 );
