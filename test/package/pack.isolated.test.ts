@@ -49,7 +49,8 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 test("holds what its users need, and nothing else", () => {
-  const meant = /^(bench|dist|docs|examples|generated|runtime|schema|templates)\/|^([A-Z]+\.md|LICENSE|package\.json)$/;
+  const meant =
+    /^(bench|decisions|dist|docs|examples|generated|runtime|schema|templates)\/|^([A-Z]+\.md|LICENSE|package\.json)$/;
   expect(files.filter((file) => !meant.test(file))).toEqual([]);
   expect(files).toContain("dist/cli/main.js");
   expect(files).toContain("dist/runtime/admin/generated/page.js");
