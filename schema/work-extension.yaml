@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./meta-schema.json
 #
-# How a worker asks for more time. docs/reference/wire-protocol.md says how these frames travel in messages and records that exist.
+# How a worker asks for more time. schema/wire-protocol.md says how these frames travel in messages and records that exist.
 
 protocol: hawserextension
 doc: >

@@ -7,9 +7,9 @@ import { flag, frameOf } from "../../runtime/transport/zmtp/framing.ts";
 import { nullMechanism } from "../../runtime/transport/zmtp/null-mechanism.ts";
 import { Peer, type PeerSettings } from "../../runtime/transport/zmtp/peer.ts";
 
-/** Compares the bytes in docs/reference/wire-protocol.md with those of a real client and server. */
-test("docs/reference/wire-protocol.md shows what is on the wire", () => {
-  const document = readFileSync(join(import.meta.dirname, "../../docs/reference/wire-protocol.md"), "utf8");
+/** Compares the bytes in schema/wire-protocol.md with those of a real client and server. */
+test("schema/wire-protocol.md shows what is on the wire", () => {
+  const document = readFileSync(join(import.meta.dirname, "../../schema/wire-protocol.md"), "utf8");
   const [, section = ""] = document.split("## What is on the wire");
   const shown = [...section.matchAll(/^```\n([\s\S]*?)^```$/gm)].map(([, block = ""]) => bytesIn(block));
 

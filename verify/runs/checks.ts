@@ -61,7 +61,7 @@ const fullCommands: readonly Check[] = [
   { name: "npx tsc -p site", inputs: ["site"], needs: [sitePackages] },
   {
     name: "npx tsx site/build.ts --base /hawser/",
-    inputs: ["site", "docs", "decisions", "api", "README.md"],
+    inputs: ["site", "docs", "decisions", "schema/wire-protocol.md", "api", "README.md"],
     needs: [sitePackages],
   },
 ];
