@@ -16,7 +16,9 @@ import type { OwnType } from "../../runtime/wire/own-type.ts";
 import { buildCodec } from "../support/build-codec.ts";
 
 const read = (page: string) => readFileSync(new URL(`../../docs/${page}`, import.meta.url), "utf8");
-const reference = read("reference/schema.md");
+const reference = ["schema", "schema-types", "schema-frames", "schema-bits"]
+  .map((page) => read(`reference/${page}.md`))
+  .join("\n");
 const rulesPage = read("reference/schema-rules.md");
 const guide = read("protocols/generating.md");
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
@@ -88,7 +90,7 @@ describe("the manual of the schema language", () => {
   });
 
   test.each(["Unions with a size", "Integer keys, wide enums and BCD"])("shows the bytes in %j", async (heading) => {
-    const section = reference.slice(reference.indexOf(`### ${heading}`));
+    const section = reference.slice(reference.indexOf(`## ${heading}`));
     const [, types, type, text = "", hex = ""] =
       /```yaml\n(.*?)```\s+The `(\w+)` `(.*?)` is `(.*?)`/s.exec(section) ?? [];
     const schema = `protocol: p\ndoc: Any.\nframe: {}\n${types}messages: { m: { M: { doc: Any., fields: { value: ${type} } } } }`;
