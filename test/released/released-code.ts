@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
 import { buildRelease, compilePackage } from "./build-release.ts";
 
-/** A commit that docs/reference/compatibility.md names as released. */
+/** The commit of a release that docs/reference/compatibility.md lists. */
 export interface Release {
   readonly commit: string;
   /** Its folder in `fixtures`. Default: the first seven digits of the commit. */
@@ -29,7 +29,7 @@ export interface Release {
 
 /** The tables of all limits and metrics. Programs read them, and change single limits. */
 const tables = ["Limits", "Catalogue"];
-/** docs/reference/compatibility.md says what programs for e0564ad must do about these. */
+/** UPGRADING.md says what programs for e0564ad must do about these. */
 const contexts = ["ApplyContext", "CommandContext", "TypedApplyContext", "TypedCommandContext", "SessionInfo"];
 
 export const fcb8afe: Release = {
