@@ -1,13 +1,17 @@
 import { readFileSync } from "node:fs";
 import { limits } from "hawser/server";
 import { expect, test } from "vitest";
-import { internalLimits, limitsPage } from "./support/limits-page.ts";
+import { declaredLimits, limitsPage } from "./support/limits-page.ts";
 
-test("docs/reference/limits.md has every public limit with its value: npm run docs", () => {
+const declared = declaredLimits();
+
+test("docs/reference/limits.md has the present values, and no internal limit: npm run docs", () => {
   const { path, text } = limitsPage();
   expect(readFileSync(path, "utf8")).toBe(text);
-  const listed = text.match(/(?<=^\| `)\w+/gm) ?? [];
-  const internal = internalLimits();
-  expect([...listed, ...internal].sort()).toEqual(Object.keys(limits).sort());
-  expect(internal.filter((name) => text.includes(`\`${name}\``))).toEqual([]);
+  expect(declared.filter(({ name, isInternal }) => isInternal && text.includes(`\`${name}\``))).toEqual([]);
+});
+
+test("every public limit has a comment of its own, for editors and the API reference", () => {
+  expect(declared.map(({ name }) => name).sort()).toEqual(Object.keys(limits).sort());
+  expect(declared.filter(({ comment, isInternal }) => !isInternal && comment === "")).toEqual([]);
 });

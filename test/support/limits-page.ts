@@ -1,47 +1,45 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { limits } from "hawser/server";
-import { Project, type PropertyDeclaration } from "ts-morph";
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { type Limits, limits } from "hawser/server";
+import { Project } from "ts-morph";
 
 const root = join(import.meta.dirname, "../..");
 
-/** docs/reference/limits.md as it must be: its own text, and then tables of the comments and values in every `limits.ts`. */
+/** A property of a class in a `limits.ts`. */
+export interface DeclaredLimit {
+  readonly name: string;
+  /** What editors and the API reference show. Empty if the limit has no comment. */
+  readonly comment: string;
+  /** Whether the public types lack it. */
+  readonly isInternal: boolean;
+}
+
+/** docs/reference/limits.md as it must be: its own text, and then tables with the comments and values of `COMMON_LIMITS`. */
 export function limitsPage(): { readonly path: string; readonly text: string } {
   const path = join(root, "docs/reference/limits.md");
   const [introduction] = readFileSync(path, "utf8").split(MARK);
-  const tables = Object.entries(PARTS).map(([part, folders]) => {
-    const rows = folders
-      .flatMap(limitsIn)
-      .map(({ name, meaning }) => `| \`${name}\` | ${valueText(name)} | ${meaning} |\n`);
-    return `\n### ${part}\n\n| Limit | Value | Meaning |\n| --- | ---: | --- |\n${rows.join("")}`;
+  const meanings = new Map(
+    declaredLimits().map(({ name, comment }) => [name, summaryOf(comment).replaceAll("|", "\\|")]),
+  );
+  const tables = Object.entries(COMMON_LIMITS).map(([heading, names]) => {
+    const rows = names.map((name) => `| \`${name}\` | ${valueText(name)} | ${meanings.get(name)} |\n`);
+    return `\n### ${heading}\n\n| Limit | Value | Meaning |\n| --- | ---: | --- |\n${rows.join("")}`;
   });
   return { path, text: `${introduction}${MARK}\n${tables.join("")}` };
 }
 
-/** The limits that neither the page nor the public types have. */
-export function internalLimits(): readonly string[] {
-  const properties = Object.values(PARTS).flat().flatMap(propertiesIn);
-  return properties.filter(isInternal).map((property) => property.getName());
-}
-
-function limitsIn(folder: string): readonly { readonly name: string; readonly meaning: string }[] {
-  return propertiesIn(folder)
-    .filter((property) => !isInternal(property))
-    .map((property, index, all) => {
-      // A limit without a comment shares that of the limit before it.
-      const comment = property.getJsDocs()[0]?.getDescription() ?? `See \`${all[index - 1]?.getName()}\`.`;
-      return { name: property.getName(), meaning: summaryOf(comment).replaceAll("|", "\\|") };
-    });
-}
-
-function propertiesIn(folder: string): readonly PropertyDeclaration[] {
+/** The limits of all parts of the runtime. */
+export function declaredLimits(): readonly DeclaredLimit[] {
   const project = new Project({ skipLoadingLibFiles: true });
-  const classes = project.addSourceFileAtPath(join(root, "runtime", folder, "limits.ts")).getClasses();
-  return classes.flatMap((declaration) => declaration.getProperties());
-}
-
-function isInternal(property: PropertyDeclaration): boolean {
-  return property.getJsDocs().some((comment) => comment.getText().includes("@internal"));
+  return readdirSync(join(root, "runtime"), { recursive: true, encoding: "utf8" })
+    .filter((file) => basename(file) === "limits.ts")
+    .flatMap((file) => project.addSourceFileAtPath(join(root, "runtime", file)).getClasses())
+    .flatMap((declaration) => declaration.getProperties())
+    .map((property) => ({
+      name: property.getName(),
+      comment: property.getJsDocs()[0]?.getDescription() ?? "",
+      isInternal: property.getJsDocs().some((comment) => comment.getText().includes("@internal")),
+    }));
 }
 
 /** The first sentence of a comment, and those that say what happens beyond the limit. The reasons for the value stay in the code. */
@@ -63,18 +61,67 @@ function valueText(name: string): string {
 
 const MARK = "<!-- The rest of this page is written by `npm run docs`. -->";
 
-/** The heading of each table, and the folders of `runtime` that have its limits. */
-const PARTS: Readonly<Record<string, readonly string[]>> = {
-  "Both sides": ["protocol/shared"],
-  Client: ["protocol/client", "client"],
-  "Replicated state": ["protocol/replicated"],
-  Member: ["protocol/server", "protocol/member"],
-  Server: ["server", "engine", "telemetry"],
-  LMDB: ["engine/lmdb"],
-  etcd: ["engine/etcd"],
-  Transport: ["transport", "calls/core"],
-  "Admin endpoint": ["admin"],
-  "HTTP API, JWTs and certificates": ["http", "run"],
+/** The limits that users meet, by the heading of their table. The type `Limits` documents the others. */
+const COMMON_LIMITS: Readonly<Record<string, readonly (keyof Limits)[]>> = {
+  "Calls and sessions": [
+    "payloadBytesMax",
+    "refusalBytesMax",
+    "requestsInFlightMax",
+    "requestBytesInFlightMax",
+    "requestTimeoutMs",
+    "connectTimeoutMs",
+    "connectionTimeoutMs",
+    "resendAfterMs",
+    "sessionTimeoutMs",
+    "pageSessionTimeoutMs",
+    "sessionTimeoutMaxMs",
+    "workExtensionMaxMs",
+  ],
+  "Replicated state": [
+    "tablesBytesMax",
+    "timersBytesMax",
+    "timerNameBytesMax",
+    "workPendingMax",
+    "workPendingBytesMax",
+    "workHeldMax",
+    "idempotencyKeysBytesMax",
+    "cachedResponseBytesMax",
+    "serverRequestsPendingMax",
+    "rowsRewrittenPerEntryMax",
+  ],
+  Member: [
+    "sessionsMax",
+    "sessionWatchesMax",
+    "watchBytesMax",
+    "sessionProposalsMax",
+    "proposalQueueBytesMax",
+    "queriesPendingMax",
+    "idempotencyKeptMs",
+    "snapshotEntries",
+    "snapshotBytes",
+    "snapshotStretchBytes",
+    "snapshotStretchMax",
+    "clockStepMaxMs",
+    "clockCatchUpMaxMs",
+    "clockStopMaxMs",
+    "drainTimeoutMs",
+  ],
+  Storage: ["entryBytesMax", "etcdSnapshotBytesMax", "etcdStorageQuotaBytes"],
+  Transport: ["frameBytesMax", "connectionQueueBytesMax", "connectionsMax"],
+  "HTTP API": [
+    "httpBodyBytesMax",
+    "httpBodiesBytesMax",
+    "httpRequestsMax",
+    "httpCallerRequestsMax",
+    "httpWatchesMax",
+    "httpCallerWatchesMax",
+    "httpRequestsPerSecond",
+    "httpWrongTokensPerSecond",
+    "httpBatchItemsMax",
+    "httpCallTimeoutMs",
+    "httpPollMaxMs",
+    "httpKeepAliveMs",
+  ],
 };
 
 type Units = readonly (readonly [name: string, size: number])[];

@@ -47,9 +47,9 @@ function dashboardFile(): string {
 /** Puts each table between its marks, `<!-- metrics hawser.server. -->` and `<!-- end -->`. */
 function withTables(page: string): string {
   return page.replace(
-    /(<!-- (metrics|alerts|settings) ?(\S*) -->\n)[\s\S]*?(<!-- end -->)/g,
+    /(<!-- (metrics|settings) ?(\S*) -->\n)[\s\S]*?(<!-- end -->)/g,
     (_all, begin, what, prefix, end) => {
-      const table = what === "metrics" ? metricTable(prefix) : what === "alerts" ? alertTable() : settingTable();
+      const table = what === "metrics" ? metricTable(prefix) : settingTable();
       return `${begin}\n${table}\n\n${end}`;
     },
   );
@@ -68,13 +68,6 @@ function metricTable(prefix: string): string {
     return [`\`${name}\``, `${kind}${UNITS[unit] ?? ""}`, [description, ...told].join("<br>")];
   });
   return table(["Metric", "Kind", "Meaning"], rows);
-}
-
-function alertTable(): string {
-  return table(
-    ["Alert", "Severity", "Meaning"],
-    alerts.map(({ name, severity, meaning }) => [`\`${name}\``, severity, meaning]),
-  );
 }
 
 function settingTable(): string {

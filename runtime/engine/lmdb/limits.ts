@@ -23,10 +23,11 @@ export class LmdbLimits {
    */
   readonly aheadFileBytes: number = 4 * MiB;
   /**
-   * Entries and bytes that the store takes from the write-ahead files in one transaction. Its preparation blocks the
+   * Number of entries that the store takes from the write-ahead files in one transaction. Its preparation blocks the
    * event loop, and new entries wait while the disk flushes it.
    */
   readonly transferEntriesMax: number = 256;
+  /** Bytes that the store takes from the write-ahead files in one transaction; see `transferEntriesMax`. */
   readonly transferBytesMax: number = MiB / 4;
   /**
    * A record of at most this length may be flushed on the event loop, which saves two changes of thread, if recent flushes
@@ -34,6 +35,7 @@ export class LmdbLimits {
    * often than it reads. With 0 a thread does every flush.
    */
   readonly flushOnLoopBytesMax: number = 16_384;
+  /** Longest time that recent flushes may have taken if the next is to run on the event loop; see `flushOnLoopBytesMax`. */
   readonly flushOnLoopMaxMs: number = 0.5;
   /**
    * How often the embedded store checks its files while nothing is written, and tries again to make a write-ahead file.
