@@ -35,7 +35,7 @@ export interface MessageExample {
 interface Example {
   readonly type: SequenceType;
   readonly parts: readonly Part[];
-  /** The tag as a property, if there are several. */
+  /** Holds the tag if the message has several tags; otherwise empty. */
   readonly tag: ValueRecord;
   /** The tag of a message, whether it is a property or not. */
   readonly outer: OuterValues;

@@ -61,7 +61,7 @@ export class GatedConnections {
     if (denial?.type === "undecided") throw denial.error;
     if (denial !== undefined) return { allow: false, reason: denial.reason };
     if (stay === undefined) return undefined;
-    // The job types of an earlier handshake still count, because this one may yet fail.
+    // Keeps checking the earlier job types too: if this handshake fails, the connection still has them.
     stay.work = [...new Set([...(stay.work ?? []), ...work])];
     this.#accessReviews.judge(stay);
     return undefined;

@@ -2,8 +2,9 @@
  * With `NODE_V8_COVERAGE` each Node process writes a report, which says how often each range of its JavaScript has run.
  * This file merges the reports, and finds the lines of TypeScript that belong to the ranges that no process has run.
  *
- * Tools such as c8 need the source maps within each report, which makes the reports of a thousand processes too large.
- * Here each source is compiled once more instead, in the same way as by `test/support/typescript-hooks.mjs`.
+ * c8 needs the source maps within each report. For a process that imports `hawser/run` they grow the report from 1.6 to 8.5 MiB,
+ * and the tests start hundreds of processes. Here each source is compiled once more instead, in the same way as by
+ * `test/support/typescript-hooks.mjs`.
  */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";

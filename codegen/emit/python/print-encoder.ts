@@ -301,7 +301,7 @@ class Printer {
   #reserve({ name }: WireValue, at: string): string {
     const local = this.#names.declare(name);
     this.#variables.fields.set(name, local);
-    // The number is checked after its bits, where offsets count bytes again.
+    // Within a run of bit fields `at` counts bits. This field is checked after the run, and its error needs a byte offset.
     this.#offsets.set(name, this.#context.bitOrder !== undefined && !this.#isAmongBits ? `${operand(at)} // 8` : at);
     return local;
   }

@@ -68,7 +68,7 @@ class OpenFile implements WriteAheadFile {
   readonly #handle: FileHandle;
   readonly #inode: number;
   readonly #flushes: FlushPolicy;
-  /** The beginning of the last record, and its place. A copy of the file that lacks any record also lacks the last one. */
+  /** Header and offset of the last record. If they are missing from the file, an older copy has replaced it. */
   readonly #last = { bytes: Buffer.alloc(headBytes), position: -1 };
   readonly #found = Buffer.alloc(headBytes);
   #wasOverwritten = false;

@@ -162,7 +162,7 @@ export interface SystemMeasurements {
   readonly queuedJobs: number;
   readonly repeatingTimers: number;
   readonly zones: number;
-  /** The stored texts of what handlers have thrown. */
+  /** Number of stored error messages of handlers. */
   readonly errors: number;
 }
 

@@ -153,15 +153,22 @@ export class ServiceMessages {
       (version) => this.transcoded(family, frame, version) ?? this.#directly(family, frame, version) ?? [],
     );
     const known = [...transcoded, ...transcoded.flatMap((other) => this.#renumbered(family, frame, other) ?? [])];
-    const newest = versions.at(-1) ?? 1;
+    return [...known, ...this.#inFutureVersions(family, frame)];
+  }
+
+  /**
+   * The frame with each of the next version numbers. The codec shows which byte is the version, by refusing another value
+   * there. Definitions from released generators lack that offset, and this one way works for them too.
+   */
+  #inFutureVersions(family: ServiceFamily, frame: Uint8Array): readonly Uint8Array[] {
+    const newest = this.#definition.versions.at(-1) ?? 1;
     const last = this.transcoded(family, frame, newest);
-    if (last === undefined) return known;
-    const numbered = (at: number, version: number) => Uint8Array.from(last).fill(version, at, at + 1);
-    const at = last
-      .subarray(0, HEAD_BYTES_MAX)
-      .findIndex((byte, position) => byte === newest && this.lacksVersion(family, numbered(position, newest + 1)));
-    const unknown = at < 0 ? [] : Array.from({ length: NEWER_VERSIONS }, (_, step) => numbered(at, newest + 1 + step));
-    return [...known, ...unknown];
+    if (last === undefined) return [];
+    const isVersion = (byte: number, offset: number) =>
+      byte === newest && this.lacksVersion(family, withByte(last, offset, newest + 1));
+    const versionOffset = last.subarray(0, HEAD_BYTES_MAX).findIndex(isVersion);
+    if (versionOffset < 0) return [];
+    return Array.from({ length: NEWER_VERSIONS }, (_, step) => withByte(last, versionOffset, newest + 1 + step));
   }
 
   /** Like `transcoded`, for a message that has no equivalent in the newest release. */
@@ -180,7 +187,7 @@ export class ServiceMessages {
   #renumbered(family: ServiceFamily, frame: Uint8Array, other: Uint8Array): Uint8Array | undefined {
     if (other.length <= frame.length) return undefined;
     const at = frame.findIndex((byte, position) => byte !== other[position]);
-    const renumbered = Uint8Array.from(frame).fill(other[at] ?? 0, at, at + 1);
+    const renumbered = withByte(frame, at, other[at] ?? 0);
     const given = this.tryDecode(family, frame);
     const back = given && this.atMost(family, renumbered, given.version);
     return back !== undefined && Buffer.compare(back, frame) === 0 ? renumbered : undefined;
@@ -266,6 +273,10 @@ export function attempt<Result>(run: () => Result): Result | undefined {
   } catch {
     return undefined;
   }
+}
+
+function withByte(frame: Uint8Array, offset: number, byte: number): Uint8Array {
+  return Uint8Array.from(frame).fill(byte, offset, offset + 1);
 }
 
 const HEAD_BYTES_MAX = 64;
