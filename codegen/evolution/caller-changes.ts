@@ -1,5 +1,6 @@
 import { usualRefusalStatus } from "../model/service-model.ts";
 import { child } from "../schema/schema-source.ts";
+import { phrase, terms } from "../schema/vocabulary.ts";
 import { type Comparison, newVersionHint } from "./comparison.ts";
 import type { VersionProjection } from "./projection.ts";
 
@@ -18,11 +19,11 @@ function reportCaller(comparison: Comparison): void {
   const { before, findings, isDeclared } = comparison;
   const place = { label: "caller", pointer: "/caller" };
   if (before.projection.hasCaller === undefined) {
-    const hint = `a replay would forbid commands that were applied; ${newVersionHint(comparison)} on the struct of the claims`;
+    const hint = phrase`a replay would forbid commands that were applied; ${newVersionHint(comparison)} on the ${terms.struct} of the claims`;
     findings.report("C075", "refused", place, "is new", hint);
   } else if (isDeclared(place.pointer)) {
-    const hint = "the log has claims of this version; keep their struct, and add new claims with since";
-    findings.report("C075", "refused", place, "now starts in a later version", hint);
+    const hint = phrase`the log has claims of this ${terms.version}; keep their ${terms.struct}, and add new claims with since`;
+    findings.report("C075", "refused", place, phrase`now starts in a later ${terms.version}`, hint);
   } else {
     const hint =
       "a replay would apply commands that were forbidden; put it back, and let the rules allow the calls that are public";

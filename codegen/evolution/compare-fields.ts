@@ -2,6 +2,7 @@ import { deciderText, valueTexts } from "../model/conditions.ts";
 import { baseOf, fieldsOf } from "../model/measure.ts";
 import type { Part, Presence, SequenceStep, Step } from "../model/model.ts";
 import { child } from "../schema/schema-source.ts";
+import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
 import { canonicalJson, type JsonValue } from "./canonical-json.ts";
 import { namedValue } from "./canonical-value.ts";
 import { type Comparison, earlierFormHint, newVersionHint, removalHint } from "./comparison.ts";
@@ -9,7 +10,7 @@ import type { Place } from "./findings.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
 import type { LackProjection } from "./projection.ts";
 import { memberRenameHint } from "./service-renames.ts";
-import { textOf } from "./type-meaning.ts";
+import { phraseOf, textOf } from "./type-meaning.ts";
 import { wireOf, wireOfParts } from "./wire-view.ts";
 
 /** A part with a name. */
@@ -103,7 +104,7 @@ function hasSameWire({ before, after }: Comparison, from: Field, to: Field): boo
 }
 
 function fieldPlace({ place }: FieldOwner, name: string): Place {
-  return { label: `${place.label}.${name}`, pointer: child(place.pointer, name) };
+  return { label: phrase`${place.label}.${name}`, pointer: child(place.pointer, name) };
 }
 
 /** C033: the bytes are unchanged, but a struct replaces fields, or fields replace a struct. */
@@ -149,7 +150,7 @@ function compareField(comparison: Comparison, owner: FieldOwner, before: Field, 
   }
   comparison.compareUse(comparison, contentOf(before.step), contentOf(after.step), place);
   if (!hasSameWire(comparison, withoutType(before), withoutType(after))) {
-    const change = `was ${fieldText(before)} and is ${fieldText(after)}`;
+    const change = phrase`was ${fieldText(before)} and is ${fieldText(after)}`;
     findings.report("C001", "refused", place, change, "put it back; a new version can have a new field");
   }
   if (before.step.kind === "padding" && after.step.kind === "padding" && before.step.isKept !== after.step.isKept) {
@@ -177,9 +178,9 @@ function isOptional({ step }: Field): boolean {
 }
 
 /** Describes a field's type, constant value and condition, for diagnostics. */
-function fieldText({ step, role }: Field): string {
+function fieldText({ step, role }: Field): Phrase {
   const value = role?.kind === "constant" ? ` with the value ${canonicalJson(role.value)}` : "";
-  return `${textOf(contentOf(step))}${value}${step.kind === "optional" ? conditionText(step.by) : ""}`;
+  return phrase`${phraseOf(contentOf(step))}${value}${step.kind === "optional" ? conditionText(step.by) : ""}`;
 }
 
 function conditionText(by: Presence): string {
@@ -210,7 +211,7 @@ function compareLacks(comparison: Comparison, owner: FieldOwner): void {
     const after = owner.lacksAfter.find(({ name }) => name === before.name);
     if (after !== undefined) compareLack(comparison, owner, before.name, before, after);
     else if (!comparison.isDeclared(fieldPlace(owner, before.name).pointer)) {
-      const change = "is deleted; no version in use has it";
+      const change = phrase`is deleted; no ${terms.version} in use has it`;
       comparison.findings.report("C020", "note", fieldPlace(owner, before.name), change);
     }
   }
@@ -220,17 +221,17 @@ function compareLack({ findings }: Comparison, owner: FieldOwner, name: string, 
   const { label, pointer } = fieldPlace(owner, name);
   if (canonicalJson(before.default ?? null) !== canonicalJson(after.default ?? null)) {
     const text = ({ default: value, shown }: Lack) =>
-      value === undefined ? "no default" : `default ${shown ?? canonicalJson(value)}`;
-    const hint = "readers of a version without the field rely on it; put it back";
+      value === undefined ? phrase`no ${terms.default}` : phrase`${terms.default} ${shown ?? canonicalJson(value)}`;
+    const hint = phrase`readers of a ${terms.version} without the field rely on it; put it back`;
     const place = { label, pointer: `${pointer}/default` };
-    findings.report("C042", "refused", place, `had ${text(before)} and has ${text(after)}`, hint);
+    findings.report("C042", "refused", place, phrase`had ${text(before)} and has ${text(after)}`, hint);
   }
   if (before.ignorable === after.ignorable) return;
   const place = { label, pointer: `${pointer}/ignorable` };
   if (after.ignorable === true) {
-    findings.report("C043", "note", place, "may now be dropped silently for a version without it");
+    findings.report("C043", "note", place, phrase`may now be dropped silently for a ${terms.version} without it`);
   } else {
-    const hint = "encoding for a version without the field fails now, where the value was dropped before";
+    const hint = phrase`encoding for a ${terms.version} without the field fails now, where the value was dropped before`;
     findings.report("C043", "warning", place, "could be dropped silently, and no longer can", hint);
   }
 }
@@ -269,7 +270,7 @@ function requiredInstead(
     );
     if (!isOptional(from) || to === undefined) continue;
     replaced.add(from).add(to);
-    const change = `is required, in the place of ${from.name}, which is optional in older versions`;
+    const change = phrase`is required, in the place of ${from.name}, which is optional in older ${terms.versions}`;
     findings.report("C041", "note", fieldPlace(owner, to.name), change);
   }
   return replaced;
@@ -278,22 +279,27 @@ function requiredInstead(
 function reportGone(comparison: Comparison, owner: FieldOwner, field: Field): void {
   const place = fieldPlace(owner, field.name);
   const isElsewhere = comparison.isDeclared(place.pointer);
-  const change = isElsewhere ? "is no longer in this version" : "is deleted";
-  const hint = isElsewhere ? "leave it in; since and removed may only name draft versions" : removalHint(comparison);
+  const change = isElsewhere ? phrase`is no longer in this ${terms.version}` : "is deleted";
+  const hint = isElsewhere
+    ? phrase`leave it in; since and removed may only name draft ${terms.versions}`
+    : removalHint(comparison);
   comparison.findings.report("C020", "refused", place, change, hint);
 }
 
 function reportAdded(comparison: Comparison, owner: FieldOwner, field: Field): void {
   const place = fieldPlace(owner, field.name);
-  const named = { label: `field ${place.label}`, pointer: place.pointer };
+  const named = { label: phrase`field ${place.label}`, pointer: place.pointer };
   if (comparison.isDraft) {
     const otherwise = isOptional(field) ? "absent" : defaultText(field, comparison.after);
     // All versions share one type, in which a default does not make the field optional.
     const isRequired = field.default !== undefined && field.step.kind !== "optional" && field.role === undefined;
-    const duty = isRequired ? "; TypeScript programs must set it, even when they write those versions" : "";
-    comparison.findings.report("C011", "note", named, `is new, and ${otherwise} in older versions${duty}`);
+    const duty = isRequired
+      ? phrase`; TypeScript programs must set it, even when they write those ${terms.versions}`
+      : "";
+    const change = phrase`is new, and ${otherwise} in older ${terms.versions}${duty}`;
+    comparison.findings.report("C011", "note", named, change);
     return;
   }
-  const change = "is new, but the layout of a frozen version cannot change";
+  const change = phrase`is new, but the layout of a ${terms.frozenVersion} cannot change`;
   comparison.findings.report("C001", "refused", named, change, newVersionHint(comparison));
 }

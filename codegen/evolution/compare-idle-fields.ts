@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { baseOf } from "../model/measure.ts";
 import type { Part, VersionModel } from "../model/model.ts";
 import type { SchemaDocument } from "../schema/document.ts";
+import { inLongForm } from "../schema/vocabulary.ts";
 import type { BaselineVersion } from "./baseline.ts";
 import { exampleDigestsIn } from "./examples.ts";
 import type { Findings } from "./findings.ts";
@@ -21,14 +22,16 @@ export function compareIdleFields(
 ): void {
   const version = versionOf(document, number);
   const { idle = [] } = known.projection;
-  const fields = givenOrIdle(version).filter(({ place, isIdle }) => isIdle !== idle.includes(place.label));
+  const fields = givenOrIdle(version).filter(({ place, isIdle }) => isIdle !== idle.includes(inLongForm(place.label)));
   if (fields.length === 0) return;
-  const given = new Set(givenOrIdle(resolveProjection(known.projection).version).map(({ place }) => place.label));
+  const given = new Set(
+    givenOrIdle(resolveProjection(known.projection).version).map(({ place }) => inLongForm(place.label)),
+  );
   for (const { place, part, isIdle } of fields) {
     if (!isIdle) {
       const change = "is now part of the message, because no field of another version uses it any more";
       findings.report("C030", "refused", place, change, "put that field back, or allow it with --allow-source");
-    } else if (given.has(place.label) && !examplesShowIdle(known, part, version)) {
+    } else if (given.has(inLongForm(place.label)) && !examplesShowIdle(known, part, version)) {
       const base = baseOf(part.step, version);
       const [only, hint] =
         base.kind === "number" && base.value === "boolean"

@@ -1,5 +1,6 @@
 import type { SequenceStep } from "../model/model.ts";
 import { answeringFamilies } from "../model/service-model.ts";
+import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
 import { type Comparison, newVersionHint, removalHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import type { TagProjection } from "./projection.ts";
@@ -74,8 +75,10 @@ function replaceMember(
   const place = group.place(gone.name);
   const isElsewhere = comparison.isDeclared(place.pointer);
   if (successor === undefined) {
-    const change = isElsewhere ? `is no longer in this version` : `is deleted`;
-    const hint = isElsewhere ? "leave it in; since and removed may only name draft versions" : removalHint(comparison);
+    const change = isElsewhere ? phrase`is no longer in this ${terms.version}` : "is deleted";
+    const hint = isElsewhere
+      ? phrase`leave it in; since and removed may only name draft ${terms.versions}`
+      : removalHint(comparison);
     findings.report("C020", "refused", place, change, hint);
     return false;
   }
@@ -93,12 +96,12 @@ function replaceMember(
 
 function reportAdded(comparison: Comparison, group: TaggedGroup, member: TaggedMember): void {
   const place = group.place(member.name);
-  const named = { label: `${group.noun} ${place.label}`, pointer: place.pointer };
+  const named = { label: phrase`${group.noun} ${place.label}`, pointer: place.pointer };
   if (comparison.isDraft) {
     comparison.findings.report("C010", "note", named, `(tag ${showTag(member.tag)}) is new`);
     return;
   }
-  const change = `(tag ${showTag(member.tag)}) is new, and peers of a frozen version do not know it`;
+  const change = phrase`(tag ${showTag(member.tag)}) is new, and peers of a ${terms.frozenVersion} do not know it`;
   const verdict = group.keepsUnknown || member.isUnlisted ? "warning" : "refused";
   comparison.findings.report("C013", verdict, named, change, addedHint(comparison, place));
 }
@@ -107,12 +110,12 @@ function reportAdded(comparison: Comparison, group: TaggedGroup, member: TaggedM
  * An answer that a flow shares with another family has no `since` of its own, and the version of its original may be
  * frozen.
  */
-function addedHint(comparison: Comparison, { pointer }: Place): string {
+function addedHint(comparison: Comparison, { pointer }: Place): Phrase {
   const [, section, family = ""] = pointer.split("/");
   const isShared =
     section === "messages" &&
     Object.values<string>(answeringFamilies).includes(family) &&
     !comparison.isDeclared(pointer);
   const declare = `a flow shares it with ${family}; unless it is new, declare it there with from, and `;
-  return (isShared ? declare : "") + newVersionHint(comparison);
+  return phrase`${isShared ? declare : ""}${newVersionHint(comparison)}`;
 }

@@ -5,6 +5,7 @@ import type { Extent, NamedType, Step } from "../model/model.ts";
 import { formulaText } from "../model/scaling.ts";
 import { stepsIn } from "../model/steps-in.ts";
 import { child } from "../schema/schema-source.ts";
+import { inLongForm, kindPhrase, type Phrase, phrase } from "../schema/vocabulary.ts";
 import { acceptedBySide, describeAccepted, isFormWithin, isWithin } from "./accepted-by-side.ts";
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
@@ -12,7 +13,7 @@ import { compareMembers, type TaggedMember } from "./compare-members.ts";
 import { type Comparison, earlierFormHint, renameHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
-import { depthOf, meaningOf, textOf } from "./type-meaning.ts";
+import { depthOf, meaningOf, phraseOf, textOf } from "./type-meaning.ts";
 import { extentText, numberText, wireOf, wireOfParts } from "./wire-view.ts";
 
 /** Compares the types used at one place: their bytes, accepted values and names. */
@@ -29,7 +30,10 @@ export function compareUse(comparison: Comparison, before: Step, after: Step, pl
   if (from.type !== to.type || isRetyped(comparison, from.step, to.step)) {
     if (compareCases(comparison, from.step, to.step, place)) return;
     const [was, is] = [fullText(blamed.before, comparison.before), fullText(blamed.after, comparison.after)];
-    const change = was === is ? `is ${is}, and the layout of a type in it has changed` : `was ${was} and is ${is}`;
+    const change =
+      inLongForm(was) === inLongForm(is)
+        ? phrase`is ${is}, and the layout of a type in it has changed`
+        : phrase`was ${was} and is ${is}`;
     const rule = isResigned(from.step, to.step) ? "C044" : "C001";
     comparison.findings.report(rule, "refused", blamed.place, change, putBack(comparison, before, after));
     return;
@@ -37,7 +41,7 @@ export function compareUse(comparison: Comparison, before: Step, after: Step, pl
   compareAccepted(comparison, before, after, blamed.place);
   if (isAgain) return;
   const compareInner = (inner: Step, now: Step, part: string) => {
-    compareUse(comparison, inner, now, { ...blamed.place, label: `${blamed.place.label} (${part})` });
+    compareUse(comparison, inner, now, { ...blamed.place, label: phrase`${blamed.place.label} (${part})` });
   };
   if (from.step.kind === "scope" && to.step.kind === "scope") compareInner(from.step.step, to.step.step, "content");
   if (from.step.kind !== "list" || to.step.kind !== "list") return;
@@ -50,7 +54,7 @@ function compareCases(comparison: Comparison, before: Step, after: Step, place: 
   if (before.kind !== "choice" || after.kind !== "choice" || textOf(before) !== textOf(after)) return false;
   for (const [index, from] of stepsIn(before).entries()) {
     const [to, one] = [stepsIn(after)[index], after.cases[index]];
-    const label = one === undefined ? place.label : `${place.label} (case ${valueTexts(one).join()})`;
+    const label = one === undefined ? place.label : phrase`${place.label} (case ${valueTexts(one).join()})`;
     if (to !== undefined) compareUse(comparison, from, to, { ...place, label });
   }
   return true;
@@ -101,19 +105,19 @@ function numberBefore(extent: Extent) {
 }
 
 /** The name of a type, and the type that it stands for. */
-function fullText(step: Step, from: ProjectedVersion): string {
+function fullText(step: Step, from: ProjectedVersion): Phrase {
   const base = baseText(step, from);
-  return textOf(step) === base || step.kind === "number" ? base : `${textOf(step)} (${base})`;
+  return textOf(step) === inLongForm(base) || step.kind === "number" ? base : phrase`${phraseOf(step)} (${base})`;
 }
 
-function baseText(step: Step, from: ProjectedVersion): string {
+function baseText(step: Step, from: ProjectedVersion): Phrase {
   const { type, step: base } = meaningOf(step, from);
   const formula = base.kind === "number" && base.scaling !== undefined ? ` as ${formulaText(base.scaling)}` : "";
-  return type?.name ?? textOf(base) + formula;
+  return type?.name ?? phrase`${phraseOf(base)}${formula}`;
 }
 
 function putBack(comparison: Comparison, before: Step, after: Step): string {
-  const text = baseText(before, comparison.before);
+  const text = inLongForm(baseText(before, comparison.before));
   const [from, to] = [acceptedBySide(before, comparison.before).decode, acceptedBySide(after, comparison.after).decode];
   const [was, is] = [baseOf(before, comparison.before.version), baseOf(after, comparison.after.version)];
   const isAlike =
@@ -163,7 +167,7 @@ function compareAliases(comparison: Comparison, before: Step, after: Step, place
     reportRenamedType(comparison, from, to);
     return;
   }
-  const change = `was ${textOf(before)} and is ${textOf(after)}, which has the same bytes`;
+  const change = phrase`was ${phraseOf(before)} and is ${phraseOf(after)}, which has the same bytes`;
   comparison.findings.report("C031", "note", place, change);
 }
 
@@ -248,7 +252,7 @@ function compareNamed(comparison: Comparison, before: NamedType, after: NamedTyp
 function compareNames(comparison: Comparison, before: NamedType, after: NamedType, place: Place): boolean {
   const isSameWire = hasSameWire(comparison, before.step, after.step);
   if (!isSameWire) {
-    const change = `was ${before.name} (${before.kind}) and is ${after.name} (${after.kind})`;
+    const change = phrase`was ${before.name} (${kindPhrase(before.kind)}) and is ${after.name} (${kindPhrase(after.kind)})`;
     const hint = `put ${before.name} back; a new version can have a new field of another type`;
     comparison.findings.report("C001", "refused", place, change, hint);
   } else if (isRenamed(comparison, before.name, after.name)) {
@@ -262,7 +266,7 @@ function compareNames(comparison: Comparison, before: NamedType, after: NamedTyp
 
 function compareStructs(comparison: Comparison, before: NamedType, after: NamedType, at: Place): void {
   if (before.step.kind !== "sequence" || after.step.kind !== "sequence") {
-    const change = `was of the kind ${before.kind} and is of the kind ${after.kind}`;
+    const change = phrase`was of the kind ${kindPhrase(before.kind)} and is of the kind ${kindPhrase(after.kind)}`;
     comparison.findings.report("C001", "refused", at, change, `write ${before.kind} again`);
     return;
   }

@@ -1,6 +1,7 @@
 import type { Family, SequenceStep } from "../model/model.ts";
 import { claimsFamily } from "../schema/caller-claims.ts";
 import { child } from "../schema/schema-source.ts";
+import { messageName } from "../schema/vocabulary.ts";
 import { changesCaller, compareCallers } from "./caller-changes.ts";
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
@@ -142,7 +143,7 @@ function compareFamily(comparison: Comparison, before: Family, after: Family): v
   const group = {
     noun: "message",
     keepsUnknown: messagesOf(before).some(({ tag }) => tag === null && before.frame.type === undefined),
-    place: (name: string) => ({ label: `${after.name}.${name}`, pointer: child(pointer, name) }),
+    place: (name: string) => ({ label: messageName(after.name, name), pointer: child(pointer, name) }),
   } as const;
   const membersOf = (family: Family, from: ProjectedVersion) =>
     messagesOf(family).map(({ tag, sequence }) => ({

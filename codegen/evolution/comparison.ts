@@ -1,4 +1,5 @@
 import type { Step } from "../model/model.ts";
+import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
 import type { Findings, Place } from "./findings.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
 
@@ -21,9 +22,9 @@ export interface Comparison {
 }
 
 /** Suggests how to add something that a frozen version cannot get. */
-export function newVersionHint({ draftVersion }: Comparison): string {
+export function newVersionHint({ draftVersion }: Comparison): Phrase {
   return draftVersion === undefined
-    ? "add a new version, with status: draft, and write its number as since"
+    ? phrase`add a new ${terms.version}, with status: draft, and write its number as since`
     : `write since: ${draftVersion}`;
 }
 
@@ -33,9 +34,10 @@ export function earlierFormHint({ draftVersion }: Comparison, keys: string): str
 }
 
 /** Suggests what to do instead of deleting something from a frozen version. */
-export function removalHint({ draftVersion }: Comparison): string {
-  const version = draftVersion === undefined ? "with the number of a new draft version" : String(draftVersion);
-  return `put it back, and write removed: ${version}`;
+export function removalHint({ draftVersion }: Comparison): Phrase {
+  const version =
+    draftVersion === undefined ? phrase`with the number of a new draft ${terms.version}` : String(draftVersion);
+  return phrase`put it back, and write removed: ${version}`;
 }
 
 /** Suggests what to do about a name that programs use. */

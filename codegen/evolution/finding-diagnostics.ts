@@ -1,5 +1,6 @@
 import { type Diagnostic, DiagnosticSink, type Span } from "../schema/diagnostics.ts";
 import type { SchemaSource } from "../schema/schema-source.ts";
+import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
 import type { Finding } from "./findings.ts";
 
 /** The text of a schema, to show places in it. */
@@ -22,18 +23,19 @@ export function findingDiagnostics(
   for (const [index, finding] of findings.entries()) {
     const equal = findings.filter((other) => isEqual(other, finding));
     if (findings.indexOf(equal[0] ?? finding) !== index) continue;
-    const { rule, verdict, message, hint, pointer } = finding;
+    const { rule, verdict, message, shortMessage, hint, pointer } = finding;
     const versions = equal.flatMap(({ version }) => (version === undefined ? [] : [version]));
     const severity = verdict === "refused" ? undefined : verdict;
-    sink.report(rule, spanOf(source, pointer), `${versionsText(versions)}${message}`, hint, severity);
+    const change = { long: message, short: shortMessage };
+    sink.report(rule, spanOf(source, pointer), phrase`${versionsText(versions)}${change}`, hint, severity);
   }
   return sink.diagnostics;
 }
 
 /** `version 1: `, `versions 1 and 2: `, or an empty text. */
-export function versionsText(versions: readonly number[]): string {
+export function versionsText(versions: readonly number[]): Phrase {
   if (versions.length === 0) return "";
-  return `version${versions.length === 1 ? "" : "s"} ${versions.join(" and ")}: `;
+  return phrase`${versions.length === 1 ? terms.version : terms.versions} ${versions.join(" and ")}: `;
 }
 
 function isEqual(a: Finding, b: Finding): boolean {

@@ -8,6 +8,7 @@ import type { Part, VersionModel } from "../model/model.ts";
 import { isInVersion } from "../plan/fields.ts";
 import { referencesWithin } from "../plan/references.ts";
 import { child } from "../schema/schema-source.ts";
+import { inLongForm } from "../schema/vocabulary.ts";
 import type { Place } from "./findings.ts";
 
 export interface PlacedField {
@@ -19,7 +20,7 @@ export interface PlacedField {
 /** The labels of a version's idle fields, such as `client.Set.isOn`. */
 export function idleLabels(version: VersionModel): readonly string[] {
   return givenOrIdle(version)
-    .flatMap(({ place, isIdle }) => (isIdle ? [place.label] : []))
+    .flatMap(({ place, isIdle }) => (isIdle ? [inLongForm(place.label)] : []))
     .toSorted();
 }
 

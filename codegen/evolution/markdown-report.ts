@@ -1,6 +1,7 @@
 import { escapeMarkdown, phraseText } from "../emit/manual/markdown/markdown-text.ts";
 import { prosePhrase } from "../emit/manual/prose.ts";
 import type { SchemaSource } from "../schema/schema-source.ts";
+import { inLongForm } from "../schema/vocabulary.ts";
 import { schemaBaseline } from "./baseline.ts";
 import { compareSchemas, type SchemaState, versionNumbers } from "./compare-schemas.ts";
 import { evolutionRules } from "./evolution-rules.ts";
@@ -75,7 +76,7 @@ function section(title: string, verdict: Verdict, findings: readonly Finding[], 
     .filter((finding) => finding.verdict === verdict)
     .map((finding) => {
       const [diagnostic] = findingDiagnostics([finding], after);
-      const hint = finding.hint === undefined ? "" : ` ${sentence(finding.hint)}`;
+      const hint = finding.hint === undefined ? "" : ` ${sentence(inLongForm(finding.hint))}`;
       const { rule, message } = finding;
       return `- **${rule}** ${evolutionRules[rule].topic}, line ${diagnostic?.line}: ${versionText(finding)}${sentence(message)}${hint}`;
     });

@@ -34,10 +34,12 @@ export function settle(
     const isAllowedNow = recorded === undefined && finding.verdict !== "note" && permits(permissions, finding);
     if (recorded === undefined && !isAllowedNow) return { ...finding, isAllowedNow };
     const { hint: _, ...rest } = finding;
+    const reason = reasonText(recorded?.because ?? permissions.because);
     return {
       ...rest,
       verdict: "note",
-      message: `${finding.message}; ${reasonText(recorded?.because ?? permissions.because)}`,
+      message: `${finding.message}; ${reason}`,
+      shortMessage: `${finding.shortMessage}; ${reason}`,
       isAllowedNow,
     };
   });

@@ -1,4 +1,5 @@
 import { child } from "../schema/schema-source.ts";
+import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
 import { type Comparison, removalHint, renameHint } from "./comparison.ts";
 import type { Findings } from "./findings.ts";
 import type { VersionProjection } from "./projection.ts";
@@ -38,7 +39,8 @@ export function compareSubstitutes(before: VersionProjection, after: VersionProj
       const place = { label: `value ${name}.${value}`, pointer: child(`${child("/types", name)}/values`, value) };
       const hint =
         "commands of old clients get different results, so stop all members cleanly to deploy it; then --allow C077 --because TEXT";
-      findings.report("C077", "warning", place, `had olderAs: ${was ?? "none"} and has ${is ?? "none"}`, hint);
+      const change = phrase`had ${terms.olderAs}: ${was ?? "none"} and has ${is ?? "none"}`;
+      findings.report("C077", "warning", place, change, hint);
     }
   }
 }
@@ -55,17 +57,17 @@ function compareSwitch(comparison: Comparison, key: keyof typeof SWITCHES): void
   if (was === is) return;
   const place = { label: key, pointer: `/${key}` };
   if (was === undefined) {
-    const hint = `${ifAdded}; ${inNewVersion(comparison, "since")}`;
+    const hint = phrase`${ifAdded}; ${inNewVersion(comparison, "since")}`;
     comparison.findings.report(rule, "refused", place, `is new, with since: ${is}`, hint);
   } else {
     const now =
       is !== undefined
         ? `has since: ${is}`
         : comparison.isDeclared(place.pointer)
-          ? "now starts in a later version"
+          ? phrase`now starts in a later ${terms.version}`
           : "is deleted";
-    const hint = `${ifRemoved}; write ${key}: { since: ${was} }`;
-    comparison.findings.report(rule, "refused", place, `had since: ${was} and ${now}`, hint);
+    const hint = phrase`${ifRemoved}; write ${key}: { since: ${was} }`;
+    comparison.findings.report(rule, "refused", place, phrase`had since: ${was} and ${now}`, hint);
   }
 }
 
@@ -73,18 +75,18 @@ function compareSwitch(comparison: Comparison, key: keyof typeof SWITCHES): void
 function compareUnique(comparison: Comparison, table: string, from: TableProjection, to: TableProjection): void {
   const was = uniqueIndexes(comparison.before.projection, from);
   const is = uniqueIndexes(comparison.after.projection, to);
-  const report = (index: string, change: string, hint: string) => {
+  const report = (index: string, change: string, hint: Phrase) => {
     const place = { label: `index ${table}.${index}`, pointer: child(`${child("/tables", table)}/indexes`, index) };
     comparison.findings.report("C073", "refused", place, change, hint);
   };
   for (const [fields, index] of was) {
     if (is.has(fields)) continue;
-    const hint = `a replay would store rows that were refused; put it back, and ${inNewVersion(comparison, "removed")}`;
+    const hint = phrase`a replay would store rows that were refused; put it back, and ${inNewVersion(comparison, "removed")}`;
     report(index, `no longer keeps ${listText(from.indexes[index] ?? [])} unique`, hint);
   }
   for (const [fields, index] of is) {
     if (was.has(fields)) continue;
-    const hint = `a replay would refuse rows that were stored; ${inNewVersion(comparison, "since")}`;
+    const hint = phrase`a replay would refuse rows that were stored; ${inNewVersion(comparison, "since")}`;
     report(index, `now keeps ${listText(to.indexes[index] ?? [])} unique`, hint);
   }
 }
@@ -102,9 +104,9 @@ function uniqueIndexes(projection: VersionProjection, table: TableProjection): R
   );
 }
 
-function inNewVersion({ draftVersion }: Comparison, key: "since" | "removed"): string {
+function inNewVersion({ draftVersion }: Comparison, key: "since" | "removed"): Phrase {
   return draftVersion === undefined
-    ? `add a new version, with status: draft, and write its number as ${key}`
+    ? phrase`add a new ${terms.version}, with status: draft, and write its number as ${key}`
     : `write ${key}: ${draftVersion}`;
 }
 
@@ -119,13 +121,13 @@ function reportTimer(comparison: Comparison, name: string, from: string | undefi
     const hint = "leave it in; since and removed may only name draft versions";
     findings.report("C072", "refused", place, "is no longer in this version", hint);
   } else if (to === undefined) {
-    const hint = `pending timers would have no handler; ${removalHint(comparison)}`;
+    const hint = phrase`pending timers would have no handler; ${removalHint(comparison)}`;
     findings.report("C072", "refused", place, "is deleted", hint);
   } else if (hasRenamedFields(from, to)) {
     const change = `had the key ${from} and has ${to}: pending timers are kept, but programs that use the old names no longer compile`;
     findings.report("C030", "refused", place, change, renameHint("the names"));
   } else {
-    const hint = `pending timers have the old key; ${removalHint(comparison)}, and add a timer with since for the new key`;
+    const hint = phrase`pending timers have the old key; ${removalHint(comparison)}, and add a timer with since for the new key`;
     findings.report("C072", "refused", place, `had the key ${from} and has ${to}`, hint);
   }
 }
@@ -177,8 +179,8 @@ function listText(names: readonly string[]): string {
 const SWITCHES = {
   systemTables: {
     rule: "C074",
-    ifAdded: "stores have run this version without them",
-    ifRemoved: "stores have kept system tables from that version on",
+    ifAdded: phrase`stores have run this ${terms.version} without them`,
+    ifRemoved: phrase`stores have kept system tables from that ${terms.version} on`,
   },
   strict: {
     rule: "C078",

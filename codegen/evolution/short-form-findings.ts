@@ -9,7 +9,9 @@ export function forShortForm(findings: readonly Finding[]): readonly Finding[] {
   return findings.flatMap((finding): readonly Finding[] => {
     const { rule, verdict, pointer } = finding;
     if (rule === "C052" && pointer.startsWith("/versions/"))
-      return [{ ...finding, verdict: "refused", message: "the lock beside the schema lacks this release" }];
+      return [{ ...finding, verdict: "refused", message: UNLOCKED, shortMessage: UNLOCKED }];
     return verdict === "note" || /^C0(21|3\d|52|6\d|7[126])$/.test(rule) ? [] : [finding];
   });
 }
+
+const UNLOCKED = "the lock beside the schema lacks this release";

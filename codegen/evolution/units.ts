@@ -1,6 +1,7 @@
 import { parseFieldType, type TypeExpression } from "../model/type-expression.ts";
 import { type FieldDefinitions, fieldDefinition, type SchemaDocument } from "../schema/document.ts";
 import { child } from "../schema/schema-source.ts";
+import { inLongForm, messageName, type Phrase, phrase } from "../schema/vocabulary.ts";
 import type { Findings, Place } from "./findings.ts";
 import type { FieldProjection, VersionProjection } from "./projection.ts";
 
@@ -10,8 +11,10 @@ export type Units = Readonly<Record<string, Readonly<Partial<Record<Key, string>
 /** The `unit` and `as` of each alias and field of a version. They can be those of its type. */
 export function unitsOf(document: SchemaDocument, projection: VersionProjection): Units {
   const units: Record<string, Units[string]> = {};
-  for (const { place, key, value } of meaningsIn(document, projection))
-    units[place.label] = { ...units[place.label], [key]: value };
+  for (const { place, key, value } of meaningsIn(document, projection)) {
+    const label = inLongForm(place.label);
+    units[label] = { ...units[label], [key]: value };
+  }
   return units;
 }
 
@@ -23,7 +26,7 @@ export function compareUnits(
   findings: Findings,
 ): void {
   for (const { key, value, place, aliases } of meaningsIn(document, projection)) {
-    const old = before[place.label]?.[key] ?? value;
+    const old = before[inLongForm(place.label)]?.[key] ?? value;
     // If an alias has changed its unit, one warning about the alias covers all its uses.
     if (old === value || aliases.some((alias) => before[alias]?.[key] === old)) continue;
     const hint =
@@ -91,7 +94,7 @@ function sitesIn({ frame, messages, types }: SchemaDocument, projection: Version
   const ofMessages = Object.entries(projection.messages).flatMap(([family, members]) =>
     Object.entries(members).flatMap(([name, { fields }]) => {
       const pointer = `${child(child("/messages", family), name)}/fields`;
-      return fieldSites(`${family}.${name}`, pointer, messages[family]?.[name]?.fields, fields);
+      return fieldSites(messageName(family, name), pointer, messages[family]?.[name]?.fields, fields);
     }),
   );
   const ofTypes = Object.entries(projection.types).flatMap(([name, present]): Site[] => {
@@ -109,16 +112,16 @@ function sitesIn({ frame, messages, types }: SchemaDocument, projection: Version
 }
 
 function fieldSites(
-  owner: string,
+  owner: Phrase,
   pointer: string,
   definitions: FieldDefinitions | undefined,
   present: readonly FieldProjection[] | undefined,
 ): Site[] {
   return (present ?? []).flatMap(({ name, type, cases = {}, refusesOthers }) => {
     const definition = fieldDefinition(definitions?.[name] ?? type);
-    const place = { label: `${owner}.${name}`, pointer: child(pointer, name) };
+    const place = { label: phrase`${owner}.${name}`, pointer: child(pointer, name) };
     const ofCases = Object.entries(cases).map(([is, chosen]) => ({
-      place: { ...place, label: `${place.label}[${is}]` },
+      place: { ...place, label: phrase`${place.label}[${is}]` },
       definition: { ...definition, type: chosen },
     }));
     return refusesOthers ? ofCases : [{ place, definition }, ...ofCases];

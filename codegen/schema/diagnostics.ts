@@ -2,7 +2,8 @@ import { type EvolutionRuleId, evolutionRules } from "../evolution/evolution-rul
 import { type Paint, plain } from "../paint.ts";
 import { type LintId, lints } from "./lint/lints.ts";
 import { type RuleId, rules } from "./rules.ts";
-import { inShortWords } from "./short/translation.ts";
+import { shortAdvice } from "./short/translation.ts";
+import { inLongForm, inShortForm, type Phrase } from "./vocabulary.ts";
 
 /** One problem of a schema, and its place. */
 export interface Diagnostic {
@@ -31,7 +32,7 @@ export interface Span {
   readonly end: number;
   /** The imported file that contains the span. By default it is the file of the sink that the span is reported to. */
   readonly origin?: DiagnosticSink | undefined;
-  /** The span is in a short-form file, so a message about the long form must be translated. */
+  /** The span is in a short-form file, so its diagnostics use the terms of the short form. */
   readonly isShortForm?: boolean;
 }
 
@@ -53,13 +54,17 @@ export class DiagnosticSink {
   report(
     rule: Diagnostic["rule"],
     span: Span,
-    message: string,
-    hint?: string,
+    message: Phrase,
+    hint?: Phrase,
     severity?: Diagnostic["severity"],
   ): void {
     const sink = span.origin === undefined ? this : this.#sinkOf(span.origin);
-    const [text, advice] = span.isShortForm ? inShortWords(rule, message, hint) : [message, hint];
-    sink.#add(rule, span, text, advice, severity);
+    if (span.isShortForm) {
+      const advice = shortAdvice(rule) ?? (hint && inShortForm(hint));
+      sink.#add(rule, span, inShortForm(message), advice, severity);
+    } else {
+      sink.#add(rule, span, inLongForm(message), hint && inLongForm(hint), severity);
+    }
   }
 
   /** A sink for an imported file, whose diagnostics are included in this sink's diagnostics. */

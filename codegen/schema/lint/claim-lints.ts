@@ -4,6 +4,7 @@ import type { Part, VersionModel } from "../../model/model.ts";
 import { mostBits } from "../../model/most-bits.ts";
 import { stepSearch } from "../../model/step-search.ts";
 import { claimsFamily } from "../caller-claims.ts";
+import { phrase, terms, typePhrase } from "../vocabulary.ts";
 import type { LintContext } from "./lint-context.ts";
 
 /**
@@ -22,7 +23,7 @@ export function lintClaims(context: LintContext): void {
   const fields = schema.groupsOf(document.caller).flatMap((group) => group.fields);
   for (const { name, pointer, definition } of fields) {
     if (definition.removed === undefined || definition.ignorable === true) continue;
-    const message = `from version ${definition.removed} on, a caller who still has "${name}" is refused`;
+    const message = phrase`from ${terms.version} ${definition.removed} on, a caller who still has "${name}" is refused`;
     context.reportKey("L028", pointer, message, "write ignorable: true, so that the claim is dropped");
   }
   const open = fields.filter(({ lifetime }) => context.isGiven || context.isOpen(lifetime));
@@ -39,7 +40,8 @@ export function lintClaims(context: LintContext): void {
     }
     if (claims.some((claim) => claim.name === name && hasBigint(claim.step, version))) {
       const message = `"${name}" has an integer of 64 bits, and a token with a number beyond 2^53 is refused`;
-      context.reportKey("L027", pointer, message, "write u53 or i53, or a string if tokens have the digits as a text");
+      const hint = phrase`write ${typePhrase("u53")} or ${typePhrase("i53")}, or a string if tokens have the digits as a text`;
+      context.reportKey("L027", pointer, message, hint);
     }
   }
 }

@@ -3,14 +3,15 @@ import type { Span } from "../diagnostics.ts";
 import type { FieldDefinition, SchemaDocument } from "../document.ts";
 import type { ResolvedLifetime, RuleContext, TypeSite } from "../rules/rule-context.ts";
 import { child } from "../schema-source.ts";
+import type { Phrase } from "../vocabulary.ts";
 import type { LintId } from "./lints.ts";
 
 /** A finding of a lint, before comments that allow it are applied. */
 export interface Finding {
   readonly lint: LintId;
   readonly span: Span;
-  readonly message: string;
-  readonly hint: string;
+  readonly message: Phrase;
+  readonly hint: Phrase;
 }
 
 /** The input of lints: a schema without errors, and methods to report findings. */
@@ -47,18 +48,18 @@ export class LintContext {
   }
 
   /** Reports a finding about the key at a pointer. */
-  reportKey(lint: LintId, pointer: string, message: string, hint: string): void {
+  reportKey(lint: LintId, pointer: string, message: Phrase, hint: Phrase): void {
     this.findings.push({ lint, span: this.schema.source.key(pointer), message, hint });
   }
 
   /** Reports a finding about a part of a type expression. */
-  reportType(lint: LintId, site: TypeSite, part: TypeExpression, message: string, hint: string): void {
+  reportType(lint: LintId, site: TypeSite, part: TypeExpression, message: Phrase, hint: Phrase): void {
     const { offset, length } = site.spans.get(part) ?? { offset: 0, length: 1 };
     this.findings.push({ lint, span: this.schema.source.part(site.pointer, offset, length), message, hint });
   }
 
   /** Reports a finding about the value at a pointer. */
-  reportValue(lint: LintId, pointer: string, message: string, hint: string): void {
+  reportValue(lint: LintId, pointer: string, message: Phrase, hint: Phrase): void {
     this.findings.push({ lint, span: this.schema.source.value(pointer), message, hint });
   }
 }

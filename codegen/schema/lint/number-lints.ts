@@ -4,6 +4,7 @@ import type { TypeExpression } from "../../model/type-expression.ts";
 import type { AliasDefinition } from "../document.ts";
 import { cutRange, type IntegerRange, integerRangeOf, parseRange } from "../rules/integer-range.ts";
 import { isScaled, scalingIn } from "../rules/scale-rules.ts";
+import { phrase, typePhrase } from "../vocabulary.ts";
 import { type LintContext, type TypedThing, typedThings } from "./lint-context.ts";
 
 /** L012, L014 for ranges, L015 and L024: numbers have a unit and a type of suitable size. */
@@ -23,7 +24,7 @@ export function lintNumbers(context: LintContext): void {
       : parseRange(range);
     if (scaling !== undefined) lintEnds(context, thing, scaling, carried);
     if (min > carried.min || max < carried.max) continue;
-    const message = `every ${thing.definition.type.replace("?", "")} is in the range ${range}`;
+    const message = phrase`every ${typePhrase(thing.definition.type.replace("?", ""))} is in the range ${range}`;
     context.reportValue("L014", `${thing.pointer}/range`, message, "leave the range out");
   }
 }
@@ -84,6 +85,6 @@ function lintSafety(context: LintContext, { name, site, definition, lifetime }: 
   const isMeasure = ["us", "ms", "s", "bytes"].includes(definition.unit ?? "");
   if (!isSafe && !isMeasure) return;
   const why = isSafe ? `with the range ${definition.range}` : `of ${definition.unit}`;
-  const hint = `write ${type.name.replace("64", "53")}: the same bytes, and a number in TypeScript`;
+  const hint = phrase`write ${typePhrase(type.name.replace("64", "53"))}: the same bytes, and a number in TypeScript`;
   context.reportType("L015", site, type, `"${name}" ${why} is always a safe integer`, hint);
 }

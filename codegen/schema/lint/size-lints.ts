@@ -3,6 +3,7 @@ import { extents } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import { lengthRangeOf, parseRange } from "../rules/integer-range.ts";
 import { visitType } from "../rules/rule-context.ts";
+import { phrase, typePhrase } from "../vocabulary.ts";
 import { type LintContext, type TypedThing, typedThings } from "./lint-context.ts";
 
 /** L013, L014 for lengths and counts, L016 and L020: values of variable length have a limit and a compact type. */
@@ -29,7 +30,7 @@ function lintEffect(context: LintContext, { site, pointer, definition }: TypedTh
     const carried = lengthRangeOf(base.length);
     const { min = carried.min, max = carried.max } = parseRange(text);
     if (min > carried.min || max < carried.max) continue;
-    const message = `every ${typeText(base)} has a ${key} in ${text}`;
+    const message = phrase`every ${typePhrase(base)} has a ${key} in ${text}`;
     context.reportValue("L014", `${pointer}/${key}`, message, `leave the ${key} out`);
   }
 }
@@ -46,7 +47,7 @@ function lintSign(context: LintContext, { site }: TypedThing, part: TypeExpressi
   if (!isSized(part) || !part.length.startsWith("i")) return;
   const unsigned = part.length.replace("i", "u");
   const hint = `write ${part.kind}<${unsigned}${part.kind === "list" || part.kind === "map" ? ", ...>" : ">"}`;
-  context.reportType("L016", site, part, `the ${sizeWord(part)} of ${typeText(part)} is signed`, hint);
+  context.reportType("L016", site, part, phrase`the ${sizeWord(part)} of ${typePhrase(part)} is signed`, hint);
 }
 
 /** A type within another type cannot have a limit, unless it becomes a named type. */

@@ -19,6 +19,7 @@ import { withPlainBits } from "../../model/plain-bits.ts";
 import { isRecursive } from "../../model/recursion.ts";
 import { stepsIn } from "../../model/steps-in.ts";
 import { isLibrary } from "../document.ts";
+import { type Phrase, phrase, terms, typePhrase } from "../vocabulary.ts";
 import { BitOrderRule } from "./bit-order-rule.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import { laterTypes } from "./later-types.ts";
@@ -150,8 +151,8 @@ class BitRule {
       const advice =
         this.#isPacked || progress.byteFlag === undefined
           ? ""
-          : `"${progress.byteFlag}" is a bool, which takes a byte; a flag of one bit is a bit. Otherwise `;
-      this.#report(first, [message, advice + fillHint(place)]);
+          : phrase`"${progress.byteFlag}" is a ${typePhrase("bool")}, which takes a byte; a flag of one bit is a bit. Otherwise `;
+      this.#report(first, [message, phrase`${advice}${fillHint(place)}`]);
     }
     Object.assign(progress, { place: wholeByte, first: undefined, composite: undefined });
   }
@@ -195,18 +196,21 @@ class BitRule {
     for (const inner of stepsIn(base)) {
       if (bitFormOf(inner, wholeByte, this.#version) === "whole") this.#contents(inner, field);
       else {
-        const hint = "put it into a struct that ends with fill: align<1>";
-        this.#report(field, [`"${field.name}" holds ${inner.notation}, which can end inside a byte`, hint]);
+        const hint = phrase`put it into a ${terms.struct} that ends with fill: align<1>`;
+        this.#report(field, [
+          phrase`"${field.name}" holds ${typePhrase(String(inner.notation))}, which can end inside a byte`,
+          hint,
+        ]);
       }
     }
   }
 
   /** Why a field cannot share a byte. */
-  #sharingProblem({ name, step, role }: Part, { place, first, sequence }: Progress): Problem | undefined {
+  #sharingProblem({ name = "", step, role }: Part, { place, first, sequence }: Progress): Problem | undefined {
     const version = this.#version;
     const form = bitFormOf(step, place, version);
     const where = first === undefined ? "its own presence bit" : `"${first.name}"`;
-    const starts = `"${name}" (${step.notation ?? "by"}) starts inside a byte in version ${version.number}, after ${where}`;
+    const starts = phrase`"${name}" (${typePhrase(step.notation ?? "by")}) starts inside a byte in ${terms.version} ${version.number}, after ${where}`;
     const hint = !this.#isPacked
       ? fillHint(place, `directly before "${name}"`)
       : first === undefined
@@ -223,7 +227,7 @@ class BitRule {
     if (form === "shifted") return role?.kind !== "used" && canShift(step, place, version) ? undefined : [starts, hint];
     const base = baseOf(step, version);
     if (base.kind === "number" && base.value === "boolean" && base.bits === 8 && !this.#isPacked)
-      return [starts, "a bool takes a byte here; a flag of one bit is a bit"];
+      return [starts, phrase`a ${typePhrase("bool")} takes a byte here; a flag of one bit is a bit`];
     const steps = stepsWithin(step, version);
     const other = steps.find((one) => !canShare(one, orderAt(step, place, version), version));
     if (other === undefined) {
@@ -231,10 +235,13 @@ class BitRule {
       return list && [`an element of "${name}" can take no bits`, "give every element a field that is always present"];
     }
     if (base.kind === "float") return [starts, `read it as u${base.bits} and convert it in the program; or ${hint}`];
-    const what = other === base ? `it is ${other.notation}` : `it holds ${describe(other, version)}`;
+    const what =
+      other === base
+        ? phrase`it is ${typePhrase(String(other.notation))}`
+        : phrase`it holds ${describe(other, version)}`;
     if (place.bit !== 0 || hasPresenceBit(base))
       return [
-        this.#isPacked && other !== base ? `${starts}, and ${what}, which must start at a whole byte` : starts,
+        this.#isPacked && other !== base ? phrase`${starts}, and ${what}, which must start at a whole byte` : starts,
         hint,
       ];
     const rule = this.#isPacked
@@ -242,10 +249,10 @@ class BitRule {
       : "; only integers can share bytes, also in counted lists and conditional fields";
     const ends = bitAfter(step, 0, version) === 0 ? "has elements that end" : "can end";
     return [
-      `"${name}" ${ends} inside a byte, and ${what}${rule}`,
+      phrase`"${name}" ${ends} inside a byte, and ${what}${rule}`,
       base.kind === "list" && base.extent.kind === "end"
         ? "nothing would tell elements from the bits that fill the last byte: give the list a count, or read bytes<rest> and split it in the program"
-        : "use a struct that ends with fill: align<1>",
+        : phrase`use a ${terms.struct} that ends with fill: align<1>`,
     ];
   }
 
@@ -274,8 +281,9 @@ function fillHint({ bit }: BitPlace, where = "after it"): string {
   return `${missing} more ${missing === 1 ? "bit fills" : "bits fill"} the byte: reserved: { type: u${missing}, value: 0, doc: ... }`;
 }
 
-function describe(step: Step, { types }: VersionModel): string {
-  return step.notation ?? types.find((type) => type.step === step)?.name ?? "another kind of value";
+function describe(step: Step, { types }: VersionModel): Phrase {
+  if (step.notation !== undefined) return typePhrase(step.notation);
+  return types.find((type) => type.step === step)?.name ?? "another kind of value";
 }
 
 /** Whether a step can be part of a value that begins or ends inside a byte. */

@@ -2,6 +2,7 @@ import { callKinds, refusalsOfCalls } from "../../model/service-model.ts";
 import { didYouMean } from "../../nearest-name.ts";
 import { claimsFamily } from "../caller-claims.ts";
 import { child } from "../schema-source.ts";
+import { phrase, terms } from "../vocabulary.ts";
 import type { RuleContext } from "./rule-context.ts";
 
 /** D008 to D010: the keys `caller` and `statuses`. The rules for messages check the versions of the claims, which are a message. */
@@ -22,8 +23,8 @@ function checkCaller(context: RuleContext, caller: string): void {
   const type = context.typeNamed(caller);
   // T002 reports a type that does not exist.
   if (type === undefined || "struct" in type) return;
-  const hint = `name a struct with a field for each claim, such as struct: { role: ${caller} }`;
-  context.reportValue("D008", "/caller", `${caller} is not a struct, so it has no named claims`, hint);
+  const hint = phrase`name a ${terms.struct} with a field for each claim, such as ${terms.structKey}: { role: ${caller} }`;
+  context.reportValue("D008", "/caller", phrase`${caller} is not a ${terms.struct}, so it has no named claims`, hint);
 }
 
 function checkClaimsFamily(context: RuleContext): void {

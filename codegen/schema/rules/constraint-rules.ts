@@ -4,6 +4,7 @@ import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import type { AliasDefinition, Constraints, ScaleForm } from "../document.ts";
 import type { RuleId } from "../rules.ts";
+import { type Phrase, phrase, typePhrase } from "../vocabulary.ts";
 import {
   cutRange,
   type IntegerRange,
@@ -100,8 +101,8 @@ function checkApplicable(context: RuleContext, site: ConstraintSite, base: TypeE
   const wrong = constraintKeys.filter((key) => site.own[key] !== undefined && !canHave(key, base));
   const right = constraintKeys.filter((key) => canHave(key, base));
   for (const key of wrong) {
-    const resolved = site.type.kind === "named" && base !== site.type ? ` (${typeText(base)})` : "";
-    const message = `${key} is for ${purposes[key]}, not for ${typeText(site.type)}${resolved}`;
+    const resolved = site.type.kind === "named" && base !== site.type ? phrase` (${typePhrase(base)})` : "";
+    const message = phrase`${key} is for ${purposes[key]}, not for ${typePhrase(site.type)}${resolved}`;
     const hint = right.length === 0 ? "remove it" : `this type can have ${right.join(", ")}`;
     context.reportKey("R001", `${site.pointer}/${key}`, message, hint);
   }
@@ -138,7 +139,7 @@ function checkRanges(
   if (left === undefined) {
     if (text === undefined) return;
     const others = inherited.map((constraints) => constraints[key]).filter((other) => other !== undefined);
-    const message = `no value is left: ${typeText(site.type)} has ${key} ${others.join(" and ")} already`;
+    const message = phrase`no value is left: ${typePhrase(site.type)} has ${key} ${others.join(" and ")} already`;
     context.reportValue("R007", `${site.pointer}/${key}`, message, "choose a range that overlaps the type's range");
     return;
   }
@@ -181,18 +182,18 @@ function checkPhysicalRange(
 ): void {
   const scaling = scalingIn([...constraints, own]);
   if (own.range === undefined || scaling === undefined) return;
-  const report = (rule: RuleId, message: string, hint: string) =>
+  const report = (rule: RuleId, message: Phrase, hint: Phrase) =>
     context.reportValue(rule, `${pointer}/range`, message, hint);
   const { min, max } = parsePhysicalRange(own.range);
   const raw = rawRange({ min, max }, scaling);
   const left = rawNumbersLeft(carried, [...constraints, own], scaling);
-  const all = `the physical values of this ${typeText(type)} are ${physicalText(carried, scaling)}`;
+  const all = phrase`the physical values of this ${typePhrase(type)} are ${physicalText(carried, scaling)}`;
   if (min === undefined && max === undefined)
     report("R002", `".." has no bounds, so it has no effect`, "add a bound, or remove range");
   else if (min !== undefined && max !== undefined && min > max)
     report("R002", `${own.range} is empty: ${min} is greater than ${max}`, `write ${max}..${min}`);
   else if ([raw.min, raw.max].some((end) => end !== undefined && (end < carried.min || end > carried.max)))
-    report("R003", `${own.range} is beyond what ${typeText(type)} can hold with its scale and offset`, all);
+    report("R003", phrase`${own.range} is beyond what ${typePhrase(type)} can hold with its scale and offset`, all);
   else if (left.min > left.max)
     report("R007", `no value is left: no step of ${scaling.scale} is in all ranges of this number`, "widen the range");
 }
@@ -223,7 +224,12 @@ function checkRange(
   const key = pointer.slice(pointer.lastIndexOf("/") + 1);
   if (!isIntegerRange(text)) {
     const hint = "write whole numbers, or give it a scale";
-    context.reportValue("R003", pointer, `${text} has a bound that is not an integer of ${typeText(base)}`, hint);
+    context.reportValue(
+      "R003",
+      pointer,
+      phrase`${text} has a bound that is not an integer of ${typePhrase(base)}`,
+      hint,
+    );
     return false;
   }
   if (min === undefined && max === undefined) {
@@ -236,8 +242,13 @@ function checkRange(
   }
   const beyond = [min, max].find((end) => end !== undefined && (end < range.min || end > range.max));
   if (beyond === undefined) return true;
-  const message = `${beyond} is beyond what ${typeText(base)} can hold`;
-  context.reportValue("R003", pointer, message, `the ${key} of ${typeText(base)} is ${range.min}..${range.max}`);
+  const message = phrase`${beyond} is beyond what ${typePhrase(base)} can hold`;
+  context.reportValue(
+    "R003",
+    pointer,
+    message,
+    phrase`the ${key} of ${typePhrase(base)} is ${range.min}..${range.max}`,
+  );
   return false;
 }
 
@@ -275,14 +286,14 @@ function checkNot(
       context.reportValue(
         "R006",
         pointer,
-        `${JSON.stringify(String(value))} is not a value of ${typeText(base)}`,
+        phrase`${JSON.stringify(String(value))} is not a value of ${typePhrase(base)}`,
         "remove it",
       );
     } else if (base.kind === "string" && typeof value !== "string") {
       context.reportValue(
         "R006",
         pointer,
-        `${value} is a number, and ${typeText(site.type)} is a string`,
+        phrase`${value} is a number, and ${typePhrase(site.type)} is a string`,
         `write "${value}"`,
       );
     }
@@ -301,7 +312,8 @@ function checkWithoutEffect(context: RuleContext, site: ConstraintSite, base: Ty
   }
   const isFloat = /^f(32|64)/.test(typeText(base));
   if (own.unit !== undefined && integerRangeOf(base) === undefined && !isFloat) {
-    context.reportKey("R005", `${pointer}/unit`, `a unit is for numbers, not for ${typeText(site.type)}`, "remove it");
+    const message = phrase`a unit is for numbers, not for ${typePhrase(site.type)}`;
+    context.reportKey("R005", `${pointer}/unit`, message, "remove it");
   }
   if (
     own.as !== undefined &&

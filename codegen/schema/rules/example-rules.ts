@@ -1,8 +1,8 @@
 import { isBit } from "../../model/integers.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
-import { typeText } from "../../model/type-notation.ts";
 import type { SchemaValue } from "../document.ts";
 import { child } from "../schema-source.ts";
+import { type Phrase, phrase, terms, typePhrase } from "../vocabulary.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import { parseRange } from "./integer-range.ts";
 import type { Field, FieldGroup, RuleContext } from "./rule-context.ts";
@@ -20,7 +20,7 @@ export function checkExamples(context: RuleContext): void {
     if (context.typeNamed(alias.name)?.example !== undefined) continue;
     const lacking = lackingExample(context, alias.site.type, alias.constraints.count);
     if (lacking === undefined) continue;
-    const message = `type ${alias.name} needs an example: ${lacking}`;
+    const message = phrase`type ${alias.name} needs an example: ${lacking}`;
     context.reportKey("E004", alias.pointer, message, "add example: and a value");
   }
   for (const group of context.groups) {
@@ -61,7 +61,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
   checkCases(context, field);
   const lacking = lackingExample(context, site.type, definition.count);
   if (lacking !== undefined) {
-    const message = `"${field.name}" of ${group.name} needs an example: ${lacking}`;
+    const message = phrase`"${field.name}" of ${group.name} needs an example: ${lacking}`;
     context.reportKey("E004", pointer, message, "add example: and a value, or use a type that has one");
     return;
   }
@@ -74,7 +74,7 @@ function checkWithoutValue(context: RuleContext, { name, pointer, definition }: 
   for (const key of ["example", "default", "elsewhere", "ignorable"] as const) {
     if (definition[key] === undefined || !isKnown) continue;
     const message = `"${name}" is computed by the encoder, so it is not part of the value`;
-    context.reportKey("E006", `${pointer}/${key}`, message, `remove ${key}`);
+    context.reportKey("E006", `${pointer}/${key}`, message, phrase`remove ${key === "default" ? terms.default : key}`);
   }
 }
 
@@ -83,7 +83,7 @@ function checkCases(context: RuleContext, { name, cases }: Field): void {
   for (const site of cases) {
     const lacking = lackingExample(context, site.type, undefined);
     if (lacking === undefined) continue;
-    const message = `this type of "${name}" needs an example: ${lacking}`;
+    const message = phrase`this type of "${name}" needs an example: ${lacking}`;
     context.reportType("E004", site, site.type, message, "add example:, or give this type a name that has one");
   }
 }
@@ -97,7 +97,7 @@ function checkInherited(context: RuleContext, field: Field): void {
     return;
   const [problem] = ofExample(valueProblems(context, type, [field.definition], inherited, field.pointer));
   if (problem === undefined) return;
-  const message = `the example of ${type.name} is not valid for "${field.name}": ${problem.message}`;
+  const message = phrase`the example of ${type.name} is not valid for "${field.name}": ${problem.message}`;
   context.reportKey("E004", field.pointer, message, "add example: and a value that fits");
 }
 
@@ -106,17 +106,17 @@ function checkInherited(context: RuleContext, field: Field): void {
  * separately. Numbers, texts and bytes need an explicit one, because a made-up 1 or "a" would not show what real
  * messages contain.
  */
-function lackingExample(context: RuleContext, type: TypeExpression, count: string | undefined): string | undefined {
+function lackingExample(context: RuleContext, type: TypeExpression, count: string | undefined): Phrase | undefined {
   switch (type.kind) {
     case "named":
       return undefined;
     case "primitive":
     case "simple":
-      return type.name === "bool" || isBit(type.name) ? undefined : `there is no example of ${type.name}`;
+      return type.name === "bool" || isBit(type.name) ? undefined : phrase`there is no example of ${typePhrase(type)}`;
     case "string":
     case "bytes":
     case "fixedBytes":
-      return `there is no example of ${typeText(type)}`;
+      return phrase`there is no example of ${typePhrase(type)}`;
     case "list":
       return lackingExample(context, type.element, undefined);
     case "map": {

@@ -6,6 +6,7 @@ import { didYouMean } from "../../nearest-name.ts";
 import type { FlowDefinition, MessageDefinition } from "../document.ts";
 import { child } from "../schema-source.ts";
 import { originalIn } from "../shared-answers.ts";
+import { inShortForm, messageOf, phrase } from "../vocabulary.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import type { RuleContext } from "./rule-context.ts";
 import { propertiesOf } from "./value-fields.ts";
@@ -115,7 +116,11 @@ function messageNamed(
   const named = messages.filter(({ owner }) => owner.name === name && families.includes(owner.family ?? ""));
   if (named.length === 1) return named[0];
   if (named.length > 1) {
-    const message = `${name} is a message of ${families.join(" and ")}, so it is not clear which one is meant`;
+    const kinds = {
+      long: `a message of ${families.join(" and ")}`,
+      short: families.map((family) => inShortForm(messageOf(family))).join(" and "),
+    };
+    const message = phrase`${name} is ${kinds}, so it is not clear which one is meant`;
     context.reportValue("F001", pointer, message, "rename one of them, or leave the flow out");
     return undefined;
   }

@@ -2,6 +2,7 @@ import { isUtf16 } from "../../model/encodings.ts";
 import { type TypeExpression, terminatorOf } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import type { ContentForm } from "../document.ts";
+import { phrase, typePhrase } from "../vocabulary.ts";
 import { isFixed } from "./computed-rules.ts";
 import type { Problem } from "./number-rules.ts";
 import { namesIn } from "./outer-fields.ts";
@@ -58,7 +59,7 @@ function encodingProblem(
   hasOwnEnd: boolean,
 ): Problem | undefined {
   if (type?.kind !== "string") {
-    const message = `encoding is for a string, not for ${type === undefined ? "a field with cases" : typeText(type)}`;
+    const message = phrase`encoding is for a string, not for ${type === undefined ? "a field with cases" : typePhrase(type)}`;
     return [message, "write it beside the string itself, in a named type if that is a part of another type"];
   }
   if (Object.values(context.document.versions).some(({ packing }) => packing === "bit"))

@@ -9,6 +9,7 @@ import type { History, Lifetime } from "../document.ts";
 import { changesOf } from "../earlier-forms.ts";
 import { child } from "../schema-source.ts";
 import { usesIn } from "../short/uses.ts";
+import { type Phrase, phrase, terms, typePhrase } from "../vocabulary.ts";
 import { fieldSequences, namesUsedBy, type SequenceEntry } from "./field-sequences.ts";
 import { outerFields } from "./outer-fields.ts";
 import type { Field, FieldGroup, RuleContext } from "./rule-context.ts";
@@ -29,10 +30,10 @@ export function checkHistory(context: RuleContext): readonly number[] {
           "declare it under versions",
         );
       else if (changed <= since) {
-        const message = `it exists only since version ${since}, so it has no form before version ${changed}`;
+        const message = phrase`it exists only since ${terms.version} ${since}, so it has no form before ${terms.version} ${changed}`;
         context.reportKey("V011", `${pointer}/before/${changed}`, message, "write the first version with the new form");
       } else if (changed >= removed) {
-        const message = `it is removed in version ${removed}, so no version has the new form`;
+        const message = phrase`it is removed in ${terms.version} ${removed}, so no ${terms.version} has the new form`;
         context.reportKey("V011", `${pointer}/before/${changed}`, message, "write its last form, without before");
       }
     }
@@ -121,10 +122,20 @@ function checkSubstitutes(context: RuleContext): void {
         (one) => (values[one]?.since ?? first) < since && (values[one]?.removed ?? since) >= since,
       );
       if (since === first)
-        context.reportKey("V013", pointer, `every version of ${type} has ${name}`, "remove olderAs, or write since");
+        context.reportKey(
+          "V013",
+          pointer,
+          phrase`every ${terms.version} of ${type} has ${name}`,
+          phrase`remove ${terms.olderAs}, or write since`,
+        );
       else if (!older.includes(olderAs)) {
         const hint = didYouMean(olderAs, older) ?? `write one of ${older.join(", ")}`;
-        context.reportValue("V013", pointer, `${type} has no value ${olderAs} in version ${since - 1}`, hint);
+        context.reportValue(
+          "V013",
+          pointer,
+          phrase`${type} has no value ${olderAs} in ${terms.version} ${since - 1}`,
+          hint,
+        );
       }
     }
   }
@@ -145,7 +156,8 @@ export function checkGrowth(context: RuleContext): void {
       const problem = shrinkage(stepOf(form), stepOf(earlier[index + 1]), all);
       if (problem === undefined) continue;
       const hint = "for another change, add a new field with since, and write removed on the old one";
-      context.reportKey("V012", `${pointer}/before/${form.before}`, `version ${form.before} ${problem}`, hint);
+      const message = phrase`${terms.version} ${form.before} ${problem}`;
+      context.reportKey("V012", `${pointer}/before/${form.before}`, message, hint);
     }
   };
   for (const { name, pointer } of context.aliases.values()) check(pointer, typeNamed(name, all));
@@ -161,8 +173,8 @@ export function checkGrowth(context: RuleContext): void {
 }
 
 /** Explains why `after` is not simply a wider `before`; `undefined` if it is. */
-function shrinkage(before: Step, after: Step, all: VersionModel): string | undefined {
-  const other = `has ${after.notation} in the place of ${before.notation}, which is another type`;
+function shrinkage(before: Step, after: Step, all: VersionModel): Phrase | undefined {
+  const other = phrase`has ${typePhrase(String(after.notation))} in the place of ${typePhrase(String(before.notation))}, which is another type`;
   if (after.kind === "optional" && before.kind === "optional") return shrinkage(before.step, after.step, all);
   if (after.kind === "optional")
     return nullOf(baseOf(before, all)) === undefined
@@ -173,7 +185,9 @@ function shrinkage(before: Step, after: Step, all: VersionModel): string | undef
     const isBig =
       [before, after].every(({ kind }) => kind === "number") &&
       Reflect.get(before, "value") !== Reflect.get(after, "value");
-    return isBig ? `${other} in TypeScript and JSON; u53 and i53 are the widest that stay numbers` : other;
+    return isBig
+      ? phrase`${other} in TypeScript and JSON; ${typePhrase("u53")} and ${typePhrase("i53")} are the widest that stay numbers`
+      : other;
   }
   const earlier = acceptedValues(before, all, () => undefined);
   const later = acceptedValues(after, all, () => undefined);

@@ -3,6 +3,7 @@ import type { Length, TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import type { AliasDefinition, TypeDefinition, VarintForm } from "../document.ts";
 import { child } from "../schema-source.ts";
+import { type Phrase, phrase, typePhrase } from "../vocabulary.ts";
 import { headerOf, inlinedStruct, tagFieldOf } from "./field-sequences.ts";
 import { type IntegerRange, integerRangeOf, withinBytesMax } from "./integer-range.ts";
 import { integerOf, integerOfLength, parseLength } from "./number-rules.ts";
@@ -259,14 +260,14 @@ function bitsOf(name: string): number | undefined {
 type NullType = Extract<TypeExpression, { readonly kind: "null" }>;
 
 /** T006: why a number cannot stand for null, and what to do. */
-function nullProblem(context: RuleContext, { number, content }: NullType): readonly [string, string] | undefined {
+function nullProblem(context: RuleContext, { number, content }: NullType): readonly [Phrase, string] | undefined {
   const { type: base, constraints = [] } = context.baseOf(content) ?? {};
   if (base === undefined) return undefined;
   const range =
     "length" in base ? prefixRange(context, base.length) : withinBytesMax(integerRangeOf(base), constraints);
   const isInteger = base.kind === "primitive" || base.kind === "simple" || "length" in base;
   if (range === undefined || !isInteger || base.kind === "length") {
-    const message = `${typeText(content)} has no length prefix that could stand for null`;
+    const message = phrase`${typePhrase(content)} has no length prefix that could stand for null`;
     return [message, "null<n, T> is for integers, and for types with a length such as string<i16>; T? has a flag"];
   }
   if (number >= range.min && number <= range.max) {
@@ -274,14 +275,14 @@ function nullProblem(context: RuleContext, { number, content }: NullType): reado
     const { times, more } = typeof base.length === "object" ? base.length : { times: 1, more: 0 };
     if (number <= Math.max(0, Math.ceil(more / times)) || number === range.max) return undefined;
     const hint = "null is a number below all lengths, the smallest or the greatest; others need function<name>";
-    return [`${number} lies between the lengths of ${typeText(content)}`, hint];
+    return [phrase`${number} lies between the lengths of ${typePhrase(content)}`, hint];
   }
-  const carrier = "length" in base ? `the length of ${typeText(content)}` : typeText(content);
+  const carrier = "length" in base ? phrase`the length of ${typePhrase(content)}` : typePhrase(content);
   const sameBits = BigInt(number) + (range.max - range.min + 1n) * (number < 0 ? 1n : -1n);
   const isOtherSign = number < 0 === (range.min === 0n) && sameBits >= range.min && sameBits <= range.max;
   const isFixed = integerOf(context, content)?.varies === false && !/53/.test(typeText(base));
   const cure = isOtherSign && isFixed ? `; for the same bits write ${sameBits}` : "";
-  return [`${carrier} cannot be ${number}`, `its range is ${range.min}..${range.max}${cure}`];
+  return [phrase`${carrier} cannot be ${number}`, `its range is ${range.min}..${range.max}${cure}`];
 }
 
 /** The numbers that a length before a value can have on the wire. */

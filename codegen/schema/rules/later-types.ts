@@ -2,6 +2,7 @@ import { lifetimeOf } from "../../model/lower-parts.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import type { AliasDefinition, FieldDefinition } from "../document.ts";
 import { formIn } from "../earlier-forms.ts";
+import { phrase, terms } from "../vocabulary.ts";
 import type { FieldGroup, RuleContext, TypeSite } from "./rule-context.ts";
 
 /** A type that the messages of a version would need, but that only a later version has. */
@@ -23,7 +24,7 @@ export function checkLaterTypes(context: RuleContext): void {
     for (const { site, part, since } of laterTypes(context, version)) {
       if (reported.has(part)) continue;
       reported.add(part);
-      const message = `version ${version} uses ${part.name} here, which exists only since version ${since}`;
+      const message = phrase`${terms.version} ${version} uses ${part.name} here, which exists only since ${terms.version} ${since}`;
       context.reportType("V008", site, part, message, "write an older since on the type");
     }
   }

@@ -1,5 +1,5 @@
 import type { TypeExpression } from "../../model/type-expression.ts";
-import { typeText } from "../../model/type-notation.ts";
+import { phrase, terms, typePhrase } from "../vocabulary.ts";
 import { type Field, type RuleContext, visitType } from "./rule-context.ts";
 
 /** A001: the work to decode a frame is bounded by its size. */
@@ -9,9 +9,10 @@ export function checkLayout(context: RuleContext): void {
     visitType(site.type, (part) => {
       // A map's entries always take bytes, because a key has a length.
       if (part.kind !== "list" || bytesMin(context, part.element, knownSizes) > 0) return;
-      const element = typeText(part.element);
-      const message = `an element of type ${element} can take no bytes, so a few bytes could announce millions of them`;
-      context.reportType("A001", site, part.element, message, "give every element at least one byte, in every version");
+      const element = typePhrase(part.element);
+      const message = phrase`an element of type ${element} can take no bytes, so a few bytes could announce millions of them`;
+      const hint = phrase`give every element at least one byte, in every ${terms.version}`;
+      context.reportType("A001", site, part.element, message, hint);
     });
   }
 }

@@ -1,5 +1,6 @@
 import { messageTypeName, pascalCase } from "../../model/naming.ts";
 import { child } from "../schema-source.ts";
+import { kindPhrase, messageOf, type Phrase, phrase } from "../vocabulary.ts";
 import { type FieldSequence, fieldSequences, headerOf, taggedMessage } from "./field-sequences.ts";
 import type { Field, FieldGroup, RuleContext } from "./rule-context.ts";
 import { valueFields } from "./value-fields.ts";
@@ -22,7 +23,7 @@ export function checkNames(context: RuleContext): void {
 interface GeneratedType {
   readonly name: string;
   /** A description for "... is already the name of the message X". */
-  readonly what: string;
+  readonly what: Phrase;
   readonly pointer: string;
 }
 
@@ -32,7 +33,7 @@ function checkTypeNames(context: RuleContext): void {
     const owner = owners.get(generated.name);
     if (owner !== undefined) {
       const { name, what, pointer } = generated;
-      const message = `${name} would be ${what}, and is ${owner.what} already (line ${context.lineOf(owner.pointer)})`;
+      const message = phrase`${name} would be ${what}, and is ${owner.what} already (line ${context.lineOf(owner.pointer)})`;
       context.reportKey("N001", pointer, message, "rename one of them");
     } else {
       owners.set(generated.name, generated);
@@ -62,7 +63,7 @@ function* generatedTypesOf(context: RuleContext): Generator<GeneratedType> {
   for (const [family, members] of Object.entries(messages)) {
     for (const name of Object.keys(members)) {
       const typeName = messageTypeName(context.document, family, name);
-      yield { name: typeName, what: `a message of ${family}`, pointer: child(child("/messages", family), name) };
+      yield { name: typeName, what: messageOf(family), pointer: child(child("/messages", family), name) };
     }
     const pointer = child("/messages", family);
     yield { name: `${pascalCase(family)}Message`, what: `the union of the family ${family}`, pointer };
@@ -110,7 +111,7 @@ function checkSequence(context: RuleContext, { owner, entries }: FieldSequence):
     // An inlined struct with a length has its own entry, but its name is not a property.
     if (field.definition.inline === true && !isScoped) continue;
     if (name === "type" && owner.kind !== "struct" && valueFields(context).has(field)) {
-      const message = `a field of a ${owner.kind} cannot be called "type": that is where generated code keeps its name`;
+      const message = phrase`a field of a ${kindPhrase(owner.kind)} cannot be called "type": that is where generated code keeps its name`;
       context.reportKey("N002", pointer, message, "use a more specific name: kind, reason, contentType, ...");
     }
     if (name === "tag" && hasTagProperty(context, owner)) {

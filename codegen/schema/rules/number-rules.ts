@@ -4,10 +4,11 @@ import type { NumberStep } from "../../model/model.ts";
 import { type Length, parseFieldType, type TypeExpression, TypeSyntaxError } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import { child } from "../schema-source.ts";
+import { type Phrase, phrase, terms, typePhrase } from "../vocabulary.ts";
 import { type RuleContext, visitType } from "./rule-context.ts";
 
 /** A diagnostic: the message describes the problem, and the hint says what to write instead. */
-export type Problem = readonly [message: string, hint: string];
+export type Problem = readonly [message: Phrase, hint: Phrase];
 
 /** P009: an integer that is used as a length, tag, checksum or element has a suitable type. */
 export function checkNumbers(context: RuleContext): void {
@@ -85,7 +86,8 @@ export function tooWide(integer: Integer | undefined): Problem | undefined {
   if (integer?.step.value !== "bigint") return undefined;
   const { name, step } = integer;
   const narrower = name.replace("64", step.coding === "fixed" ? "53" : "32");
-  const hint = narrower === name ? "use at most 53 bits" : `write ${narrower}: its numbers have the same bytes`;
+  const hint =
+    narrower === name ? "use at most 53 bits" : phrase`write ${typePhrase(narrower)}: its numbers have the same bytes`;
   return [`${name} is a bigint, and lengths, tags and conditions are safe integers`, hint];
 }
 
@@ -103,7 +105,7 @@ function lengthProblem(context: RuleContext, length: Length, isField = false): P
 }
 
 function contentProblem(context: RuleContext, type: TypeExpression): Problem | undefined {
-  const hint = "put it into a struct whose fields fill whole bytes";
+  const hint = phrase`put it into a ${terms.struct} whose fields fill whole bytes`;
   switch (type.kind) {
     case "map":
       return partOfByte(integerOf(context, type.value), hint);
@@ -147,7 +149,7 @@ function checksumProblem(context: RuleContext, type: TypeExpression, name: strin
   return isFixed && fits ? partOfByte(integer, hint) : [`${typeText(type)} cannot hold the checksum ${name}`, hint];
 }
 
-function partOfByte(integer: Integer | undefined, hint: string): Problem | undefined {
+function partOfByte(integer: Integer | undefined, hint: Phrase): Problem | undefined {
   if (integer === undefined || integer.step.bits % 8 === 0) return undefined;
   return [`${integer.name} does not fill whole bytes, and only fields can share a byte`, hint];
 }

@@ -1,5 +1,6 @@
 import { conditionOf, decidingTag } from "../../model/conditions.ts";
 import { typeText } from "../../model/type-notation.ts";
+import { phrase, terms, typePhrase } from "../vocabulary.ts";
 import {
   type FieldSequence,
   fieldSequences,
@@ -27,7 +28,7 @@ export function checkOuterFields(context: RuleContext): void {
         fieldProblem(context, use) ?? otherType(context, use.entry, first.entry) ?? versionProblem(context, outer, use);
       if (problem === undefined) continue;
       const [message, hint] = problem;
-      context.reportKey("P011", use.entry.field.pointer, `${outer.type} uses "${outer.name}", ${message}`, hint);
+      context.reportKey("P011", use.entry.field.pointer, phrase`${outer.type} uses "${outer.name}", ${message}`, hint);
     }
     checkOwnFields(context, outer);
   }
@@ -48,7 +49,10 @@ function fieldProblem(
   if (site.optional || (definition.when !== undefined && !isDecidedByTag(context, sequence, definition.when, tag)))
     return ["which can be absent", "refer to a field that is always present"];
   if (!covers(entry.field, user.field))
-    return [`which some versions with "${user.field.name}" lack`, "refer to a field that all of them have"];
+    return [
+      phrase`which some ${terms.versions} with "${user.field.name}" lack`,
+      "refer to a field that all of them have",
+    ];
   return undefined;
 }
 
@@ -62,7 +66,10 @@ function versionProblem(
   const inType = fieldSequences(context).flatMap(({ owner, entries }) => (owner.typeName === type ? entries : []));
   const fields = [...users, ...inType.filter((one) => namesUsedBy(one).includes(name)).map(({ field }) => field)];
   if (fields.every((field) => covers(field, entry.field))) return undefined;
-  return ["but only in some versions, and encoders compute it in the others", "give the type a field of its own"];
+  return [
+    phrase`but only in some ${terms.versions}, and encoders compute it in the others`,
+    "give the type a field of its own",
+  ];
 }
 
 /** Whether the first field exists in every version that has the second. */
@@ -82,7 +89,7 @@ function otherType(context: RuleContext, entry: SequenceEntry, first: SequenceEn
   );
   if (here === there) return undefined;
   return [
-    `which is ${here} here and ${there} on line ${context.lineOf(first.field.pointer)}`,
+    phrase`which is ${typePhrase(String(here))} here and ${typePhrase(String(there))} on line ${context.lineOf(first.field.pointer)}`,
     "give both the same type",
   ];
 }

@@ -2,6 +2,7 @@ import { reachable } from "../../model/recursion.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import type { Constraints } from "../document.ts";
 import { child } from "../schema-source.ts";
+import { type Phrase, phrase, terms } from "../vocabulary.ts";
 import { inlinedStruct } from "./field-sequences.ts";
 import { parseRange } from "./integer-range.ts";
 import { namesIn } from "./outer-fields.ts";
@@ -44,11 +45,11 @@ function depthProblem(
   name: string,
   cycle: readonly string[],
   canEnd: boolean,
-): [message: string, hint: string] | undefined {
+): [message: string, hint: Phrase] | undefined {
   if (cycle.length === 0) return [`${name} does not contain itself`, "remove depth"];
   const alias = context.aliases.get(name);
   if (alias !== undefined && !/\b(list|map)\b/.test(String(context.source.dataAt(alias.site.pointer))))
-    return [`${name} is only an alias`, "give depth to the struct, union, list or map that it names"];
+    return [`${name} is only an alias`, phrase`give depth to the ${terms.struct}, union, list or map that it names`];
   if (!canEnd)
     return [
       `every ${name} contains another one, so no value is finite`,

@@ -9,10 +9,10 @@ import {
   valuesOfCases,
 } from "../../model/conditions.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
-import { typeText } from "../../model/type-notation.ts";
 import { didYouMean } from "../../nearest-name.ts";
 import { isLibrary } from "../document.ts";
 import { child } from "../schema-source.ts";
+import { inLongForm, type Phrase, phrase, terms, typePhrase } from "../vocabulary.ts";
 import { Decisions, showPlain } from "./decisions.ts";
 import {
   type FieldSequence,
@@ -46,7 +46,7 @@ export function checkReferences(context: RuleContext): void {
 /** An alias has no fields, so a field that it refers to belongs to its container. */
 function checkAlias(context: RuleContext, { name: type, site }: Alias): void {
   visitFieldLengths(site.type, (part, { name }) => {
-    const report = (rule: "P001" | "P002") => (message: string, hint: string) =>
+    const report = (rule: "P001" | "P002") => (message: Phrase, hint: Phrase) =>
       context.reportType(rule, site, part, message, hint);
     const foreign = foreignTypeHint(name);
     const outer = outerEntry(context, type, name, report("P001"));
@@ -89,19 +89,20 @@ function lengthProblem(
 ): Problem | undefined {
   const base = sites[0] && context.baseOf(sites[0].type)?.type;
   const integer = integerOf(context, field.site.type);
-  const type = typeText(field.site.type);
+  const type = typePhrase(field.site.type);
   if (field.site.type.kind === "tag")
     return [`"${field.name}" is the tag, which tells messages apart`, "a length has a field of its own"];
   if (isScaled(context, field.site.type, field.definition)) return scaledLengthProblem(`"${field.name}"`);
   const content = base?.kind === "null" ? context.baseOf(base.content)?.type : base;
   if (content !== undefined && (integerRangeOf(content) === undefined || sites.length > 1))
-    return [`"${field.name}" is ${type}, so it cannot be a length`, "give it an integer type, such as u16"];
+    return [phrase`"${field.name}" is ${type}, so it cannot be a length`, "give it an integer type, such as u16"];
   if (tooWide(integer) !== undefined || !isComputed || integer?.varies !== true) return tooWide(integer);
   const message = `"${field.name}" has a variable size, but is written before its value is known`;
-  return [message, `write the length right before what it counts: string<${type}>`];
+  const prefixed = typePhrase(`string<${inLongForm(type)}>`);
+  return [message, phrase`write the length right before what it counts: ${prefixed}`];
 }
 
-type Report = (message: string, hint: string) => void;
+type Report = (message: Phrase, hint: Phrase) => void;
 
 class ReferenceRule {
   readonly #context: RuleContext;
@@ -118,7 +119,7 @@ class ReferenceRule {
   lengths(sites: readonly TypeSite[]): void {
     for (const site of sites) {
       visitFieldLengths(site.type, (part, { name }) => {
-        const report = (rule: "P001" | "P002", message: string, hint: string) =>
+        const report = (rule: "P001" | "P002", message: Phrase, hint: Phrase) =>
           this.#context.reportType(rule, site, part, message, hint);
         if (part.kind === "length") {
           report(
@@ -145,7 +146,7 @@ class ReferenceRule {
 
   /** Checks what a checksum covers: the bytes from an earlier field on, all that follow, or both. */
   #check(site: TypeSite, { from, isAround }: TypeExpression & { readonly kind: "check" }): void {
-    const report = (rule: "P001" | "P002") => (message: string, hint: string) =>
+    const report = (rule: "P001" | "P002") => (message: Phrase, hint: Phrase) =>
       this.#context.reportType(rule, site, site.type, message, hint);
     const { entries } = this.#sequence;
     const first = from === undefined ? undefined : this.#earlier(from, report("P001"), false);
@@ -222,7 +223,7 @@ class ReferenceRule {
 
   /** Resolves the field that a `when` or `by` refers to: an earlier field, or a member of its struct. */
   #decider({ part, path }: FieldPath, pointer: string): SequenceEntry | undefined {
-    const report = (rule: "P001" | "P002") => (message: string, hint: string) =>
+    const report = (rule: "P001" | "P002") => (message: Phrase, hint: Phrase) =>
       this.#context.reportValue(rule, pointer, message, hint);
     let entry = this.#earlier(part, report("P001"));
     if (entry !== undefined) this.#checkPresence(entry, report("P002"));
@@ -324,10 +325,13 @@ class ReferenceRule {
     const { lifetime } = this.#sequence.owner;
     if (own !== undefined && removed < Math.min(own.lifetime.removed, lifetime.removed)) {
       const hint = `write removed: ${removed} on "${own.name}" too, and add a new field in its place`;
-      report(`"${field.name}" is removed in version ${removed}, so later versions cannot refer to it`, hint);
+      report(
+        phrase`"${field.name}" is removed in ${terms.version} ${removed}, so later ${terms.versions} cannot refer to it`,
+        hint,
+      );
     } else if (own !== undefined && since > Math.max(own.lifetime.since, lifetime.since))
       report(
-        `"${field.name}" is new in version ${since}, so older versions cannot refer to it`,
+        phrase`"${field.name}" is new in ${terms.version} ${since}, so older ${terms.versions} cannot refer to it`,
         "only a new field can use it",
       );
   }

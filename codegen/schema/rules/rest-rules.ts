@@ -1,5 +1,5 @@
 import { parameterizedTypes, type TypeExpression } from "../../model/type-expression.ts";
-import { typeText } from "../../model/type-notation.ts";
+import { phrase, typePhrase } from "../vocabulary.ts";
 import { type FieldSequence, fieldSequences, type SequenceEntry } from "./field-sequences.ts";
 import { type Field, type RuleContext, type TypeSite, visitType } from "./rule-context.ts";
 import { roles } from "./value-fields.ts";
@@ -50,7 +50,7 @@ function checkParts(context: RuleContext, site: TypeSite): void {
     for (const one of parts) {
       const rest = restOf(context, one, new Set());
       if (rest === undefined) continue;
-      const message = `${typeText(one)} reaches to the end of the frame, so it cannot be a part of another type`;
+      const message = phrase`${typePhrase(one)} reaches to the end of the frame, so it cannot be a part of another type`;
       context.reportType("T005", site, one, message, sizedHint(one, rest));
     }
   });

@@ -21,6 +21,7 @@ import {
 } from "../document.ts";
 import type { RuleId } from "../rules.ts";
 import { child, type SchemaSource } from "../schema-source.ts";
+import { type Phrase, phrase, terms } from "../vocabulary.ts";
 
 /** A parsed type expression, and its place in the schema. */
 export interface TypeSite {
@@ -130,17 +131,17 @@ export class RuleContext {
   }
 
   /** Reports a problem of the key at a pointer. */
-  reportKey(rule: RuleId, pointer: string, message: string, hint?: string): void {
+  reportKey(rule: RuleId, pointer: string, message: Phrase, hint?: Phrase): void {
     this.#report(rule, pointer, this.source.key(pointer), message, hint);
   }
 
   /** Reports a problem of the value at a pointer. */
-  reportValue(rule: RuleId, pointer: string, message: string, hint?: string): void {
+  reportValue(rule: RuleId, pointer: string, message: Phrase, hint?: Phrase): void {
     this.#report(rule, pointer, this.source.value(pointer), message, hint);
   }
 
   /** Reports a problem of a part of a type expression. */
-  reportType(rule: RuleId, site: TypeSite, part: TypeExpression, message: string, hint?: string): void {
+  reportType(rule: RuleId, site: TypeSite, part: TypeExpression, message: Phrase, hint?: Phrase): void {
     const { offset, length } = site.spans.get(part) ?? site.spans.get(site.type) ?? { offset: 0, length: 1 };
     this.#report(rule, site.pointer, this.source.part(site.pointer, offset, length), message, hint);
   }
@@ -181,7 +182,7 @@ export class RuleContext {
     return { type: at, constraints, longer };
   }
 
-  #report(rule: RuleId, pointer: string, span: Span, message: string, hint: string | undefined): void {
+  #report(rule: RuleId, pointer: string, span: Span, message: Phrase, hint: Phrase | undefined): void {
     const inDamaged = this.#damaged.some((damaged) => pointer === damaged || pointer.startsWith(`${damaged}/`));
     if (inDamaged) return;
     if (this.#before === undefined) {
@@ -190,7 +191,7 @@ export class RuleContext {
     }
     const earlier = pointer.replace(/\/(type|range|length|count)$/, `/before/${this.#before}/$1`);
     const at = earlier !== pointer && this.source.has(earlier) ? this.source.value(earlier) : span;
-    this.#sink.report(rule, at, `before version ${this.#before}: ${message}`, hint);
+    this.#sink.report(rule, at, phrase`before ${terms.version} ${this.#before}: ${message}`, hint);
   }
 
   #readAliases(): Map<string, Alias> {

@@ -4,6 +4,7 @@ import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import type { AliasDefinition, Constraints, FieldDefinition, ScaleForm } from "../document.ts";
 import { child } from "../schema-source.ts";
+import { type Phrase, phrase, typePhrase } from "../vocabulary.ts";
 import { type IntegerRange, integerRangeOf, withinBytesMax } from "./integer-range.ts";
 import { type Problem, parseLength } from "./number-rules.ts";
 import { type RuleContext, visitType } from "./rule-context.ts";
@@ -99,7 +100,7 @@ function checkDefinition(context: RuleContext, pointer: string, own: Definition,
     refuse(key, `${key} is not for a field with cases`, "give the cases named types that have it");
   else if (carried === undefined || type.kind === "tag" || type.kind === "check") {
     const hint = "write it beside an integer type such as i16, in a named type if that is a part of another type";
-    refuse(key, `${key} is for an integer type, not for ${typeText(type)}`, hint);
+    refuse(key, phrase`${key} is for an integer type, not for ${typePhrase(type)}`, hint);
   } else if (checkFractions(context, pointer, own)) checkPrecision(context, `${pointer}/${key}`, own, type, carried);
 }
 
@@ -132,16 +133,16 @@ function checkPrecision(
   const name = typeText(type.kind === "null" ? type.content : type);
   const shift = Math.abs(scaling.plus / scaling.times);
   const { min, max } = rawNumbersLeft(carried, own.check === "encode" ? [] : [own], scaling);
-  const report = (message: string, hint: string) => context.reportKey("P014", pointer, message, hint);
+  const report = (message: Phrase, hint: Phrase) => context.reportKey("P014", pointer, message, hint);
   const narrow = "add a range that leaves at most 2^49 steps on each side of 0";
   if (carried.max > Number.MAX_SAFE_INTEGER) {
     const narrower = name.startsWith("i") || name.startsWith("z") ? "i53" : "u53";
     const hint = /^[ui]64/.test(name)
-      ? `write ${narrower}, which has the same bytes, and ${narrow}`
+      ? phrase`write ${typePhrase(narrower)}, which has the same bytes, and ${narrow}`
       : "use at most 49 bits";
-    report(`a double cannot tell all numbers of ${name} apart`, hint);
+    report(phrase`a double cannot tell all numbers of ${typePhrase(name)} apart`, hint);
   } else if (Math.max(-Number(min), Number(max)) > stepsMax)
-    report(`after scaling, a double cannot tell all numbers of ${name} apart`, narrow);
+    report(phrase`after scaling, a double cannot tell all numbers of ${typePhrase(name)} apart`, narrow);
   else if (Math.max(-Number(min), Number(max)) + shift > stepsMax) {
     const message = `beside the offset ${scaling.offset}, a double cannot tell steps of ${scaling.scale} apart`;
     report(message, "leave the offset out, and add it in the program");

@@ -4,6 +4,7 @@ import { didYouMean } from "../../nearest-name.ts";
 import { type IndexDefinition, indexesOf, type TableDefinition, type TimerDefinition } from "../document.ts";
 import { child } from "../schema-source.ts";
 import { rowFamily, rowMessageOf } from "../table-rows.ts";
+import { phrase, terms, typePhrase } from "../vocabulary.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import { integerRangeOf } from "./integer-range.ts";
 import { objectMembers } from "./name-rules.ts";
@@ -71,8 +72,8 @@ function checkTable(context: RuleContext, name: string, table: TableDefinition):
   if (row === undefined) {
     // T002 reports a type that does not exist.
     if (context.typeNamed(table.row) === undefined) return;
-    const message = `${table.row} is not a struct, so it has no fields for a key`;
-    context.reportValue("D002", `${pointer}/row`, message, "declare the row as a struct under types");
+    const message = phrase`${table.row} is not a ${terms.struct}, so it has no fields for a key`;
+    context.reportValue("D002", `${pointer}/row`, message, phrase`declare the row as a ${terms.struct} under types`);
     return;
   }
   const stored = context.groups.find((group) => group.family === rowFamily && group.name === rowMessageOf(name));
@@ -112,7 +113,7 @@ function checkUniqueField(context: RuleContext, field: Field, pointer: string, u
   const { since, removed } = field.lifetime;
   if (field.site.optional || (since <= unique.since && removed >= unique.removed)) return;
   const [version, key] = since > unique.since ? [unique.since, `since: ${since}`] : [removed, `removed: ${removed}`];
-  const message = `version ${version} lacks "${field.name}", so all its rows have the same value there`;
+  const message = phrase`${terms.version} ${version} lacks "${field.name}", so all its rows have the same value there`;
   context.reportValue("D006", pointer, message, `write ${key} on the index, or make the field optional`);
 }
 
@@ -128,7 +129,8 @@ function checkTimerKey(context: RuleContext, timer: TimerDefinition, pointer: st
     if (isScaled(context, { kind: "named", name: type })) {
       context.reportValue("D003", pointer, ...scaledProblem(type, "be the key of a timer"));
     } else if (!isSortable(context, { kind: "named", name: type })) {
-      context.reportValue("D003", pointer, `${type} cannot be the key of a timer`, `${SORTABLE}, or a struct of them`);
+      const hint = phrase`${SORTABLE}, or a ${terms.struct} of them`;
+      context.reportValue("D003", pointer, `${type} cannot be the key of a timer`, hint);
     }
     return;
   }
@@ -168,8 +170,11 @@ function checkPart(context: RuleContext, { name, definition, site }: Field, poin
     return;
   }
   if (definition.by === undefined && isSortable(context, site.type)) return;
-  const type = definition.by === undefined ? `is ${definition.type}` : `has a type that "${definition.by}" chooses`;
-  context.reportValue("D003", pointer, `"${name}" ${type}, which cannot be part of a key`, SORTABLE);
+  const type =
+    definition.by === undefined
+      ? phrase`is ${typePhrase(definition.type)}`
+      : `has a type that "${definition.by}" chooses`;
+  context.reportValue("D003", pointer, phrase`"${name}" ${type}, which cannot be part of a key`, SORTABLE);
 }
 
 function checkPresence(
@@ -183,7 +188,7 @@ function checkPresence(
     const message = `"${field.name}" can be absent, so it cannot be part of a key`;
     context.reportValue("D004", pointer, message, KEY_HINTS[owner].absent);
   } else if (field.lifetime.since > within.since || field.lifetime.removed < within.removed) {
-    const message = `some versions lack "${field.name}", and a key is the same in all versions`;
+    const message = phrase`some ${terms.versions} lack "${field.name}", and a key is the same in all ${terms.versions}`;
     context.reportValue("D004", pointer, message, KEY_HINTS[owner].lacking);
   }
 }
@@ -226,7 +231,7 @@ const KEY_HINTS = {
   },
 } as const;
 
-const SORTABLE = "use a string, bytes, uuid, integer, bool, or an enum that refuses unknown values";
+const SORTABLE = phrase`use a string, bytes, uuid, integer, ${typePhrase("bool")}, or an enum that refuses unknown values`;
 
 /**
  * The properties of a table in hawser/service. Indexes become properties of the same object, so they cannot have these

@@ -3,6 +3,7 @@ import { typeText } from "../../model/type-notation.ts";
 import { didYouMean, nearestName } from "../../nearest-name.ts";
 import { isLibrary } from "../document.ts";
 import { child } from "../schema-source.ts";
+import { phrase, terms } from "../vocabulary.ts";
 import { headerOf } from "./field-sequences.ts";
 import { foreignTypeHint } from "./foreign-types.ts";
 import { integerRangeOf } from "./integer-range.ts";
@@ -31,8 +32,7 @@ function checkSite(context: RuleContext, site: TypeSite): void {
     if (part.kind === "map") {
       const base = context.baseOf(part.key);
       if (base !== undefined && base.type.kind !== "string") {
-        const hint =
-          "for other keys write list<L, Entry>, where the struct Entry has a key and a value: the bytes are the same";
+        const hint = phrase`for other keys write list<L, Entry>, where the ${terms.struct} Entry has a key and a value: the bytes are the same`;
         context.reportType("T003", site, part.key, "a key of a map is a string, or an alias of one", hint);
       }
     }

@@ -8,6 +8,7 @@ import { didYouMean } from "../../nearest-name.ts";
 import type { Constraints, SchemaValue } from "../document.ts";
 import type { RuleId } from "../rules.ts";
 import { child } from "../schema-source.ts";
+import { type Phrase, phrase, typePhrase } from "../vocabulary.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import { encodingOf } from "./form-rules.ts";
 import { type IntegerRange, integerRangeOf, lengthRangeOf, parseRange, withinBytesMax } from "./integer-range.ts";
@@ -19,8 +20,8 @@ import { propertiesOf } from "./value-fields.ts";
 export interface ValueProblem {
   readonly rule: RuleId;
   readonly pointer: string;
-  readonly message: string;
-  readonly hint?: string;
+  readonly message: Phrase;
+  readonly hint?: Phrase;
   /** Whether the problem is about the key at the pointer. */
   readonly atKey?: boolean;
   /** The value lies between two steps of a scale. That is allowed for an example, which is rounded. */
@@ -104,7 +105,7 @@ export function fieldValueProblems(
   if (value === null) {
     if (site.optional || definition.when !== undefined || context.baseOf(site.type)?.type.kind === "null") return [];
     const message = `"${field.name}" is not optional, so it cannot be null`;
-    return [{ rule: "E002", pointer, message, hint: `give it a value of ${typeText(site.type)}` }];
+    return [{ rule: "E002", pointer, message, hint: phrase`give it a value of ${typePhrase(site.type)}` }];
   }
   const inner = field.cases.length > 0 && around.defaults.length > 0 ? { ...around, isVerbatim: true } : around;
   // With `by` the type depends on an earlier field, so the value may fit any of the types.
@@ -143,9 +144,13 @@ interface ValueSite {
 }
 
 function wrongKind(at: ValueSite, expected: string, value: SchemaValue, hint?: string): ValueProblem {
-  const name = typeText(at.type);
-  const what = name === typeText(at.base.type) ? name : `${name} (${typeText(at.base.type)})`;
-  const problem = { rule: "E002" as const, pointer: at.pointer, message: `${what} is ${expected}, not ${show(value)}` };
+  const name = typePhrase(at.type);
+  const what = typeText(at.type) === typeText(at.base.type) ? name : phrase`${name} (${typePhrase(at.base.type)})`;
+  const problem = {
+    rule: "E002" as const,
+    pointer: at.pointer,
+    message: phrase`${what} is ${expected}, not ${show(value)}`,
+  };
   if (hint !== undefined) return { ...problem, hint };
   if (expected === "a text" && ["number", "bigint", "boolean"].includes(typeof value)) {
     return { ...problem, hint: `put it in quotes: "${value}"` };
@@ -171,7 +176,7 @@ function primitiveProblems(at: ValueSite, value: SchemaValue): ValueProblem[] {
   if (typeof value !== "number") return [wrongKind(at, "a number", value)];
   const rounded = name.startsWith("f32") ? Math.fround(value) : value;
   if (Number.isFinite(rounded) || finiteConstraint(at).length === 0) return [];
-  const message = `${value} is not a finite ${name}`;
+  const message = phrase`${value} is not a finite ${typePhrase(name)}`;
   return [{ rule: "E003", pointer: at.pointer, message, hint: "change the value, or the constraint finite" }];
 }
 
@@ -211,10 +216,10 @@ function integerProblems(at: ValueSite, range: IntegerRange, value: SchemaValue)
   const isInteger = typeof value === "bigint" || (typeof value === "number" && Number.isInteger(value));
   if (!isInteger) return [wrongKind(at, "a whole number", value)];
   const number = BigInt(value);
-  const name = typeText(at.base.type);
+  const name = typePhrase(at.base.type);
   if (number < range.min || number > range.max) {
-    const message = `${number} does not fit ${name}`;
-    return [{ rule: "E003", pointer: at.pointer, message, hint: `${name} is ${range.min}..${range.max}` }];
+    const message = phrase`${number} does not fit ${name}`;
+    return [{ rule: "E003", pointer: at.pointer, message, hint: phrase`${name} is ${range.min}..${range.max}` }];
   }
   return [...rangeProblems(at, "range", number, String(number)), ...notProblems(at, value)];
 }
@@ -293,7 +298,7 @@ function lengthProblems(at: ValueSite, byteCount: number): ValueProblem[] {
   if (type.kind !== "string" && type.kind !== "bytes") return [];
   const { max } = lengthRangeOf(type.length);
   if (BigInt(byteCount) > max) {
-    const message = `${byteCount} bytes do not fit ${typeText(type)}`;
+    const message = phrase`${byteCount} bytes do not fit ${typePhrase(type)}`;
     return [{ rule: "E003", pointer: at.pointer, message, hint: `the most is ${max}` }];
   }
   return rangeProblems(at, "length", BigInt(byteCount), `a length of ${byteCount}`);

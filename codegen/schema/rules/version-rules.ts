@@ -2,6 +2,7 @@ import { indexesOf, isFiller, type Lifetime } from "../document.ts";
 import { formIn } from "../earlier-forms.ts";
 import { child } from "../schema-source.ts";
 import { rowFamily, rowMessageOf } from "../table-rows.ts";
+import { phrase, terms } from "../vocabulary.ts";
 import { isRest } from "./rest-rules.ts";
 import { type Field, type FieldGroup, type ResolvedLifetime, type RuleContext, visitType } from "./rule-context.ts";
 import { valueFields } from "./value-fields.ts";
@@ -210,7 +211,9 @@ function checkDefault(context: RuleContext, group: FieldGroup, field: Field): vo
   const { definition, site, lifetime, name, pointer } = field;
   const isNew = lifetime.since > group.lifetime.since;
   const isLacking = isNew || lifetime.removed < group.lifetime.removed;
-  const missing = isNew ? `is new in version ${lifetime.since}` : `is removed in version ${lifetime.removed}`;
+  const missing = isNew
+    ? phrase`is new in ${terms.version} ${lifetime.since}`
+    : phrase`is removed in ${terms.version} ${lifetime.removed}`;
   const mayBeAbsent = site.optional || definition.elsewhere !== undefined;
   if (isLacking && !mayBeAbsent && definition.default === undefined && !isFiller(definition)) {
     const absent = definition.when === undefined ? `type: ${definition.type}?` : "default: null for absent";
@@ -220,10 +223,10 @@ function checkDefault(context: RuleContext, group: FieldGroup, field: Field): vo
           `choose what decoders return for a version without it: default: ..., or ${absent}`,
         ]
       : [
-          "is computed from other fields, so it cannot have a default",
-          "put it into a struct with them, which a version adds or removes as a whole",
+          phrase`is computed from other fields, so it cannot have a ${terms.default}`,
+          phrase`put it into a ${terms.struct} with them, which a ${terms.version} adds or removes as a whole`,
         ];
-    context.reportKey("V005", pointer, `"${name}" ${missing} and ${problem}`, hint);
+    context.reportKey("V005", pointer, phrase`"${name}" ${missing} and ${problem}`, hint);
   }
   // A field that was required keeps the default that it had then.
   const wasRequired = !formIn(definition, lifetime.since).type.trimEnd().endsWith("?");
@@ -243,7 +246,7 @@ function checkAvailability(context: RuleContext, group: FieldGroup, field: Field
     if (part.kind !== "named") return;
     const since = context.typeNamed(part.name)?.since ?? 1;
     if (since <= field.lifetime.since) return;
-    const message = `"${field.name}" exists in version ${field.lifetime.since}, but its type ${part.name} only since version ${since}`;
+    const message = phrase`"${field.name}" exists in ${terms.version} ${field.lifetime.since}, but its type ${part.name} only since ${terms.version} ${since}`;
     const hint =
       group.lifetime.since < since
         ? `write since: ${since} on the field, or an older one on the type`

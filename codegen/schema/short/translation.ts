@@ -1,4 +1,4 @@
-/** Translates between the terms of the short form and those of the long form. */
+/** Translates types between the short form and the long form, and has the short form's own hints. */
 import { own } from "./short-document.ts";
 
 /** The types that only the short form has. */
@@ -34,7 +34,7 @@ function bracketsWithComma(text: string): ReadonlySet<number | undefined> {
   return found;
 }
 
-/** The reverse of `longType`, also for a sentence that mentions types. */
+/** The reverse of `longType`. */
 export function shortType(text: string): string {
   return text
     .replace(/\b(string|bytes)<v32>/g, "$1")
@@ -45,29 +45,10 @@ export function shortType(text: string): string {
 
 const WORD_OF: Readonly<Record<string, string>> = { i53: "int", u53: "id", f64: "number", boo: "boolean" };
 
-/** Translates a diagnostic about the long form into the terms of the short form. */
-export function inShortWords(rule: string, message: string, hint?: string): readonly [string, string | undefined] {
-  const advice = own(ADVICE, rule) ?? hint;
-  return [translated(message), advice && translated(advice)];
+/** The hint that replaces a rule's own hint in a short file, if there is one. */
+export function shortAdvice(rule: string): string | undefined {
+  return own(ADVICE, rule);
 }
-
-function translated(text: string): string {
-  // Quoted texts are the author's own.
-  return text.replace(/"[^"]*"|[^"]+/g, (part) =>
-    part.startsWith('"') ? part : REWORDINGS.reduce((all, [from, to]) => all.replace(from, to), shortType(part)),
-  );
-}
-
-const REWORDINGS: readonly (readonly [RegExp, string])[] = [
-  [/\b(?:frozen )?version(s?)\b(?!:| control)/g, "release$1"],
-  [/\bolderAs\b|(?<=\b(?:a|the|its|no|or) )default\b/g, "fallback"],
-  [/\bstruct\b/g, "record"],
-  [/\ba message of work\b/g, "a job"],
-  [/\ba message of (command|query)\b/g, "a $1"],
-  [/\ba message of (?:result|queryResult|workResult)\b/g, "an answer"],
-  [/\b(?:command|result|query|queryResult|work|workResult)\.(?=[A-Z])/g, ""],
-  [/\bthe message\b/g, "the call or answer"],
-];
 
 const PUT_BACK = "put it back. For another form, give the field a new name, and convert it with from and via";
 
