@@ -5,6 +5,7 @@ import { type Diagnostic, DiagnosticSink } from "./schema/diagnostics.ts";
 import type { SchemaDocument } from "./schema/document.ts";
 import { loadSchema } from "./schema/load.ts";
 import { child } from "./schema/schema-source.ts";
+import { phrase, terms } from "./schema/vocabulary.ts";
 
 /**
  * E007: warns of the messages of a valid schema that get no vectors, because their examples do not fit together. Without `functions`,
@@ -21,9 +22,9 @@ export function exampleWarnings(
   if (loaded?.ok !== true) return [];
   for (const { family, message, version, problem } of missing) {
     const span = loaded.source.key(child(child("/messages", family), message));
-    const where = model.versions.length === 1 ? "" : ` in version ${version}`;
+    const where = model.versions.length === 1 ? "" : phrase` in ${terms.version} ${version}`;
     const hint = "give its fields examples that are consistent with each other";
-    sink.report("E007", span, `${message} gets no vectors${where}: ${problem}`, hint, "warning");
+    sink.report("E007", span, phrase`${message} gets no vectors${where}: ${problem}`, hint, "warning");
   }
   return sink.diagnostics;
 }

@@ -1,6 +1,7 @@
 import { type Diagnostic, DiagnosticSink } from "../schema/diagnostics.ts";
 import type { SchemaDocument } from "../schema/document.ts";
 import { child, type SchemaSource } from "../schema/schema-source.ts";
+import type { Phrase } from "../schema/vocabulary.ts";
 
 /** A valid schema, and where its parts are written. */
 export interface ProvenSchema {
@@ -18,7 +19,7 @@ export interface Failure {
   readonly rule: "G001" | "G002";
   /** Absent if no single message causes it. */
   readonly place?: { readonly family: string; readonly message: string } | undefined;
-  readonly problem: string;
+  readonly problem: Phrase;
 }
 
 /**

@@ -4,6 +4,7 @@ import { vectorSource } from "../emit/vectors/vector-source.ts";
 import { hexOf, jsonOfValue, type Value } from "../interpret/value.ts";
 import type { Family, Model } from "../model/model.ts";
 import { isVersioned } from "../plan/frame-parts.ts";
+import { phrase, terms } from "../schema/vocabulary.ts";
 import { type Failure, reasonOf } from "./failures.ts";
 
 /** The exports of a generated `codec.ts`. */
@@ -27,10 +28,14 @@ export function vectorFailures(model: Model, codec: Codec): readonly Failure[] {
         const { name, parts } = message;
         if (model.functions !== undefined && needsFunctions({ kind: "sequence", parts }, version)) continue;
         const key = `${family.name}.${name}`;
-        const where = model.versions.length === 1 ? name : `${name} of version ${version.number}`;
+        const where = model.versions.length === 1 ? name : phrase`${name} of ${terms.version} ${version.number}`;
         const note = ([rule, problem]: Problem) => {
           if (found.has(key) && (found.get(key)?.rule === "G001" || rule === "G002")) return;
-          found.set(key, { rule, place: { family: family.name, message: name }, problem: `${where}: ${problem}` });
+          found.set(key, {
+            rule,
+            place: { family: family.name, message: name },
+            problem: phrase`${where}: ${problem}`,
+          });
         };
         try {
           for (const one of vectorsOf(message).flatMap(problemsAt)) note(one);
