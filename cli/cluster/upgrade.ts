@@ -82,6 +82,6 @@ function printSteps(steps: readonly MigrationStep[], output: CommandOutput): voi
   for (const { name, rowsRead, rowsChanged } of steps) {
     output.printError(`${name}: ${countText(rowsRead, "row")} read, ${rowsChanged} changed`);
     if (rowsRead > 0 && rowsChanged === 0)
-      output.printError(`warning: ${name} has written nothing. It must call put, because its return value is ignored`);
+      output.printError(`warning: ${name} has written nothing. It must call put or, in the short form, return the row`);
   }
 }

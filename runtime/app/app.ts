@@ -1,3 +1,4 @@
+import { RequestObserver } from "../http/requests/request-observer.ts";
 import type { Server } from "../server/server.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import type { Logger } from "../telemetry/logging.ts";
@@ -11,16 +12,19 @@ export class App {
   readonly routes: RouteTable;
   readonly routeServer: RouteServer;
   readonly #clients: AppClients;
+  readonly #observer: RequestObserver;
   readonly #server: Server;
   readonly #drainMs: number;
 
   /** `drainMs`: how long a stop waits for jobs and routes. Throws `InvalidArgumentError` if members cannot connect to each other. */
-  constructor(app: CheckedApp, server: Server, logger: Logger, drainMs: number) {
-    this.#clients = new AppClients(app, server.openGateway(), logger);
+  constructor(app: CheckedApp, server: Server, logger: Logger, requestLogger: Logger | undefined, drainMs: number) {
+    const gateway = server.openGateway();
+    this.#clients = new AppClients(app, gateway, logger);
+    this.#observer = new RequestObserver(server.status().memberId, gateway.telemetry, requestLogger);
     this.#server = server;
     this.#drainMs = drainMs;
     this.routes = app.routes;
-    this.routeServer = new RouteServer(this.#clients, logger);
+    this.routeServer = new RouteServer(this.#clients, logger, this.#observer);
   }
 
   /** Call this when the server serves. */
@@ -42,6 +46,7 @@ export class App {
 
   /** Call this after the listener has stopped, because the body of an answer may still use the client. */
   close(): Promise<void> {
+    this.#observer.detach();
     return this.#clients.close();
   }
 }

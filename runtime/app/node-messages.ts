@@ -33,27 +33,32 @@ export function requestOf(incoming: Incoming, body: Uint8Array, proxies: number,
   });
 }
 
-/** Sends the body as fast as the caller reads it. When `signal` fires, this cancels the body and rejects. */
+/**
+ * Sends the body as fast as the caller reads it. When the request's signal fires, this cancels the body and rejects. The
+ * body is never cancelled in another way, because a route may stop its source only at that signal.
+ */
 export async function sendResponse(answer: Response, response: ServerResponse, signal: AbortSignal): Promise<void> {
   if (answer.bodyUsed) throw new TypeError("the body of the Response was read before: make a new one for each request");
   const body = answer.body && Readable.fromWeb(answer.body as ReadableStream, { signal }).on("error", () => {});
-  try {
-    // A wrong length would make the caller wait, or corrupt the next answer of its connection.
-    response.strictContentLength = true;
-    response.writeHead(answer.status, answer.statusText || undefined, headersOf(answer).flat());
-    if (body !== null && response.req.method !== "HEAD") {
-      response.flushHeaders();
-      for await (const piece of body) if (!response.write(piece)) await once(response, "drain", { signal });
-    }
-    response.end();
-  } finally {
-    body?.destroy();
+  // A wrong length would make the caller wait, or corrupt the next answer of its connection.
+  response.strictContentLength = true;
+  response.writeHead(answer.status, answer.statusText || undefined, headersOf(answer).flat());
+  if (body !== null && response.req.method !== "HEAD") {
+    response.flushHeaders();
+    for await (const piece of body) if (!response.write(piece)) await once(response, "drain", { signal });
   }
+  response.end();
 }
 
 /** A response from `fetch` has a decompressed body, but still the headers with which it has arrived. */
 function headersOf({ headers, type }: Response): readonly (readonly string[])[] {
-  return [...headers].filter(([name]) => type === "default" || !OF_TRANSFER.includes(name));
+  if (type === "default") return [...headers];
+  const codings = headers.get("content-encoding")?.split(",") ?? [];
+  const isDecoded = codings.every((coding) => DECODED.includes(coding.trim().toLowerCase()));
+  return [...headers].filter(([name]) => (name === "content-encoding" ? !isDecoded : !OF_TRANSFER.includes(name)));
 }
 
-const OF_TRANSFER = ["connection", "content-encoding", "content-length", "keep-alive", "transfer-encoding"];
+const OF_TRANSFER = ["connection", "content-length", "keep-alive", "transfer-encoding"];
+const hasZstd = (process.versions["undici"] ?? "").localeCompare("7.11", "en", { numeric: true }) >= 0;
+/** `fetch` leaves a body as it is, unless it knows all of its codings. */
+const DECODED = ["gzip", "x-gzip", "deflate", "br", ...(hasZstd ? ["zstd"] : [])];

@@ -1,9 +1,10 @@
-import type { IncomingMessage, ServerResponse } from "node:http";
+import { type IncomingMessage, type ServerResponse, STATUS_CODES } from "node:http";
 import { addressOf } from "../access/visitor.ts";
 import { incomingOfNode } from "../http/connections/node-exchange.ts";
 import type { Incoming } from "../http/exchange.ts";
 import { limits } from "../http/limits.ts";
-import { overloaded, Problem, problemOf, stopping } from "../http/problem.ts";
+import { callerLeft, overloaded, Problem, problemOf, stopping } from "../http/problem.ts";
+import type { RequestObserver } from "../http/requests/request-observer.ts";
 import { accountKey } from "../protocol/server/client-accounts.ts";
 import { isRequestError, isSessionError } from "../protocol/shared/errors.ts";
 import { type Logger, loggedError } from "../telemetry/logging.ts";
@@ -15,6 +16,7 @@ import type { Route } from "./route-table.ts";
 export class RouteServer {
   readonly #clients: AppClients;
   readonly #logger: Logger;
+  readonly #observer: RequestObserver;
   /** The requests whose route has not returned yet. */
   readonly #running = new Map<AbortController, Promise<unknown>>();
   /** The bytes of the bodies of open requests, by sender. */
@@ -22,7 +24,8 @@ export class RouteServer {
   #totalBytes = 0;
   #isDraining = false;
 
-  constructor(clients: AppClients, logger: Logger) {
+  constructor(clients: AppClients, logger: Logger, observer: RequestObserver) {
+    this.#observer = observer;
     this.#clients = clients;
     this.#logger = logger;
   }
@@ -35,6 +38,9 @@ export class RouteServer {
     const abort = new AbortController();
     const { signal } = abort;
     incoming.whenGone(() => response.writableEnded || abort.abort());
+    const observed = this.#observer.begin(incoming, route.pattern);
+    observed.address = address;
+    let failure: Problem | undefined;
     let heldBytes = 0;
     try {
       const body = await bodyOf(incoming, (byteLength) => {
@@ -46,12 +52,19 @@ export class RouteServer {
       requests.set(response, request);
       const answer = route.answer(request, this.#clients.addClient({ address }));
       await sendResponse(await this.#inTime(route, answer, abort), response, signal);
+      // Nobody reads the body of an answer to HEAD. A router such as Hono drops it, and its source would run for ever.
+      if (incoming.method === "HEAD") abort.abort();
     } catch (error) {
       const isAbort = signal.aborted && (error === signal.reason || Object(error).cause === signal.reason);
       if (!isAbort && !(error instanceof Problem)) this.#logFailure(route, error);
+      abort.abort();
       if (response.headersSent) response.destroy();
-      else sendProblem(problemFor(error), response);
+      else {
+        failure = isAbort && !(error instanceof Problem) ? callerLeft() : problemFor(error);
+        sendProblem(failure, response);
+      }
     } finally {
+      this.#observer.end(observed, failure?.reply ?? { status: response.statusCode, headers: {} });
       this.#count(sender, -heldBytes);
     }
   }
@@ -131,13 +144,16 @@ function checkLength(byteLength: number): void {
 }
 
 function sendProblem({ reply, json }: Problem, response: ServerResponse): void {
-  response.writeHead(reply.status, reply.headers).end(json);
+  // A failed attempt to send the route's own answer has left its status text.
+  response.writeHead(reply.status, STATUS_CODES[reply.status], reply.headers).end(json);
 }
 
 /** The caller is unknown, so it learns only whether another attempt may help. The route may have made other calls before it failed. */
 function problemFor(error: unknown): Problem {
   if (error instanceof Problem) return error;
-  const cause = isRequestError(error) || isSessionError(error) ? problemOf(error) : undefined;
+  // Another attempt does not help if the rules refuse the app's claims.
+  const mayPass = (isRequestError(error) || isSessionError(error)) && error.code !== "ERR_UNAUTHORIZED";
+  const cause = mayPass ? problemOf(error) : undefined;
   if (cause === undefined || !TEMPORARY_STATUSES.includes(cause.status))
     return new Problem(500, "ERR_INTERNAL", "the route has failed; the server's log says why", UNKNOWN);
   const headers = { "retry-after": "1", ...cause.reply.headers };

@@ -154,7 +154,8 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
 
 function appOf(options: ProgramOptions, server: Server, settings: Settings, logger: Logger): App | undefined {
   if (!hasApp(options)) return undefined;
-  return new App(checkApp(options, options.stateMachine), server, logger, shutdownTimeOf(settings, "shutdownDrainMs"));
+  const app = checkApp(options, options.stateMachine);
+  return new App(app, server, logger, requestLoggerOf(settings, options), shutdownTimeOf(settings, "shutdownDrainMs"));
 }
 
 function chooseMembership(

@@ -474,7 +474,7 @@ const serverLines: Lines<ServerReport> = {
   },
   migrationStepIdle: {
     level: "warn",
-    message: "a migration step changes no row: it must call put, because its return value is ignored",
+    message: "a migration step changes no row: it must call put or, in the short form, return the row",
     fields: ({ step, rowsRead }) => ({ step, rowsRead }),
   },
   indexBuilding: {

@@ -133,6 +133,6 @@ test("it shows a disk that is nearly full, and a backup on the disk of the data"
   engine.figures = () => ({ ...figures, storageQuotaBytes: figures.storageBytes });
   expect(await status(url)).toMatchObject({
     code: 1,
-    printed: expect.stringContaining("nearly full, with 0 bytes left"),
+    printed: expect.stringContaining("nearly full, with less than 1 MiB left"),
   });
 });

@@ -45,6 +45,12 @@ test("authorize is asked about the app, and its rates apply", async () => {
   expect(asked).toMatchObject([{ isApp: true, address: undefined, publicKey: undefined }]);
 });
 
+test("a route whose claims are refused does not blame the leader", async () => {
+  const { url, logged } = await start({ routes, authorize: ({ isApp }) => (isApp ? { allow: false, reason: "no apps" } : { allow: true }) });
+  expect(await (await fetch(`${url}/send?a`)).json()).toMatchObject({ status: 500, code: "ERR_INTERNAL" });
+  expect(logged("requestFailed")).toMatchObject([{ error: { code: "ERR_UNAUTHORIZED" } }]);
+});
+
 test("the frame that introduces an app is malformed if a client sends it", async () => {
   const reports: string[] = [];
   const { url, address } = await start({ routes, onReport: ({ type }) => void reports.push(type) });

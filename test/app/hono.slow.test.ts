@@ -17,6 +17,9 @@ import { streamSSE } from "hono/streaming";
 
 export const ended = [];
 export const shop = new Hono().basePath("/shop");
+shop.onError((error) => { throw error; });
+shop.get("/broken", () => new Response(new ReadableStream({ pull() { throw new Error("broken"); } })));
+shop.get("/throws", () => { throw new Error("private"); });
 shop.post("/letters", async (c) => {
   await c.env.client.send(await c.req.json());
   setCookie(c, "a", "1");
@@ -56,5 +59,9 @@ test("a Hono app gets the client as a binding, and streams a watch over HTTP/2",
   events.destroy();
   await until(() => ended.length > 0);
   expect([ended, logged("requestFailed")]).toEqual([["ERR_ABORTED"], []]);
+  await expect(text(session.request({ ":path": "/shop/broken" }))).rejects.toMatchObject({
+    code: "ERR_HTTP2_STREAM_ERROR",
+  });
+  expect(JSON.parse(await text(session.request({ ":path": "/shop/throws" })))).toMatchObject({ code: "ERR_INTERNAL" });
   await expect(start({ routes: shop })).rejects.toThrow("app.fetch");
 });

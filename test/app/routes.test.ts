@@ -132,11 +132,44 @@ test("an answer is streamed, and a caller that leaves cancels it and fires the s
   expect(logged("requestFailed")).toEqual([]);
 });
 
-test("a route can pass on a compressed answer of another server", async () => {
+test.each<[string, string, (body: ReadableStream) => Response]>([
+  ["HEAD", "200 OK", (body) => new Response(body)],
+  ["HEAD", "200 OK", () => new Response(null)],
+  ["GET", "500 Internal Server Error", (body) => new Response(body, { headers: { wrong: "\x01" } })],
+])("the signal fires before a body is dropped: %s, %s", async (method, status, answerWith) => {
+  const events: string[] = [];
+  const route = ({ signal }: Request) => {
+    signal.addEventListener("abort", () => events.push("abort"));
+    return answerWith(new ReadableStream({ cancel: () => void events.push("cancel") }));
+  };
+  const answer = await fetch((await start({ routes: { "/": route } })).url, { method });
+  expect([`${answer.status} ${answer.statusText}`, events[0]]).toEqual([status, "abort"]);
+});
+
+test("a route can pass on the answer of another server, which keeps a coding that fetch does not know", async () => {
+  const coded = (body: Uint8Array, coding: string) => () =>
+    new Response(body, { headers: { "content-encoding": coding } });
   const other = await start({
-    routes: { "/": () => new Response(gzipSync("far"), { headers: { "content-encoding": "gzip" } }) },
+    routes: { "/known": coded(gzipSync("far"), "gzip"), "/rare": coded(Uint8Array.of(1), "compress") },
   });
-  expect(await textAt((await start({ routes: { "/": () => fetch(other.url) } })).url)).toBe("far");
+  const { url } = await start({ routes: { "/*": (request) => fetch(other.url + new URL(request.url).pathname) } });
+  expect(await textAt(`${url}/known`)).toBe("far");
+  expect((await fetch(`${url}/rare`)).headers.get("content-encoding")).toBe("compress");
+});
+
+test("requests are counted and logged by their route's pattern", async () => {
+  const { url, adminAddress, logged } = await start({
+    settings: { httpLog: true, adminAddress: "http://127.0.0.1:0" },
+    routes: { "/hooks/*": () => new Response(null, { status: 403 }), "/throws": () => Promise.reject(new Error()) },
+  });
+  for (const path of ["/hooks/private", "/throws"]) await textAt(url + path);
+  expect(logged("request")).toMatchObject([
+    { route: "/hooks/*", status: 403 },
+    { route: "/throws", status: 500, code: "ERR_INTERNAL" },
+  ]);
+  const metrics = await textAt(`${adminAddress}/metrics`);
+  expect(metrics).toMatch(/^hawser_server_http_requests_total\{.*route="\/hooks\/\*",status="403"\} 1$/m);
+  expect(metrics.match(/^hawser_server_http_unsent/gm)).toHaveLength(1);
 });
 
 test("a route that fails or hangs costs only its own request, and only the log has the reason", async () => {

@@ -38,6 +38,12 @@ test("the rules apply, and the test gets their errors", async () => {
   await expect(app.fetch("/")).rejects.toMatchObject({ code: "ERR_FORBIDDEN" });
 });
 
+test("a result that no server would take fails the test", async () => {
+  const { app } = await begin({ jobs: { Deliver: () => ({ receipt: "x".repeat(2 ** 21) }) } });
+  await app.fetch("/send?a");
+  await expect(app.runJobs()).rejects.toMatchObject({ code: "ERR_PAYLOAD_TOO_LARGE" });
+});
+
 test("a job that hangs is aborted when the clock reaches its extended time limit", async () => {
   const barrier = new Barrier();
   const { machine, app } = await begin({

@@ -87,7 +87,7 @@ test("hawser upgrade prints what each step reads and changes, and warns of one t
       0,
       "migrations.2.up.users: 3 rows read, 3 changed",
       "migrations.2.up.counts: 2 rows read, 0 changed",
-      "warning: migrations.2.up.counts has written nothing. It must call put, because its return value is ignored",
+      "warning: migrations.2.up.counts has written nothing. It must call put or, in the short form, return the row",
     ]);
   }
   expect(onReport).toHaveBeenCalledWith(idle);

@@ -41,7 +41,8 @@ export function relayAsHttp1(
   for (const each of [inner, near]) each.on("drain", () => request.resume());
   stream.once("close", () => isCutOff() && far.destroy());
 
-  const fail = (): void => stream.close(NGHTTP2_INTERNAL_ERROR);
+  // `close` would end the body before it resets the stream, so the caller could take the answer for complete.
+  const fail = (): void => void stream.destroy(new Error("the answer has failed"));
   inner.once("response", (answer) => passBack(answer, response, fail));
   inner
     .on("error", () => {})
@@ -92,7 +93,7 @@ function likeSocket(duplex: Duplex, socket: TLSSocket, stream: ServerHttp2Stream
   });
 }
 
-const { NGHTTP2_INTERNAL_ERROR, NGHTTP2_NO_ERROR } = constants;
+const { NGHTTP2_NO_ERROR } = constants;
 
 const OF_SOCKET = [
   ...["remoteAddress", "remoteFamily", "remotePort", "localAddress", "localPort", "address"],

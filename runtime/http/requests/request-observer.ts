@@ -17,16 +17,16 @@ export interface ObservedRequest {
   user: string | undefined;
 }
 
-/** Counts, times, traces and logs the requests of one HTTP API. It never sees a URL or a request's body, which have callers' data. */
+/** Counts, times, traces and logs the requests of one HTTP API, or of a program's routes. It never sees a URL or a request's body, which have callers' data. */
 export class RequestObserver {
   readonly open = { watch: 0, poll: 0 };
   readonly #member: string;
-  readonly #answers: UnsentAnswers;
+  readonly #answers: UnsentAnswers | undefined;
   readonly #recorder: Recorder | undefined;
   readonly #logger: Logger | undefined;
   readonly #routes = new Map<string, RouteMeasurements>();
 
-  constructor(member: string, telemetry: Telemetry | undefined, logger: Logger | undefined, answers: UnsentAnswers) {
+  constructor(member: string, telemetry: Telemetry | undefined, logger: Logger | undefined, answers?: UnsentAnswers) {
     this.#answers = answers;
     this.#member = member;
     this.#logger = logger;
@@ -81,9 +81,11 @@ export class RequestObserver {
   }
 
   #collect(observe: Observe): void {
+    for (const [route, figures] of this.#routes) figures.collect(route, observe);
+    // Only the API has watches, polls and a quota for unsent answers.
+    if (this.#answers === undefined) return;
     for (const kind of ["watch", "poll"] as const) observe("hawser.server.http.open", this.open[kind], { kind });
     observe("hawser.server.http.unsent", this.#answers.unsentBytes);
-    for (const [route, figures] of this.#routes) figures.collect(route, observe);
   }
 }
 

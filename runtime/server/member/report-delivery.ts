@@ -75,7 +75,7 @@ function problemOf(report: ServerReport): string | undefined {
     case "versionIncomplete":
       return `the change to version ${report.version} is not complete: ${report.problem}`;
     case "migrationStepIdle":
-      return `${report.step} reads ${report.rowsRead} rows and changes none: it must call put, because its return value is ignored`;
+      return `${report.step} reads ${report.rowsRead} rows and changes none: it must call put or, in the short form, return the row`;
     case "jobPriorityFailed":
       return `work.${report.capability}.priority has failed, so job ${report.workId} has the priority 0: ${loggedText(textOfThrown(report.error))}`;
     case "handlerWarning":

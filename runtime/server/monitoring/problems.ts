@@ -218,7 +218,7 @@ function remedyOf({ limit, isHeap, isDisk }: ReachedLimit): string {
 function storageProblem({ storage }: ProblemFacts): string | undefined {
   if (storage === undefined || storage.bytes < STORAGE_FRACTION_MAX * storage.quotaBytes) return undefined;
   const freeBytes = Math.max(0, storage.quotaBytes - storage.bytes);
-  const free = freeBytes < MiB ? `${freeBytes} bytes` : `${Math.floor(freeBytes / MiB)} MiB`;
+  const free = freeBytes < MiB ? "less than 1 MiB" : `${Math.floor(freeBytes / MiB)} MiB`;
   return `the disk or the quota of its store is nearly full, with ${free} left. Free some space before a restart`;
 }
 
