@@ -1,10 +1,13 @@
 /** `--roll-back`, and code that cannot run beside its predecessor, with the services' own programs. */
 
+import { setTimeout as delay } from "node:timers/promises";
 import { type StateMachine, startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
+import { FOR_ROLLBACK } from "../../runtime/protocol/replicated/migrator.ts";
 import { DEFAULTS } from "../../runtime/run/options.ts";
+import { replayArchive } from "../../runtime/run/replay-archive.ts";
 import { rollBack } from "../../runtime/run/roll-back.ts";
 import { Settings } from "../../runtime/run/settings.ts";
 import { freePort } from "../support/child-server.ts";
@@ -132,6 +135,49 @@ test("a rollback needs no handler of a removed call, upgrades no older store, an
   await project.edit("Open, Doing", "Open: { replaces: Doing }").release();
   await expect(goBack()).rejects.toThrow(/replaces Status.Doing.*restore a backup/);
 });
+
+test(
+  "the old code starts from the archive of a rollback, even if a timer is due before that program ends",
+  async () => {
+    const project = await Project.released(tracker);
+    const first = await project.build();
+    await project.release("--bump");
+    const second = await project.build();
+    const backupTo = project.path("archive");
+    const start = async (stateMachine: StateMachine) => {
+      const engine = lmdbEngine({ directory: project.path("data") });
+      const options = { engine, stateMachine, continuousBackup: { to: backupTo }, onReport() {} };
+      const server = await startServer({ memberId: "a", address: "tcp://127.0.0.1:0", ...options });
+      onTestFinished(() => server.stop());
+      return server;
+    };
+    const replay = () =>
+      replayArchive(
+        { stateMachine: first.service(handlers) },
+        Settings.of({ backupTo, logLevel: "error" }, DEFAULTS),
+        () => {},
+      );
+    let server = await start(second.service(handlers));
+    const client = await second.connect(server.address);
+    await client.put({ issue });
+    await client.remind({ id: issue.id });
+    await client.$close();
+    await server.stop();
+
+    server = await start((second.service(handlers) as Untyped)[FOR_ROLLBACK]());
+    await server.rollBackAlone(1, false);
+    // The reminder is due meanwhile.
+    await delay(2_500);
+    await server.stop();
+    expect(await replay()).toBeUndefined();
+    server = await start(first.service(handlers));
+    await expect.poll(() => server.status().continuousBackup, POLLING).toMatchObject({ ageMs: 0 });
+    await server.stop();
+    expect(await replay()).toBeUndefined();
+    expect(await runHawser(["restore", backupTo, "--verify"])).toMatchObject({ exitCode: 0 });
+  },
+  TIMEOUT_MS,
+);
 
 test("--accept-loss and --replay-archive are refused where they would have no effect", () => {
   expect(() => new Settings(["--accept-loss"], {}, DEFAULTS)).toThrow("needs --roll-back");

@@ -47,6 +47,7 @@ export class GroupCommit {
   /** Number of calls of `alone` that run or wait. */
   #holds = 0;
   #isAlone = false;
+  #isSealed = false;
   #wantsWake = false;
   /** Number of changes of role so far. */
   #roles = 0;
@@ -171,7 +172,13 @@ export class GroupCommit {
   *drain(): Procedure {
     this.hurryAcknowledgements();
     this.begin();
-    yield* until(() => this.#queue.isEmpty && !this.#inFlight);
+    yield* until(() => (this.#queue.isEmpty || this.#isSealed) && !this.#inFlight);
+  }
+
+  /** Waits for the batch in flight, and never begins another one. Due timers and expiries are left to the next leader. */
+  *seal(): Procedure {
+    this.#isSealed = true;
+    yield* until(() => !this.#inFlight);
   }
 
   /**
@@ -212,7 +219,7 @@ export class GroupCommit {
 
   #isDue(): boolean {
     const isWanted = this.#dueSince !== undefined || this.#wantsWake;
-    return isWanted && this.#holds === 0 && this.#member.phase !== "stopped";
+    return isWanted && this.#holds === 0 && !this.#isSealed && this.#member.phase !== "stopped";
   }
 
   /** The batch begins after this turn of the event loop, so that it includes everything that arrives in the same turn. */

@@ -146,8 +146,11 @@ export type MemberCall =
       readonly timeoutMs: number;
       readonly acceptsLoss: boolean;
       readonly logFormat?: TargetLogFormat | undefined;
-      /** Whether members that do not answer count as stopped, and prevent nothing. */
-      readonly ignoresSilent?: boolean;
+      /**
+       * Whether this member has no clients, and runs only for this change. Members that do not answer then count as stopped,
+       * and prevent nothing.
+       */
+      readonly isOffline?: boolean;
     }
   /**
    * Does a dry run of a version and activates it, without a roll call, and without waiting for rows to be rewritten.

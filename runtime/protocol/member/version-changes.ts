@@ -120,7 +120,7 @@ export class VersionChanges {
     // Tables stay locked until a migration is cancelled, so cancelling does not wait for a member that is down.
     const isCallOff = this.#modeOf(version) === "Undo";
     const roll = yield* callRoll(this.#parts, version, isCallOff ? Math.min(timeoutMs, ABSENT_AFTER_MS) : timeoutMs);
-    const ignoresSilent = call.ignoresSilent || (isCallOff && this.#modeOf(version) === "Undo");
+    const ignoresSilent = call.isOffline || (isCallOff && this.#modeOf(version) === "Undo");
     refuseUnless(ignoresSilent ? { ...roll, silent: [] } : roll, change);
     const isOlderFormat = logFormat !== undefined && logFormat < newestLogFormat;
     const refusal = isOlderFormat ? rollbackRefusal(member, logFormat, yield* notes.read()) : undefined;
@@ -131,6 +131,8 @@ export class VersionChanges {
     const thrown = this.#thrown?.index === upgraded.index ? this.#thrown : undefined;
     const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#outcome();
     if (problems.length === 0 && isOlderFormat) yield* rollBackFormat(this.#parts, logFormat);
+    // The old code refuses this code's entries, so no timer or expiry may write one after the archive's last snapshot.
+    if (call.isOffline) yield* this.#parts.commits.seal();
     if (problems.length === 0) return upgraded;
     const text = `version ${version} is active, but its migration is incomplete: ${problems.join(". Also, ")}`;
     throw errorOf({ text, cause: thrown?.error });
