@@ -152,7 +152,7 @@ function nameStatements(code: string): readonly string[] {
 /** Rollup lets an entry point import some chunks for their side effects. They have none, and a user's bundler would warn. */
 const withoutBareImports: Plugin = {
   name: "without bare imports",
-  renderChunk: (code) => code.replace(/^import '\.[^']+\.js';\n/gm, ""),
+  renderChunk: (code) => code.replace(/^import '\.[^']+\.js';\n?/gm, ""),
 };
 
 function pathOf(moduleId: string): string {

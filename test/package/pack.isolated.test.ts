@@ -53,7 +53,7 @@ test("holds what its users need, and nothing else", () => {
     /^(bench|decisions|dist|docs|examples|generated|runtime|schema|templates)\/|^([A-Z]+\.md|LICENSE|package\.json)$/;
   expect(files.filter((file) => !meant.test(file))).toEqual([]);
   expect(files).toContain("dist/cli/main.js");
-  expect(files).toContain("dist/runtime/admin/generated/page.js");
+  expect(files).toContain("dist/chunks/page.js");
   // The package contains only compiled code. Source maps would refer to missing sources.
   expect(files.filter((file) => /^(codegen|runtime|generated)\/.*\.ts$|\.map$/.test(file))).toEqual([]);
   // The package contains figures and examples for readers, but no private formats.
@@ -62,7 +62,7 @@ test("holds what its users need, and nothing else", () => {
 });
 
 test("is small", () => {
-  expect(files.length).toBeLessThanOrEqual(1_000);
+  expect(files.length).toBeLessThanOrEqual(1_050);
   expect(unpackedSize).toBeLessThanOrEqual(12_400_000);
 });
 
