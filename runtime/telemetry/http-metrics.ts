@@ -8,7 +8,7 @@ export const httpMetrics = {
     kind: "counter",
     unit: "{request}",
     description:
-      "Requests that the HTTP API has answered. A route is a path of the OpenAPI document, such as /commands/Add, a pattern of the option routes, or other.",
+      "Requests that the HTTP API has answered. A route is a path of the OpenAPI document, such as /commands/Add, or other.",
     attributes: { route: [] as readonly string[], status: [] as readonly string[] },
   },
   "hawser.server.http.time": {

@@ -95,7 +95,7 @@ const ofTimers: readonly Mutation[] = [
     name: "timers-unordered",
     doc: "timers with the same time fire in an order that depends on when they were set",
     file: "replicated/schedule.ts",
-    original: "one.name < other.name",
+    original: "item.name < other.name",
     mutated: "false",
   },
   {
