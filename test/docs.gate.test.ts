@@ -111,6 +111,37 @@ describe("links lead to files and their headings", () => {
   });
 });
 
+test.each([
+  "explanations/guarantees.md",
+  "install.md#upgrade",
+  "operating/cluster.md",
+  "operating/connection-problems.md",
+  "operating/erasing.md",
+  "operating/kubernetes.md",
+  "operating/one-machine.md",
+  "operating/releases.md",
+  "operating/security.md#keys",
+  "operating/state.md",
+  "reference/compatibility.md",
+  "reference/errors.md",
+  "reference/old-peers.md#services-without-system-tables",
+  "reference/schema.md",
+  "reference/short-form.md",
+  "services/access.md",
+  "services/clients.md",
+  "services/editing.md",
+  "services/exporting.md",
+  "services/handlers.md",
+  "services/http.md",
+  "services/old-clients.md",
+  "services/react.md",
+  "services/tables.md",
+  "services/testing.md",
+])("docs/%s stays, because released messages, types or projects link to it", (link) => {
+  const [page, heading] = link.split("#");
+  expect(headings(`docs/${page}`)).toContainEqual(heading ?? expect.any(String));
+});
+
 /** The possible targets of a link after `#`: headings in GitHub's form, and explicit anchors. */
 function headings(file: string): readonly string[] {
   const text = withoutPrograms(read(file));
