@@ -68,7 +68,7 @@ export class Callers {
     this.#options = options;
     this.#route = route;
     this.#derived = options.user && withFixedClaims.has(options.user) ? new DerivedCallers(route) : undefined;
-    this.#wrongTokens = new WrongTokens(route);
+    this.#wrongTokens = new WrongTokens(route, this.#derived !== undefined);
     this.#workers = route.gate.addApi(jobTypes(options.api), options.workers, !options.legacy.includes("workers"));
     route.accessReviews.addRepeatable(options.user);
   }
@@ -194,7 +194,7 @@ export class Callers {
     const finding = identify(visitor, this.#options);
     const found = finding instanceof Promise ? await this.#timeout.limit(finding, now) : finding;
     if (found !== undefined && "name" in found) {
-      this.#wrongTokens.valid(digest);
+      this.#wrongTokens.valid(visitor.token, digest);
       return found;
     }
     const { cause, reason, detail } = found ?? { cause: "undecided", reason: "the token could not be checked in time" };

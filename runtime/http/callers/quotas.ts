@@ -66,21 +66,25 @@ export class Quota {
 export class WrongTokens {
   readonly #rates: CallerRates;
   readonly #validDigests = new RecentMap<string, true>(limits.httpValidTokensMax);
+  /** The hashes of valid JWTs, which their verifier has in memory anyway. Other tokens are never kept. */
+  readonly #jwtDigests: RecentMap<string, string> | undefined;
 
-  constructor(route: GatewayRoute) {
+  constructor(route: GatewayRoute, hasOnlyJwts: boolean) {
     const what = "requests with a wrong token";
+    this.#jwtDigests = hasOnlyJwts ? new RecentMap(JWT_BYTES_MAX, (token) => token.length) : undefined;
     this.#rates = new CallerRates(route, "httpWrongTokensPerSecond", what, limits.httpWrongTokensPerSecond);
   }
 
   /** Throws a `Problem` if the token may not be checked. Otherwise returns its hash, for `valid` or `wrong`. */
   check(address: string, { token, headers }: Visitor, now: number): string {
     // Without a token, `user` may find the credentials in a cookie.
-    const digest = hash("sha256", token || String(headers["cookie"] ?? ""), "base64");
+    const digest = this.#jwtDigests?.get(token) ?? hash("sha256", token || String(headers["cookie"] ?? ""), "base64");
     if (this.#validDigests.get(digest) === undefined) this.#rates.check(address, now);
     return digest;
   }
 
-  valid(digest: string): void {
+  valid(token: string, digest: string): void {
+    if (token !== "" && this.#jwtDigests?.get(token) === undefined) this.#jwtDigests?.set(token, digest);
     this.#validDigests.set(digest, true);
   }
 
@@ -169,3 +173,5 @@ class CallerBuckets {
 
 const BURST_SECONDS = 10;
 const SWEEP_SIZE_MIN = 1_024;
+
+const JWT_BYTES_MAX = 2 ** 20;
