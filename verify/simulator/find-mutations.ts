@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -16,6 +17,8 @@ Plants the named bugs, or all, and fails unless the simulator finds each.
 
 /** Every bug must be found within this many worlds. */
 const SEEDS_MAX = 1_000;
+/** Each bug loads a copy of the runtime, which Node never frees. */
+const BUGS_PER_PROCESS = 40;
 const hintsFile = join(import.meta.dirname, "mutation-hints.json");
 const hints = readHints(hintsFile);
 
@@ -30,7 +33,13 @@ const options = await readOptions(help, () => {
   return values.help ? undefined : { chosen, write: values.write };
 });
 
-if (options !== undefined) {
+if (options !== undefined && options.chosen.length > BUGS_PER_PROCESS) {
+  for (let start = 0; start < options.chosen.length; start += BUGS_PER_PROCESS) {
+    const names = options.chosen.slice(start, start + BUGS_PER_PROCESS).map(({ name }) => name);
+    const args = [...process.execArgv, import.meta.filename, ...names, ...(options.write ? ["--write"] : [])];
+    if (spawnSync(process.execPath, args, { stdio: "inherit" }).status !== 0) process.exitCode = 1;
+  }
+} else if (options !== undefined) {
   process.exitCode = editsFit(FOLDER, mutations) && (await findAll(options.chosen)) ? 0 : 1;
   if (options.write) writeHints();
 }
