@@ -46,7 +46,10 @@ test("authorize is asked about the app, and its rates apply", async () => {
 });
 
 test("a route whose claims are refused does not blame the leader", async () => {
-  const { url, logged } = await start({ routes, authorize: ({ isApp }) => (isApp ? { allow: false, reason: "no apps" } : { allow: true }) });
+  const { url, logged } = await start({
+    routes,
+    authorize: ({ isApp }) => (isApp ? { allow: false, reason: "no apps" } : { allow: true }),
+  });
   expect(await (await fetch(`${url}/send?a`)).json()).toMatchObject({ status: 500, code: "ERR_INTERNAL" });
   expect(logged("requestFailed")).toMatchObject([{ error: { code: "ERR_UNAUTHORIZED" } }]);
 });
