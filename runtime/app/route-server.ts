@@ -151,9 +151,12 @@ function sendProblem({ reply, json }: Problem, response: ServerResponse): void {
 /** The caller is unknown, so it learns only whether another attempt may help. The route may have made other calls before it failed. */
 function problemFor(error: unknown): Problem {
   if (error instanceof Problem) return error;
-  // Another attempt does not help if the rules refuse the app's claims.
-  const mayPass = (isRequestError(error) || isSessionError(error)) && error.code !== "ERR_UNAUTHORIZED";
-  const cause = mayPass ? problemOf(error) : undefined;
+  // Rows or an upgrade can change the verdict on the app's claims.
+  if (isSessionError(error) && error.code === "ERR_UNAUTHORIZED") {
+    const detail = "the service refuses this route's calls; the server's log says why";
+    return new Problem(503, "ERR_INTERNAL", detail, { ...UNKNOWN, headers: { "retry-after": "1" } });
+  }
+  const cause = isRequestError(error) || isSessionError(error) ? problemOf(error) : undefined;
   if (cause === undefined || !TEMPORARY_STATUSES.includes(cause.status))
     return new Problem(500, "ERR_INTERNAL", "the route has failed; the server's log says why", UNKNOWN);
   const headers = { "retry-after": "1", ...cause.reply.headers };

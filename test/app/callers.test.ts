@@ -50,7 +50,7 @@ test("a route whose claims are refused does not blame the leader", async () => {
     routes,
     authorize: ({ isApp }) => (isApp ? { allow: false, reason: "no apps" } : { allow: true }),
   });
-  expect(await (await fetch(`${url}/send?a`)).json()).toMatchObject({ status: 500, code: "ERR_INTERNAL" });
+  expect(await (await fetch(`${url}/send?a`)).json()).toMatchObject({ status: 503, code: "ERR_INTERNAL" });
   expect(logged("requestFailed")).toMatchObject([{ error: { code: "ERR_UNAUTHORIZED" } }]);
 });
 
