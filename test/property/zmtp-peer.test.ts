@@ -159,3 +159,10 @@ test("a DEALER's messages arrive up to the first one with another envelope, howe
 
 const delimiter = frameOf(flag.more, Buffer.alloc(0));
 const clientReady: Buffer = Buffer.from("\x04\x1c\x05READY\x0bSocket-Type\x00\x00\x00\x06CLIENT", "latin1");
+
+test("a server for DEALERs sends only its signature until the peer has sent something", () => {
+  const server = new End("SERVER", [], true);
+  expect(server.sent).toHaveLength(10);
+  server.receive(new End("CLIENT", []), 1);
+  expect(server.sent).toEqual(new End("SERVER", []).sent);
+});

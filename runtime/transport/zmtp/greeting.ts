@@ -9,6 +9,7 @@ const major = 3;
 const minor = 1;
 
 const greetingBytes = 64;
+export const signatureBytes = 10;
 const mechanismBytes = 20;
 
 /** Encodes the first bytes of every connection (RFC 37, "Greeting"). */
@@ -34,6 +35,10 @@ export function encodeGreeting({ name, asServer }: Mechanism): Uint8Array {
 export class GreetingReader {
   readonly #bytes = Buffer.alloc(greetingBytes);
   #length = 0;
+
+  get isEmpty(): boolean {
+    return this.#length === 0;
+  }
 
   get isComplete(): boolean {
     return this.#length === greetingBytes;

@@ -6,7 +6,7 @@ import type { LongFrame } from "../transport.ts";
 import { decodeCommand, isFailure } from "./command.ts";
 import { DealerEnvelope } from "./envelope.ts";
 import { FrameReader, flag, frameOf, sealedFrameOf, tooLong } from "./framing.ts";
-import { encodeGreeting, GreetingReader } from "./greeting.ts";
+import { encodeGreeting, GreetingReader, signatureBytes } from "./greeting.ts";
 import type { Mechanism, MechanismStep, Properties, ReplyingMechanismMaker, Seal } from "./mechanism.ts";
 import { printable, ZmtpError } from "./zmtp-error.ts";
 
@@ -78,7 +78,10 @@ export class Peer {
       settings.acceptDealers ? listenerProperties : undefined,
     );
     this.#dueAt = now + settings.handshakeTimeoutMs;
-    effects.write(encodeGreeting(this.#mechanism));
+    // JeroMQ 0.6.0 sometimes stops serving a new connection after its first read. If that read has a whole greeting, it also
+    // cancels the timer that would connect again. So the rest waits for the peer's first bytes.
+    const greeting = encodeGreeting(this.#mechanism);
+    effects.write(settings.acceptDealers ? greeting.subarray(0, signatureBytes) : greeting);
   }
 
   /** The key in Z85 that the peer has proven; `undefined` before that, and if the mechanism has no keys. */
@@ -190,6 +193,8 @@ export class Peer {
   }
 
   #receiveGreeting(greeting: GreetingReader, bytes: Buffer): Buffer {
+    if (this.#settings.acceptDealers && greeting.isEmpty && bytes.length > 0)
+      this.#effects.write(encodeGreeting(this.#mechanism).subarray(signatureBytes));
     const rest = greeting.push(bytes);
     if (greeting.isComplete) {
       this.#greeting = undefined;
