@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { basename, join } from "node:path";
 import { type ClientStatus, connect } from "hawser/client";
@@ -27,7 +27,11 @@ describe.skipIf(isJavaMissing() || isPythonMissing())("examples with JeroMQ (nee
     for (const file of ["server.ts", "client.py"]) {
       expect(readFileSync(join(root, page), "utf8")).toContain(readFileSync(join(folder, file), "utf8"));
     }
-    await followPage(page, { folder, env, replace: { ...fromSources, ":7100": `:${await freePort()}` } });
+    const port = `:${await freePort()}`;
+    // The page only links to this file, so following the page does not write it.
+    const javaClient = join(folder, "Client.java");
+    writeFileSync(javaClient, readFileSync(javaClient, "utf8").replace(":7100", port));
+    await followPage(page, { folder, env, replace: { ...fromSources, ":7100": port } });
   });
 
   test("the Java client's README works", async () => {
