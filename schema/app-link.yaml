@@ -8,7 +8,7 @@ doc: >
   ordinary client.
 
 versions:
-  1: { status: draft, packing: byte, doc: "The first format." }
+  1: { status: frozen, packing: byte, doc: "The first format." }
 
 frame:
   magic: happ

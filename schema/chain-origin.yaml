@@ -8,7 +8,7 @@ doc: >
   also in an encrypted archive, because a server with a new key must know the older chains. It has no data of the
   service.
 
-versions: { 1: { status: draft, packing: byte, doc: "The first format." } }
+versions: { 1: { status: frozen, packing: byte, doc: "The first format." } }
 
 frame:
   byteOrder: big

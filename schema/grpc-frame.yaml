@@ -6,7 +6,7 @@ protocol: grpcframe
 doc: The envelope of a gRPC message in the body of an HTTP/2 request.
 
 versions:
-  1: { status: draft, packing: byte, doc: "The only format." }
+  1: { status: frozen, packing: byte, doc: "The only format." }
 
 frame:
   tag: u8

@@ -22,7 +22,7 @@ versions:
       events, skipped ids, and tenants. A log in format 2 can have these three: only the entries and chunks of snapshots
       that have one of them are written in this format, so older members can use a store that has none.
   4:
-    status: draft
+    status: frozen
     packing: byte
     doc: >-
       An operator can pause a job type, and each job type has a reserve beyond the limits of all jobs. A stored refusal
@@ -246,7 +246,8 @@ types:
       Limits on the size of the state, by their names. A limit that is absent has the value with which format 2 begins.
       Format 4 adds `jobsWithReservesMax`, which is present only while the leader's heap cannot hold all reserves. It
       also adds `tablesCapacityBytes`, the size that a strict service's tables can reach over many entries, if that is
-      above `tablesBytesMax`. The quotas of job types follow from it.
+      above `tablesBytesMax`. The quotas of job types follow from it. `tablesFollowDisk` is 1 if the free space of the
+      leader's disk has decided `tablesBytesMax`.
 
   MigrationMode:
     since: 3

@@ -44,7 +44,7 @@ versions:
     status: frozen
     packing: byte
     doc: Adds the identity of a session, the own keys and the parts of jobs, and watches that change together.
-  5: { status: draft, packing: byte, doc: "A refusal is a value with named fields." }
+  5: { status: frozen, packing: byte, doc: "A refusal is a value with named fields." }
 
 frame:
   magic: zraft # 7a 72 61 66 74

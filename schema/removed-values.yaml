@@ -7,7 +7,7 @@ protocol: removedvalues
 doc: The values that `hawser dev` keeps for fields that a draft has removed.
 
 versions:
-  1: { status: draft, packing: byte, doc: "The only format." }
+  1: { status: frozen, packing: byte, doc: "The only format." }
 
 frame:
   tag: u8

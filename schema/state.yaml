@@ -5,7 +5,7 @@
 protocol: hawserstate
 doc: What a member with its state on disk stores beside the rows, which keep the bytes of the service's own schema.
 
-versions: { 1: { status: draft, packing: byte, doc: "The first format." } }
+versions: { 1: { status: frozen, packing: byte, doc: "The first format." } }
 
 frame:
   version: u8

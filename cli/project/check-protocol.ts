@@ -126,6 +126,42 @@ const releasedFormats: readonly ReleasedFormat[] = [
     version: 1,
     wire: "sha256:6f0bcf3060d9be090555704875f54de03ef91289ae6dc5b9ecaf4d0d1704a777",
   },
+  {
+    schema: "schema/messages.yaml",
+    protocol: "zraft",
+    version: 5,
+    wire: "sha256:65a8841fece32d30fba4ab6ef5f6fbb832a3c2237544217658a63805505b7f77",
+  },
+  {
+    schema: "schema/log.yaml",
+    protocol: "hawserlog",
+    version: 4,
+    wire: "sha256:55a96caa7f853800ed8c1ac907e480d89bbd38f6632982ad1a87a1d640963b4b",
+  },
+  {
+    schema: "schema/state.yaml",
+    protocol: "hawserstate",
+    version: 1,
+    wire: "sha256:9e8abf97220c1447d85582293cbf4cbd2bf7d7ee304abdd30889ac7280b63b50",
+  },
+  {
+    schema: "schema/app-link.yaml",
+    protocol: "hawserapp",
+    version: 1,
+    wire: "sha256:d6c2cde56b352f77e24c65f99fdc2ac6dafb7a72b2c5e557b7926edef68dda84",
+  },
+  {
+    schema: "schema/chain-origin.yaml",
+    protocol: "hawserorigin",
+    version: 1,
+    wire: "sha256:327776434bfe3a68278c6a4d20379f0ab74a6d065d123746b58fa287b0c59633",
+  },
+  {
+    schema: "schema/removed-values.yaml",
+    protocol: "removedvalues",
+    version: 1,
+    wire: "sha256:48f3661730728c50eb27d3654d4e7bd9c8ccaa0f2dc3ae9c1d2b751e8996909f",
+  },
 ];
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));

@@ -15,6 +15,7 @@ export async function prepareStore<Content extends { readonly atUnixMs: number }
 ): Promise<{ readonly directory: string; readonly content: Content; readonly isRestored: boolean }> {
   const [content, folder] = [contentOf<Content>(fixture), unpack(fixture)];
   setClock(content.atUnixMs + 1_000);
+  if (fixture.includes("-disk-")) execFileSync("tar", ["-xf", "state.tar"], { cwd: folder });
   if (/-(stopped|killed)$/.test(fixture)) return { directory: folder, content, isRestored: false };
   const source = fixture.endsWith("-backup") ? join(folder, "backup") : archiveIn(folder);
   const directory = join(folder, "data");
