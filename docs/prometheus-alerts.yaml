@@ -325,7 +325,7 @@ groups:
         annotations:
           description: A file of the state on disk is damaged, and no member can replace it. hawser status names the file, and says how to restore.
       - alert: JobsCannotRun
-        expr: max by (job, problem) (hawser_server_status_problems{problem="jobs_cannot_run"}) == 1
+        expr: max by (job, problem) (hawser_server_status_problems{problem=~"jobs_cannot_run|jobs_lack_worker"}) == 1
         for: 5m
         labels:
           severity: warning

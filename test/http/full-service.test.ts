@@ -22,11 +22,13 @@ async function start(options: Partial<ServerOptions> = {}) {
   /** Checks that `hawser status`, readiness and the metric agree, and returns what the command says. */
   async function expectProblems(...names: string[]): Promise<string> {
     const { code, printed } = await status(admin.address, "--json");
-    expect(JSON.parse(printed).problems).toMatchObject(names.map((name) => ({ name })));
-    expect(code).toBe(names.length === 0 ? 0 : 1);
+    const severe = names.filter((name) => name !== "jobs_lack_worker");
+    expect(JSON.parse(printed).problems).toMatchObject(severe.map((name) => ({ name })));
+    expect(code).toBe(severe.length === 0 ? 0 : 1);
+    expect((await status(admin.address, "--strict")).code).toBe(names.length === 0 ? 0 : 1);
     const probe = await fetch(`${admin.address}/readyz`);
     const { problems = [] } = (await probe.json()) as { problems?: string[] };
-    expect([probe.status, problems]).toEqual([200, names]);
+    expect([probe.status, problems]).toEqual([200, severe]);
     const series = telemetry.text().matchAll(/^hawser_server_status_problems.*problem="(\w+)".* 1$/gm);
     expect(Array.from(series, ([, name]) => name).sort()).toEqual(names.toSorted());
     return printed;
@@ -59,14 +61,14 @@ test("full tables are a problem until the limit is raised, and callers can tell 
 });
 
 test.each([2, undefined] as const)(
-  "jobs without a worker, and a full queue, are problems until a worker comes (format %s)",
+  "jobs without a worker are a warning, and a full queue is a problem, until a worker comes (format %s)",
   async (logFormatMax) => {
     const { server, url, expectProblems, members } = await start({ logFormatMax, limits: { workPendingMax: 2 } });
     const addJob = () => post(`${url}/commands/Post`, { account: "a" });
     await addJob();
-    expect(await expectProblems("jobs_cannot_run")).toContain("the type Letter wait, and no worker");
+    expect(await expectProblems("jobs_lack_worker")).toContain("the type Letter wait, and no worker");
     await addJob();
-    await expectProblems("jobs_full", "jobs_cannot_run");
+    await expectProblems("jobs_full", "jobs_lack_worker");
     expect(await addJob()).toMatchObject({ status: 409, body: { limit: "workPendingMax" } });
     await using _worker = await connect({
       members,

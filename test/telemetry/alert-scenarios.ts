@@ -649,6 +649,7 @@ export const alertScenarios: readonly AlertScenario[] = [
   listed("ServiceIsFull", "tables_full", "impaired"),
   listed("StateIsDamaged", "state_damaged", "problem"),
   listed("JobsCannotRun", "jobs_cannot_run", "problem"),
+  listed("JobsCannotRun", "jobs_lack_worker", "warning"),
   listed("ProblemPersists", "snapshots_fail", "impaired"),
 ];
 

@@ -426,7 +426,8 @@ export const alerts: readonly Alert[] = [
     name: "JobsCannotRun",
     severity: "warning",
     metric: "hawser.server.status.problems",
-    expression: 'max by (job, problem) (hawser_server_status_problems{problem="jobs_cannot_run"}) == 1',
+    expression:
+      'max by (job, problem) (hawser_server_status_problems{problem=~"jobs_cannot_run|jobs_lack_worker"}) == 1',
     for: "5m",
     meaning: "Jobs wait, and no worker takes their type or can read them. hawser status names the type.",
   },

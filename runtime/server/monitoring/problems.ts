@@ -125,7 +125,7 @@ const RULES: readonly Rule[] = [
   { name: "certificate_expires", ...OF_MEMBER, code: "warning", find: (facts) => facts.certificateWarnings },
   { name: "storage_fills_up", ...OF_MEMBER, code: "warning", find: storageProblem },
   { name: "keys_full", ...OF_MEMBER, code: "keysFull", find: keysProblem },
-  { name: "jobs_cannot_run", ...OF_SERVICE, code: "jobs", find: ({ strandedJobs }) => strandedJobs?.map(strandedText) },
+  { name: "jobs_cannot_run", ...OF_SERVICE, code: "jobs", find: stranded((cause) => cause !== "noWorker") },
   { name: "jobs_failed", ...OF_SERVICE, code: "failures", find: ({ failedJobs }) => failures("job", failedJobs) },
   {
     name: "timers_failed",
@@ -143,6 +143,14 @@ const RULES: readonly Rule[] = [
   { name: "backup_fails", ...BACKUP, find: backupProblem },
   { name: "backup_damaged", ...BACKUP, find: backupRisk("damaged") },
   { name: "backup_unreadable", ...BACKUP, find: backupRisk("unreadable") },
+  // A worker may run only at night, or start after the script that checks a deployment.
+  {
+    name: "jobs_lack_worker",
+    ...OF_SERVICE,
+    severity: "warning",
+    code: "jobs",
+    find: stranded((cause) => cause === "noWorker"),
+  },
   {
     name: "jobs_paused",
     ...OF_SERVICE,
@@ -225,6 +233,10 @@ function storageProblem({ storage }: ProblemFacts): string | undefined {
 function keysProblem({ nowUnixMs, keyRefusedAtUnixMs }: ProblemFacts): string | undefined {
   if (keyRefusedAtUnixMs === undefined || nowUnixMs - keyRefusedAtUnixMs >= KEYS_FULL_SHOWN_MS) return undefined;
   return "it has recently refused idempotency keys because their limit is reached: raise IDEMPOTENCY_KEYS_BYTES_MAX";
+}
+
+function stranded(matches: (cause: StrandedJobs["cause"]) => boolean): Rule["find"] {
+  return ({ strandedJobs }) => strandedJobs?.filter(({ cause }) => matches(cause)).map(strandedText);
 }
 
 function strandedText({ jobType, cause }: StrandedJobs): string {
