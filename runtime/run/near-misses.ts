@@ -37,9 +37,10 @@ export function checkNearMisses(settings: Settings, program: ProgramOptions): vo
  * own variable, such as `HTTP_JWT_REQUIRED=true` or `HTTP_JWT_PROVIDER=auth0`.
  */
 function wouldRestrictAccess(name: SettingName, value: string, settings: Settings): boolean {
-  if (name === "httpJwtRequire") return booleanOf(value) === undefined;
+  const isSet = (other: SettingName) => settings.text(other) !== undefined;
+  if (name === "httpJwtRequire") return booleanOf(value) === undefined && JWT_SOURCES.some(isSet);
   if (name === "httpJwtProviders") return !value.includes("://") && (value.endsWith(".json") || existsSync(value));
-  return name === "adminLocalOnly" && booleanOf(value) === true && !settings.isOn(name);
+  return name === "adminLocalOnly" && booleanOf(value) === true && !settings.isOn(name) && !isSet("adminToken");
 }
 
 /** Whether the setting would have an effect on this server. */
@@ -77,6 +78,9 @@ const LATER_SETTINGS: readonly SettingName[] = [
   "skipCalls",
   "shutdownDrainMs",
 ];
+
+/** Without one of these settings, a server admits no JWT. */
+const JWT_SOURCES: readonly SettingName[] = ["httpJwtKeys", "httpJwtSecret", "httpJwtProviders"];
 
 /** Settings with common names: many programs have `DATA_DIR`, `LOGLEVEL` or `JWT_SECRET`. */
 const COMMON_WORDS: readonly SettingName[] = [

@@ -94,8 +94,17 @@ describe("a near miss", () => {
     ["HTTP_JWT_REQUIRE_CLAIMS", "!act", "true"],
     ["ADMIN_LOCAL", "true", "de"],
   ])("%s is refused if its value would restrict access", (name, restricting, harmless) => {
-    expect(() => read({ [name]: restricting })).toThrow(`${name} is not a setting`);
-    expect(read({ [name]: harmless }).warnings).toHaveLength(1);
+    const keys = { HTTP_JWT_KEYS: "keys.json" };
+    expect(() => read({ ...keys, [name]: restricting })).toThrow(`${name} is not a setting`);
+    expect(read({ ...keys, [name]: harmless }).warnings).toHaveLength(1);
+  });
+
+  test("of a restriction only gets a warning if the server has no callers that it would restrict", () => {
+    expect(read({ JWT_REQUIRE: "exp,sub" }).warnings).toHaveLength(1);
+    expect(read({ ADMIN_LOCAL: "1", HAWSER_ADMIN_TOKEN: "x" }).warnings).toHaveLength(1);
+    for (const keys of ["HAWSER_JWT_SECRET", "HTTP_JWT_PROVIDERS"])
+      expect(() => read({ JWT_REQUIRE: "!act", [keys]: "x" })).toThrow("JWT_REQUIRE is not a setting");
+    expect(() => read({ ADMIN_LOCAL: "1", HAWSER_OPERATOR_TOKEN: "x" })).toThrow("ADMIN_LOCAL is not a setting");
   });
 
   test("gets a warning if the program has another default for the setting", () => {
