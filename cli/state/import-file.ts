@@ -92,7 +92,7 @@ async function* jsonBatches(
   const isPipe = fileSizeOf(path) === undefined;
   const splitter = new LineSplitter(limits.adminOrderBytesMax);
   // An export of JSON lines tells its user to import it with --rows-version.
-  const rules: TimeRules = { ...times, isExport: options.version !== undefined, warn, fieldsWithSeconds: new Set() };
+  const rules: TimeRules = { ...times, isExport: options.version !== undefined, warn, confirmedFields: new Set() };
   const rowOf = ({ number, text }: TextLine): TextLine => {
     if (!text.startsWith("{") || text === "{") {
       const cure = /^[[{]/.test(text) ? "jq -c writes such lines" : "for CSV, give --csv";

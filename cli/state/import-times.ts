@@ -15,8 +15,8 @@ export interface TimeOptions {
 export interface TimeRules extends TimeOptions {
   /** Whether the file looks like hawser's own export, which must import whatever times it has. */
   readonly isExport: boolean;
-  /** The fields for which the file has had a number of seconds that cannot be a date. */
-  readonly fieldsWithSeconds?: Set<TimeAnnotation>;
+  /** The fields for which the file has had a number that confirms the expected unit. */
+  readonly confirmedFields?: Set<TimeAnnotation>;
   readonly warn: (text: string) => void;
 }
 
@@ -49,11 +49,19 @@ export function timeOfNumber(number: string, time: TimeAnnotation, rules: TimeRu
   return inUnit(nanoseconds, time.unit, number, rules);
 }
 
-function checkPlausible(number: string, { unit, isInferred }: TimeAnnotation, { isExport, warn }: TimeRules): void {
+function checkPlausible(number: string, time: TimeAnnotation, { isExport, confirmedFields, warn }: TimeRules): void {
+  const { unit, isInferred } = time;
+  const value = Number(number);
   const other = likelierMeaning(number, unit);
-  if (other === undefined) return;
+  if (other === undefined) {
+    if (usualUnitOf(value) === unit) confirmedFields?.add(time);
+    return;
+  }
+  // A long list of birthdays has some in the first weeks of 1970. Those are whole hours, which misplaced seconds rarely are.
+  const isEarlyDate =
+    unit === "ms" && usualUnitOf(value) === "s" && value % HOUR_MS === 0 && confirmedFields?.has(time);
   const problem = `is probably ${other}, or give --time-unit ${unit} if it really counts ${UNIT_NAMES[unit]} since 1970`;
-  if (!isExport && !isInferred) throw new ValueError(`${shown(number)} ${problem}`);
+  if (!isExport && !isInferred && !isEarlyDate) throw new ValueError(`${shown(number)} ${problem}`);
   warn(`a time is imported as it is, but ${problem}`);
 }
 
@@ -61,13 +69,13 @@ function checkPlausible(number: string, { unit, isInferred }: TimeAnnotation, { 
  * As seconds, a date such as 20260131 is in August 1970, and never on a whole hour. A long list of real times may still have
  * such a number, so it is refused only until the field has had other seconds.
  */
-function checkSeconds(number: string, time: TimeAnnotation, { fieldsWithSeconds, warn }: TimeRules): void {
+function checkSeconds(number: string, time: TimeAnnotation, { confirmedFields, warn }: TimeRules): void {
   if (!COMPACT_DATE.test(number)) {
-    if (Number(number) !== 0) fieldsWithSeconds?.add(time);
+    if (Number(number) !== 0) confirmedFields?.add(time);
     return;
   }
   const problem = `looks like a date without separators: ${ISO_ADVICE}`;
-  if (!fieldsWithSeconds?.has(time)) throw new ValueError(`${shown(number)} ${problem}`);
+  if (!confirmedFields?.has(time)) throw new ValueError(`${shown(number)} ${problem}`);
   warn(`a time is imported as seconds, but ${problem}`);
 }
 
@@ -76,12 +84,16 @@ function likelierMeaning(number: string, own: TimeUnit): string | undefined {
   if (/^\d{5}(?:\.|$)/.test(number)) return "a spreadsheet's number for a day: give --time-unit days";
   if (COMPACT_DATE.test(number)) return `a date without separators: ${ISO_ADVICE}`;
   if (/^(?:19|20)\d\d$/.test(number)) return `a year: ${ISO_ADVICE}`;
-  const value = Number(number);
-  const unit = TIME_UNITS.find((candidate) => {
+  const unit = usualUnitOf(Number(number));
+  return unit === undefined || unit === own ? undefined : `in ${UNIT_NAMES[unit]}: give --time-unit ${unit}`;
+}
+
+/** The unit in which a number is a time within `USUAL_SECONDS`. */
+function usualUnitOf(value: number): TimeUnit | undefined {
+  return TIME_UNITS.find((candidate) => {
     const seconds = (value * Number(NANOSECONDS_IN[candidate])) / 1e9;
     return seconds >= USUAL_SECONDS.min && seconds <= USUAL_SECONDS.max;
   });
-  return unit === undefined || unit === own ? undefined : `in ${UNIT_NAMES[unit]}: give --time-unit ${unit}`;
 }
 
 function inUnit(nanoseconds: bigint, unit: TimeUnit, text: string, { truncates }: TimeOptions): bigint {
@@ -101,6 +113,7 @@ export const TIME_UNITS: readonly TimeUnit[] = ["s", "ms", "us", "ns"];
 const UNIT_NAMES = { s: "seconds", ms: "milliseconds", us: "microseconds", ns: "nanoseconds" };
 /** From 1979 to 2100. This excludes the usual values for "never", such as the year 9999 and 2^53 - 1, in every unit. */
 const USUAL_SECONDS = { min: 3e8, max: 4.11e9 };
+const HOUR_MS = 3_600_000;
 const DAY_OF_1970 = 25_569;
 const COMPACT_DATE = /^(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])(?:[0-2]\d(?:[0-5]\d){1,2})?$/;
 const ISO_ADVICE = "write it with its offset, like 2026-01-31T09:30:00Z or 2026-01-31 10:30+01:00";

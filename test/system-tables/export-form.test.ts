@@ -57,6 +57,15 @@ test.each([
   expect(() => warningsOf(text)).toThrow(/--time-unit days|--dialect postgres-text/);
 });
 
+test("a birthday in January 1970 is not taken for seconds, if its column has other milliseconds", () => {
+  const inColumn = (...cells: number[]) => warningsOf(`at,note\n${cells.join(",\n")},`);
+  const [usual, early] = [Date.UTC(1990, 0, 1), Date.UTC(1970, 0, 15)];
+  expect(inColumn(usual, early)).toContain("imported as it is");
+  expect(() => inColumn(0, early)).toThrow("--time-unit s");
+  expect(() => inColumn(usual, usual / 1000)).toThrow("--time-unit s");
+  expect(() => inColumn(usual, usual * 1000)).toThrow("--time-unit us");
+});
+
 test("a date without separators is not taken for seconds, unless its column has real seconds", () => {
   const inSeconds = (...cells: number[]) => warningsOf(`at,note\n${cells.join(",\n")},`, false, { unit: "s" });
   expect(() => inSeconds(0, 20260131)).toThrow("a date without separators");

@@ -116,7 +116,7 @@ class Survey {
       hasCommas: delimiter === ",",
       decimal: this.#decimal,
       exactColumns: this.#exactColumns,
-      times: { ...times, warn, isExport, fieldsWithSeconds: new Set() },
+      times: { ...times, warn, isExport, confirmedFields: new Set() },
     };
   }
 }
