@@ -208,6 +208,7 @@ export class TypeMerger {
     const { example = old.example, ...form } = this.#currentForm(now, old);
     const was = resolved(old, (name) => own(this.#history.types, name));
     const is = resolved(form, (name) => this.#currentAlias(name));
+    this.#checkUnit(label, now, was.unit, is.unit);
     const isSameName = bare(old.type) === bare(form.type);
     // An alias may replace a plain type with the same bytes and limits, and the other way round.
     const [from, to] = isSameName ? [old, form] : [was, is];
@@ -245,6 +246,16 @@ export class TypeMerger {
     if (Object.keys(earlier).length > 0) field.before = { ...old.before, [this.#next.since().since ?? 1]: earlier };
     this.#addExample(field);
     return field;
+  }
+
+  /** A service without `strict` gets only the warning C045, because hawser 0.3.0 has released such a change. */
+  #checkUnit(label: string, { at }: Field, released: string | undefined, unit: string | undefined): void {
+    if (!this.#next.file.document.strict || released === undefined || unit === undefined || released === unit) return;
+    this.#next.refuse(
+      at,
+      `${label} was released with the unit ${released}, so its old values would be misread as ${unit}`,
+      "put it back, or give the field a new name, and convert it with from and via. If the values are right, release once without a unit",
+    );
   }
 
   /** A `number` that was released with NaN and infinities keeps them, because rows and old clients may have them. */

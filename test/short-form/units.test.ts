@@ -1,0 +1,39 @@
+/** Edits that keep the bytes of a number, and could silently give it another meaning. */
+import { expect, test } from "vitest";
+import { Project } from "../support/short-project.ts";
+
+function shop(field: string, types = "", isStrict = true): string {
+  return `service: shop
+${isStrict ? "strict: true" : ""}
+${types && `types: { ${types} }`}
+tables: { items: { row: Item, fields: { id: id, ${field} } } }
+commands: { Add: { args: { euros: int } } }
+`;
+}
+
+const [EUROS, CENTS] = ["{ type: int, unit: EUR }", "{ type: int, unit: cent }"];
+
+test.each([
+  ["a field", shop(`price: ${EUROS}`), shop(`price: ${CENTS}`)],
+  ["a renamed field", shop(`price: ${EUROS}`), shop("cents: { type: int, unit: cent, was: price }")],
+  ["a named type", shop("prices: list<Money>", `Money: ${EUROS}`), shop("prices: list<Money>", `Money: ${CENTS}`)],
+  ["a field with another type", shop("price: Euros", `Euros: ${EUROS}`), shop("price: Cents", `Cents: ${CENTS}`)],
+])("a strict service cannot replace the unit of %s", async (_, before, after) => {
+  const project = await Project.released(before);
+  project.rewrite(after);
+  const { exitCode, stderr } = await project.run("release", "--yes");
+  expect(stderr).toContain("was released with the unit EUR, so its old values would be misread as cent");
+  expect(exitCode).toBe(1);
+});
+
+test("a unit can be converted, removed and added", async () => {
+  const project = await Project.released(shop(`price: ${EUROS}`));
+  await project.edit(`price: ${EUROS}`, "cents: { type: int, unit: cent, from: price, via: toCents }").release();
+  await project.edit("unit: cent, ", "").release();
+  await project.edit("from: price", "unit: ct, from: price").release();
+});
+
+test("without strict, another unit is a warning", async () => {
+  const project = await Project.released(shop(`price: ${EUROS}`, "", false));
+  expect(await project.edit(EUROS, CENTS).release()).toContain("warning C045");
+});
