@@ -37,3 +37,20 @@ test("without strict, another unit is a warning", async () => {
   const project = await Project.released(shop(`price: ${EUROS}`, "", false));
   expect(await project.edit(EUROS, CENTS).release()).toContain("warning C045");
 });
+
+test("a release cannot convert a field in one record, and only rename it in another", async () => {
+  const project = await Project.released(shop("euros: int"));
+  project.edit("id, euros: int", "id, cents: { type: int, from: euros, via: toCents }");
+  const { exitCode, stderr } = await project
+    .edit("euros: int", "cents: { type: int, was: euros }")
+    .run("release", "--yes");
+  expect(stderr).toContain("Add.cents would keep the values of euros, although toCents converts them for Item.cents");
+  expect(exitCode).toBe(1);
+  await project.edit("was: euros", "from: euros, via: toCents").release();
+});
+
+test("a field that has the new type already is only renamed", async () => {
+  const project = await Project.released(shop("euros: string"));
+  project.edit("euros: string", "price: { type: int, from: euros, via: parse }");
+  await project.edit("euros: int", "price: { type: int, was: euros }").release();
+});

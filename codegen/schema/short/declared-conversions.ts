@@ -7,7 +7,15 @@ import { type ConvertedFields, indexesOf, type SchemaDocument, type ShortFormRec
 import { child } from "../schema-source.ts";
 import type { Declarations, Field } from "./declarations.ts";
 import type { NextRelease } from "./next-release.ts";
-import { type DeclaredRecord, declaredRecords, labelOf, liveField, removalsIn, useKeyOf } from "./records.ts";
+import {
+  type DeclaredRecord,
+  type DefinedFields,
+  declaredRecords,
+  labelOf,
+  liveField,
+  removalsIn,
+  useKeyOf,
+} from "./records.ts";
 import { listOf, listText, own } from "./short-document.ts";
 import { type Use, usesIn, usesInAllTables } from "./uses.ts";
 
@@ -34,11 +42,13 @@ export class DeclaredConversions {
     this.#history = history;
     this.#next = next;
     this.#useOf = usesIn(history);
-    for (const record of declaredRecords(history, today))
+    const records = declaredRecords(history, today);
+    for (const record of records)
       for (const field of record.fields) {
         if (hasNewConversion(field, history)) this.#add(record, field, field.via as string);
         else this.#checkLeftovers(record, field);
       }
+    for (const record of records) for (const field of record.fields) this.#checkRename(record, field, records);
   }
 
   computes(owner: string, field: string): boolean {
@@ -131,6 +141,23 @@ export class DeclaredConversions {
     if (keys.size + tables.length === 0) return undefined;
     const message = `a key or a unique index of ${listText([...keys, ...tables])} cannot be converted, because two values could become one`;
     return [message, "add a field, table or timer with a new name, and fill it in a migration"];
+  }
+
+  /** If rows convert `euros` to `cents` and a command only renames it, an old caller's 5 euros are stored as 5 cents. */
+  #checkRename({ owner, released }: DeclaredRecord, { name, at }: Field, records: readonly DeclaredRecord[]): void {
+    const former = this.#next.renames.get(owner)?.get(name);
+    if (former === undefined || this.computes(owner, name)) return;
+    const typeIn = (fields: DefinedFields, field: string) => liveField(fields, field)?.type.replace(/\?$/, "");
+    const alike = records.filter((other) => typeIn(other.released, former) === typeIn(released, name));
+    const site = this.#sites
+      .filter(({ from, to }) => from.join() === former && to.join() === name)
+      .find((candidate) => alike.some((other) => other.owner === candidate.owner));
+    if (site === undefined) return;
+    this.#next.refuse(
+      at,
+      `${labelOf(owner, name)} would keep the values of ${former}, although ${site.via} converts them for ${labelOf(site.owner, name)}`,
+      `write from: ${former}, via: ${site.via} in place of was. If these values are right, rename the field in another release`,
+    );
   }
 
   #checkLeftovers({ owner, released }: DeclaredRecord, { name, at, from, via }: Field): void {
