@@ -22,7 +22,7 @@ export function notesText(notes: readonly Note[]): string {
 
 /** Whether the author must accept a note before the release. */
 export function isBreaking({ effects }: Note): boolean {
-  return effects.some((effect) => /\b(DELETED|DROPPED|FAILS?|ERASES)\b/.test(effect));
+  return effects.some((effect) => /\b(DELETED|DROPPED|FAILS?|ERASES|NOT CONVERTED)\b/.test(effect));
 }
 
 class Notes {
@@ -149,8 +149,25 @@ class Notes {
         failure,
       );
     }
+    if (this.#hasOtherNamedType(was, is)) {
+      // Scripts for hawser 0.3.0 have released this without --yes. Their services are not strict.
+      const effect = this.#after.strict === undefined ? "not converted" : "NOT CONVERTED";
+      this.#add(
+        `~ ${label(name)} was ${from} and is ${to}`,
+        `Its values are ${effect}. If they mean something else now, give the field a new name, with from and via.`,
+      );
+    }
     if (kind === "table") this.#indexes(former, name);
     else if (kind === "command" || kind === "query") this.#answers(former, name);
+  }
+
+  /** Types such as `Euros` and `Cents` have the same bytes, so only their author knows whether they mean the same. */
+  #hasOtherNamedType(was: Member, is: Member): boolean {
+    const [former, name] = [was, is].map(({ definition }) => /^([A-Z]\w*)\??$/.exec(definition.type ?? "")?.[1]);
+    if (former === undefined || name === undefined) return false;
+    const { kept, after } = this.#membersOf("types");
+    const isAlias = after.get(name)?.definition.type !== undefined;
+    return isAlias && kept.get(name) !== former;
   }
 
   #removed(owner: string, name: string, { kind, useKey }: Member): void {

@@ -54,3 +54,17 @@ test("a field that has the new type already is only renamed", async () => {
   project.edit("euros: string", "price: { type: int, from: euros, via: parse }");
   await project.edit("euros: int", "price: { type: int, was: euros }").release();
 });
+
+test.each([true, false])("a release names a field that gets another named type (strict: %s)", async (isStrict) => {
+  const project = await Project.released(shop("price: Euros", "Euros: int", isStrict));
+  project.rewrite(shop("price: Cents", "Cents: int", isStrict));
+  const { exitCode, stdout } = await project.run("release");
+  expect(stdout).toMatch(/Item.price was Euros and is Cents\s+Its values are not converted/i);
+  expect(exitCode).toBe(isStrict ? 1 : 0);
+});
+
+test("a renamed type is the same type", async () => {
+  const project = await Project.released(shop("price: Euros", "Euros: int"));
+  project.rewrite(shop("price: Money", "Money: { type: int, was: Euros }"));
+  expect(await project.release()).not.toContain("Item.price");
+});
