@@ -72,7 +72,9 @@ export function removalEffects(
     calls.length > 0 && `Old calls of ${listText(calls)} FAIL if they send it.`,
     jobs.length > 0 &&
       `${listText(jobs)} needs new workers, and the upgrade FAILS while a waiting job has a value there.`,
-    tables.size > 0 && !isOptional && "A rollback has no value for it, unless a migration's down gives one.",
+    tables.size > 0 &&
+      !isOptional &&
+      "A rollback has no value for it, unless a migration's down gives one, or this same release lists it as dropped.",
   ].filter((effect) => effect !== false);
   const advice = `If a field replaces it, give that one from and via. If nobody needs it, write dropped: { ${labelOf(owner, name)}: ${isOptional ? "null" : "VALUE"} }.`;
   return effects.length === 0 ? [] : [...effects, advice];

@@ -115,7 +115,7 @@ export class DeclaredConversions {
       const names = Object.keys(released).filter((other) => liveField(released, other));
       const hint =
         names.length === 0
-          ? "remove from and via, because no release has values here"
+          ? "remove from and via, because no release has values here. If a server has stored some, run hawser recover with its data instead"
           : `write from with one of its fields: ${names.join(", ")}`;
       return [`the last release has no ${labelOf(owner, missing)} to convert`, hint];
     }
