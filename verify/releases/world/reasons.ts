@@ -75,6 +75,13 @@ function lacksChoice(history: History, from: number, to: number): boolean {
   return !history.plan.skipsChanged && history.editsBetween("Order", from, to).some(({ by }) => by === "migration");
 }
 
+/** Whether one release skips the handler `changed` of orders, while a migration of another could write orders. */
+function skipsTooMuch(history: History, from: number, to: number): boolean {
+  const edits = tables.flatMap((table) => history.editsBetween(rowOf[table], from, to));
+  const skips = ({ release }: Edit) => history.plan.skipsChanged && history.isMigrated("orders", release);
+  return edits.some(skips) && edits.some((edit) => edit.kind === "move" && !skips(edit));
+}
+
 /** Why the code of a release may refuse to upgrade the store. */
 export function upgradeObstacle(
   { history, deployment, reference, receipts }: World,
@@ -86,6 +93,7 @@ export function upgradeObstacle(
   if (receipts.awaitsJob && ["Charge", "ChargeResult"].some((record) => hasGap(history, record, active, release)))
     return "a finished job would lose a value";
   if (lacksChoice(history, active, release)) return "changed would read a stand-in";
+  if (skipsTooMuch(history, active, release)) return "changed would miss another release's migration";
   for (const table of tables) {
     const ways = history.editsBetween(rowOf[table], active, release).map(({ by }) => by);
     if (ways.includes("migration") && ways.indexOf("migration") < ways.lastIndexOf("conversion"))
