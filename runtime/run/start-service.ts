@@ -89,8 +89,10 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     const web = await WebFront.listen(isDev ? options : { ...options, devUser: undefined }, settings, credentials, log);
     const own = serverOptionsIn(options);
     const devClaims = isDev ? options.devClaims : undefined;
-    if (!isDev && Reflect.get(options.stateMachine, "definition")?.shortForm?.isReleased === false)
+    if (!isDev && Reflect.get(options.stateMachine, "definition")?.shortForm?.isReleased === false) {
       log.warn({}, UNRELEASED);
+      migratorOf(options.stateMachine)?.refuseUnreleasedRemovals();
+    }
     if (isDev) migratorOf(options.stateMachine)?.callVersions.announceLayouts();
     let server: Server;
     let probes: Probes;

@@ -18,6 +18,7 @@ import { BackgroundChecks, runAtOnce } from "../dry-run/background-checks.ts";
 import { tryChange } from "../dry-run/change-dry-run.ts";
 import { KeyChecks } from "../dry-run/key-checks.ts";
 import { queuedJobChecks, storedMessageProblems } from "../dry-run/stored-message-checks.ts";
+import { unreleasedRemovals } from "../dry-run/unreleased-removals.ts";
 import { ServiceIndexes } from "../indexes/service-indexes.ts";
 import { ServiceInspection } from "../inspection/service-inspection.ts";
 import { ServiceCallVersions } from "../messages/call-versions.ts";
@@ -72,6 +73,7 @@ export class ServiceMigrator implements Migrator {
   readonly #messages: ServiceMessages;
   readonly #current: CurrentState;
   readonly #own: Pick<StateMachine, "restore" | "snapshotView">;
+  #refusesUnreleasedRemovals = false;
 
   constructor(
     present: CurrentState,
@@ -140,6 +142,10 @@ export class ServiceMigrator implements Migrator {
     return [...kept, ...this.#database.stored.flatMap((table) => outdatedRows(table, version, advice) ?? [])];
   }
 
+  refuseUnreleasedRemovals(): void {
+    this.#refusesUnreleasedRemovals = true;
+  }
+
   async startDryRun(tried: DryRunInput): Promise<VersionDryRun> {
     this.indexes.completeForChange(tried.from, tried.to);
     const code = this.#code;
@@ -147,6 +153,8 @@ export class ServiceMigrator implements Migrator {
     const version = code.schemaVersionOf(to);
     const target = { codec: this.#rowCodec, version, from: code.schemaVersionOf(tried.from), acceptsLoss };
     const { calls } = this.#current;
+    const removals = () =>
+      this.#refusesUnreleasedRemovals ? unreleasedRemovals(code.definition, calls.database, target) : [];
     const checks = new BackgroundChecks();
     try {
       const dryRun = await (tried.mode === "Undo" ? tryUndo : tryChange)(calls, tried, target, checks);
@@ -157,7 +165,7 @@ export class ServiceMigrator implements Migrator {
         },
         finish: (stage) =>
           calls === this.#current.calls
-            ? dryRun.finish(stage)
+            ? [...dryRun.finish(stage), ...removals()]
             : ["a snapshot has replaced the state during the dry run: try again"],
         release: () => checks.release(),
       };
