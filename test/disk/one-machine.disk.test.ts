@@ -169,3 +169,15 @@ test("a server whose state was deleted says how to save it, and can still read i
   await expect.poll(() => JSON.stringify(reports)).toContain("is gone. Run hawser backup");
   expect(await count()).toBe(3_000);
 });
+
+test("a stop fails if the state was deleted, and does not blame a full disk", async () => {
+  const { directory } = await filled();
+  const { server, reports, stop } = await startLedger(directory);
+  await expect.poll(() => readdirSync(join(directory, "state"))).toContain("checked");
+  rmSync(join(directory, "state"), { recursive: true });
+  await expect.poll(() => JSON.stringify(reports)).toContain("is gone. Run hawser backup");
+  await stop();
+  await expect(server.stopped).rejects.toMatchObject({ code: "ERR_STORE_FAILED" });
+  const failures = reports.flatMap((report) => (report.type === "snapshotFailed" ? [String(report.error)] : []));
+  expect(failures.at(-1)).toContain("state is gone");
+});

@@ -178,7 +178,10 @@ export class StateStorage {
     if (hasCheckpoint && home.shared === undefined) return;
     this.#savedIndex = appliedIndex;
     if (working === undefined || this.checkpointAdvice !== undefined) await store();
-    else {
+    else if (this.space.isGone) {
+      this.#hasCheckpointFailed = true;
+      throw new EngineError("ERR_STORE_FAILED", `${this.#directory} is gone`);
+    } else {
       checkDescriptors(this.#directory);
       const { view, summary } = viewBeside(state, working.state);
       let checkpoint: CheckpointRef | undefined;
@@ -225,14 +228,19 @@ export class StateStorage {
     return undefined;
   }
 
-  async close(): Promise<void> {
+  /** Resolves with an error if a single server leaves a state from which it cannot start again. */
+  async close(): Promise<Error | undefined> {
     this.#isClosed = true;
     await this.#opening;
     await this.#check.stop();
     await this.space.stop();
     const checkpoint = this.#options.home.shared === undefined ? this.#checkpoint : undefined;
-    const damage = checkpoint && (await findDamage(this.#directory, checkpoint).catch(String));
-    await this.#working?.close(damage !== undefined);
+    const [checked] = await Promise.allSettled([checkpoint && findDamage(this.#directory, checkpoint)]);
+    const damage = checked.status === "fulfilled" ? checked.value : undefined;
+    await this.#working?.close(checked.status === "rejected" || damage !== undefined);
+    // A snapshot that has outlasted the stop's time limit may have replaced the checkpoint meanwhile.
+    if (damage === undefined || checkpoint !== this.#checkpoint) return undefined;
+    return storeFault(this.#directory, damage, "Put the files back, or restore a backup into an empty directory");
   }
 
   get #storeId(): string | undefined {
