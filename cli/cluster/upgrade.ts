@@ -69,11 +69,11 @@ Example:
     else if (leader.version === undefined) output.print(`version ${version} is active at entry ${index}`);
     else if (leader.version === version) output.print(`version ${version} is already active`);
     else output.print(`version ${version} is active from entry ${index} on`);
-    if (Number(newLogFormat) > 2)
-      output.printError(
-        `the log has format ${newLogFormat} now. Before a rollback to hawser 0.2.0, use --log-format 2`,
-      );
-    else if (logFormat !== undefined) output.printError(`the log has format ${logFormat}`);
+    if (Number(newLogFormat) > 2) {
+      const advice = ["Before a rollback to hawser 0.2.0, use --log-format 2"];
+      if (Number(newLogFormat) > 3) advice.unshift("Before a rollback to hawser 0.3.0, use --log-format 3");
+      output.printError(`the log has format ${newLogFormat} now. ${advice.join(". ")}`);
+    } else if (logFormat !== undefined) output.printError(`the log has format ${logFormat}`);
     return 0;
   },
 });

@@ -287,7 +287,9 @@ describe("a service with failures", () => {
     await hawser("work", url, "--cancel", ...(await listed("work", url)).map(({ workId }) => String(workId)));
     expect((await hawser("upgrade", url, "--log-format", "2")).stderr).toContain("the log has format 2");
     expect(server.status().logFormat).toBe(2);
-    expect((await hawser("upgrade", url)).stderr).toContain("Before a rollback to hawser 0.2.0, use --log-format 2");
+    expect((await hawser("upgrade", url)).stderr).toContain(
+      "hawser 0.3.0, use --log-format 3. Before a rollback to hawser 0.2.0, use --log-format 2",
+    );
     expect(await hawser("upgrade", url, "--log-format", "1")).toMatchObject({ exitCode: 2 });
   });
 
