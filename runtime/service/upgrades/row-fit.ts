@@ -143,6 +143,6 @@ function lostField(row: Row, kept: Row): string | undefined {
 }
 
 export const ACCEPT_LOSS: string =
-  "to proceed anyway, add --accept-loss to --roll-back, or to hawser upgrade with code that has both versions";
+  'to accept this loss, add --accept-loss to --roll-back or to hawser upgrade, which needs code with both versions (upgrade: "manual", or oldestVersion)';
 
 const ROWS_PER_TURN = 2_000;
