@@ -1,6 +1,7 @@
 import { Alarm } from "../shell/alarm.ts";
 import { checkKeys, count, duration, withMethods } from "../shell/check-options.ts";
 import { type Deferred, deferred } from "../shell/deferred.ts";
+import { inMicrotask } from "../shell/next-turn.ts";
 import type { ClientIdentity } from "../transport/transport.ts";
 import type { Calls, CallTypes, TypedMessage, VersionedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
@@ -131,6 +132,7 @@ export class ServedConnection implements LinkEvents {
       write: (frame) => link.write(frame),
       setReading: link.setReading,
       handle: (request) => void this.#handle(request),
+      wake: () => inMicrotask(() => this.writable()),
       report: (error) => server.report(error, identity),
       close: () => {
         this.#alarm.clear();
@@ -146,6 +148,7 @@ export class ServedConnection implements LinkEvents {
 
   /** Takes over a peer that was not told about the end of its previous connection. */
   follow(previous: ServedConnection): void {
+    this.#core.follow(previous.#core);
     if (previous.#core.hasGap && !previous.#hasPeerLeft) this.#core.noteGap();
   }
 

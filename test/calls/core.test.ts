@@ -63,6 +63,7 @@ class Conversation {
         expect(this.running.push(request)).toBeLessThanOrEqual(handlersMax);
         Reflect.deleteProperty(request.message, "id");
       },
+      wake: () => expect.unreachable("the peer has only one connection"),
       report: ({ code }) => expect(code).toBe("ERR_PEER_HANDLER"),
       close: () => {
         this.isClosed = true;

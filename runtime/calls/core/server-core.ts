@@ -17,6 +17,8 @@ export interface ServerEffects {
   readonly setReading: ((isReading: boolean) => void) | undefined;
   /** Starts a handler. Its outcome goes to `answer` or `fail`. */
   handle(request: Request): void;
+  /** Asks for a call of `advance`, because another connection of the peer has made way. */
+  wake(): void;
   report(error: PeerError): void;
   close(): void;
 }
@@ -35,6 +37,13 @@ interface Outgoing {
   readonly done?: (wasSent: boolean) => void;
 }
 
+/** Shared by the successive connections of a ROUTER's peer, which sees them as one connection. */
+interface PeerLoad {
+  running: number;
+  /** The connections whose requests wait, oldest first. Only the first may start a handler. */
+  readonly waiting: Set<ServerCore>;
+}
+
 /**
  * The server's side of one connection, without I/O or a clock.
  *
@@ -50,6 +59,7 @@ export class ServerCore {
   readonly #requests = new Fifo<Request>();
   readonly #outgoing = new Fifo<Outgoing>();
   #phase: "open" | "ending" | "lost" | "closed" = "open";
+  #load: PeerLoad = { running: 0, waiting: new Set() };
   #requestBytes = 0;
   #pushedBytes = 0;
   #running = 0;
@@ -92,6 +102,11 @@ export class ServerCore {
     return this.#phase === "closed" ? Number.POSITIVE_INFINITY : Math.min(this.#endsAt, this.#stallsAt);
   }
 
+  /** Queues this connection's requests behind those of `previous`, under one `inFlightMax`. Call it before `receive`. */
+  follow(previous: ServerCore): void {
+    this.#load = previous.#load;
+  }
+
   /** From now on, requests of flows without `match` are refused. */
   noteGap(): void {
     this.#hasGap = true;
@@ -117,6 +132,7 @@ export class ServerCore {
     const bytes = frameBytes + limits.flowMessageOverheadBytes;
     this.#requests.push({ message, version, flow, id: flow && idOf(message, flow), bytes });
     this.#requestBytes += bytes;
+    this.#load.waiting.add(this);
     if (overflows) this.#overflow("of the peer's requests wait for handlers");
     else this.advance(now);
   }
@@ -207,7 +223,8 @@ export class ServerCore {
     const isFull = !this.#effects.canWrite();
     if (isFull) this.#stallsAt = Math.min(this.#stallsAt, now + this.#settings.stallTimeoutMs);
     this.#effects.setReading?.(this.#requests.size === 0);
-    if (this.#phase === "ending" && !isFull && this.#running === 0 && this.#effects.isFlushed()) this.close();
+    const isIdle = this.#running === 0 && this.#requests.size === 0;
+    if (this.#phase === "ending" && !isFull && isIdle && this.#effects.isFlushed()) this.close();
   }
 
   #stopSending(phase: "lost" | "closed", problem: PeerError | undefined): void {
@@ -219,6 +236,17 @@ export class ServerCore {
 
   #dropRequests(): void {
     this.#droppedOneWay += this.#requests.takeAll().filter(({ flow }) => flow === undefined).length;
+    this.#stopWaiting();
+  }
+
+  #stopWaiting(): void {
+    this.#load.waiting.delete(this);
+    this.#wakeOldest();
+  }
+
+  #wakeOldest(): void {
+    const [oldest] = this.#load.waiting;
+    if (oldest !== undefined && oldest !== this) oldest.#effects.wake();
   }
 
   #writeNext(): boolean {
@@ -232,7 +260,9 @@ export class ServerCore {
 
   #startNext(): boolean {
     const request = this.#requests.first;
-    if (request === undefined || this.#running >= this.#settings.inFlightMax) return false;
+    if (request === undefined || this.#load.running >= this.#settings.inFlightMax) return false;
+    const [oldest] = this.#load.waiting;
+    if (oldest !== this) return false;
     if (isInOrder(request.flow)) {
       if (this.#runningInOrder !== undefined) return false;
       this.#runningInOrder = request;
@@ -240,12 +270,16 @@ export class ServerCore {
     this.#requests.shift();
     this.#requestBytes -= request.bytes;
     this.#running++;
+    this.#load.running++;
+    if (this.#requests.size === 0) this.#stopWaiting();
     this.#effects.handle(request);
     return true;
   }
 
   #finish(request: Request): void {
     this.#running--;
+    this.#load.running--;
+    this.#wakeOldest();
     if (request === this.#runningInOrder) this.#runningInOrder = undefined;
   }
 

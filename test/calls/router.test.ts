@@ -1,0 +1,52 @@
+import { PassThrough } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { type RouterSocket, serveZeromq } from "hawser/calls";
+import { expect, test } from "vitest";
+import { deferred } from "../../runtime/shell/deferred.ts";
+import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
+import { encodeClientMessage } from "./generated/shelf/codec.ts";
+import { shelf } from "./shelf.ts";
+
+test.each([
+  ["has left", ["push", "a", "b", "c"]],
+  ["has sent bad frames", ["a", "b", "bad", "c", "bad", "bad", "d"]],
+  ["was ended by a handler", ["end", "a", "b"]],
+])("a ROUTER keeps the order and the limit of a peer that %s", async (_, keys) => {
+  const input = new PassThrough({ objectMode: true });
+  const arrived = deferred();
+  const events: string[] = [];
+  const Note: ClientHandlers["Note"] = async ({ key }, { peer }) => {
+    events.push(`start ${key}`);
+    await nextTurn();
+    if (key === "push") await peer.send({ type: "Changed", key });
+    if (key === "end") peer.end();
+    await arrived.promise;
+    events.push(`finish ${key}`);
+  };
+  const options = { inFlightMax: 1, onError() {} };
+  await using _server = serveZeromq(clientCalls, routerWithoutPeers(input), { ...shelf, Note }, options);
+  for (const key of keys) {
+    input.write([Uint8Array.of(1), key === "bad" ? Uint8Array.of(9) : encodeClientMessage({ type: "Note", key }, 2)]);
+    await nextTurn();
+  }
+  arrived.resolve();
+
+  const expected = keys.filter((key) => key !== "bad").flatMap((key) => [`start ${key}`, `finish ${key}`]);
+  await expect.poll(() => events.length).toBe(expected.length);
+  expect(events).toEqual(expected);
+});
+
+/** libzmq still delivers the queued messages of a peer to which it can no longer send. */
+function routerWithoutPeers(input: PassThrough): RouterSocket {
+  return {
+    type: 6,
+    closed: false,
+    linger: 0,
+    mandatory: false,
+    receiveTimeout: -1,
+    sendTimeout: -1,
+    send: () => Promise.reject({ code: "EHOSTUNREACH" }),
+    close: () => input.end(),
+    [Symbol.asyncIterator]: () => input[Symbol.asyncIterator](),
+  };
+}
