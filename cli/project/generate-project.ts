@@ -3,6 +3,7 @@ import { join, parse } from "node:path";
 import { compareOutput, isHandWritten } from "../../codegen/output.ts";
 import type { CommandOutput, ExitCode } from "../command.ts";
 import { changeVerbs, generateInMemory } from "../generate/generate.ts";
+import { checkLock } from "../schema/check.ts";
 import { adminPageModule, bundleAdminPage } from "./admin-page.ts";
 import { applyChanges, type FileChange } from "./apply-changes.ts";
 import { BuildRecord, type Digests, digestsOf } from "./build-record.ts";
@@ -49,6 +50,8 @@ interface TaskPlan {
 }
 
 async function planTask(task: ProjectTask, output: CommandOutput): Promise<TaskPlan | undefined> {
+  // A forgotten `since` changes the frozen versions, and clients and servers of one checkout would not notice.
+  if (task.listsVersions && (await checkLock(task.schema, output)) !== 0) return undefined;
   const generated = await generateInMemory({ ...task, isChecked: true }, output);
   if (generated === undefined) return undefined;
   const { document, inputs } = generated;

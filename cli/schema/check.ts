@@ -76,6 +76,17 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
   return loaded === undefined ? 1 : checkLoaded(loaded, task, output);
 }
 
+/** Prints only the changes that the lock refuses. Unlike `checkSchema`, it does not spend seconds on running the codec. */
+export async function checkLock(schema: string, output: CommandOutput): Promise<ExitCode> {
+  const loaded = await loadSchemaText(await readTextFile(schema), schema, output);
+  if (loaded === undefined) return 1;
+  const state = await readLockOf(loaded, output);
+  if (state.kind === "unusable") return 1;
+  const findings = await findingsAgainstLock(loaded, state.lock, false);
+  const refused = findings.filter(({ verdict }) => verdict === "refused");
+  return printFindings(refused, loaded, output);
+}
+
 export async function checkLoaded(
   loaded: LoadedSchema,
   task: Omit<CheckTask, "schema">,

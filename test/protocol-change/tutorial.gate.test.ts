@@ -83,6 +83,11 @@ test("an error in the last schema keeps npm run codegen from writing the files o
   expect(printed).toContain("created generated/backup/codec.ts");
 });
 
+test("npm run codegen refuses a new field without since", () => {
+  edit("schema/messages.yaml", (text) => text.replace(/appliedIndex: \{.*/, "appliedIndex: Timestamp?"));
+  expect(node("cli/project/generate.ts")).toEqual({ status: 1, printed: expect.stringContaining("C001") });
+});
+
 function edit(path: string, change: (text: string) => string): () => void {
   const file = join(folder, path);
   const text = readFileSync(file, "utf8");
