@@ -1,5 +1,6 @@
 import { type Diagnostic, DiagnosticSink, type Span } from "../schema/diagnostics.ts";
 import type { SchemaSource } from "../schema/schema-source.ts";
+import { listText } from "../schema/short/short-document.ts";
 import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
 import type { Finding } from "./findings.ts";
 
@@ -35,7 +36,7 @@ export function findingDiagnostics(
 /** `version 1: `, `versions 1 and 2: `, or an empty text. */
 export function versionsText(versions: readonly number[]): Phrase {
   if (versions.length === 0) return "";
-  return phrase`${versions.length === 1 ? terms.version : terms.versions} ${versions.join(" and ")}: `;
+  return phrase`${versions.length === 1 ? terms.version : terms.versions} ${listText(versions.map(String))}: `;
 }
 
 function isEqual(a: Finding, b: Finding): boolean {
