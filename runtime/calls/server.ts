@@ -148,7 +148,7 @@ export class ServedConnection implements LinkEvents {
 
   /** Takes over a peer that was not told about the end of its previous connection. */
   follow(previous: ServedConnection): void {
-    this.#core.follow(previous.#core);
+    this.#step((now) => this.#core.follow(previous.#core, now));
     if (previous.#core.hasGap && !previous.#hasPeerLeft) this.#core.noteGap();
   }
 

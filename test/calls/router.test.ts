@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type RouterSocket, serveZeromq } from "hawser/calls";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
 import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
 import { encodeClientMessage } from "./generated/shelf/codec.ts";
@@ -34,6 +34,40 @@ test.each([
   const expected = keys.filter((key) => key !== "bad").flatMap((key) => [`start ${key}`, `finish ${key}`]);
   await expect.poll(() => events.length).toBe(expected.length);
   expect(events).toEqual(expected);
+});
+
+test.each(["push", "end"])("a handler that hangs after %s blocks its routing id only for a while", async (first) => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const input = new PassThrough({ objectMode: true });
+  const [hung, later] = [deferred(), deferred()];
+  const started: string[] = [];
+  const Note: ClientHandlers["Note"] = async ({ key }, { peer }) => {
+    started.push(key);
+    if (key === "push") await peer.send({ type: "Changed", key });
+    if (key === "end") peer.end();
+    await (key === first ? hung : later).promise;
+  };
+  const startedAfter = async (ms: number) => {
+    await vi.advanceTimersByTimeAsync(ms);
+    await nextTurn();
+    return started;
+  };
+  const options = { inFlightMax: 1, stallTimeoutMs: 1000, onError() {} };
+  const server = serveZeromq(clientCalls, routerWithoutPeers(input), { ...shelf, Note }, options);
+  for (const key of [first, "a", "b"]) {
+    input.write([Uint8Array.of(1), encodeClientMessage({ type: "Note", key }, 2)]);
+    await nextTurn();
+  }
+
+  expect(await startedAfter(900)).toEqual([first]);
+  expect(await startedAfter(200)).toEqual([first, "a"]);
+  // Its late end must not free a second slot.
+  hung.resolve();
+  expect(await startedAfter(5000)).toEqual([first, "a"]);
+  later.resolve();
+  expect(await startedAfter(0)).toEqual([first, "a", "b"]);
+  await server.close();
 });
 
 /** libzmq still delivers the queued messages of a peer to which it can no longer send. */

@@ -39,7 +39,8 @@ interface Outgoing {
 
 /** Shared by the successive connections of a ROUTER's peer, which sees them as one connection. */
 interface PeerLoad {
-  running: number;
+  /** The requests whose handlers count toward `inFlightMax`, with the generation of their connection. */
+  readonly running: Map<Request, number>;
   /** The connections whose requests wait, oldest first. Only the first may start a handler. */
   readonly waiting: Set<ServerCore>;
 }
@@ -59,7 +60,9 @@ export class ServerCore {
   readonly #requests = new Fifo<Request>();
   readonly #outgoing = new Fifo<Outgoing>();
   #phase: "open" | "ending" | "lost" | "closed" = "open";
-  #load: PeerLoad = { running: 0, waiting: new Set() };
+  #load: PeerLoad = { running: new Map(), waiting: new Set() };
+  /** How many connections of the same peer came before this one. */
+  #generation = 0;
   #requestBytes = 0;
   #pushedBytes = 0;
   #running = 0;
@@ -71,6 +74,7 @@ export class ServerCore {
   #isAdvancing = false;
   #endsAt = Number.POSITIVE_INFINITY;
   #stallsAt = Number.POSITIVE_INFINITY;
+  #reclaimsAt = Number.POSITIVE_INFINITY;
 
   constructor(calls: Calls, settings: ServerSettings, effects: ServerEffects) {
     this.#calls = calls;
@@ -99,12 +103,15 @@ export class ServerCore {
 
   /** When to call `deadline`. */
   get nextDeadline(): number {
-    return this.#phase === "closed" ? Number.POSITIVE_INFINITY : Math.min(this.#endsAt, this.#stallsAt);
+    if (this.#phase === "closed") return Number.POSITIVE_INFINITY;
+    return Math.min(this.#endsAt, this.#stallsAt, this.#reclaimsAt);
   }
 
   /** Queues this connection's requests behind those of `previous`, under one `inFlightMax`. Call it before `receive`. */
-  follow(previous: ServerCore): void {
+  follow(previous: ServerCore, now: number): void {
     this.#load = previous.#load;
+    this.#generation = previous.#generation + 1;
+    this.#reclaimsAt = now + this.#settings.stallTimeoutMs;
   }
 
   /** From now on, requests of flows without `match` are refused. */
@@ -192,6 +199,7 @@ export class ServerCore {
   }
 
   deadline(now: number): void {
+    if (now >= this.#reclaimsAt) this.#reclaimSlots(now);
     if (now < this.nextDeadline) return;
     const problem =
       now >= this.#stallsAt
@@ -227,6 +235,16 @@ export class ServerCore {
     if (this.#phase === "ending" && !isFull && isIdle && this.#effects.isFlushed()) this.close();
   }
 
+  /** The earlier connections have had their time to end. A handler that hangs there would block the peer for good. */
+  #reclaimSlots(now: number): void {
+    this.#reclaimsAt = Number.POSITIVE_INFINITY;
+    for (const [request, generation] of this.#load.running) {
+      if (generation < this.#generation) this.#load.running.delete(request);
+    }
+    this.#wakeOldest();
+    this.advance(now);
+  }
+
   #stopSending(phase: "lost" | "closed", problem: PeerError | undefined): void {
     this.#hasGap = this.hasGap;
     this.#phase = phase;
@@ -260,7 +278,7 @@ export class ServerCore {
 
   #startNext(): boolean {
     const request = this.#requests.first;
-    if (request === undefined || this.#load.running >= this.#settings.inFlightMax) return false;
+    if (request === undefined || this.#load.running.size >= this.#settings.inFlightMax) return false;
     const [oldest] = this.#load.waiting;
     if (oldest !== this) return false;
     if (isInOrder(request.flow)) {
@@ -270,7 +288,7 @@ export class ServerCore {
     this.#requests.shift();
     this.#requestBytes -= request.bytes;
     this.#running++;
-    this.#load.running++;
+    this.#load.running.set(request, this.#generation);
     if (this.#requests.size === 0) this.#stopWaiting();
     this.#effects.handle(request);
     return true;
@@ -278,7 +296,7 @@ export class ServerCore {
 
   #finish(request: Request): void {
     this.#running--;
-    this.#load.running--;
+    this.#load.running.delete(request);
     this.#wakeOldest();
     if (request === this.#runningInOrder) this.#runningInOrder = undefined;
   }
