@@ -8,7 +8,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
-import type { Chain } from "../../runtime/server/archive/names.ts";
+import { type Chain, type LogFile, logPath } from "../../runtime/server/archive/names.ts";
 import { cleanup, serve } from "../support/admin-stage.ts";
 import { desk } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
@@ -391,6 +391,32 @@ test("an origin that may not be read counts as absent, and one that fails to loa
   expect(await archive.originOf({ name: "chain" } as Chain)).toBeUndefined();
   status = 500;
   await expect(archive.originOf({ name: "chain" } as Chain)).rejects.toThrow("cannot give chain/origin");
+});
+
+test.each([
+  ["its successor's entries is no rival", 0, undefined],
+  ["entries of another history is a rival", 1, expect.stringContaining("another server writes")],
+])("a former leader that uploads %s", async (_, epochOffset, problem) => {
+  Object.assign(limits, { archiveLookMs: 20 });
+  const first = await start("data");
+  await first.ship("a");
+  await first.stop();
+  const listings = vi.spyOn(Archive.prototype, "chains");
+  cleanup(() => listings.mockRestore());
+  const second = await start("data");
+  await second.ship("b");
+
+  const archive = listings.mock.contexts[0] as Archive;
+  const [present, former] = (await archive.chains()) as [Chain, Chain];
+  const log = (await archive.filesOf(present)).logs.at(-1) as LogFile;
+  const entries = await archive.read(logPath(log), "Entries");
+  await archive.write(logPath({ ...log, chain: former, epoch: log.epoch + epochOffset }), entries);
+  // Each check lists the chains once, so the second listing follows a complete check.
+  listings.mockClear();
+  await until(() => listings.mock.calls.length >= 2);
+  expect(second.reports.find((report) => report.type === "backupFailed")?.problem).toEqual(problem);
+  await second.stop();
+  if (problem === undefined) expect(await restored()).toBe("a,b");
 });
 
 test("a copy of the store that writes to the same place is reported", async () => {

@@ -1,7 +1,6 @@
 /** What a leader asks the archive before it begins a chain, and while it writes one. */
 import type { Origin } from "../../../generated/chain-origin/messages.ts";
-import type { History } from "../../../generated/protocol/messages.ts";
-import { hasReached } from "../../protocol/shared/history.ts";
+import type { Position } from "../../../generated/protocol/messages.ts";
 import type { Archive } from "./archive.ts";
 import { type OwnLog, reusableTrail } from "./history/reuse.ts";
 import { originOf, type Successor } from "./history/succession.ts";
@@ -44,17 +43,20 @@ export async function hasLoss(
   return missing.size > 0;
 }
 
-/** Whether another server has begun a chain since, or has added entries that this store lacks. */
+/**
+ * Whether another server has begun a chain since, or has added entries that this store lacks. The origin cannot tell which
+ * those are, because a stopping leader also uploads the first entries of its successor.
+ */
 export async function hasRival(
   archive: Archive,
-  { chain: own, origin, watched }: Opening,
+  { chain: own, watched }: Opening,
   chains: readonly Chain[],
+  storeHas: (entry: Position) => Promise<boolean>,
 ): Promise<boolean> {
   if (chains.some(({ number, writer }) => number >= own.number && writer !== own.writer)) return true;
-  const history: History = { ...origin, restoreIndex: origin.branchIndex };
   for (const [chain, index] of watched) {
     const last = lastFileOf(await archive.filesOf(chain));
-    if (last !== undefined && last.index > index && !hasReached(history, last)) return true;
+    if (last !== undefined && last.index > index && !(await storeHas(last))) return true;
   }
   return false;
 }

@@ -2,11 +2,13 @@ import { randomBytes } from "node:crypto";
 import type { ContentMessage } from "../../../generated/archive/messages.ts";
 import type { Cause, Code } from "../../../generated/chain-origin/messages.ts";
 import type { LogEntry } from "../../../generated/log/messages.ts";
+import type { Position } from "../../../generated/protocol/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { readSnapshotChunk } from "../../engine/log-reading.ts";
 import type { Migrator } from "../../protocol/replicated/migrator.ts";
 import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
+import { hasReached } from "../../protocol/shared/history.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { limits } from "../limits.ts";
@@ -310,7 +312,7 @@ export class Shipper {
     const written = this.#written.filter((path) => path.startsWith(own.name));
     if (await hasLoss(this.#archive, opening, written)) return "loss";
     const chains = await this.#archive.chains(own.storeId);
-    if (await hasRival(this.#archive, opening, chains)) {
+    if (await hasRival(this.#archive, opening, chains, (entry) => this.#storeHas(entry, opening))) {
       await this.#member.confirm();
       return "rival";
     }
@@ -318,6 +320,13 @@ export class Shipper {
     if (chains.some(({ name, number }) => number >= own.number && name !== own.name)) return "renumber";
     await this.#keeper?.check(opening, chains);
     return undefined;
+  }
+
+  async #storeHas(entry: Position, { origin }: Opening): Promise<boolean> {
+    const { replicated } = this.#member;
+    // Another member can apply and upload an entry before the leader has applied it.
+    if (entry.index > replicated.appliedIndex) await this.#member.confirm();
+    return hasReached({ ...replicated.history, restoreIndex: origin.branchIndex }, entry);
   }
 }
 
