@@ -196,7 +196,8 @@ const RULES: readonly Rule[] = [
     severity: "warning",
     code: "snapshots",
     find: ({ lacksCopies }) =>
-      lacksCopies && "fewer than two members store snapshots, so the log grows: start the others, each with SNAPSHOTS",
+      lacksCopies &&
+      "fewer than two members store snapshots, so the log grows: start the others, each with SNAPSHOTS. If they run already, this ends with their next snapshot",
   },
 ];
 
