@@ -68,3 +68,22 @@ test("a renamed type is the same type", async () => {
   project.rewrite(shop("price: Money", "Money: { type: int, was: Euros }"));
   expect(await project.release()).not.toContain("Item.price");
 });
+
+test("a renamed field can lose the unit of its named type", async () => {
+  const project = await Project.released(shop("price: Euros", `Euros: ${EUROS}, Cents: ${CENTS}`));
+  await project.edit("price: Euros", "cost: { type: Euros, was: price }").release();
+  await project.edit("{ type: Euros, was: price }", "int").release();
+  await project.edit("cost: int", "cost: Cents").release();
+  expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
+});
+
+test("a renamed field keeps the unit that a named type has given it", async () => {
+  const project = await Project.released(shop("price: int", `Euros: ${EUROS}, Cents: ${CENTS}`));
+  await project.edit("price: int", "cost: { type: int, was: price }").release();
+  await project.edit("{ type: int, was: price }", "Euros").release();
+  const { exitCode, stderr } = await project.edit("cost: Euros", "cost: Cents").run("release", "--yes");
+  expect(stderr).toContain("Item.cost was released with the unit EUR");
+  expect(exitCode).toBe(1);
+  await project.edit("cost: Cents", "cost: int").release();
+  await project.edit("cost: int", "cost: Cents").release();
+});

@@ -235,7 +235,7 @@ export class TypeMerger {
     const hasGrown = Object.keys(earlier).some((key) => key !== "name");
     const isPlain = !isSameName && (hasGrown || old.before !== undefined);
     // The forms of a field are compared as written, so either all of them use a named type or none does.
-    const written = isPlain ? (hasGrown ? is : old) : form;
+    const written = isPlain ? (hasGrown ? is : this.#keptForm(old, was, is)) : form;
     const field: Writable<Form & History> & { doc: string } = {
       type: written.type,
       ...picked(written as Form, ...formKeys),
@@ -246,6 +246,15 @@ export class TypeMerger {
     if (Object.keys(earlier).length > 0) field.before = { ...old.before, [this.#next.since().since ?? 1]: earlier };
     this.#addExample(field);
     return field;
+  }
+
+  /** A field with earlier forms keeps its released type. It takes the current unit, which the next release is checked against. */
+  #keptForm(old: Form & History, was: Form, is: Form): Form {
+    if (!this.#next.file.document.strict || was.unit === is.unit) return old;
+    // A named type would bring its unit back, so it stays only if an earlier form needs it.
+    const needsType = Object.values(old.before ?? {}).some(({ type }) => type !== undefined);
+    const { unit: _, ...form } = needsType ? old : was;
+    return { ...form, ...picked(is, "unit") };
   }
 
   /** A service without `strict` gets only the warning C045, because hawser 0.3.0 has released such a change. */
