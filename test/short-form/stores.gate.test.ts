@@ -90,3 +90,23 @@ test.for([
   expect((await client.list()).issues).toEqual([{ ...issue, ...row }]);
   await client.$close();
 });
+
+test("a strict store is refused if the unit of an unreleased field has changed", async () => {
+  const project = await Project.released(`${tracker}strict: true\n`);
+  const row = { ...issue, spent: 90 };
+  await store(project.edit("points: u8", "points: u8\n      spent: { type: int?, unit: min }"), row);
+  await project.edit("unit: min", "unit: s").release();
+  await expect(start(project, await project.build())).rejects.toThrow(
+    /spent is stored in the unit min, and this code reads it as s.*hawser recover/,
+  );
+
+  expect(await project.run("recover", project.path("data"))).toMatchObject({ exitCode: 0 });
+  expect((await project.run("release", "--yes")).stderr).toContain("was released with the unit min");
+  await project.edit(", unit: s", "").release("--bump");
+  await (await start(project, await project.build())).stop();
+  await project.edit("type: int?", "type: int?, unit: minutes").release();
+  const build = await project.build();
+  const client = await build.connect((await start(project, build)).server.address);
+  expect((await client.list()).issues).toEqual([row]);
+  await client.$close();
+});

@@ -263,7 +263,7 @@ export class TypeMerger {
     this.#next.refuse(
       at,
       `${label} was released with the unit ${released}, so its old values would be misread as ${unit}`,
-      "put it back, or give the field a new name, and convert it with from and via. If the values are right, release once without a unit",
+      "put it back, or give the field a new name, and convert it with from and via. If the values are right, first deploy a release without a unit, made with --bump",
     );
   }
 

@@ -2,7 +2,16 @@ import { isDeepStrictEqual } from "node:util";
 import { encodeTablesMessage } from "../../../generated/tables/codec.ts";
 import type { TablesMessage } from "../../../generated/tables/messages.ts";
 import type { CommandLayouts } from "../../protocol/replicated/system-port.ts";
-import { isShortForm, type Layout, misreading, type Renames, type ServiceCatalog } from "../upgrades/layouts.ts";
+import type { History } from "../short-form/release-changes.ts";
+import { unitMisreading } from "../short-form/stored-units.ts";
+import {
+  historyIn,
+  isShortForm,
+  type Layout,
+  misreading,
+  type Renames,
+  type ServiceCatalog,
+} from "../upgrades/layouts.ts";
 
 type AnyLayout = Omit<Layout, "kind"> & { readonly kind: Layout["kind"] | "command" };
 
@@ -26,6 +35,7 @@ export class StoredCatalog {
   readonly #stored: readonly AnyLayout[];
   readonly #own: readonly AnyLayout[];
   readonly #renames: Renames | undefined;
+  readonly #schemas: readonly [stored: History, own: History];
   readonly #problems = new Map<string, string | undefined>();
 
   constructor({ layouts, schema }: TablesMessage & { readonly type: "Catalog" }, own: ServiceCatalog) {
@@ -37,6 +47,7 @@ export class StoredCatalog {
       };
     });
     this.#own = layoutsIn(own);
+    this.#schemas = [historyIn(schema), historyIn(own.schema)];
     // This code cannot know the renames of a later release, or those that the long form has made before `hawser adopt`.
     const isKnown = newestIn(this.#stored) <= newestIn(this.#own) && isShortForm(schema);
     this.#renames = isKnown ? own.renames : undefined;
@@ -112,7 +123,8 @@ export class StoredCatalog {
     if (own === undefined || stored === undefined) return undefined;
     if (stored.name !== name && this.#own.some((layout) => alike(layout) && layout.name === stored.name))
       return `${stored.name} is stored with the tag ${stored.id}, which this code gives to ${name}`;
-    return misreading({ values: stored.values.filter(isStored) }, own, this.#renames);
+    const values = stored.values.filter(isStored);
+    return misreading({ values }, own, this.#renames) ?? unitMisreading(...this.#schemas, stored);
   }
 }
 
