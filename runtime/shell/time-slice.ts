@@ -20,3 +20,24 @@ export class TimeSlice {
     this.#endsAt = performance.now() + this.#lengthMs;
   }
 }
+
+/**
+ * Yields to the event loop between batches that cannot be divided. A request to etcd takes several turns, so with one turn
+ * after each slow batch it would time out, and the leader would resign.
+ */
+export class BatchPauses {
+  #batchStartedAt = performance.now();
+
+  async afterBatch(): Promise<void> {
+    const now = performance.now();
+    const batchMs = now - this.#batchStartedAt;
+    const endsAt = batchMs < SLOW_BATCH_MS ? now : now + batchMs * PAUSE_FRACTION;
+    // A timer would never fire in a service's test that fakes timers.
+    do await nextTurn();
+    while (performance.now() < endsAt);
+    this.#batchStartedAt = performance.now();
+  }
+}
+
+const SLOW_BATCH_MS = 50;
+const PAUSE_FRACTION = 0.25;

@@ -1,4 +1,4 @@
-import { nextTurn } from "../../shell/next-turn.ts";
+import { BatchPauses } from "../../shell/time-slice.ts";
 
 /** A task that yields after each batch. */
 export type Work<Result = void> = Generator<undefined, Result, undefined>;
@@ -22,18 +22,19 @@ export class BackgroundChecks {
 
   async scan<Check extends BackgroundCheck>(check: Check): Promise<Check> {
     this.#checks.push(check);
-    for (const _ of check.scan()) await nextTurn();
+    await runInBackground(check.scan());
     return check;
   }
 
   async catchUp(): Promise<void> {
+    const pauses = new BatchPauses();
     // Longer turns let the checks overtake commands that change rows faster than one batch in a turn.
     for (let batchesPerTurn = 1; batchesPerTurn <= BATCHES_PER_TURN_MAX; batchesPerTurn *= 2) {
       let batches = 0;
       for (const check of this.#checks) {
         for (const _ of check.catchUp()) {
           batches += 1;
-          if (batches % batchesPerTurn === 0) await nextTurn();
+          if (batches % batchesPerTurn === 0) await pauses.afterBatch();
         }
       }
       if (batches <= batchesPerTurn) return;
@@ -52,6 +53,11 @@ export function* inBatches<Item>(items: Iterable<Item>, visit: (item: Item) => v
     count += 1;
     if (count % BATCH_ITEMS === 0) yield;
   }
+}
+
+export async function runInBackground(work: Work): Promise<void> {
+  const pauses = new BatchPauses();
+  for (const _ of work) await pauses.afterBatch();
 }
 
 export function runAtOnce(work: Work): void {

@@ -1,8 +1,8 @@
 import type { DryRunInput, VersionDryRun } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import { nextTurn } from "../../shell/next-turn.ts";
+import { BatchPauses } from "../../shell/time-slice.ts";
 import { existsIn } from "../definition.ts";
-import type { BackgroundChecks } from "../dry-run/background-checks.ts";
+import { type BackgroundChecks, runInBackground } from "../dry-run/background-checks.ts";
 import { KeyChecks } from "../dry-run/key-checks.ts";
 import { fitJudge, RowChecks } from "../dry-run/row-checks.ts";
 import { queuedJobChecks, storedMessageProblems } from "../dry-run/stored-message-checks.ts";
@@ -69,7 +69,8 @@ async function undoAll(calls: Transactions, { from, to, context }: DryRunInput):
   const { undoLog } = (calls.system as SystemRules).migrations;
   database.dryRunMemory?.allowBatches();
   try {
-    for (let isLeft = true; isLeft; await nextTurn()) {
+    const pauses = new BatchPauses();
+    for (let isLeft = true; isLeft; await pauses.afterBatch()) {
       calls.run(context, (own) => {
         database.opensAll = true;
         database.skipChangedBetween(from, to);
@@ -87,7 +88,7 @@ async function undoAll(calls: Transactions, { from, to, context }: DryRunInput):
 /** Checks rows that no command can change. */
 async function reportOnce(rows: RowChecks, findings: Findings): Promise<void> {
   try {
-    for (const _ of rows.scan()) await nextTurn();
+    await runInBackground(rows.scan());
     rows.report(findings);
   } finally {
     rows.release();

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import { nextTurn } from "../../shell/next-turn.ts";
+import { BatchPauses } from "../../shell/time-slice.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
 import { existsIn, type FamilyCodec, type ServiceDefinition } from "../definition.ts";
 import type { UniqueIndex } from "../indexes/unique-index.ts";
@@ -129,10 +129,11 @@ export function rowName({ definition }: Pick<StoredTable, "definition">, row: Ro
 /** Visits the rows that the table has now, and yields to the event loop meanwhile. */
 export async function visitRows({ rows }: StoredTable, visit: (text: RowText, key: TreeKey) => void): Promise<void> {
   let count = 0;
+  const pauses = new BatchPauses();
   for (const [key, text] of rows.tree.walk()) {
     visit(text, key);
     count += 1;
-    if (count % ROWS_PER_TURN === 0) await nextTurn();
+    if (count % ROWS_PER_TURN === 0) await pauses.afterBatch();
   }
 }
 
