@@ -4,6 +4,7 @@ import { Alarm } from "../shell/alarm.ts";
 import { callSafely } from "../shell/call-safely.ts";
 import { checkKeys, count, duration, numberAmong } from "../shell/check-options.ts";
 import { deferred } from "../shell/deferred.ts";
+import { inMicrotask } from "../shell/next-turn.ts";
 import { AbortGroups } from "./abort-groups.ts";
 import { type Call, ClientCore } from "./core/client-core.ts";
 import type { Calls, CallTypes, Flow, TypedMessage } from "./core/flows.ts";
@@ -104,6 +105,7 @@ class ClientShell {
       canWrite: () => this.#link.canWrite(),
       write: (frame) => this.#link.write(frame),
       unclaimed: (message) => this.#passOn(message),
+      wake: () => inMicrotask(() => this.#core.sendWaiting()),
       report: (error) => report(error, options.onError),
       close: () => {
         this.#alarm.clear();

@@ -49,6 +49,7 @@ class Conversation {
         expect(this.toServer.push(frame)).toBeLessThanOrEqual(2);
       },
       unclaimed: ({ type }) => expect.unreachable(`${type} has no call`),
+      wake: () => this.client.sendWaiting(),
       report: ({ message }) => expect.unreachable(message),
       close: () => {},
     });
@@ -179,10 +180,11 @@ test("in any order of events, each call ends once, with its own answer or a true
 function loneClient(lateAnswerMs: number) {
   const events: string[] = [];
   const settings = { version: 2, inFlightMax: 4, waitingMax: 1, lateAnswerMs, lostAfterMs: 50 };
-  const core = new ClientCore(clientCalls, settings, {
+  const core: ClientCore = new ClientCore(clientCalls, settings, {
     canWrite: () => true,
     write: () => events.push("write"),
     unclaimed: ({ type }) => events.push(`unclaimed ${type}`),
+    wake: () => core.sendWaiting(),
     report: ({ code }) => events.push(code),
     close: () => events.push("close"),
   });

@@ -70,6 +70,28 @@ test.each(["push", "end"])("a handler that hangs after %s blocks its routing id 
   await server.close();
 });
 
+test("a handler that holds up later requests is reported once, and none of them is dropped", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const input = new PassThrough({ objectMode: true });
+  const events: string[] = [];
+  const Note: ClientHandlers["Note"] = ({ key }) => {
+    events.push(key);
+    return new Promise((resolve) => setTimeout(resolve, Number(key)));
+  };
+  const options = { inFlightMax: 1, stallTimeoutMs: 1000, onError: ({ message }: Error) => events.push(message) };
+  const server = serveZeromq(clientCalls, routerWithoutPeers(input), { ...shelf, Note }, options);
+  for (const key of ["700", "800", "3000", "2000"])
+    input.write([Uint8Array.of(1), encodeClientMessage({ type: "Note", key }, 2)]);
+  for (let ms = 0; ms < 7000; ms += 100) {
+    await nextTurn();
+    await vi.advanceTimersByTimeAsync(100);
+  }
+
+  expect(events).toEqual(["700", "800", "3000", expect.stringContaining("1000 ms for the handlers of Note"), "2000"]);
+  await server.close();
+});
+
 /** libzmq still delivers the queued messages of a peer to which it can no longer send. */
 function routerWithoutPeers(input: PassThrough): RouterSocket {
   return {

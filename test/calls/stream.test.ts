@@ -7,7 +7,7 @@ import { type CallServerOptions, connectStream, serveStream } from "hawser/calls
 import { expect, onTestFinished, test } from "vitest";
 import { until } from "../support/until.ts";
 import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
-import { encodeClientMessage } from "./generated/shelf/codec.ts";
+import { encodeClientMessage, encodeServerMessage } from "./generated/shelf/codec.ts";
 import { serverMessageStream } from "./generated/shelf/stream.ts";
 import { listen, shelf } from "./shelf.ts";
 
@@ -60,6 +60,21 @@ test("a client that has ended its side gets all answers, in order if they have n
   const answers = await buffer(dial().end(Buffer.concat(keys.map(peek))));
   expect(messagesIn(answers)).toEqual(keys.map((key) => ({ type: "Peeked", key })));
   expect(reports).toEqual([]);
+});
+
+test("a second answer in the same chunk does not go to a call that still waited", async () => {
+  const requests: Uint8Array[] = [];
+  const stream = new Duplex({ read() {}, write: (chunk, _encoding, done) => done(void requests.push(chunk)) });
+  const unclaimed: unknown[] = [];
+  await using client = connectStream(clientCalls, stream, { onMessage: (message) => unclaimed.push(message) });
+  const peeked = (key: string) => encodeServerMessage({ type: "Peeked", key }, 2);
+  const answers = Promise.all(["a", "b"].map((key) => client.peek({ key })));
+  stream.push(Buffer.concat([peeked("a"), peeked("a")]));
+  await until(() => requests.length === 2);
+  stream.push(peeked("b"));
+  stream.push(null);
+  expect((await answers).map(({ key }) => key)).toEqual(["a", "b"]);
+  expect(unclaimed).toEqual([{ type: "Peeked", key: "a" }]);
 });
 
 test("a half-closed connection stays open until a slow link has taken its last answer", async () => {

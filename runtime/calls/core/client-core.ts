@@ -19,6 +19,8 @@ export interface ClientEffects {
   write(frame: Uint8Array): void;
   /** A message has arrived that answers no call. */
   unclaimed(message: TypedMessage): void;
+  /** Asks for a call of `sendWaiting`, after the other messages that have already arrived. */
+  wake(): void;
   report(error: PeerError): void;
   close(): void;
 }
@@ -134,7 +136,8 @@ export class ClientCore {
     this.#forget(progress);
     this.#oneWayArrived = Math.max(this.#oneWayArrived, progress.oneWayBefore);
     if (progress.state === "sent") progress.call.resolve(message);
-    this.sendWaiting();
+    // A request that left now could take the next message of this chunk for its answer.
+    if (this.#counts.waiting > 0) this.#effects.wake();
   }
 
   /** Takes all calls of one signal together, so that none of them is sent in the place of another. */

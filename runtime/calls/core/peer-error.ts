@@ -2,6 +2,7 @@ import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 
 /** Codes of `PeerError`. */
 export type PeerErrorCode =
+  | "ERR_PEER_BLOCKED"
   | "ERR_PEER_DROPPED"
   | "ERR_PEER_FRAME"
   | "ERR_PEER_HANDLER"

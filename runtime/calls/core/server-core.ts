@@ -75,6 +75,8 @@ export class ServerCore {
   #endsAt = Number.POSITIVE_INFINITY;
   #stallsAt = Number.POSITIVE_INFINITY;
   #reclaimsAt = Number.POSITIVE_INFINITY;
+  /** When to report that running handlers hold up the next request. Infinite after that report. */
+  #blockedAt: number | undefined;
 
   constructor(calls: Calls, settings: ServerSettings, effects: ServerEffects) {
     this.#calls = calls;
@@ -104,7 +106,7 @@ export class ServerCore {
   /** When to call `deadline`. */
   get nextDeadline(): number {
     if (this.#phase === "closed") return Number.POSITIVE_INFINITY;
-    return Math.min(this.#endsAt, this.#stallsAt, this.#reclaimsAt);
+    return Math.min(this.#endsAt, this.#stallsAt, this.#reclaimsAt, this.#blockedAt ?? Number.POSITIVE_INFINITY);
   }
 
   /** Queues this connection's requests behind those of `previous`, under one `inFlightMax`. Call it before `receive`. */
@@ -200,6 +202,7 @@ export class ServerCore {
 
   deadline(now: number): void {
     if (now >= this.#reclaimsAt) this.#reclaimSlots(now);
+    if (this.#blockedAt !== undefined && now >= this.#blockedAt) this.#reportBlocked();
     if (now < this.nextDeadline) return;
     const problem =
       now >= this.#stallsAt
@@ -230,6 +233,8 @@ export class ServerCore {
     if (!this.#canSend) return;
     const isFull = !this.#effects.canWrite();
     if (isFull) this.#stallsAt = Math.min(this.#stallsAt, now + this.#settings.stallTimeoutMs);
+    if (isFull || this.#requests.size === 0) this.#blockedAt = undefined;
+    else this.#blockedAt ??= now + this.#settings.stallTimeoutMs;
     this.#effects.setReading?.(this.#requests.size === 0);
     const isIdle = this.#running === 0 && this.#requests.size === 0;
     if (this.#phase === "ending" && !isFull && isIdle && this.#effects.isFlushed()) this.close();
@@ -243,6 +248,15 @@ export class ServerCore {
     }
     this.#wakeOldest();
     this.advance(now);
+  }
+
+  /** The connection stays open, because the handlers may only be slow, and closing would drop the waiting messages. */
+  #reportBlocked(): void {
+    this.#blockedAt = Number.POSITIVE_INFINITY;
+    if (!this.isOpen) return;
+    const types = new Set(Array.from(this.#load.running.keys(), ({ message }) => message.type));
+    const problem = `requests have waited ${this.#settings.stallTimeoutMs} ms for the handlers of ${[...types].join(", ")}`;
+    this.#effects.report(new PeerError("ERR_PEER_BLOCKED", `${problem}; give those a time limit`));
   }
 
   #stopSending(phase: "lost" | "closed", problem: PeerError | undefined): void {
@@ -286,6 +300,7 @@ export class ServerCore {
       this.#runningInOrder = request;
     }
     this.#requests.shift();
+    this.#blockedAt = undefined;
     this.#requestBytes -= request.bytes;
     this.#running++;
     this.#load.running.set(request, this.#generation);
