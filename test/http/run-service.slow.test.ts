@@ -63,6 +63,13 @@ test("over WebSocket too, only the named users may be workers", async () => {
   await Promise.all([open("a", { page: 1 }), open("m", { Letter: 1 })]);
 });
 
+test("it starts although the program has its own variables with the names of later settings", async () => {
+  const server = run([], { STATE_STORAGE: "redis://:secret@cache", SKIP_CALLS: "true" });
+  expect(await deposit((await server.serving()).httpAddress)).toMatchObject({ balance: 5 });
+  expect(JSON.stringify(server.log)).toMatch(/STATE_STORAGE is ignored.*SKIP_CALLS is ignored/);
+  expect(JSON.stringify(server.log)).not.toContain(":secret@");
+});
+
 test("HTTP_LOG logs each request", async () => {
   const server = run([], { HTTP_LOG: "1" });
   await deposit((await server.serving()).httpAddress);
@@ -171,6 +178,9 @@ test.each([
   [[], { ETCD: "http://127.0.0.1:1" }, "DATA and ETCD are two places for the data"],
   [[], { SNAPSHOTS: "x" }, "SNAPSHOTS needs --etcd"],
   [[], { HTTP_USERS_FILE: "users" }, "HTTP_USERS_FILE is not a setting: write HTTP_USERS"],
+  [["--state-storage", "redis"], {}, "--state-storage"],
+  [[], { STATE_STORAGE: "Disk" }, "STATE_STORAGE"],
+  [[], { SKIP_CALLS: "commands.Pay@12" }, "SKIP_CALLS must list calls"],
   [[], { LOG_LEVEL: "loud" }, 'LOG_LEVEL is "loud"'],
 ])("%j with %j ends with code 2 and one line", async (flags, environment, problem) => {
   const { code, stderr } = await run(flags, environment).ended;

@@ -3,13 +3,16 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
+import { service } from "hawser/service";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { ignoreForeignVariables } from "../../runtime/run/foreign-variables.ts";
 import { httpAddressOf, originsOf } from "../../runtime/run/http-settings.ts";
 import { checkNearMisses } from "../../runtime/run/near-misses.ts";
 import { DEFAULTS } from "../../runtime/run/options.ts";
 import { settingNames, settingOf } from "../../runtime/run/setting-table.ts";
 import { Settings } from "../../runtime/run/settings.ts";
 import { settingNear } from "../../runtime/run/variables.ts";
+import { buildService } from "../support/build-service.ts";
 import { Notebook } from "../support/notebook.ts";
 
 function read(environment: NodeJS.ProcessEnv, { args = [] as string[], defaults = {}, program = {} } = {}): Settings {
@@ -52,6 +55,19 @@ describe("a file for node --env-file", () => {
     expect(() => read({ "DATA: state\nOTHER": "1" })).toThrow("must be written as DATA=VALUE");
     expect(read({ DATA: "given", "\uFEFFDATA": "file" }).text("data")).toBe("given");
   });
+});
+
+test.each([
+  [false, "memory"],
+  [true, "redis"],
+])("with strict: %s, the server gets %s for STATE_STORAGE=redis", async (isStrict, expected) => {
+  const { definition } = await buildService(`{ service: own, strict: ${isStrict}, commands: { Ping: {} } }`);
+  const settings = read({ STATE_STORAGE: "redis" }, { defaults: { stateStorage: "memory" } });
+  ignoreForeignVariables(
+    settings,
+    service(definition, { commands: { Ping: () => ({ type: "PingResult" }) }, queries: {}, jobs: {} }),
+  );
+  expect(settings.text("stateStorage")).toBe(expected);
 });
 
 describe("a near miss", () => {
