@@ -292,7 +292,7 @@ test("an upgrade sees the members that were set just before it", async () => {
   const notes = { post: async () => {}, read: async () => new Map() };
   const server = await start({}, Object.assign(memoryEngine(), { notes }));
   server.setMembers({ absent: "tcp://127.0.0.1:1" });
-  await expect(server.upgrade({ timeoutMs: 1 })).rejects.toThrow("no answer came from absent");
+  await expect(server.upgrade({ timeoutMs: 1 })).rejects.toThrow("no answer came from absent: all members must be up");
 });
 
 test("a state machine may return the byte arrays of another realm", async () => {

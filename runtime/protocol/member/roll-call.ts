@@ -112,10 +112,11 @@ function rollOf(notes: Notes, memberIds: readonly MemberId[], version: number, i
 export function refuseUnless({ unable, silent }: Roll, change: string): void {
   if (unable.length === 0 && silent.length === 0) return;
   const problem = unable.length > 0 ? `${unable.join(", ")} cannot run it` : `no answer came from ${silent.join(", ")}`;
-  throw new EngineError(
-    "ERR_MEMBERS_NOT_READY",
-    `${change} cannot be activated, because ${problem}: run the new release on all members first`,
-  );
+  const advice =
+    unable.length > 0
+      ? "run the new release on all members first"
+      : "all members must be up, with a release that can run it";
+  throw new EngineError("ERR_MEMBERS_NOT_READY", `${change} cannot be activated, because ${problem}: ${advice}`);
 }
 
 /**

@@ -146,7 +146,7 @@ export class HandlerWatchdog implements CallSupervisor {
     const { at } = placeOf(this.#faultInHandler("stuck"));
     const index = logged?.index;
     if (!this.host.logsAtOnce)
-      warnAtOnce(`${handler} does not end${index ? ` in entry ${index}` : ""}, at ${at}. ${advice}`);
+      warnAtOnce(`${handler} does not end${index ? ` in entry ${index}` : ""}${at ? `, at ${at}` : ""}. ${advice}`);
     options.onReport({ type: "handlerStuck", handler, index, at, cpuMs: Math.round(cpuMs), skipCalls, advice });
   }
 
