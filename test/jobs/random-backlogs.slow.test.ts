@@ -77,4 +77,4 @@ test("no backlog of one job type refuses another type or a row", async () => {
     "too many jobs of the type Mail wait in ordered queues",
     "too much work is waiting",
   ]);
-}, 120_000);
+});
