@@ -31,8 +31,8 @@ test.each([
   ["bench/package-lock.json", ".."],
 ])("%s has the package's version and dependencies", (file, path) => {
   const read = (name: string) => JSON.parse(readFileSync(join(import.meta.dirname, "../..", name), "utf8"));
-  const { version, dependencies } = read("package.json");
-  expect(read(file).packages[path]).toMatchObject({ version, dependencies });
+  const { version, dependencies, devDependencies } = read("package.json");
+  expect(read(file).packages[path]).toMatchObject({ version, dependencies, devDependencies });
 });
 
 test("the manual names the packed file of this version", () => {
