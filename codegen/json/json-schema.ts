@@ -1,7 +1,8 @@
 import { type AcceptedValues, acceptedValues, integerBounds } from "../model/accepted-values.ts";
 import { isAmong, type Values } from "../model/conditions.ts";
+import { vanishesIfEmpty } from "../model/early-ends.ts";
 import { bodyOf, isTag } from "../model/frame.ts";
-import { baseOf, fieldsOf, isProperty, leastBits } from "../model/measure.ts";
+import { baseOf, fieldsOf, isProperty } from "../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -305,8 +306,7 @@ function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   // A value whose own length is its presence condition cannot be empty.
   const value = presentStep(step, record.all);
   const extent = value.kind === "bytes" || value.kind === "list" ? value.extent : undefined;
-  if (isAny && extent?.kind === "part" && extent.part === by.part && extent.scale.more === 0)
-    return [{ properties: { [part.name ?? ""]: { not: { enum: ["", [], {}] } } } }];
+  if (isAny && extent?.kind === "part" && extent.part === by.part && extent.scale.more === 0) return [notEmpty(part)];
   // A computed flag is not in the JSON, so the fields that depend on it must be all present or all absent.
   const flag = fieldsOf(record.step).findLast((one) => one.name === by.part);
   const base = flag && presentStep(flag.step, record.all);
@@ -314,15 +314,18 @@ function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   return before === undefined || !isFlag ? [] : [{ oneOf: [{ not: present(before, record) }, isThere] }];
 }
 
-/** Requires `part` after an empty value with `when: rest`, which would otherwise read as absent. */
+/** Requires `part` to take bytes after an empty value with `when: rest`, which would otherwise read as absent. */
 function emptyRules(earlier: Part, part: Part, record: JsonRecord): readonly JsonSchema[] {
-  const base = presentStep(earlier.step, record.all);
-  const hasSize = base.kind === "bytes" || (base.kind === "list" && base.key === undefined);
+  if (!vanishesIfEmpty(presentStep(earlier.step, record.all), record.all)) return [];
   const fields = propertiesOf(record.step);
   // In some versions a field with a default follows the value instead.
   const between = fields.slice(fields.indexOf(earlier) + 1, fields.indexOf(part));
-  if (!hasSize || leastBits(base, record.all) > 0 || between.some((one) => one.default !== undefined)) return [];
-  return [{ anyOf: [present(part, record), { properties: { [earlier.name ?? ""]: { not: { enum: ["", []] } } } }] }];
+  if (between.some((one) => one.default !== undefined)) return [];
+  return [{ anyOf: [part.step.kind === "optional" ? present(part, record) : notEmpty(part), notEmpty(earlier)] }];
+}
+
+function notEmpty({ name = "" }: Part): JsonSchema {
+  return { properties: { [name]: { not: { enum: ["", [], {}] } } } };
 }
 
 /**
@@ -353,7 +356,8 @@ function restRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   if (before === undefined || before.since > part.since || before.removed !== undefined || before.place !== part.place)
     return [];
   if (presentStep(before.step, record.all).kind === "function") return [];
-  return [{ anyOf: [present(before, record), { properties: { [part.name ?? ""]: { enum: ["", [], {}, null] } } }] }];
+  const isEmpty = { properties: { [part.name ?? ""]: { enum: ["", [], {}, null] } } };
+  return [{ anyOf: [present(before, record), isEmpty] }, ...emptyRules(before, part, record)];
 }
 
 function noSteps(key: string, value: unknown): unknown {

@@ -25,3 +25,9 @@ export function takesBytesIf({ step }: Part, version: VersionModel): "always" | 
   if (base.kind === "optional") return "present";
   return base.kind === "bytes" || base.kind === "list" ? "notEmpty" : "always";
 }
+
+/** Whether a text, bytes, list or map takes no bytes when it is empty. With `when: rest` it then needs later bytes to be read. */
+export function vanishesIfEmpty(step: Step, version: VersionModel): boolean {
+  const base = baseOf(step, version);
+  return (base.kind === "bytes" || base.kind === "list") && leastBits(base, version) === 0;
+}

@@ -57,9 +57,9 @@ export type FieldOperation = OfField &
           | undefined;
         /**
          * Set if the value extends to the end, and the frame ends early when the earlier field `other` is absent. Fails
-         * if `other` is absent and this value is not empty.
+         * if `other` is absent and this value is not empty. With `expectedAfterEmpty` it also fails if both are empty.
          */
-        emptyWithout: { readonly other: Part; readonly expected: string } | undefined;
+        emptyWithout: Readonly<{ other: Part; expected: string; expectedAfterEmpty: string | undefined }> | undefined;
         /** Whether a later field depends on this field's value. */
         isReferenced: boolean;
         /**

@@ -1,7 +1,7 @@
 import { type BitOrder, bitFormOf, hasPresenceBit, orderAt, placeAfter, wholeByte } from "../model/bit-layout.ts";
-import { canEndEarly, takesBytesIf } from "../model/early-ends.ts";
+import { canEndEarly, takesBytesIf, vanishesIfEmpty } from "../model/early-ends.ts";
 import { bodyOf } from "../model/frame.ts";
-import { baseOf, checksOf, endsAtZero, fieldsOf, leastBits } from "../model/measure.ts";
+import { baseOf, checksOf, endsAtZero, fieldsOf } from "../model/measure.ts";
 import type { BytesStep, NumberStep, Part, Scale, ScopeStep, Step, VersionModel } from "../model/model.ts";
 import { paddedMessages, unmovedLengthMax } from "../model/nested-padding.ts";
 import { containsMessages } from "../model/step-search.ts";
@@ -309,8 +309,7 @@ class EncoderPlanner {
       const { tag, pathPrefix } = this.#owner;
       const expected = tag?.isUnlisted ? "a tag that no other message has" : `a tag of ${pathPrefix}`;
       const tags = part === tag?.part ? { expected, values: tag.values, isUnlisted: tag.isUnlisted } : undefined;
-      const other = this.#isRest(part) ? this.#lastOfRest : undefined;
-      const emptyWithout = other && { other, expected: `an empty value, because ${other.name} is absent` };
+      const emptyWithout = this.#emptyWithout(part);
       const value = { ...field.value, step: this.#withoutEmpty(part, field.value.step) };
       const isReferenced = this.#referenced.has(name);
       const presence = this.#presence(part);
@@ -347,6 +346,15 @@ class EncoderPlanner {
     return (base.kind === "bytes" || base.kind === "list") && base.extent.kind === "end";
   }
 
+  #emptyWithout(part: Part): WriteOperationOf<"given">["emptyWithout"] {
+    const other = this.#lastOfRest;
+    if (other?.step.kind !== "optional" || !this.#isRest(part)) return undefined;
+    const expectedAfterEmpty = vanishesIfEmpty(other.step.step, this.#version)
+      ? `a value that is not empty, because the empty ${other.name} would be read as absent`
+      : undefined;
+    return { other, expected: `an empty value, because ${other.name} is absent`, expectedAfterEmpty };
+  }
+
   #followers(part: Part): Pick<WriteOperationOf<"given">, "followers" | "isLastOfRest"> {
     const place = this.#later.get(part);
     if (place === undefined || !canEndEarly(part.step, this.#version))
@@ -368,8 +376,8 @@ class EncoderPlanner {
   #withoutEmpty(part: Part, step: Step): Step {
     if (!hasWhenRest(part)) return step;
     if (part !== this.#fields.findLast((one) => isInVersion(one) && one.place !== "tail")) return step;
+    if (!vanishesIfEmpty(step, this.#version)) return step;
     const base = baseOf(step, this.#version);
-    if ((base.kind !== "bytes" && base.kind !== "list") || leastBits(base, this.#version) > 0) return step;
     const check = { [base.kind === "list" ? "count" : "length"]: { min: 1n }, encodeOnly: true };
     return { ...step, checks: [...(step.checks ?? []), check] };
   }
@@ -383,9 +391,7 @@ class EncoderPlanner {
       // A custom function can read zero bytes as an empty value, so its field may be absent before later ones.
       if (baseOf(part.step.step, this.#version).kind !== "function") this.#lastOfRest = part;
       if (other?.step.kind !== "optional") return undefined;
-      const base = baseOf(other.step.step, this.#version);
-      const hasSize = base.kind === "bytes" || (base.kind === "list" && base.key === undefined);
-      const mayBeEmpty = hasSize && leastBits(base, this.#version) === 0;
+      const mayBeEmpty = vanishesIfEmpty(other.step.step, this.#version);
       return { kind: "after", decider: other.name ?? "", other, mayBeEmpty };
     }
     const decider = this.#fields.findLast(({ name }) => name === by.part);

@@ -123,6 +123,22 @@ test("an empty value is refused where it would read as absent", () => {
   expect(() => codec.encode({ type: "M", text: "" }, 1)).toThrow("M.last is missing, expected a value, as text says");
 });
 
+test.each([
+  [{ type: "Pair", m: {} }, "Pair.last is missing"],
+  [{ type: "Open", text: "", more: [] }, "the empty text would be read as absent"],
+])("the encoder and the JSON Schema refuse %j, whose empty value would read as absent", (message, problem) => {
+  const subject = subjectOf("empty values come at the end");
+  expect(() => subject.codec.encode(message, 1)).toThrow(problem);
+  expect(validatorOf(subject)(JSON.stringify(message))).toBe(false);
+});
+
+test("an empty list that only ignored bytes make present is read, but cannot be written", () => {
+  const { codec } = subjectOf("empty values come at the end");
+  const message = codec.decode(Uint8Array.of(3, 0, 9));
+  expect(message).toEqual({ type: "Last", l: [] });
+  expect(() => codec.encode(message, 1)).toThrow("Last.l has 0 entries, the smallest is 1");
+});
+
 test("a signed length is never negative, also if its offset would make up for that", () => {
   const { codec, schema } = subjectOf("signed lengths have an offset");
   for (const frame of [1, 2, 3, 4, 5].map((tag) => Uint8Array.of(tag, 0xff))) {

@@ -339,6 +339,18 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       ["01 01 61", { type: "M", text: "a", last: undefined }],
     ],
   },
+  "empty values come at the end": {
+    schema: `{ frame: { tag: u8, trailing: ignore }, messages: {
+      Pair: { tag: 1, fields: { n: u8, m: { type: "map<n, string<u8>, u8>", when: rest, example: { a: 1 } }, last: { type: u8, when: rest } } },
+      Open: { tag: 2, fields: { n: u8, text: { type: string<n>, when: rest }, more: "list<rest, u8>" } },
+      Last: { tag: 3, fields: { n: u8, l: { type: "list<n, u8>", when: rest } } } } }`,
+    frames: [
+      ["01 00 07", { type: "Pair", m: {}, last: 7 }],
+      ["02 00 07", { type: "Open", text: "", more: [7] }],
+      ["02 00", { type: "Open", text: undefined, more: [] }],
+      ["03 01 07", { type: "Last", l: [7] }],
+    ],
+  },
   "a text in UTF-16 has a length that the program gives": {
     schema: `{ types: { S: { struct: { text: { type: string<n>, encoding: utf-16be, example: a } } } },
       messages: { M: { tag: 1, fields: { n: { type: u8, example: 2 }, s: S } } } }`,

@@ -205,10 +205,12 @@ class Printer {
       else this.#values.value(value, local);
     });
     if (emptyWithout === undefined) return;
-    this.#writer.raiseIf(
-      `${this.#localOf(emptyWithout.other)} is None and len(${local}) > 0`,
-      `wire.invalid_value(${value.path}, ${at}, ${local}, "${emptyWithout.expected}")`,
-    );
+    const other = this.#localOf(emptyWithout.other);
+    const refuseIf = (isWrong: string, expected: string) =>
+      this.#writer.raiseIf(isWrong, `wire.invalid_value(${value.path}, ${at}, ${local}, "${expected}")`);
+    refuseIf(`${other} is None and len(${local}) > 0`, emptyWithout.expected);
+    if (emptyWithout.expectedAfterEmpty !== undefined)
+      refuseIf(`${other} is not None and len(${other}) == 0 and len(${local}) == 0`, emptyWithout.expectedAfterEmpty);
   }
 
   #isFollowed(followers: Followers): string {

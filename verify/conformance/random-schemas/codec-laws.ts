@@ -121,6 +121,8 @@ class CodecLaws {
       // So can an overlong varint.
       if (again instanceof WireError && hasOverlongNumber && again.problem.includes("which is no multiple of"))
         continue;
+      // Skipped bytes also make an empty list with `when: rest` present.
+      if (again instanceof WireError && hasSkipped && this.#isEmptyAtEnd(again)) continue;
       this.#requireBack(
         read,
         accepted(again, "the encoder refuses what the decoder gave", () => hexOf(frame)),
@@ -156,6 +158,10 @@ class CodecLaws {
     return this.#subject.schema.model.versions
       .flatMap((version) => version.families.flatMap(({ frame }) => conflictingLengths(frame, version)))
       .some((length) => problem.includes(` as ${length}, others need `));
+  }
+
+  #isEmptyAtEnd({ path, problem }: WireError): boolean {
+    return this.#atEnd.has(path.split(".").at(-1)) && problem === "has 0 entries, the smallest is 1";
   }
 
   #namesOf(isWanted: (definition: Definition) => boolean): ReadonlySet<string | undefined> {
