@@ -5,6 +5,7 @@ import { drawBars } from "../charts/bar-chart.ts";
 import { MISSING, table } from "../markdown.ts";
 import { codecHeadline } from "../show/codec.ts";
 import { contestTable } from "../show/contests.ts";
+import { largestLedgers } from "../show/ledger.ts";
 import { mainContests, worstLoss } from "../stores/headline.ts";
 import { storesCeilings, storesChart } from "../stores/tables.ts";
 import { type Recording, readRecording } from "./recording-file.ts";
@@ -21,7 +22,7 @@ export function pagesOf(root: string, recording: Recording): ReadonlyMap<string,
   const pages = new Map([
     filled("README.md", { headline: headline(recording) }),
     filled("bench/README.md", benchParts(recording)),
-    filled("docs/operating/growth.md", { growth: growth(recording) }),
+    filled("docs/operating/growth.md", { growth: growth(recording), ledger: ledgers(recording) }),
   ]);
   const { stores } = recording.figures;
   if (stores !== undefined)
@@ -45,6 +46,10 @@ function growth(recording: Recording): string {
   const { stores } = recording.figures;
   if (stores === undefined) return MISSING;
   return `${storesCeilings(stores)}\n\n[Measured](../../bench/README.md#stores) on ${machineText(recording)}.`;
+}
+
+function ledgers({ figures: { ledger } }: Recording): string {
+  return ledger === undefined ? MISSING : largestLedgers(ledger);
 }
 
 function benchParts(recording: Recording): Parts {

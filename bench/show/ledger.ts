@@ -37,12 +37,23 @@ export interface SteadyLoad {
 
 export const ledger: Show<LedgerMeasurements> = {
   result({ grown }) {
-    const most = Math.max(...grown.map(({ rows }) => rows));
-    const rates = grown.filter(({ rows }) => rows === most).map(({ name, perSecond }) => `${name} ${count(perSecond)}`);
-    return `transfers a second at ${count(most)} rows: ${rates.join(", ")}`;
+    const largest = largestOf(grown);
+    const rates = largest.map(({ name, perSecond }) => `${name} ${count(perSecond)}`);
+    return `transfers a second at ${count(largest[0]?.rows ?? 0)} rows: ${rates.join(", ")}`;
   },
   details: ({ grown, steady }) => [sizesTable(grown), readsTable(grown), steadyTable(steady)].join("\n\n"),
 };
+
+/** The tables for the guide on growth, which compares the stores at the largest size. */
+export function largestLedgers({ grown }: LedgerMeasurements): string {
+  const largest = largestOf(grown);
+  return `${sizesTable(largest)}\n\n${readsTable(largest)}`;
+}
+
+function largestOf(grown: readonly GrownLedger[]): readonly GrownLedger[] {
+  const most = Math.max(...grown.map(({ rows }) => rows));
+  return grown.filter(({ rows }) => rows === most);
+}
 
 function sizesTable(grown: readonly GrownLedger[]): string {
   return table(
