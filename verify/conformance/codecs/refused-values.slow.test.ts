@@ -1,5 +1,8 @@
 import { expect, test } from "vitest";
+import { rightBytes } from "../../../test/support/right-bytes.ts";
 import { anySeed } from "../../../test/support/seed.ts";
+import { completed } from "../../../test/support/short-schema.ts";
+import { Examined } from "../random-schemas/examined.ts";
 import { lacks } from "./language.ts";
 import { runCodecs } from "./run-codecs.ts";
 import { checkedSchema } from "./schemas.ts";
@@ -28,4 +31,16 @@ test("all languages take only the codes of CoAP that their decoders give", async
   };
   const outcomes = await runCodecs(() => true, [schema], anySeed());
   expect(outcomes.flatMap(({ failures }) => failures)).toEqual([]);
+});
+
+test("all languages refuse an empty value that would read as absent", async () => {
+  const { schema } = Examined.of(completed(rightBytes["empty values come at the end"]!.schema, "empties"))!;
+  const messages = [
+    { type: "Pair", m: {} },
+    { type: "Open", text: "", more: [] },
+    { type: "Last", l: [] },
+  ];
+  const outcomes = await runCodecs(() => true, [{ ...schema, randomMessages: 0, messages }], anySeed());
+  for (const { name, failures, unwritable } of outcomes.filter(({ isSkipped }) => !isSkipped))
+    expect.soft({ failures, unwritable }, name).toEqual({ failures: [], unwritable: { passed: 3, all: 3 } });
 });
