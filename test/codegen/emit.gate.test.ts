@@ -1,10 +1,10 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Project } from "ts-morph";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Unsupported } from "../../codegen/emit/unsupported.ts";
 import { generate } from "../../codegen/generate.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { typeErrorsIn } from "../support/type-errors.ts";
 
 /** Generated code must compile under this project's own rules, and run. */
 const root = join(import.meta.dirname, "../..");
@@ -29,12 +29,7 @@ async function build(schema: string): Promise<Codec> {
   const files = generated(schema, readFileSync(join(import.meta.dirname, "emit", schema), "utf8"));
   const target = mkdtempSync(join(folder, "schema-"));
   for (const { name, text } of files) writeFileSync(join(target, name), text);
-  const project = new Project({ tsConfigFilePath: join(root, "tsconfig.json"), skipAddingFilesFromTsConfig: true });
-  const complaints = files.flatMap(({ name }) => {
-    const file = project.addSourceFileAtPath(join(target, name));
-    return project.formatDiagnosticsWithColorAndContext(file.getPreEmitDiagnostics());
-  });
-  expect(complaints.join("")).toBe("");
+  expect(typeErrorsIn(target)).toBe("");
   const codec: unknown = await import(join(target, "codec.ts"));
   return codec as Codec;
 }

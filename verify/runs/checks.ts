@@ -27,7 +27,7 @@ const gateSchemas = [
 
 export const gateCommands: readonly Check[] = [
   { name: "npm run lint", inputs: "everything" },
-  verify("simulate --seed 1 --seeds 18", simulator),
+  verify("simulate --seed 1 --seeds 8", simulator),
   verify(`conformance --only typescript,python,go ${gateSchemas.join(" ")}`, conformance),
   verify("schemas --seed 1 --count 20", conformance),
   verify("protocol", "everything"),
@@ -45,7 +45,7 @@ const fullCommands: readonly Check[] = [
   verify("fuzz-c --seed 1 --inputs 20000", conformance),
   verify("fuzz --seed 1 --inputs 5000", [...generator, "verify/fuzz"]),
   verify("newer-etcd", [...etcd, "verify/newer-etcd", "test/engine"]),
-  verify("simulate --seed 19 --seeds 112", simulator),
+  verify("simulate --seed 9 --seeds 122", simulator),
   verify("simulate-mutations", ["runtime/protocol", "runtime/service", "verify/simulator"]),
   verify("simulate-etcd --seed 101 --seeds 100", etcdSimulator),
   verify("simulate-etcd --mutations --seeds 1500", [...etcd, "verify/etcd-simulation"]),
