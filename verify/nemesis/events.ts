@@ -130,7 +130,7 @@ function twoLeaders(isPaused: boolean): Run {
     // Another fault at the same time may prevent a successor.
     const others = testbed.servers.filter((server) => server !== old);
     for (let polls = 0; polls < 60 && (await testbed.findLeader(others)) === undefined; polls++) await last(100, 100);
-    await last(300, 1_000);
+    await last(300, isPaused ? 1_000 : 4_000);
     for (const link of [...refused, ...old.links.etcd]) link.set("pass");
     old.resume();
     // A follower that loads the log again must find the same state as the others.

@@ -95,7 +95,8 @@ async function findPlantedBugs(directory: string, seed: number): Promise<boolean
   if (!editsFit(".", edits)) return false;
   for (const [name, bug] of Object.entries(plantedBugs)) {
     plant(bug, join(directory, name));
-    const { output } = await runIn(join(directory, name), [...bug.args.split(" "), "--seed", String(seed)], directory);
+    const args = [...bug.args.split(" "), "--seed", String(seed)];
+    const { output } = await runIn(join(directory, name), args, { ...bug.variables, TMPDIR: directory });
     const isFound = output.includes(`VIOLATED "${bug.check}"`);
     console.log(`The planted bug ${name} was ${isFound ? "found" : "NOT FOUND"}.\n`);
     if (!isFound) return false;

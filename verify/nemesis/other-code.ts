@@ -2,7 +2,6 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { projectTasks } from "../../cli/project/tasks.ts";
 import { sourceFlags } from "../../test/support/node-flags.ts";
@@ -11,6 +10,8 @@ import { type Edit, edited } from "../shared/mutated-copy.ts";
 export interface PlantedBug extends Edit {
   /** The options of a run that shows the bug. */
   readonly args: string;
+  /** Settings of the servers in that run. */
+  readonly variables?: NodeJS.ProcessEnv;
   /** The check that must fail. */
   readonly check: string;
 }
@@ -28,7 +29,9 @@ const barrier = (name: string) => ({
 export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   "leader-without-barrier": {
     ...barrier("readBarrier"),
-    args: "--engine etcd --only two-leaders-by-partition,two-leaders-by-pause --seconds 60",
+    args: "--engine etcd --only two-leaders-by-partition --seconds 60",
+    // Two leaders overlap for less than this time, and on a busy machine no client moves within the default.
+    variables: { ELECTION_TIMEOUT_MS: "4000" },
     check: "linearizable",
   },
   "write-without-flush": {
@@ -71,16 +74,16 @@ export function plant(bug: PlantedBug, folder: string): void {
   writeFileSync(join(folder, bug.file), edited(readFileSync(join(folder, bug.file), "utf8"), bug));
 }
 
-/** Shows the output of the copy's nemesis, and returns it with the exit code. That run keeps its files in `temporary`. */
+/** Shows the output of the copy's nemesis, and returns it with the exit code. */
 export async function runIn(
   folder: string,
   args: readonly string[],
-  temporary: string = tmpdir(),
+  variables: NodeJS.ProcessEnv = {},
 ): Promise<{ code: number; output: string }> {
   const all = [...sourceFlags, "verify/nemesis/main.ts", ...args];
   const child = spawn(process.execPath, all, {
     cwd: folder,
-    env: { ...process.env, TMPDIR: temporary },
+    env: { ...process.env, ...variables },
     stdio: ["ignore", "pipe", "inherit"],
   });
   let output = "";

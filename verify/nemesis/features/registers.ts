@@ -7,6 +7,7 @@ import { finding, now } from "../history.ts";
 import type { RegistersClient } from "../page-client.ts";
 import { notLinearizable, type Operation } from "../porcupine.ts";
 import { registerRow, valueIn } from "../register-rows.ts";
+import type { Server } from "../server.ts";
 import { failureOf, type World } from "../world.ts";
 
 interface Seen {
@@ -44,13 +45,8 @@ export const registers: Feature<Seen> = {
     for (const [number, client] of clients.entries())
       for (const _ of [1, 2]) world.caller(120, () => caller.call(client, number));
     for (const server of world.testbed.servers) {
-      world.caller(100, async () => {
-        const [invoke, key, epoch] = [now(), anyKey(world), world.history.restores.length];
-        // The time limit is short, so that a paused server finds recent reads when it resumes.
-        const { status, body } = await world.post<Holds>(server, "ann", "/queries/Read", { key }, { timeoutMs: 1_000 });
-        if (status === 200 && epoch === world.history.restores.length)
-          operations.push({ client: -1, f: "read", key, in: null, out: body.value, invoke, return: now() });
-      });
+      world.caller(100, () => caller.readAt(server, anyKey(world)));
+      if (world.testbed.servers.length > 1) world.caller(400, () => caller.writeAndReadElsewhere(server));
     }
   },
 
@@ -86,6 +82,7 @@ class RegisterCaller {
   readonly #operations: Operation[];
   /** The last known value of each register, which a swap expects. */
   readonly #lastSeen = new Map<string, number>();
+  readonly #failedWrites = new Map<Server, number>();
   #lastValue = 0;
 
   constructor(world: World, operations: Operation[]) {
@@ -114,6 +111,27 @@ class RegisterCaller {
     if (f !== "read") this.#operations.push({ ...asked, out: null, return: null });
   }
 
+  async readAt(server: Server, key: string): Promise<void> {
+    const { restores } = this.#world.history;
+    const [invoke, epoch] = [now(), restores.length];
+    const { status, body } = await this.#world.post<Holds>(server, "ann", "/queries/Read", { key }, SHORT_WAIT);
+    if (status === 200 && epoch === restores.length)
+      this.#operations.push({ client: -1, f: "read", key, in: null, out: body.value, invoke, return: now() });
+  }
+
+  /** A replaced leader gives stale answers only for a moment, in which random calls rarely meet at one register. */
+  async writeAndReadElsewhere(server: Server): Promise<void> {
+    const { history, testbed } = this.#world;
+    const [invoke, epoch, value] = [now(), history.restores.length, ++this.#lastValue];
+    // A failed write may still be applied, so its register is not used again.
+    const failed = this.#failedWrites.get(server) ?? 0;
+    const key = `${keyPrefix(this.#world)}.${server.name}${failed}`;
+    const { status } = await this.#world.post(server, "ann", "/commands/Write", { key, value }, SHORT_WAIT);
+    if (status !== 200 || epoch !== history.restores.length) return void this.#failedWrites.set(server, failed + 1);
+    this.#operations.push({ client: -1, f: "write", key, in: value, out: true, invoke, return: now() });
+    await Promise.all(testbed.servers.filter((other) => other !== server).map((other) => this.readAt(other, key)));
+  }
+
   /** Some calls are abandoned early. */
   #options(): CallOptions {
     const { random } = this.#world;
@@ -123,7 +141,14 @@ class RegisterCaller {
   }
 }
 
-/** Registers are replaced after some seconds, so that the history of each stays short, and after each restore. */
-function anyKey({ history, random }: World): string {
-  return `${history.restores.length}.${Math.floor(performance.now() / 15_000)}.${random.below(4)}`;
+function anyKey(world: World): string {
+  return `${keyPrefix(world)}.${world.random.below(4)}`;
 }
+
+/** Registers are replaced after some seconds, so that the history of each stays short, and after each restore. */
+function keyPrefix({ history }: World): string {
+  return `${history.restores.length}.${Math.floor(performance.now() / 15_000)}`;
+}
+
+/** The time limit is short, so that a paused server finds recent reads when it resumes. */
+const SHORT_WAIT = { timeoutMs: 1_000 };
