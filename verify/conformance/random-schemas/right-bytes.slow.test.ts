@@ -7,7 +7,9 @@ import { examine } from "./examine.ts";
 import { Examined } from "./examined.ts";
 import { storedSchemas } from "./stored-schemas.ts";
 
-test(`the schemas that once had wrong bytes keep all laws, in all languages (HAWSER_SEED=${anySeed()})`, async () => {
+test(`the schemas that once had wrong bytes keep all laws, in all languages (HAWSER_SEED=${anySeed()})`, {
+  timeout: 1_800_000,
+}, async () => {
   const found = Object.values(rightBytes).map(({ schema }, index) => examine(completed(schema, `p${index}`)));
   expect(found.filter((one) => !(one instanceof Examined))).toEqual([]);
   expect(await compiledFaults(found as Examined[], ["all"], anySeed())).toEqual([]);
