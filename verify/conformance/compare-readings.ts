@@ -27,6 +27,8 @@ export function differenceOf(found: Reading | undefined, expected: Reading, path
     return `${path} is ${shown(found)}, expected an object`;
   const actual = byPlainName(found);
   const wanted = byPlainName(expected);
+  // A varint's value is computed from its groups, and most drivers show only what is stored.
+  if (wanted.has("groups") && !actual.has("value")) wanted.delete("value");
   for (const [id, value] of actual) {
     if (!wanted.has(id) && !isNothing(value)) return `${path}.${id} is ${shown(value)}, expected nothing`;
   }

@@ -53,9 +53,9 @@ export function upperCamel(id: string): string {
     .join("");
 }
 
-/** Hides `surplus`, the bytes after a message, which exist only in refused frames. */
+/** Hides the attributes that exist only in refused frames. */
 function isShown({ id }: Attribute): boolean {
-  return id !== "surplus";
+  return id !== "surplus" && id !== "overlong";
 }
 
 function memberOf({ id, type, enum: enumName, if: condition, repeat }: Attribute): KsyMember {

@@ -119,22 +119,20 @@ class Expectation {
     switch (base.kind) {
       case "bytes": {
         const bytes = bytesOf(base, value);
-        this.#bits += (prefixSize(base.extent) + bytes.length) * 8;
-        return { ...prefix(name, "len", base.extent, bytes.length), [id]: hex(bytes) };
+        this.#bits += bytes.length * 8;
+        return { ...this.#prefix(name, "len", base.extent, bytes.length), [id]: hex(bytes) };
       }
       case "scope": {
-        this.#bits += prefixSize(base.extent) * 8;
         const start = this.#bits;
         const { held } = this.#family;
         if (held === undefined) throw new Error(`no message of the family ${this.#family.name} holds others`);
         const inner = this.message(value as Fields, held);
-        return { ...prefix(name, "len", base.extent, (this.#bits - start) / 8), [id]: inner };
+        return { ...this.#prefix(name, "len", base.extent, (this.#bits - start) / 8), [id]: inner };
       }
       case "list": {
-        this.#bits += prefixSize(base.extent) * 8;
         if (base.key !== undefined) return this.#map(name, base, base.key, value as Fields);
         const elements = (value as readonly unknown[]).map((element) => this.#element(base.item, element));
-        return { ...prefix(name, "num", base.extent, elements.length), [id]: elements };
+        return { ...this.#prefix(name, "num", base.extent, elements.length), [id]: elements };
       }
       case "sequence": {
         const parts = base.parts.filter((part) => part.step.kind !== "lacking");
@@ -151,12 +149,19 @@ class Expectation {
     }
   }
 
+  #prefix(name: string, companion: "len" | "num", extent: Extent, size: number): { readonly [id: string]: Reading } {
+    if (extent.kind !== "prefix") return {};
+    const groups = extent.number.coding === "fixed" ? undefined : varintBytes(size).map(String);
+    this.#bits += (groups?.length ?? prefixSize(extent)) * 8;
+    return { [fieldId(name, companion)]: groups === undefined ? String(size) : { groups, value: String(size) } };
+  }
+
   #map(name: string, { item, extent }: ListStep, key: Step, value: Fields): { readonly [id: string]: Reading } {
     const entries = Object.entries(value).map(([entry, element]) => ({
       ...this.#value("key", key, entry),
       ...this.#value("value", item, element),
     }));
-    return { ...prefix(name, "num", extent, entries.length), [fieldId(name)]: new MapEntries(entries) };
+    return { ...this.#prefix(name, "num", extent, entries.length), [fieldId(name)]: new MapEntries(entries) };
   }
 
   /** An element of a list. If it takes several attributes, it has a type of its own. */
@@ -205,16 +210,11 @@ function prefixSize(extent: Extent): number {
   return extent.kind === "prefix" ? extent.number.bits / 8 : 0;
 }
 
-function prefix(
-  name: string,
-  companion: "len" | "num",
-  extent: Extent,
-  size: number,
-): { readonly [id: string]: Reading } {
-  return extent.kind === "prefix" ? { [fieldId(name, companion)]: String(size) } : {};
+function varintBytes(number: number): readonly number[] {
+  return number < 128 ? [number] : [128 + (number % 128), ...varintBytes(Math.floor(number / 128))];
 }
 
-/** Like `prefix`, where the number begins within a byte. */
+/** A length that begins within a byte. */
 function shiftedLength(name: string, extent: Extent, length: number): { readonly [id: string]: Reading } {
   if (extent.kind !== "prefix") return {};
   const { bits, order } = extent.number;

@@ -52,7 +52,8 @@ export function allSubjects(): Subject[] {
   const ofProject = projectTasks
     .map(({ schema }) => schema)
     .filter((schema) => /^(schema|examples\/key-value)\/[^/]+$/.test(schema))
-    // These have constructs that `expectedReading` does not know, such as varints. The shipped protocols cover those.
+    // These have constructs that `expectedReading` does not know, such as varints as values.
+    // The shipped protocols cover those.
     .filter((schema) => !/capture-file|packet-headers|tables/.test(schema));
   // Some schemas are generated for several places.
   const files = new Set([...ofProject, ...ownSchemas.map(({ file }) => file)]);

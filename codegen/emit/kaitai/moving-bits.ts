@@ -5,6 +5,7 @@ import { snakeCase } from "../../model/naming.ts";
 import { numberOrder } from "../../model/placement.ts";
 import { messagesOf } from "../../plan/frame-parts.ts";
 import { tagOf } from "../../plan/tags.ts";
+import { joinedNumber } from "./joined-number.ts";
 import { KnownNumbers, scaledText } from "./known-numbers.ts";
 import { docPart, type KsyAttribute, withCondition } from "./ksy.ts";
 import type { KsyFile, Owner } from "./ksy-file.ts";
@@ -143,10 +144,10 @@ export class MovingBits {
   #orderedType(step: NumberStep | FloatStep, { placement }: PlacedValue): string {
     if (step.bits <= 8 || numberOrder(step, placement) === this.#order) return this.#numberType(step);
     const count = step.bits / 8;
-    const terms = Array.from({ length: count }, (_, index) => `groups[${index}].as<s8> * ${256n ** BigInt(index)}`);
+    const bytes = Array.from({ length: count }, (_, index) => ({ expression: `groups[${index}]`, bits: 8 }));
     return this.#file.type(`swapped ${count}`, `n_swapped_${step.bits}`, () => ({
       seq: [{ id: "groups", type: "b8", repeat: "expr", "repeat-expr": count }],
-      instances: { value: { value: terms.join(" + ") } },
+      instances: { value: { value: joinedNumber(bytes.toReversed(), step.bits) } },
     }));
   }
 

@@ -1,7 +1,8 @@
 import type { Checks, NumberStep, Range } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
+import { joinedNumber } from "./joined-number.ts";
 import { hasEnum, isInPieces, isOwnNumber } from "./known-numbers.ts";
-import { type KsyAttribute, type KsyValid, nothing, refusal } from "./ksy.ts";
+import { type KsyAttribute, type KsyInstance, type KsyValid, nothing, refusal } from "./ksy.ts";
 import { type KsyFile, namedKey } from "./ksy-file.ts";
 import { fieldId, UniqueNames, valueId } from "./names.ts";
 import { validNumber } from "./valid.ts";
@@ -57,22 +58,29 @@ function varintType(file: KsyFile, step: NumberStep): string {
     `${coding} ${bits}${formSuffix(step)}`,
     `n_${isZigzag ? "z" : "v"}${bits}${formSuffix(step)}`,
     () => {
-      const groups = Array.from({ length: count }, (_, index) => {
-        const group = `(groups[${index}] & 127)`;
-        return index === 0 ? group : `(groups.size > ${index} ? ${group}.as<u8> * ${2n ** BigInt(index * 7)} : 0)`;
-      });
-      const sum = groups.join(" + ");
-      const zigzag = "bits % 2 == 0 ? bits / 2 : -(bits / 2) - 1";
       return {
         doc: `A number of up to ${bits} bits: seven in a byte, the lowest first. The highest bit of a byte says that another follows.`,
         seq: [
           { id: "groups", type: "u1", repeat: "until", "repeat-until": `_ < 128 or groups.size == ${count}` },
           ...overlongRefusal(overlong),
         ],
-        instances: isZigzag ? { bits: { value: sum }, value: { value: zigzag } } : { value: { value: sum } },
+        instances: varintInstances(step, count),
       };
     },
   );
+}
+
+function varintInstances({ bits, coding }: NumberStep, count: number): Readonly<Record<string, KsyInstance>> {
+  const higher = Array.from({ length: count - 1 }, (_, step) => count - 1 - step).map((index) => ({
+    expression: `(groups.size > ${index} ? groups[${index}] : 0) & 127`,
+    bits: 7,
+  }));
+  const all = { value: joinedNumber([...higher, { expression: "groups[0] & 127", bits: 7 }], bits) };
+  if (coding !== "zigzag") return { value: all };
+  // All bits may not fit a signed type, which is the only kind in some languages.
+  const half = { value: joinedNumber([...higher, { expression: "(groups[0] & 127) >> 1", bits: 6 }], bits - 1) };
+  const negative = bits > 32 ? "((-half).as<s8> - 1.as<s8>).as<s8>" : "-half - 1";
+  return { bits: all, half, value: { value: `(groups[0] & 1) == 0 ? half : ${negative}` } };
 }
 
 function formSuffix({ bytesMax, isShortest }: NumberStep): string {
@@ -99,12 +107,9 @@ function piecesType(file: KsyFile, { bits, order, isSigned }: NumberStep): strin
       { bits: bits - high, id: "low" },
     ].map((piece, index) => {
       const type = numberType(file, { ...plainNumber, bits: piece.bits, order, isSigned: isSigned && index === 0 });
-      return { ...piece, type };
+      return { ...piece, type, expression: piece.id };
     });
-    const value = pieces.reduce(
-      (sum, piece) => (sum === "" ? `${piece.id}.as<s8>` : `(${sum}) * ${2 ** piece.bits} + ${piece.id}`),
-      "",
-    );
+    const value = joinedNumber(pieces, bits);
     const seq = pieces.map(({ id, type }) => ({ id, type }));
     return {
       doc: `A number of ${bits / 8} bytes.`,

@@ -9,7 +9,12 @@ local function class(base)
       return instance
     end,
   })
-  made.__index = made
+  made.property = {}
+  made.__index = function(instance, name)
+    local property = made.property[name]
+    if property then return property.get(instance) end
+    return made[name]
+  end
   return made
 end
 
