@@ -128,7 +128,7 @@ const notInKsy: readonly { readonly subjects: RegExp; readonly ids: RegExp }[] =
   },
   {
     subjects: /^hawserlog_v\d_snapshot/,
-    ids: /\.(?:lowestPendingRequestId|owedGap|restoreIndex|firstIndex|until|failedCount|uncertainUpTo)\/safe/,
+    ids: /\.(?:lowestPendingRequestId|owedGap|restoreIndex|(?<!marked\.)firstIndex|until|failedCount|uncertainUpTo)\/safe/,
   },
   {
     subjects: /^hawserlog_v[2-9]_(?:log|store)/,
