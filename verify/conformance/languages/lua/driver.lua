@@ -2,6 +2,7 @@
 
 local folder = arg[0]:match("^(.*)/") or "."
 package.path = folder .. "/?.lua"
+package.loaded.utils = require("ternary")
 require("kaitaistruct")
 local stringstream = require("string_stream")
 
