@@ -22,36 +22,107 @@ const numbers = [
   [{ type: "u8", longer: ["u16", "u32", "u53"], overlong: "reject" }, [252, 253, 2 ** 32 - 1, 2 ** 53 - 1]],
 ] as const;
 
-/** Each frame has its number a second time, as a plain `i64`. If the two differ, the reader asks for a byte too many. */
-function comparingSubject(): Subject {
-  const types = Object.fromEntries(numbers.map(([type], tag) => [`N${tag}`, { ...type, example: 1 }]));
-  const messages = numbers.map((_, tag) => [`M${tag}`, { tag, fields: { joined: `N${tag}`, plain: "i64" } }]);
-  const schema = completed(stringify({ types, messages: Object.fromEntries(messages) }), "joined");
-  const [subject] = subjectsOf("joined.yaml", stringify(schema), () => []) as [Subject];
+function subjectOf(name: string, schema: object): Subject {
+  const file = `${name}.yaml`;
+  const [subject] = subjectsOf(file, stringify(completed(stringify(schema), name)), () => []) as [Subject];
   // The last file is that for Java, whose names suit all languages.
-  const ksy = parse(emitKaitai(subject.model, { sourceName: "joined.yaml" }).at(-1)!.text);
-  const bodies = Object.values<{ seq: object[] }>(ksy.types).filter(({ seq }) => /"plain"/.test(JSON.stringify(seq)));
-  expect(bodies).toHaveLength(numbers.length);
-  for (const { seq } of bodies) seq.push({ id: "missing", size: "joined.value.as<s8> == plain.as<s8> ? 0 : 1" });
-
-  const frameOf = (tag: number, joined: number | bigint, plain: bigint) => ({
-    id: `${numbers[tag]![0].type} ${joined}`,
-    frame: writeFrame(subject.version, "m", { type: `M${tag}`, joined, plain }, {}).bytes,
+  const { text } = emitKaitai(subject.model, { sourceName: file }).at(-1)!;
+  // The programs that print readings understand few conditions, so these attributes do without `if`.
+  const ksy = parse(text, (_, value) => {
+    const { id = "", if: condition } = value as { id?: string; if?: string };
+    if (id === "fill_bits") return { id, type: "b1" };
+    return ["some", "listed", "large"].includes(id) ? { id, size: `${condition} ? 1 : 0` } : value;
   });
-  const cases = numbers.flatMap(([, values], tag) => values.map((value) => ({ tag, value })));
-  const vectors = cases.map(({ tag, value }) => frameOf(tag, value, BigInt(value)));
-  const unequal = cases.map(({ tag, value }) => frameOf(tag, value, BigInt(value) ^ (2n ** 40n)));
+  return { ...subject, ksy: stringify(ksy) };
+}
+
+type Frames = readonly { id: string; frame: Uint8Array }[];
+
+function withFrames(subject: Subject, complete: Frames, truncated: Frames): Subject {
   return {
     ...subject,
-    ksy: stringify(ksy),
-    vectors: vectors.map((one) => ({ ...one, message: undefined, decodeOnly: true, expected: undefined })),
-    refusals: unequal.map((one) => ({ ...one, code: "ERR_WIRE_TRUNCATED", rule: undefined })),
+    vectors: complete.map((one) => ({ ...one, message: undefined, decodeOnly: true, expected: undefined })),
+    refusals: truncated.map((one) => ({ ...one, code: "ERR_WIRE_TRUNCATED", rule: undefined })),
   };
+}
+
+/** Each message has its number a second time, as a plain `i64`. If the two differ, the reader asks for a byte too many. */
+function comparing(subject: Subject, messages: readonly { type: string; plain: bigint }[]): Subject {
+  const ksy = parse(subject.ksy);
+  const bodies = Object.values<{ seq: object[] }>(ksy.types).filter(({ seq }) => /"plain"/.test(JSON.stringify(seq)));
+  expect(bodies).toHaveLength(new Set(messages.map(({ type }) => type)).size);
+  for (const { seq } of bodies) seq.push({ id: "missing", size: "joined.value.as<s8> == plain.as<s8> ? 0 : 1" });
+  const framesWith = (flipped: bigint) =>
+    messages.map((message) => ({
+      id: `${message.type} ${message.plain}`,
+      frame: writeFrame(subject.version, "m", { ...message, plain: message.plain ^ flipped }, {}).bytes,
+    }));
+  return withFrames({ ...subject, ksy: stringify(ksy) }, framesWith(0n), framesWith(2n ** 40n));
+}
+
+function joinedSubject(): Subject {
+  const types = Object.fromEntries(numbers.map(([type], tag) => [`N${tag}`, { ...type, example: 1 }]));
+  const messages = numbers.map((_, tag) => [`M${tag}`, { tag, fields: { joined: `N${tag}`, plain: "i64" } }]);
+  return comparing(
+    subjectOf("joined", { types, messages: Object.fromEntries(messages) }),
+    numbers.flatMap(([, values], tag) => values.map((joined) => ({ type: `M${tag}`, joined, plain: BigInt(joined) }))),
+  );
+}
+
+/** A little-endian float among big-endian bits is joined from its bytes. */
+function swappedSubject(): Subject {
+  const fields = { plain: "i64", flags: "list<u8, bool>", joined: { type: "f64le", example: 1 }, fill: "align<1>" };
+  const bitsOf = (float: number) => new BigInt64Array(Float64Array.of(float).buffer)[0]!;
+  return comparing(
+    subjectOf("swapped", { versions: ["bit"], messages: { M0: { tag: 0, fields } } }),
+    [0, 0.1, 1e300].map((joined) => ({ type: "M0", flags: [true], joined, plain: bitsOf(joined) })),
+  );
+}
+
+/** The reader gets these numbers as halves or bytes, and must join them to know whether the last bytes are there. */
+function decidingSubject(byteOrder: "big" | "little"): Subject {
+  const deciders = [
+    ["u53", [0, 1, 300, 2 ** 40, 2 ** 40 + 300]],
+    ["u32", [0, 1, 300, 2 ** 31]],
+  ] as const;
+  const messages = deciders.map(([type], tag) => {
+    const fields = {
+      flag: "bool",
+      joined: type,
+      fill: "u7",
+      some: { type: "u8", when: "joined" },
+      listed: { type: "u8", when: "joined=300" },
+      large: { type: "u8", when: "joined>300" },
+    };
+    return [`M${tag}`, { tag, fields }];
+  });
+  const subject = subjectOf(`deciding${byteOrder}`, {
+    frame: { tag: "u8", byteOrder },
+    versions: ["bit"],
+    messages: Object.fromEntries(messages),
+  });
+  const frames = deciders.flatMap(([type, values], tag) =>
+    values.map((joined) => {
+      const message = {
+        type: `M${tag}`,
+        flag: true,
+        joined,
+        fill: 0,
+        some: joined > 0 ? 7 : undefined,
+        listed: joined === 300 ? 7 : undefined,
+        large: joined > 300 ? 7 : undefined,
+      };
+      return { id: `${type} ${joined}`, frame: writeFrame(subject.version, "m", message, {}).bytes };
+    }),
+  );
+  const truncated = frames.map(({ id, frame }) => ({ id, frame: frame.subarray(0, -1) }));
+  return withFrames(subject, frames, truncated);
 }
 
 test.for(languages)("readers in $name compute varints and numbers of odd widths", async (language, { skip }) => {
   const { buildWriters: _, ...reader } = language;
-  const { failures, isSkipped, toolchain } = await runLanguage(reader, [comparingSubject()]);
+  const subjects = [joinedSubject(), swappedSubject(), decidingSubject("big"), decidingSubject("little")];
+  const { failures, isSkipped, toolchain } = await runLanguage(reader, subjects);
   skip(isSkipped && process.env["CI"] === undefined, toolchain);
   expect({ failures, isSkipped }).toEqual({ failures: [], isSkipped: false });
 });

@@ -2,6 +2,7 @@ import type { Values } from "../../model/conditions.ts";
 import { type BaseStep, baseOf, fieldsOf } from "../../model/measure.ts";
 import type { BytesStep, Decider, NumberStep, Part, Plain, Scale, VersionModel } from "../../model/model.ts";
 import { matchOf } from "../../stream/scalar-blocks.ts";
+import { joinedNumber } from "./joined-number.ts";
 import { fieldId, UniqueNames } from "./names.ts";
 import { placedPart } from "./placed-value.ts";
 import { type ShiftedForm, ShiftedForms } from "./shifted-forms.ts";
@@ -92,9 +93,13 @@ export class KnownNumbers {
     const decider = this.#decider(by, version);
     const number = numberOf(decider, is ?? []);
     if (is === undefined) return isBit(decider.step) && !isWrapped(decider) ? decider.path : `${number} != 0`;
+    // Rust's readers compare operands of different types in 32 signed bits.
+    const isWide = decider.step.kind === "number" && decider.step.bits >= 32;
+    const compared = (operator: string, value: Plain) =>
+      isWide ? `${number}.as<s8> ${operator} (${value}).as<s8>` : `${number} ${operator} ${JSON.stringify(value)}`;
     const terms = [
-      ...is.map((one) => `${number} ${isNot ? "!=" : "=="} ${JSON.stringify(one)}`),
-      ...ranges.map(({ min, max }) => `${isNot ? "not " : ""}(${number} >= ${min} and ${number} <= ${max})`),
+      ...is.map((one) => compared(isNot ? "!=" : "==", one)),
+      ...ranges.map(({ min, max }) => `${isNot ? "not " : ""}(${compared(">=", min)} and ${compared("<=", max)})`),
     ];
     return terms.join(isNot ? " and " : " or ");
   }
@@ -205,13 +210,21 @@ function textOfBytes(path: string, step: BytesStep, texts: readonly string[]): s
 function bitsOf(path: string, { bits }: NumberStep, form: BitsForm): string {
   if (form.kind === "bits") return path;
   if (form.kind === "wrapped") return `${path}.value`;
-  if (form.kind === "halves") return `(${path}_high.as<s8> * ${2 ** 32} + ${path}_low.as<s8>)`;
-  const terms = Array.from({ length: bits / 8 }, (_, weight) => {
-    const index = form.order === "little" ? weight : bits / 8 - 1 - weight;
-    return `${path}[${index}].as<s${bits < 32 ? 4 : 8}>${weight === 0 ? "" : ` * ${256n ** BigInt(weight)}`}`;
-  });
+  const wide = (expressions: readonly string[]) =>
+    joinedNumber(
+      expressions.map((expression) => ({ expression, bits: bits / expressions.length })),
+      SAFE_INTEGER_BITS,
+    );
+  if (form.kind === "halves") return wide([`${path}_high`, `${path}_low`]);
+  const bytes = Array.from({ length: bits / 8 }, (_, index) => `${path}[${index}]`);
+  const lowestFirst = form.order === "little" ? bytes : bytes.toReversed();
+  if (bits >= 32) return wide(lowestFirst.toReversed());
+  const terms = lowestFirst.map((byte, weight) => `${byte}.as<s4>${weight === 0 ? "" : ` * ${256 ** weight}`}`);
   return `(${terms.join(" + ")})`;
 }
+
+/** Lengths, tags and conditions are safe integers. */
+const SAFE_INTEGER_BITS = 53;
 
 /** Whether all targets can name the numbers of an enum. */
 export function hasEnum({ names = [] }: NumberStep): boolean {
