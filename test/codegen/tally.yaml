@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/meta-schema.json
 #
-# A schema with every payload of a session, for payload-codecs.test.ts.
+# A schema with every payload of a session, for payload-codecs.slow.test.ts.
 
 protocol: tally
 doc: Commands, queries, server requests and snapshots of tallies.

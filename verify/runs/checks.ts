@@ -19,11 +19,7 @@ const benchPackages = "npm run bench -- packages";
 const sitePackages = "npm ci --prefix site --loglevel error";
 
 /** These have most constructs. The full run takes all schemas, and compiles random ones. */
-const gateSchemas = [
-  "schema/messages.yaml",
-  "test/codegen/emit/every-type.yaml",
-  ...["checksums", "composed"].map((name) => `test/codegen/emit/steps/${name}.yaml`),
-].map((file) => `--schema ${file}`);
+const gateSchemas = ["schema/messages.yaml", "test/codegen/emit/every-type.yaml"].map((file) => `--schema ${file}`);
 
 export const gateCommands: readonly Check[] = [
   { name: "npm run lint", inputs: "everything" },
