@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
+import type { ApiDefinition } from "hawser/http";
 import { type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { type ReadTables, type Service, service } from "hawser/service";
@@ -10,7 +11,7 @@ import { type AnyMessage, type AnyTypes, buildService } from "../support/build-s
 
 type Types = AnyTypes<"entries", "byAccount">;
 
-const { definition } = await buildService<Types>(`
+const { definition, api } = await buildService<Types>(`
 protocol: ledger
 doc: Entries with an index.
 frame: { version: u8, tag: u8 }
@@ -35,6 +36,8 @@ flows:
   audit: { ask: Audit, answer: [Size] }
   count: { ask: Count, answer: [Counted] }
 `);
+
+export const ledgerApi: ApiDefinition = api;
 
 function countOrZero({ entries }: ReadTables<Types>): number {
   try {

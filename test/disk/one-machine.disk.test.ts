@@ -1,9 +1,10 @@
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { httpApi } from "hawser/http";
 import { restoreBackup, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { expect, test } from "vitest";
-import { checkpointsIn, ledger, newDirectory, startLedger } from "./ledger.ts";
+import { expect, onTestFinished, test } from "vitest";
+import { checkpointsIn, ledger, ledgerApi, newDirectory, startLedger } from "./ledger.ts";
 
 async function filled() {
   const directory = newDirectory();
@@ -130,6 +131,19 @@ test.for(["query", "command"])("a %s that catches an error of the disk is never 
   // The check in the background may have linked the file into a newer checkpoint.
   flipBit(file(new RegExp(basename(path))));
   expect(await (await startLedger(directory)).submit({ type: "Audit" }, "audit")).toBe(3_000);
+});
+
+test("an HTTP query that meets an error of the disk is told to ask another member", async () => {
+  const { directory, file } = await filled();
+  flipBit(file(/\.sst$/));
+  const { server } = await startLedger(directory);
+  const http = httpApi({ server, api: ledgerApi });
+  onTestFinished(() => http.stop());
+  const url = await http.listen({ address: "http://127.0.0.1:0" });
+  const failure = server.stopped.catch(({ code }) => code);
+  const response = await fetch(`${url}/queries/Count`, { method: "POST" });
+  expect(await response.json()).toMatchObject({ status: 503, code: "ERR_CLOSED", outcome: "not-applied" });
+  expect(await failure).toBe("ERR_STORE_FAILED");
 });
 
 test("a wrapper with snapshots of its own is refused, because a checkpoint would lose its state", async () => {
