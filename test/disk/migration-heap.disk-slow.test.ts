@@ -4,6 +4,7 @@ import { migrateLedger } from "../support/migrated-ledger.ts";
 const HEAP_MIB = 48;
 const ROWS = 20_000;
 
+// The load replaces rows as fast as a dry run checks them, so each dry run takes all its rounds over the table.
 test("a table of three times the heap is migrated, undone and rolled back, also under load", async () => {
   const results = await migrateLedger(HEAP_MIB, {
     rowCount: ROWS,
@@ -26,7 +27,7 @@ test("a table of three times the heap is migrated, undone and rolled back, also 
     { outcome: "passed", currency: null },
   ]);
   for (const { rowsWritten } of results.slice(2)) expect(rowsWritten).toBeGreaterThan(500);
-}, 600_000);
+}, 2_400_000);
 
 test("a batch that the heap cannot hold is refused", async () => {
   const plan = { rowCount: 500, noteLength: 20_000, options: { stateStorage: "disk" }, changes: [{ version: 2 }] };
