@@ -30,8 +30,9 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   "leader-without-barrier": {
     ...barrier("readBarrier"),
     args: "--engine etcd --only two-leaders-by-partition --seconds 60",
-    // Two leaders overlap for less than this time, and on a busy machine no client moves within the default.
-    variables: { ELECTION_TIMEOUT_MS: "4000" },
+    // This gives the longest overlap. The successor comes after 1 to 1.5 timeouts, and the old leader steps down after 2,
+    // or when it gives up a write after 5 seconds.
+    variables: { ELECTION_TIMEOUT_MS: "2500" },
     check: "linearizable",
   },
   "write-without-flush": {
