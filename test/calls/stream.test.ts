@@ -77,6 +77,23 @@ test("a second answer in the same chunk does not go to a call that still waited"
   expect(unclaimed).toEqual([{ type: "Peeked", key: "a" }]);
 });
 
+test("a call from onMessage does not take an answer that had arrived before it", async () => {
+  const requests: Uint8Array[] = [];
+  const stream = new Duplex({ read() {}, write: (chunk, _encoding, done) => done(void requests.push(chunk)) });
+  const answers: Promise<unknown>[] = [];
+  const onMessage = (): void => void answers.push(client.peek({ key: "new" }));
+  await using client = connectStream(clientCalls, stream, { onMessage });
+  const peeked = (key: string) => encodeServerMessage({ type: "Peeked", key }, 2);
+  stream.push(Buffer.concat([encodeServerMessage({ type: "Changed", key: "a" }, 2), peeked("stale")]));
+  await until(() => requests.length === 1);
+  stream.push(peeked("first"));
+  expect(await answers[0]).toEqual({ type: "Peeked", key: "first" });
+  await until(() => requests.length === 2);
+  stream.push(peeked("second"));
+  stream.push(null);
+  expect(await answers[1]).toEqual({ type: "Peeked", key: "second" });
+});
+
 test("a half-closed connection stays open until a slow link has taken its last answer", async () => {
   const writes: (() => void)[] = [];
   const stream = new Duplex({ read() {}, write: (_chunk, _encoding, done) => void writes.push(done) });

@@ -75,6 +75,7 @@ export class ClientCore {
   #oneWaySent = 0;
   #oneWayArrived = 0;
   #isSending = false;
+  #isPassingOn = false;
   #end: Failure | undefined;
 
   constructor(calls: Calls, settings: ClientSettings, effects: ClientEffects) {
@@ -129,13 +130,13 @@ export class ClientCore {
     if (this.#end !== undefined) return;
     const flow = this.#flowsByAnswer.get(message.type);
     const progress = flow && this.#ids.get(flow, idOf(message, flow));
-    if (progress?.call.flow?.answers.includes(message.type) !== true) {
-      this.#effects.unclaimed(message);
-      return;
+    if (progress?.call.flow?.answers.includes(message.type)) {
+      this.#forget(progress);
+      this.#oneWayArrived = Math.max(this.#oneWayArrived, progress.oneWayBefore);
+      if (progress.state === "sent") progress.call.resolve(message);
+    } else {
+      this.#passOn(message);
     }
-    this.#forget(progress);
-    this.#oneWayArrived = Math.max(this.#oneWayArrived, progress.oneWayBefore);
-    if (progress.state === "sent") progress.call.resolve(message);
     // A request that left now could take the next message of this chunk for its answer.
     if (this.#counts.waiting > 0) this.#effects.wake();
   }
@@ -196,6 +197,14 @@ export class ClientCore {
     this.#isSending = false;
   }
 
+  /** The program may start calls meanwhile. They wait for the end of the chunk too. */
+  #passOn(message: TypedMessage): void {
+    const wasPassingOn = this.#isPassingOn;
+    this.#isPassingOn = true;
+    this.#effects.unclaimed(message);
+    this.#isPassingOn = wasPassingOn;
+  }
+
   #oldestReady(): { readonly progress: Progress; readonly id: unknown } | undefined {
     let oldest: { readonly progress: Progress; readonly id: unknown } | undefined;
     for (const [flow, [progress]] of this.#queues) {
@@ -204,7 +213,7 @@ export class ClientCore {
       if (free !== undefined) oldest = { progress, id: free.id };
     }
     const needsSlot = oldest?.progress.call.flow !== undefined;
-    return needsSlot && this.#isFull() ? undefined : oldest;
+    return needsSlot && (this.#isFull() || this.#isPassingOn) ? undefined : oldest;
   }
 
   #isFull(): boolean {
