@@ -36,3 +36,6 @@ jobs:
           go-version: "1.26"
           cache: false
       - run: .ci/run
+      # The gate runs these tests on Node 24.
+      - if: matrix.node == '20'
+        run: source .ci/install gate && npx vitest run --project gate

@@ -25,7 +25,7 @@ const savedPath = join(import.meta.dirname, ".measurement");
 const product = ["runtime", "cli", "codegen"];
 const gate: Plan = {
   ...gatePlan,
-  together: gatePlan.together.filter((step) => /vitest|-- (disk|simulate)/.test(step)),
+  together: gatePlan.together.filter((step) => /-- (disk|simulate)/.test(step)),
 };
 
 const options = await readOptions(usage, () => {

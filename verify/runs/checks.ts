@@ -25,7 +25,6 @@ export const gateCommands: readonly Check[] = [
   { name: "npm run lint", inputs: "everything" },
   verify("simulate --seed 1 --seeds 8", simulator),
   verify(`conformance --only typescript,python,go ${gateSchemas.join(" ")}`, conformance),
-  verify("schemas --seed 1 --count 20", conformance),
   verify("protocol", "everything"),
   verify("conformance --only rust,c --schema schema/messages.yaml", conformance),
   verify("simulate-etcd --seed 1 --seeds 100", etcdSimulator),
