@@ -88,15 +88,16 @@ function withSizeLimit(codec: FamilyCodec, { name, requestBytesMax }: Transport)
 
 /** A connection reports no failure after its `close`, so the waiting frames must leave first. */
 async function flushAndClose(connection: ClientConnection, events: LinkEvents): Promise<void> {
-  let isLate = false;
-  const timer = setTimeout(() => {
-    isLate = true;
-    events.lost(slowClose);
-  }, limits.flowCloseLingerMs);
-  while ((connection.waitingBytes ?? 0) > 0 && !isLate) await pause();
+  const lateAt = performance.now() + limits.flowCloseLingerMs - TIMER_TOLERANCE_MS;
+  const isLate = () => performance.now() >= lateAt;
+  while ((connection.waitingBytes ?? 0) > 0 && !isLate()) await pause();
   await connection.close();
-  clearTimeout(timer);
+  // libzmq does not say whether it has sent or discarded its frames. It discards them only at the time limit.
+  if (isLate()) events.lost(slowClose);
 }
+
+/** A transport's own time limit is the same, and its timer can fire slightly early. */
+const TIMER_TOLERANCE_MS = 20;
 
 /** A transport drops a connection whose queue is full, so this link keeps the queue short. */
 class TransportLink implements Link {

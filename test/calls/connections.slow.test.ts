@@ -229,6 +229,15 @@ test("a message that no server has taken is reported before close resolves", asy
   expect(await Promise.all(dials.map(sendAndClose))).toEqual(dials.map(() => "ERR_PEER_LOST"));
 });
 
+test("a message is reported if the transport gives up just before the client's own time limit", async () => {
+  const { reports, onError } = reporter();
+  const transport: Transport = { ...zeromq, connect: () => ({ send() {}, close: () => sleep(990) }) };
+  const client = calls.connectTransport(clientCalls, transport, "tcp://127.0.0.1:1", { onError });
+  await client.send({ type: "Note", key: "" });
+  await client.close();
+  expect(reports).toEqual(["ERR_PEER_LOST"]);
+});
+
 test("a Dealer has one owner, and a routing id only if that is unique", async () => {
   const dealer = (await serveRouter(shelf, {}))(new Dealer({ routingId: "w1" }));
   expect(() => calls.connectZeromq(clientCalls, dealer)).toThrow("has a routingId");
