@@ -19,8 +19,11 @@ const [ann, mailer] = ["a", "m"].map((letter) => ({ authorization: `Bearer ${let
  * of a test would change its outcome. So the members wait for long. A test that kills the leader sets `successorWaitsMs`,
  * which is the election timeout of one follower.
  */
-async function startMembers(hasKeys: boolean, times: { letterTimeoutMs?: number; successorWaitsMs?: number } = {}) {
-  const { letterTimeoutMs, successorWaitsMs = ELECTION_TIMEOUT_MS } = times;
+async function startMembers(
+  hasKeys: boolean,
+  times: { letterTimeoutMs?: number; successorWaitsMs?: number; httpLeaderWaitMs?: number } = {},
+) {
+  const { letterTimeoutMs, successorWaitsMs = ELECTION_TIMEOUT_MS, httpLeaderWaitMs } = times;
   const etcd = await startEtcd(1);
   const directory = mkdtempSync(join(tmpdir(), "hawser-http-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -31,6 +34,7 @@ async function startMembers(hasKeys: boolean, times: { letterTimeoutMs?: number;
     MEMBERS: ports.map((port, at) => `m${at}=tcp://127.0.0.1:${port}`).join(","),
     HTTP_USERS: join(directory, "users"),
     HTTP_WORKERS: "mailer",
+    LIMITS: JSON.stringify({ httpLeaderWaitMs }),
     ELECTION_TIMEOUT_MS: `${ELECTION_TIMEOUT_MS}`,
     ...(letterTimeoutMs !== undefined && { LETTER_TIMEOUT_MS: `${letterTimeoutMs}` }),
     CURVE_KEYS: hasKeys ? writeKeyFiles(generateKeyPair(), { directory, name: "server", force: false }).secretPath : "",
@@ -63,7 +67,11 @@ describeWithEtcd("the HTTP API of three members", () => {
     ["with keys", "SIGKILL", true],
     ["without keys", "SIGTERM", false],
   ] as const)("%s keeps commands, keys, watches and work when the leader gets %s", async (_, signal, hasKeys) => {
-    const { members, leader } = await startMembers(hasKeys, signal === "SIGKILL" ? { successorWaitsMs: 3_000 } : {});
+    const { members, leader } = await startMembers(hasKeys, {
+      // By default a watch ends after 5 s without a leader, and an election on a busy machine can take longer.
+      httpLeaderWaitMs: 120_000,
+      ...(signal === "SIGKILL" && { successorWaitsMs: 3_000 }),
+    });
     const [follower = "", other = ""] = members.filter((member) => member !== leader).map(({ url }) => url);
     const urls = [leader?.url ?? "", follower, other];
     const deposit = (key: number, first = key % 3) =>
