@@ -133,7 +133,7 @@ export type OwnEvent = ServerEvent & {
 export type MemberCall =
   /** The engine has loaded its store. The answer comes when the member serves. */
   | { readonly type: "start" }
-  /** A query from this member's gateway, with the gateway's session. The call never fails. */
+  /** A query from this member's gateway, with the gateway's session. It fails after a fault of the disk. */
   | { readonly type: "query"; readonly payload: Uint8Array; readonly sessionId: SessionId; readonly caller: string }
   /** A query from this member's gateway, which has no session because the store takes no writes. */
   | { readonly type: "sessionlessQuery"; readonly payload: Uint8Array; readonly caller: string }
