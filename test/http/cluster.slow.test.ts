@@ -67,11 +67,9 @@ describeWithEtcd("the HTTP API of three members", () => {
     ["with keys", "SIGKILL", true],
     ["without keys", "SIGTERM", false],
   ] as const)("%s keeps commands, keys, watches and work when the leader gets %s", async (_, signal, hasKeys) => {
-    const { members, leader } = await startMembers(hasKeys, {
-      // By default a watch ends after 5 s without a leader, and an election on a busy machine can take longer.
-      httpLeaderWaitMs: 120_000,
-      ...(signal === "SIGKILL" && { successorWaitsMs: 3_000 }),
-    });
+    // By default a watch ends after 5 s without a leader, and an election on a busy machine can take longer.
+    const times = signal === "SIGKILL" ? { successorWaitsMs: 3_000, httpLeaderWaitMs: 120_000 } : {};
+    const { members, leader } = await startMembers(hasKeys, times);
     const [follower = "", other = ""] = members.filter((member) => member !== leader).map(({ url }) => url);
     const urls = [leader?.url ?? "", follower, other];
     const deposit = (key: number, first = key % 3) =>
