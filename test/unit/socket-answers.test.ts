@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import * as http2 from "node:http2";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -25,11 +26,12 @@ async function connection(
   return { client, socket, closed: new Promise((resolve) => socket.on("close", resolve)) };
 }
 
-test("answers that are written after the end of the input arrive", async () => {
+test("with keepOpen, answers that are written after the end of the input arrive", async () => {
   const { client, socket, closed } = await connection(true);
   client.end(thirtyRequests);
   const pending = [];
-  for await (const request of requests.read(socket)) pending.push(request);
+  for await (const request of requests.read(socket, { keepOpen: true })) pending.push(request);
+  expect(socket.timeout).toBeUndefined();
   for (const _ of pending) {
     await nextTurn();
     socket.write("a");
@@ -44,7 +46,6 @@ test.each([true, false])("large answers that are still queued arrive (allowHalfO
   client.end(thirtyRequests);
   const answer = Buffer.alloc(900_000);
   for await (const _ of requests.read(socket)) socket.write(answer);
-  if (allowHalfOpen) socket.end();
   expect((await buffer(client)).length).toBe(30 * answer.length);
   await closed;
 });
@@ -52,20 +53,23 @@ test.each([true, false])("large answers that are still queued arrive (allowHalfO
 test("a server can answer after an input that ends within a frame", async () => {
   const { client, socket } = await connection(true);
   client.end(Uint8Array.of(5, 0));
-  await expect(requests.read(socket).next()).rejects.toMatchObject({ code: "ERR_WIRE_TRUNCATED" });
+  await expect(requests.read(socket, { keepOpen: true }).next()).rejects.toMatchObject({ code: "ERR_WIRE_TRUNCATED" });
   socket.end("too short");
   expect(String(await buffer(client))).toBe("too short");
 });
 
-test.each([undefined, 3_600_000])("a socket that nobody ends is closed when idle (timeout: %s)", async (timeout) => {
-  const { client, socket, closed } = await connection(true);
-  if (timeout !== undefined) socket.setTimeout(timeout);
-  client.end(thirtyRequests);
-  for await (const _ of requests.read(socket));
-  expect(socket.timeout).toBe(timeout ?? halfOpenIdleMs);
-  socket.setTimeout(1);
-  await closed;
-});
+test.each([undefined, 3_600_000])(
+  "a socket whose peer does not read is closed when idle (timeout: %s)",
+  async (timeout) => {
+    const { client, socket, closed } = await connection(true);
+    if (timeout !== undefined) socket.setTimeout(timeout);
+    client.end(thirtyRequests);
+    for await (const _ of requests.read(socket)) socket.write(Buffer.alloc(900_000));
+    expect(socket.timeout).toBe(timeout ?? halfOpenIdleMs);
+    socket.setTimeout(1);
+    await closed;
+  },
+);
 
 test("a break or a bad frame closes the socket", async () => {
   const left = await connection(true);
@@ -82,9 +86,33 @@ test("a break or a bad frame closes the socket", async () => {
 test("a peer that leaves before its answers does not crash a server without an error listener", async () => {
   const { client, socket, closed } = await connection(true);
   client.end(thirtyRequests);
-  for await (const _ of requests.read(socket));
+  for await (const _ of requests.read(socket, { keepOpen: true }));
   client.destroy();
   socket.write(Buffer.alloc(30_000_000));
   await closed;
   expect(socket.errored).toMatchObject({ syscall: "write" });
+});
+
+test("answers that the loop awaits arrive, and the socket closes without end()", async () => {
+  const { client, socket, closed } = await connection(true);
+  client.end(thirtyRequests);
+  for await (const _ of requests.read(socket)) socket.write(await nextTurn("a"));
+  expect(socket.writableEnded).toBe(true);
+  expect((await buffer(client)).length).toBe(30);
+  await closed;
+});
+
+test("a stream of HTTP/2 can be answered after the loop", async () => {
+  const server = http2.createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const session = http2.connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  onTestFinished(() => {
+    session.destroy();
+    server.close();
+  });
+  const request = session.request({ ":method": "POST" }).end(thirtyRequests);
+  const [stream] = await once(server, "stream");
+  for await (const _ of requests.read(stream));
+  stream.end("done");
+  expect(String(await buffer(request))).toBe("done");
 });

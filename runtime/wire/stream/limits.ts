@@ -3,7 +3,7 @@ export const frameSizeMax: number = 67_108_864;
 
 /**
  * How long a socket may stay idle after `read` has reached the end of its input, unless it has a timeout of its own.
- * Without this limit, a program that never ends its side, or a peer that never reads, would keep it open for ever.
+ * Without this limit, a peer that never reads its answers would keep it open for ever.
  */
 export const halfOpenIdleMs: number = 60_000;
 

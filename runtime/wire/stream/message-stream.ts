@@ -1,5 +1,5 @@
 import type { FrameEnd } from "./instructions.ts";
-import { isNodeSocket, socketChunks } from "./socket-chunks.ts";
+import { isNodeSocket, socketMessages } from "./socket-messages.ts";
 import { type DecodeAt, type DecoderOptions, StreamDecoder } from "./stream-decoder.ts";
 
 /**
@@ -9,10 +9,13 @@ import { type DecodeAt, type DecoderOptions, StreamDecoder } from "./stream-deco
 export interface MessageStream<Message> {
   /**
    * The messages of a socket, a file, a `ReadableStream` or any other source of chunks. Leaving the loop closes the
-   * source; a `MessageReader` leaves it open. At the end of its input a Node socket stays open for answers, until it is
-   * ended or has been idle for its `timeout`, by default a minute.
+   * source; a `MessageReader` leaves it open. At the end of its input a Node socket sends what was written, and closes.
+   * With `keepOpen` it waits for further answers, until the program ends it.
    */
-  readonly read: (source: ChunkSource, options?: DecoderOptions) => AsyncGenerator<Message, void, undefined>;
+  readonly read: (
+    source: ChunkSource,
+    options?: DecoderOptions & { readonly keepOpen?: boolean | undefined },
+  ) => AsyncGenerator<Message, void, undefined>;
   /** Returns a transform stream for `pipeThrough`. */
   readonly transformStream: (options?: DecoderOptions) => TransformStream<Uint8Array, Message>;
   /** Returns a decoder for chunks that a program receives through events. This is the fastest way. */
@@ -31,7 +34,10 @@ export function messageStream<Message>(
 ): MessageStream<Message> {
   const decoder = (options?: DecoderOptions) => new StreamDecoder(frameEnd, decodeAt, options);
   return {
-    read: (source, options) => messagesOf(source, decoder(options)),
+    read: (source, options) =>
+      isNodeSocket(source)
+        ? socketMessages(source, decoder(options), options?.keepOpen === true)
+        : messagesOf(source, decoder(options)),
     transformStream: (options) => transformStream(decoder(options)),
     decoder,
     frameEnd,
@@ -42,15 +48,10 @@ async function* messagesOf<Message>(
   source: ChunkSource,
   decoder: StreamDecoder<Message>,
 ): AsyncGenerator<Message, void, undefined> {
-  for await (const chunk of chunksOf(source)) {
+  for await (const chunk of "getReader" in source ? webChunks(source) : source) {
     for (const message of decoder.push(chunk)) yield message;
   }
   yield* decoder.finish();
-}
-
-function chunksOf(source: ChunkSource): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
-  if ("getReader" in source) return webChunks(source);
-  return isNodeSocket(source) ? socketChunks(source) : source;
 }
 
 /** Not every browser can iterate over a `ReadableStream`. */
