@@ -1,10 +1,12 @@
 import { readFileSync } from "node:fs";
+import { connect } from "hawser/client";
 import type { ServerOptions, ServerReport } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test, vi } from "vitest";
 import { format3Problem } from "../../runtime/protocol/member/roll-call.ts";
 import { open, serve } from "../support/admin-stage.ts";
 import { altered } from "../support/altered-engine.ts";
+import { build, clubOf, runner, schemaOf } from "../support/club.ts";
 import { bytes, desk } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
 import { SharedLog } from "../support/shared-log.ts";
@@ -13,58 +15,94 @@ import { until } from "../support/until.ts";
 // `SharedLog` has several members and no notes.
 
 const REFUSAL = { code: "ERR_MEMBERS_NOT_READY", message: expect.stringContaining("the engine has no notes") };
-const WARNING = { type: "engineProblem", problem: expect.stringContaining("upgrades will be refused") };
+const WARNING = { type: "engineProblem", problem: expect.stringContaining("the engine has no notes") };
+
+const [older, newer] = [await strictBuild(1), await strictBuild(2)];
+
+function strictBuild(versions: 1 | 2) {
+  return build(`${schemaOf(versions)}strict: { since: 1 }`);
+}
+
+/** An upgrade ends with a snapshot, which `SharedLog` would refuse. */
+function engineOf(log: SharedLog, memberId: string) {
+  return Object.assign(log.member(memberId), { async saveSnapshot() {} });
+}
 
 /** Starts `a`, which writes the first entries, and then `b`. Both know of each other, unless `namesMembers` is false. */
 async function startPair(ofA: Partial<ServerOptions>, ofB: Partial<ServerOptions>, namesMembers = true) {
   const log = new SharedLog("a");
   const reports: ServerReport[] = [];
   const common = () => ({ stateMachine: desk(), snapshotAtStop: false });
-  const first = await serve({}, { ...common(), engine: log.member("a"), onReport() {}, ...ofA });
+  const first = await serve({}, { ...common(), engine: engineOf(log, "a"), onReport() {}, ...ofA });
   if (ofA.logFormatMax === 1) await (await open(first)).close();
   else await first.server.upgrade();
   const onReport = (report: ServerReport) => reports.push(report);
-  const second = await serve({}, { ...common(), memberId: "b", engine: log.member("b"), onReport, ...ofB });
+  const second = await serve({}, { ...common(), memberId: "b", engine: engineOf(log, "b"), onReport, ...ofB });
   const members = { a: first.server.address, b: second.server.address };
   if (namesMembers) for (const { server } of [first, second]) server.setMembers(members);
   return { log, reports, first, second, a: first.server, b: second.server };
 }
 
 test.each([true, false])(
-  "an upgrade is refused, and the old member keeps running (members named: %s)",
+  "a strict service refuses an upgrade, and the old member keeps running (members named: %s)",
   async (namesMembers) => {
-    const { log, reports, a, b, second } = await startPair(
-      {},
-      { stateMachine: desk({ version: 2, oldestVersion: 1 }) },
+    const { log, reports, a, b } = await startPair(
+      { stateMachine: clubOf(older) },
+      { stateMachine: clubOf(newer, {}, { oldestVersion: 1 }) },
       namesMembers,
     );
     await log.lead("b");
     await expect(b.upgrade()).rejects.toMatchObject(REFUSAL);
     await expect(b.moveLeadership()).rejects.toThrow("it needs `invite` and `notes`");
-    const { index } = await order(await open(second), "after");
-    await until(() => a.appliedIndex >= index);
+    await using client = await connect({ members: { b: b.address }, codec: older.clientCodec(1) });
+    await runner((command) => client.submit(command))(({ tables }) => tables.users.put({ id: 1, mail: "a" }));
+    await until(() => [...(a.inspect()?.rows("users") ?? [])].length === 1);
     expect(a.status()).toMatchObject({ phase: "serving", version: 1 });
     expect(reports.filter(({ type }) => type === "engineProblem")).toEqual([WARNING]);
   },
 );
 
-test("a leader whose code lacks the active version stops, and the old member keeps running", async () => {
-  const { log, a, b } = await startPair({}, { stateMachine: desk({ version: 2 }) });
+test("a program without strict is warned, and upgrades", async () => {
+  const options = () => ({ stateMachine: desk({ version: 2, oldestVersion: 1 }) });
+  const { reports, a, b } = await startPair(options(), options());
+  for (const version of [1, 2]) {
+    await a.upgrade({ version });
+    await expect.poll(() => b.status()).toMatchObject({ phase: "serving", version });
+  }
+  expect(reports).toContainEqual({ ...WARNING, problem: expect.stringContaining("can stop members with older code") });
+});
+
+test("a strict leader whose code lacks the active version stops, and the old member keeps running", async () => {
+  const { log, a, b } = await startPair({ stateMachine: clubOf(older) }, { stateMachine: clubOf(newer) });
   await log.lead("b");
   await expect(b.stopped).rejects.toMatchObject(REFUSAL);
   expect(a.status()).toMatchObject({ phase: "serving", version: 1 });
 });
 
-test.each([1, 2] as const)("a log stays in format %i", async (logFormatMax) => {
-  const { log, b } = await startPair({ logFormatMax }, { stateMachine: desk({ version: 1 }) });
+test.each([1, 2] as const)("without strict, a log leaves format %i", async (logFormatMax) => {
+  const { log, a, b } = await startPair({ logFormatMax }, { stateMachine: desk({ version: 1 }) });
+  await a.stop();
   await log.lead("b");
-  await expect(b.upgrade()).rejects.toMatchObject(REFUSAL);
+  await b.upgrade({ logFormat: 3 });
+  expect(b.status().logFormat).toBe(3);
+});
+
+test("the log of a strict service stays in its format", async () => {
+  const { log, b } = await startPair(
+    { stateMachine: clubOf(await build(schemaOf(1))), logFormatMax: 2 },
+    { stateMachine: clubOf(await build(`${schemaOf(2)}strict: { since: 2 }`), {}, { oldestVersion: 1 }) },
+  );
+  await log.lead("b");
+  await expect(b.upgrade({ version: 1 })).rejects.toMatchObject(REFUSAL);
   await expect(b.upgrade({ logFormat: 3 })).rejects.toMatchObject(REFUSAL);
-  expect(b.status().logFormat).toBe(logFormatMax);
+  expect(b.status().logFormat).toBe(2);
 });
 
 test("an upgrade that changes nothing succeeds, and so does one of a leader that names only itself", async () => {
-  const { log, a, b } = await startPair({}, { stateMachine: desk({ version: 2, oldestVersion: 1 }) });
+  const { log, a, b } = await startPair(
+    { stateMachine: clubOf(older) },
+    { stateMachine: clubOf(newer, {}, { oldestVersion: 1 }) },
+  );
   await log.lead("b");
   expect(await b.upgrade({ version: 1 })).toMatchObject({ version: 1 });
   await a.stop();
@@ -77,9 +115,8 @@ test("with the guide's notes that answer for all, a cluster upgrades and its fol
   const addNotes = new Function("engine", "memberIds", `${/```js\n(.*?)```/s.exec(guide)?.[1]} return engine;`);
   const log = new SharedLog("a");
   const start = async (memberId: string) => {
-    const engine = addNotes(log.member(memberId), ["a", "b"]);
-    engine.saveSnapshot = async () => {};
-    const stateMachine = desk({ version: 2, oldestVersion: 1 });
+    const engine = addNotes(engineOf(log, memberId), ["a", "b"]);
+    const stateMachine = clubOf(newer, {}, { oldestVersion: 1 });
     return (await serve({}, { memberId, engine, stateMachine, snapshotAtStop: false })).server;
   };
   const a = await start("a");
@@ -94,14 +131,14 @@ test("with the guide's notes that answer for all, a cluster upgrades and its fol
 
 test("hawser's engines of one member upgrade, even if the server names other servers to its clients", async () => {
   const onReport = vi.fn();
-  const { server } = await serve({}, { stateMachine: desk({ version: 2, oldestVersion: 1 }), onReport });
+  const { server } = await serve({}, { stateMachine: clubOf(newer, {}, { oldestVersion: 1 }), onReport });
   server.setMembers({ a: server.address, b: (await serve()).server.address });
   for (const version of [1, 2]) expect(await server.upgrade({ version })).toMatchObject({ version });
   expect(onReport).not.toHaveBeenCalledWith(WARNING);
 });
 
 test("a record of format 3 is not written into an older log", () => {
-  const notes = { abilities: { formatMax: 3 }, areMissing: true };
+  const notes = { abilities: { formatMax: 3 }, blocksUpgrades: true };
   const member = { replicated: { service: { format: 2 } } };
   expect(format3Problem({ member, notes } as never).next().value).toEqual(REFUSAL.message);
 });

@@ -74,8 +74,7 @@ function withValves(engine: ConsensusEngine, proposals: Valve, entries: Valve): 
   engine.saveSnapshot = async (_, chunks) => {
     for await (const _chunk of chunks);
   };
-  // The tests change the version while a follower or a proposal is held up, so the leader must not ask other members.
-  return Object.assign(engine, { isSingleMember: true });
+  return engine;
 }
 
 /** How many requests wait at the leader for their commit. */

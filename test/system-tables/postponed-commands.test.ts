@@ -48,10 +48,7 @@ test.each([false, true])("commands keep their order through a migration; a chang
   await using client = await connect({ members, codec: built.clientCodec(1) });
   const run = runner((command) => client.submit(command));
   await run(({ tables }) => Array.from({ length: 40 }, (_, id) => tables.users.put({ id, mail: `m${id}` })));
-  // The log has no notes, so only a leader that names no other member starts an upgrade.
-  a.setMembers({ a: a.address });
   const upgrade = a.upgrade().catch(() => "the log takes no snapshot");
-  a.setMembers(members);
   const calls = [];
   for (let number = 0; number < 120; number++) {
     calls.push(

@@ -267,8 +267,9 @@ export class Leadership {
 
   #leaveFormat1(): void {
     const { stateMachine, versions } = this.#member.options;
+    const { notes } = this.#parts;
     // On one machine, a program that needs format 2 has replaced the last one that needed format 1.
-    if (needsFormat2(stateMachine, versions) && !this.#parts.notes.isCluster) this.#endFormat1();
+    if (needsFormat2(stateMachine, versions) && !notes.isShared && !notes.blocksUpgrades) this.#endFormat1();
     else this.#member.report({ type: "logUnchecked" });
   }
 

@@ -42,6 +42,11 @@ export class MemberNotes {
     return length === 0 ? this.#hasSeenOtherLeader : length > 1;
   }
 
+  /** Programs for hawser 0.3.0 upgrade without notes, and are not strict. Their operators must deploy to all members first. */
+  get blocksUpgrades(): boolean {
+    return this.areMissing && migratorOf(this.#member.options.stateMachine)?.strictSince !== undefined;
+  }
+
   /** Whether the log may have other members. */
   get isCluster(): boolean {
     return this.isShared || this.areMissing;
@@ -69,7 +74,8 @@ export class MemberNotes {
     this.#hasSeenOtherLeader ||= leader !== undefined && leader !== options.endpoint?.memberId;
     if (this.#hasReportedMissing || !this.areMissing) return;
     this.#hasReportedMissing = true;
-    this.#member.report({ type: "engineProblem", problem: `upgrades will be refused, because ${NOTES_MISSING}` });
+    const effect = this.blocksUpgrades ? "upgrades will be refused" : "an upgrade can stop members with older code";
+    this.#member.report({ type: "engineProblem", problem: `${effect}, because ${NOTES_MISSING}` });
   }
 
   /**

@@ -24,9 +24,9 @@ export function canRun({ formatMax, oldestVersion, version }: SupportedVersions,
   return formatMax >= 2 && oldestVersion <= wanted && wanted <= version;
 }
 
-/** Throws if there are members that a roll call cannot reach. */
+/** Throws if a strict service has members that a roll call cannot reach. */
 export function refuseWithoutNotes(notes: MemberNotes, change: string): void {
-  if (notes.areMissing)
+  if (notes.blocksUpgrades)
     throw new EngineError("ERR_MEMBERS_NOT_READY", `${change} cannot be activated, because ${NOTES_MISSING}`);
 }
 
@@ -62,7 +62,7 @@ export function* callRoll({ member, notes, commits }: RollParts, version: number
 export function* format3Problem(parts: RollParts): Procedure<string | undefined> {
   const { member, notes } = parts;
   if (notes.abilities.formatMax < 3) return `logFormatMax is ${notes.abilities.formatMax}: remove that setting`;
-  if (notes.areMissing && member.replicated.service.format < 3) return NOTES_MISSING;
+  if (notes.blocksUpgrades && member.replicated.service.format < 3) return NOTES_MISSING;
   yield* callRoll(parts, member.replicated.service.version, ABSENT_AFTER_MS);
   const older = withoutFormat(3, yield* notes.read(), member.memberIds);
   if (older.length === 0) return undefined;
