@@ -161,16 +161,19 @@ function servicePartsOf<Types extends ServiceTypes>(log: TestLog): Omit<TestServ
     checkKeys(selection, ["onlyFailed"], "the selection");
     return selection;
   };
+  const { definition } = stateMachine as Service;
   // The generated types describe the definition and the messages that its codecs decode.
   return {
-    tables: testTables((stateMachine as Service).definition.tables, inspect) as never,
-    operator: operatorOf(log),
+    tables: testTables(definition.tables, inspect) as never,
+    operator: operatorOf(log, definition.strictSince !== undefined),
     jobs: (selection = {}) => [...inspect().jobs(checked(selection))] as TestJob<Types>[],
     timers: (selection = {}) => [...inspect().timers(checked(selection))],
   };
 }
 
-function operatorOf<Types extends ServiceTypes>(log: TestLog): TestOperator<Types> {
+function operatorOf<Types extends ServiceTypes>(log: TestLog, isStrict: boolean): TestOperator<Types> {
+  // Tests for hawser 0.3.0 could not give a row's version. Their services are not strict.
+  const defaultVersion = isStrict ? "unknown" : undefined;
   const give = async (order: AdminCommand) => (await log.order(order)).changed > 0;
   const acting = (action: Action) => async (what: JobOrTimer) => {
     const { workId, name } = Object(what);
@@ -188,7 +191,7 @@ function operatorOf<Types extends ServiceTypes>(log: TestLog): TestOperator<Type
       return give({
         type: "ChangeRows",
         table,
-        changes: [{ put: row, version: version ?? "unknown" }],
+        changes: [{ put: row, version: version ?? defaultVersion }],
         onlyNew: false,
       });
     },

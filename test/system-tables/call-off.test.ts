@@ -15,8 +15,8 @@ const counts: Step = (row, { tables, atUnixMs }) => {
 };
 const users: Step = (row, { tables }) => tables.people.put(row);
 
-async function stalled(own: Own = {}, up: Passes<Types> = { users, counts }) {
-  const club = await begin(built, { migrations: { 2: { up } }, ...own }, { limits: { rowsRewrittenPerEntryMax: 2 } });
+async function stalled(own: Own = {}, up: Passes<Types> = { users, counts }, code = built) {
+  const club = await begin(code, { migrations: { 2: { up } }, ...own }, { limits: { rowsRewrittenPerEntryMax: 2 } });
   const { machine, run, rows } = club;
   await run(({ tables }) =>
     IDS.map((id) => [tables.users.put({ id, mail: `m${id}` }), tables.counts.put(count(id, { paid: id }))]),
@@ -83,9 +83,14 @@ test("it is refused if changed throws for a restored row", async () => {
   expect(state()).toEqual(halfway);
 });
 
+test("a strict service refuses a row without a version in a half-migrated table", async () => {
+  const { operator } = await stalled({}, { users, counts }, await build(`${schemaOf(2)}strict: { since: 1 }`));
+  await expect(operator.put("counts", count(9))).rejects.toThrow("the row does not say its version");
+});
+
 test("an operator's repairs of closed tables are undone too", async () => {
   const { machine, operator, state, before } = await stalled();
-  await expect(operator.put("counts", count(9))).rejects.toThrow("the row does not say its version");
+  await operator.put("counts", count(8));
   await expect(operator.put("counts", count(9), { version: 2 })).rejects.toThrow("needs values of version 1");
   await expect(operator.put("counts", count(9), { version: 0 })).rejects.toThrow("version is 0");
   await operator.put("counts", count(9), { version: 1 });
