@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { cpSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
+import { basename } from "node:path";
 import { connect } from "hawser/client";
 import { startService } from "hawser/run";
 import { beforeEach, expect, test } from "vitest";
@@ -44,6 +45,26 @@ test.each([
   expect(first.workId).toBeGreaterThan(lost.workId);
   expect(await addJob(data)).toMatchObject({ workId: first.workId + 1, copied: [] });
   expect(readdirSync(at(data)).filter((name) => name.startsWith("home"))).toHaveLength(1);
+});
+
+test.each([true, false])("a copy of the same run is noticed over a killed server (put back: %s)", async (isPutBack) => {
+  const { client, stop } = await start("data", { continuousBackup: undefined });
+  const copyStore = (to: string) =>
+    cpSync(at("data"), at(to), { recursive: true, filter: (path) => !/home-|sock/.test(basename(path)) });
+  await order(client, "work");
+  copyStore("copy");
+  // These commands fill the first write-ahead file, so that the server removes it.
+  while (readdirSync(at("copy")).every((name) => existsSync(at(`data/${name}`))))
+    await order(client, "a".repeat(50_000));
+  const lost = await order(client, "work");
+  // The files of a running server are those that a kill would leave.
+  copyStore("killed");
+  await stop();
+  if (isPutBack) copy("copy", "killed");
+  const first = await addJob("killed");
+  expect(first.copied).toHaveLength(isPutBack ? 1 : 0);
+  expect(first.workId).toBeGreaterThan(lost.workId);
+  expect(await addJob("killed")).toMatchObject({ workId: first.workId + 1, copied: [] });
 });
 
 test("a renamed directory is no copy", async () => {

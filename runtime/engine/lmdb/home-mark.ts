@@ -1,6 +1,6 @@
 import { readdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { problemOf } from "../data-directory.ts";
+import { problemOf, unusableDirectory } from "../data-directory.ts";
 import type { OwnHome } from "../single-member-engine.ts";
 
 /**
@@ -29,6 +29,13 @@ export class HomeMark implements OwnHome {
       this.wasCopy ||= markedTerm >= term || !(await this.#namesFor(name, markedTerm)).includes(name);
     }
     if (!this.wasCopy) await this.adoptLocation();
+  }
+
+  /** Makes `check` find a copy, also in a later process. A mark with this name belongs to no inode. */
+  async markAsCopy(): Promise<void> {
+    await writeFile(join(this.directory, "home-0-0"), "").catch((error) => {
+      throw unusableDirectory(this.directory, error);
+    });
   }
 
   async isCopy(): Promise<boolean> {

@@ -56,6 +56,7 @@ export function lmdbEngine(options: LmdbEngineOptions): ConsensusEngine {
     throw wrongOption("mustExist", `must be true or false, not ${JSON.stringify(mustExist)}`);
   }
   const path = resolve(directory);
-  const store = new WriteAheadStore(new LmdbStore(path, mustExist), new DirectoryDisk(path));
-  return new SingleMemberEngine(store, new HomeMark(path));
+  const home = new HomeMark(path);
+  const store = new WriteAheadStore(new LmdbStore(path, mustExist), new DirectoryDisk(path), () => home.markAsCopy());
+  return new SingleMemberEngine(store, home);
 }

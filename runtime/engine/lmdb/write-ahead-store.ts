@@ -25,7 +25,7 @@ import { WriteAheadContent } from "./write-ahead-content.ts";
  *
  * Files: one takes the new entries. When a quarter of it is used, the store gets what older files have, the next file
  * is made, and the older ones are removed. The store names every file that may hold entries not yet in the store. So a file
- * that is missing is noticed, and one that is not named is a meaningless leftover.
+ * that is missing is noticed, and one that is not named is no part of the log.
  *
  * Recovery: entries that the store has are skipped, and all others must follow them without a gap.
  *
@@ -45,6 +45,7 @@ export class WriteAheadStore implements LogStore {
   readonly #store: SettledStore;
   readonly #disk: WriteAheadDisk;
   readonly #directory: DirectoryWatch;
+  readonly #onOlderCopy: (() => Promise<void>) | undefined;
   #listener: StoreListener | undefined;
   #space: SpaceWatch | undefined;
   /**
@@ -77,7 +78,9 @@ export class WriteAheadStore implements LogStore {
   #failure: StoreWriteError | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(store: SettledStore, disk: WriteAheadDisk) {
+  /** `onOlderCopy` is awaited before the files are removed that show the store to be an older copy. */
+  constructor(store: SettledStore, disk: WriteAheadDisk, onOlderCopy?: () => Promise<void>) {
+    this.#onOlderCopy = onOlderCopy;
     this.#store = store;
     this.#disk = disk;
     this.#directory = new DirectoryWatch(disk.directory);
@@ -112,6 +115,7 @@ export class WriteAheadStore implements LogStore {
     // The former process may have written until now.
     await this.#recover(await this.#store.claim(term, first));
     for (const id of found) if (!this.#store.writeAheadFiles.includes(id)) this.#obsolete.add(id);
+    if (await this.#hasNewerLeftover()) await this.#onOlderCopy?.();
     await this.#secureRecovered();
     this.#timer = setInterval(() => this.#check(), lmdbLimits.diskCheckIntervalMs).unref();
     if (term === 1) this.#listener?.onReport({ type: "storeCreated", place: this.#disk.directory });
@@ -167,6 +171,17 @@ export class WriteAheadStore implements LogStore {
     // second reading finds too is damage.
     const gapIn = (await this.#readUpToGap()) && (await this.#readUpToGap());
     if (gapIn !== undefined) throw corrupt(this.#disk.pathOf(gapIn), `entry ${this.#lastIndex + 1} is missing`);
+  }
+
+  /** Whether a file that the store does not name has entries beyond the log, because a copy was written over the directory. */
+  async #hasNewerLeftover(): Promise<boolean> {
+    for (const id of this.#obsolete) {
+      // A crash may have left the file incomplete.
+      const entries = await this.#read(id).catch(() => undefined);
+      // The very next entry may be one that a replaced process has written, and never answered.
+      if (entries?.some(({ index }) => index > this.#lastIndex + 1)) return true;
+    }
+    return false;
   }
 
   /** Takes the entries that follow the newest known one. Returns the file in which the next one is missing, if any. */
