@@ -47,11 +47,11 @@ function withFrames(subject: Subject, complete: Frames, truncated: Frames): Subj
 }
 
 /** Each message has its number a second time, as a plain `i64`. If the two differ, the reader asks for a byte too many. */
-function comparing(subject: Subject, messages: readonly { type: string; plain: bigint }[]): Subject {
+function comparing(subject: Subject, messages: readonly { type: string; plain: bigint }[], value = "value"): Subject {
   const ksy = parse(subject.ksy);
   const bodies = Object.values<{ seq: object[] }>(ksy.types).filter(({ seq }) => /"plain"/.test(JSON.stringify(seq)));
   expect(bodies).toHaveLength(new Set(messages.map(({ type }) => type)).size);
-  for (const { seq } of bodies) seq.push({ id: "missing", size: "joined.value.as<s8> == plain.as<s8> ? 0 : 1" });
+  for (const { seq } of bodies) seq.push({ id: "missing", size: `joined.${value}.as<s8> == plain.as<s8> ? 0 : 1` });
   const framesWith = (flipped: bigint) =>
     messages.map((message) => ({
       id: `${message.type} ${message.plain}`,
@@ -119,9 +119,25 @@ function decidingSubject(byteOrder: "big" | "little"): Subject {
   return withFrames(subject, frames, truncated);
 }
 
+/** The `value` of these numbers does not fit an `int`. */
+function wideSubject(): Subject {
+  const fields = { joined: { type: "v32", example: 301 }, large: { type: "u8", when: "joined>300" }, plain: "i64" };
+  return comparing(
+    subjectOf("wide", { messages: { M0: { tag: 0, fields } } }),
+    [2 ** 31, 2 ** 32 - 1].map((joined) => ({ type: "M0", joined, large: 7, plain: BigInt(joined) })),
+    "wide_value",
+  );
+}
+
 test.for(languages)("readers in $name compute varints and numbers of odd widths", async (language, { skip }) => {
   const { buildWriters: _, ...reader } = language;
-  const subjects = [joinedSubject(), swappedSubject(), decidingSubject("big"), decidingSubject("little")];
+  const subjects = [
+    joinedSubject(),
+    wideSubject(),
+    swappedSubject(),
+    decidingSubject("big"),
+    decidingSubject("little"),
+  ];
   const { failures, isSkipped, toolchain } = await runLanguage(reader, subjects);
   skip(isSkipped && process.env["CI"] === undefined, toolchain);
   expect({ failures, isSkipped }).toEqual({ failures: [], isSkipped: false });

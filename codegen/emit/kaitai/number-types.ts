@@ -1,7 +1,7 @@
 import type { Checks, NumberStep, Range } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
 import { joinedNumber } from "./joined-number.ts";
-import { hasEnum, isInPieces, isOwnNumber } from "./known-numbers.ts";
+import { hasEnum, hasWideValue, isInPieces, isOwnNumber } from "./known-numbers.ts";
 import { type KsyAttribute, type KsyInstance, type KsyValid, nothing, refusal } from "./ksy.ts";
 import { type KsyFile, namedKey } from "./ksy-file.ts";
 import { fieldId, UniqueNames, valueId } from "./names.ts";
@@ -70,12 +70,14 @@ function varintType(file: KsyFile, step: NumberStep): string {
   );
 }
 
-function varintInstances({ bits, coding }: NumberStep, count: number): Readonly<Record<string, KsyInstance>> {
-  const higher = Array.from({ length: count - 1 }, (_, step) => count - 1 - step).map((index) => ({
+function varintInstances(step: NumberStep, count: number): Readonly<Record<string, KsyInstance>> {
+  const { bits, coding } = step;
+  const higher = Array.from({ length: count - 1 }, (_, position) => count - 1 - position).map((index) => ({
     expression: `(groups.size > ${index} ? groups[${index}] : 0) & 127`,
     bits: 7,
   }));
   const all = { value: joinedNumber([...higher, { expression: "groups[0] & 127", bits: 7 }], bits) };
+  if (hasWideValue(step)) return { value: all, wide_value: { value: `(${all.value}).as<s8>` } };
   if (coding !== "zigzag") return { value: all };
   // All bits may not fit a signed type, which is the only kind in some languages.
   const half = { value: joinedNumber([...higher, { expression: "(groups[0] & 127) >> 1", bits: 6 }], bits - 1) };

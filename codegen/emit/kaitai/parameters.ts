@@ -39,7 +39,7 @@ export function argumentsOf({ version }: KsyFile, type: NamedType | undefined, k
       return step.kind === "choice" ? step.cases.flatMap(({ is }) => is) : "is" in step.by ? (step.by.is ?? []) : [];
     });
   const values = type.outer.map(({ name, step }) => {
-    const value = known.number(name, listedFor(name));
+    const value = known.argument(name, listedFor(name));
     return isNarrow(baseOf(step, version)) ? `${value}.as<s4>` : value;
   });
   return `(${values.join(", ")})`;
