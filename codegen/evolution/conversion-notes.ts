@@ -54,14 +54,15 @@ export function conversionNotes(before: SchemaDocument, after: SchemaDocument): 
 
 /** What a removed field means for old callers. `jobs` are those among `sent`. */
 export function removalEffects(
-  { owner, name, field }: Removal,
+  { owner, name, field }: Omit<Removal, "since">,
   { tables, sent, read }: Use,
   jobs: readonly string[],
 ): readonly string[] {
   const calls = [...sent].filter((call) => !jobs.includes(call));
   const isOptional = field.type.endsWith("?");
-  if (field.dropped !== undefined) {
-    const value = field.dropped.value === null ? "nothing" : valueText(field.dropped.value);
+  const shown = field.elsewhere === undefined ? (field.default ?? null) : field.dropped?.value;
+  if (shown !== undefined) {
+    const value = shown === null ? "nothing" : valueText(shown);
     return [
       read.size + jobs.length > 0 && `Old clients of ${listText([...read, ...jobs])} read ${value} there.`,
       sent.size > 0 && `An old value in ${listText(sent)} is DROPPED.`,

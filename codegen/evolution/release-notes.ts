@@ -1,10 +1,10 @@
 /** Writes the release notes of a short-form service: what changes for stored data and for old clients. */
 
-import { indexesOf, type SchemaDocument } from "../schema/document.ts";
+import { type FieldDefinition, indexesOf, type SchemaDocument } from "../schema/document.ts";
 import { whyExclusive } from "../schema/short/exclusive.ts";
 import { valueText } from "../schema/short/merge-types.ts";
 import { type Matched, type Member, matchMembers, outlineOf } from "../schema/short/outline.ts";
-import { removalsIn } from "../schema/short/records.ts";
+import { definedRecords } from "../schema/short/records.ts";
 import { oldestServed } from "../schema/short/retire.ts";
 import { listText, own } from "../schema/short/short-document.ts";
 import { shortType } from "../schema/short/translation.ts";
@@ -174,11 +174,11 @@ class Notes {
     const { tables, sent, claims } = this.#useOf(useKey);
     if (kind === "field") {
       if (this.#isConverted(owner, name, "from")) return;
-      const removal = removalsIn(this.#after).find((one) => outlineName(one.owner) === owner && one.name === name);
+      const field = this.#removedField(owner, name);
       this.#add(
         `- ${owner}.${name}`,
         tables.size > 0 && `Its values in ${listText(tables)} are DELETED${this.#afterMigration(tables)}.`,
-        ...(removal === undefined ? [] : removalEffects(removal, this.#useOf(useKey), this.#jobsIn(sent))),
+        ...(field === undefined ? [] : removalEffects({ owner, name, field }, this.#useOf(useKey), this.#jobsIn(sent))),
       );
     } else if (kind === "value" || kind === "case") {
       const successor = own(own(this.#after.shortForm?.replacements, owner), name);
@@ -193,6 +193,11 @@ class Notes {
       );
     } else if (kind === "table") this.#add(`- table ${name}`, `Its rows are DELETED${this.#afterMigration([name])}.`);
     else if (kind !== "type" && kind !== "answer") this.#add(`- ${kind} ${name}`, REMOVED[kind]);
+  }
+
+  #removedField(owner: string, name: string): FieldDefinition | undefined {
+    const records = [...definedRecords(this.#after)].filter(([one]) => outlineName(one) === owner);
+    return records.map(([, fields]) => own(fields, name)).find((field) => field?.removed !== undefined);
   }
 
   #isConverted(owner: string, field: string, role: "from" | "to"): boolean {

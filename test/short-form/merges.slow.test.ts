@@ -65,7 +65,7 @@ test.each([
   ["gained the dropped field status", ["jobs:", "dropped: { Mail.status: Open }\njobs:"]],
   ["C001 in release 3", ["Remind: { args: { id: id", "Remind: { args: { id: id, at: time?"]],
 ])("check names the merge: %s", async (problem, edits) => {
-  const project = await Project.released(tracker);
+  const project = await Project.released(`${tracker}strict: true\n`);
   await project.edit("id: id, status: Status }", "id: id }").release();
   await releaseTwice(project, edits);
   expect(merge(project)).toEqual([LOCK]);

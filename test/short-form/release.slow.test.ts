@@ -14,7 +14,7 @@ const files = (project: Project) =>
   ["schema.yaml", "schema.history.yaml", "schema.lock.json"].map((name) => project.read(name));
 
 test("says what changes, and releases a loss only when it is accepted", async () => {
-  const project = await Project.released(tracker);
+  const project = await Project.released(`${tracker}strict: true\n`);
   project.edit(
     "      note: string?\n",
     "      dueAt: { type: time?, was: null }\n",

@@ -56,11 +56,31 @@ test("a field that has the new type already is only renamed", async () => {
 });
 
 test.each([true, false])("a release names a field that gets another named type (strict: %s)", async (isStrict) => {
-  const project = await Project.released(shop("price: Euros", "Euros: int", isStrict));
-  project.rewrite(shop("price: Cents", "Cents: int", isStrict));
+  const project = await Project.released(shop("price: Euros", "Euros: string", isStrict));
+  project.rewrite(shop("price: Cents", "Cents: string", isStrict));
   const { exitCode, stdout } = await project.run("release");
   expect(stdout).toMatch(/Item.price was Euros and is Cents\s+Its values are not converted/i);
   expect(exitCode).toBe(isStrict ? 1 : 0);
+});
+
+test.each([false, true])("a number cannot get another named type, even with --yes (renamed: %s)", async (isRenamed) => {
+  const project = await Project.released(shop(isRenamed ? "cost: int" : "price: Euros", "Euros: int, Cents: int"));
+  if (isRenamed) {
+    await project.edit("cost: int", "price: { type: int, was: cost }").release();
+    await project.edit("{ type: int, was: cost }", "Euros").release();
+  }
+  expect(await project.edit("price: Euros", "price: Cents").run("release", "--yes")).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining("Item.price was released as Euros, so its old values could be misread as Cents"),
+  });
+  project.rewrite(shop("price: Euros", `Euros: ${CENTS}, Cents: ${CENTS}`));
+  await project.release();
+  await project.edit("price: Euros", "price: Cents").release();
+});
+
+test("without strict, a number can get another named type", async () => {
+  const project = await Project.released(shop("price: Euros", "Euros: int, Cents: int", false));
+  expect(await project.edit("price: Euros", "price: Cents").run("release")).toMatchObject({ exitCode: 0 });
 });
 
 test("a renamed type is the same type", async () => {

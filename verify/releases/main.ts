@@ -20,7 +20,7 @@ const help = `npm run verify -- releases [OPTIONS]
 --world N          runs only this world of each history
 --steps N          the events in each world. Default: 120
 --only A,B         draws only these events
---no-conversions   carries out all edits by migrations, as a project of 0.3.0 does
+--no-conversions   carries out all edits by migrations, to test the sources of 0.3.0
 --disk             keeps the state on disk
 --sources FOLDER   tests another checkout of hawser
 

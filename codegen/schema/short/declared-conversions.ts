@@ -51,6 +51,10 @@ export class DeclaredConversions {
     for (const record of records) for (const field of record.fields) this.#checkRename(record, field, records);
   }
 
+  get isEmpty(): boolean {
+    return this.#sites.length === 0;
+  }
+
   computes(owner: string, field: string): boolean {
     return this.#sites.some((site) => site.owner === owner && site.to.includes(field));
   }

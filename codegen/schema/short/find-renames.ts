@@ -128,7 +128,7 @@ function fieldGroups(history: SchemaDocument, today: Declarations, next: NextRel
       if (field.via !== undefined || field.from !== undefined) return;
       const gone = all.filter(isOpen);
       const alike = gone.filter((name) => isAlike(field, name));
-      // Without an answer such a field counts as unrelated. Old callers then get errors, and no wrong values.
+      // Without an answer such a field counts as unrelated.
       const isComplete = field.fallback !== undefined || field.form.type.endsWith("?");
       if (alike.length > 0 || (gone.length > 0 && (next.asksAll || !isComplete)))
         askAboutField(owner, field, { gone, alike }, next);

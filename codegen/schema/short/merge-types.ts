@@ -72,12 +72,14 @@ export class TypeMerger {
 
   /** `old` is `undefined` for a new record, whose fields need no lifetime of their own. */
   fields(owner: string, pointer: string, { fields }: Fields, old: FieldDefinitions | undefined): FieldDefinitions {
+    const added = fields.filter(({ name }) => own(old, name) === undefined);
     const merged = inReleasedOrder(old, fields).map(({ name, now, old: written }) => {
       const before = written === undefined ? undefined : fieldDefinition(written);
       const at = child(pointer, name);
       if (now === undefined) {
         this.#next.origins.set(`${at}/dropped/value`, child("/dropped", labelOf(owner, name)));
-        return [name, this.#withDropped(owner, name, this.#removedField(owner, name, before as FieldDefinition))];
+        const removed = this.#removedField(owner, name, before as FieldDefinition, added);
+        return [name, this.#withDropped(owner, name, removed)];
       }
       this.#next.origins.set(at, now.at).set(`${at}/default`, `${now.at}/fallback`);
       if (before !== undefined) return [name, this.#releasedField(owner, now, before)];
@@ -158,15 +160,36 @@ export class TypeMerger {
     return field;
   }
 
-  #removedField(owner: string, name: string, old: FieldDefinition): FieldDefinition {
+  #removedField(owner: string, name: string, old: FieldDefinition, added: readonly Field[]): FieldDefinition {
     if (old.removed !== undefined) return old;
     const field: Writable<FieldDefinition> = { ...old, ...this.#next.removed() };
     if (!this.#conversions.reads(owner, name)) field.ignorable = true;
     // Tokens have no release, so a new token without the claim must fit the older releases too.
-    if (this.#ownerUse(owner).claims.size === 0) field.elsewhere = "absent";
-    else if (!formIn(old, 1).type.endsWith("?") && old.default === undefined)
+    const isClaim = this.#ownerUse(owner).claims.size > 0;
+    const isOptional = formIn(old, 1).type.endsWith("?");
+    if (!isClaim && this.#needsDropped(owner, name, added)) field.elsewhere = "absent";
+    else if (old.elsewhere !== undefined) {
+      // The releases before this field have no default for it, and cannot get one now.
+      const since = this.#next.number;
+      this.#later.push((types) =>
+        Object.assign(field, { dropped: { since, value: emptyValue(formIn(old, 1), types) } }),
+      );
+    } else if (!isOptional && old.default === undefined)
       this.#later.push((types) => Object.assign(field, { default: emptyValue(field, types) }));
     return field;
+  }
+
+  /**
+   * Whether old callers get only the value that `dropped` gives them. Services for hawser 0.3.0 are not strict, and rely on an
+   * empty value. But that would be wrong if the release moves the real one into a new field.
+   */
+  #needsDropped(owner: string, name: string, added: readonly Field[]): boolean {
+    const { strict, dropped, migrations = {} } = this.#next.file.document;
+    if (strict || !this.#conversions.isEmpty || own(dropped, labelOf(owner, name)) !== undefined) return true;
+    // Calls and jobs have no migrations, so a fallback would take the place of what was sent.
+    if (this.#ownerUse(owner).sent.size > 0 && added.some(({ fallback }) => fallback !== undefined)) return true;
+    const released = this.#history.shortForm?.migrations;
+    return added.length > 0 && Object.keys(migrations).some((migration) => own(released, migration) === undefined);
   }
 
   /** A later release may add `dropped`, when the author finds that old callers or waiting jobs need it. */
@@ -210,6 +233,7 @@ export class TypeMerger {
     const is = resolved(form, (name) => this.#currentAlias(name));
     this.#checkUnit(label, now, was.unit, is.unit);
     const isSameName = bare(old.type) === bare(form.type);
+    if (!isSameName && (was.unit === undefined || is.unit === undefined)) this.#checkNamedType(label, now, old, is);
     // An alias may replace a plain type with the same bytes and limits, and the other way round.
     const [from, to] = isSameName ? [old, form] : [was, is];
     const fixed = FIXED.find((key) => !isDeepStrictEqual(from[key], to[key]));
@@ -233,7 +257,7 @@ export class TypeMerger {
       this.#next.refuse(now.at, `${label} was released with NaN and infinities, so it cannot become finite`, hint);
     }
     const hasGrown = Object.keys(earlier).some((key) => key !== "name");
-    const isPlain = !isSameName && (hasGrown || old.before !== undefined);
+    const isPlain = !isSameName && (hasGrown || this.#keepsType(old));
     // The forms of a field are compared as written, so either all of them use a named type or none does.
     const written = isPlain ? (hasGrown ? is : this.#keptForm(old, was, is)) : form;
     const field: Writable<Form & History> & { doc: string } = {
@@ -246,6 +270,25 @@ export class TypeMerger {
     if (Object.keys(earlier).length > 0) field.before = { ...old.before, [this.#next.since().since ?? 1]: earlier };
     this.#addExample(field);
     return field;
+  }
+
+  /** Whether the history keeps a field's released type. A strict service needs the current one, so a former name is no reason. */
+  #keepsType({ before = {} }: History): boolean {
+    const keys = Object.values(before).flatMap((form) => Object.keys(form));
+    return keys.some((key) => key !== "name" || !this.#next.file.document.strict);
+  }
+
+  /** Without units, only the names of `Euros` and `Cents` show that their numbers differ. */
+  #checkNamedType(label: string, { at, form }: Field, old: Form & History, resolvedForm: Form): void {
+    if (this.#history.strict === undefined || this.#keepsType(old)) return;
+    const [before, after] = [bare(old.type), bare(form.type)];
+    const isNumber = /^[uivzf]\d/.test(resolvedForm.type);
+    if (!isNumber || !/^[A-Z]/.test(before) || !/^[A-Z]/.test(after)) return;
+    this.#next.refuse(
+      at,
+      `${label} was released as ${before}, so its old values could be misread as ${after}`,
+      `give the field a new name, and convert it with from and via. If the values are right, write was: ${before} at a renamed type, or first release both types with the same unit`,
+    );
   }
 
   /** A field with earlier forms keeps its released type. It takes the current unit, which the next release is checked against. */

@@ -29,11 +29,16 @@ export function randomPlan(seed: number, hasConversions: boolean): Plan {
   }
   const renamesJob = hasConversions && random.oneIn(2);
   return {
-    isStrict,
+    isStrict: isStrict || (hasConversions && edits.some(showsEmptyValues)),
     skipsChanged: hasConversions,
     edits,
     ...(renamesJob && { jobRenamedIn: random.wholeBetween(2, newest) }),
   };
+}
+
+/** Without `strict`, such an edit works as in 0.3.0: old callers read an empty value, and lose their own. */
+function showsEmptyValues({ kind, slot, by }: Edit): boolean {
+  return kind === "remove" || (by === "migration" && tableWith(slot) === undefined);
 }
 
 function isPossible(edit: Edit, history: History): boolean {
