@@ -60,9 +60,17 @@ export function removalEffects(
 ): readonly string[] {
   const calls = [...sent].filter((call) => !jobs.includes(call));
   const isOptional = field.type.endsWith("?");
-  const shown = field.elsewhere === undefined ? (field.default ?? null) : field.dropped?.value;
-  if (shown !== undefined) {
-    const value = shown === null ? "nothing" : valueText(shown);
+  if (field.elsewhere === undefined) {
+    const value = field.default === undefined ? "nothing" : valueText(field.default);
+    return [
+      read.size > 0 && `Old clients of ${listText(read)} read ${value} there.`,
+      sent.size > 0 && `An old value in ${listText(sent)} is DROPPED: the types of handlers lack it.`,
+      jobs.length > 0 && `Old workers read ${value} there in new jobs of ${listText(jobs)}.`,
+      tables.size > 0 && !isOptional && `After a rollback, rows have ${value} there.`,
+    ].filter((effect) => effect !== false);
+  }
+  if (field.dropped !== undefined) {
+    const value = field.dropped.value === null ? "nothing" : valueText(field.dropped.value);
     return [
       read.size + jobs.length > 0 && `Old clients of ${listText([...read, ...jobs])} read ${value} there.`,
       sent.size > 0 && `An old value in ${listText(sent)} is DROPPED.`,

@@ -37,6 +37,7 @@ test.each([
 ])("without strict, old callers read an empty value in a field that is removed %s", async (_, edits) => {
   const { notes, old } = await released(await Project.released(schema), edits);
   expect(notes).toContain("Old clients of List read 0 there");
+  expect(notes).toContain("After a rollback, rows have 0 there");
   expect(notes).not.toMatch(/FAIL|stopped/);
   expect((await old.list()).items).toEqual([{ id: 1, views: 0 }]);
 });
