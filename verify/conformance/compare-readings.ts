@@ -29,6 +29,9 @@ export function differenceOf(found: Reading | undefined, expected: Reading, path
   const wanted = byPlainName(expected);
   // A varint's value is computed from its groups, and most drivers show only what is stored.
   if (wanted.has("groups") && !actual.has("value")) wanted.delete("value");
+  // A `v32` has the same number once more, in a wider type.
+  const number = wanted.has("groups") ? wanted.get("value") : undefined;
+  if (number !== undefined && actual.has("widevalue")) wanted.set("widevalue", number);
   for (const [id, value] of actual) {
     if (!wanted.has(id) && !isNothing(value)) return `${path}.${id} is ${shown(value)}, expected nothing`;
   }
