@@ -78,6 +78,34 @@ test.each([false, true])("a number cannot get another named type, even with --ye
   await project.edit("price: Euros", "price: Cents").release();
 });
 
+test.each([
+  ["has become optional", "Euros", "Euros?"],
+  ["has a wider range", "{ type: Euros, range: 0..9 }", "{ type: Euros, range: 0..99 }"],
+])("a number that %s cannot get another named type", async (_, first, grown) => {
+  const withPrice = (type: string, types = "Euros: int, Cents: int") => shop(`price: ${type}`, types);
+  const project = await Project.released(withPrice(first));
+  project.rewrite(withPrice(grown));
+  await project.release();
+  const inCents = grown.replace("Euros", "Cents");
+  project.rewrite(withPrice(inCents));
+  expect((await project.run("release", "--yes")).stderr).toContain("could be misread as Cents");
+  for (const type of [grown, inCents]) {
+    project.rewrite(withPrice(type, `Euros: ${CENTS}, Cents: ${CENTS}`));
+    await project.release();
+  }
+  expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
+});
+
+test("the release that adds strict leaves no schema that is refused afterwards", async () => {
+  const project = await Project.released(shop("price: Euros", "Euros: int, Cents: int", false));
+  await project.edit("price: Euros", "price: Euros?").release();
+  await project.edit("Euros?", "Cents?").release();
+  project.edit("tables:", "strict: true\ntables:");
+  expect((await project.run("release", "--yes")).stderr).toContain("could be misread as Cents");
+  await project.edit("Cents?", "Euros?").release();
+  expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
+});
+
 test("without strict, a number can get another named type", async () => {
   const project = await Project.released(shop("price: Euros", "Euros: int, Cents: int", false));
   expect(await project.edit("price: Euros", "price: Cents").run("release")).toMatchObject({ exitCode: 0 });

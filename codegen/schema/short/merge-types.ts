@@ -280,14 +280,16 @@ export class TypeMerger {
 
   /** Without units, only the names of `Euros` and `Cents` show that their numbers differ. */
   #checkNamedType(label: string, { at, form }: Field, old: Form & History, resolvedForm: Form): void {
-    if (this.#history.strict === undefined || this.#keepsType(old)) return;
+    // A kept type would differ after the release too, so the release that adds `strict` must refuse it already.
+    const { strict } = this.#keepsType(old) ? this.#next.file.document : this.#history;
+    if (!strict) return;
     const [before, after] = [bare(old.type), bare(form.type)];
     const isNumber = /^[uivzf]\d/.test(resolvedForm.type);
     if (!isNumber || !/^[A-Z]/.test(before) || !/^[A-Z]/.test(after)) return;
     this.#next.refuse(
       at,
       `${label} was released as ${before}, so its old values could be misread as ${after}`,
-      `give the field a new name, and convert it with from and via. If the values are right, write was: ${before} at a renamed type, or first release both types with the same unit`,
+      `put it back, or give the field a new name, and convert it with from and via. If the values are right, write was: ${before} at a renamed type, or first release both types with the same unit`,
     );
   }
 
