@@ -1,11 +1,12 @@
 import { randomUUID } from "node:crypto";
-import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { basename } from "node:path";
+import { basename, join } from "node:path";
 import { connect } from "hawser/client";
 import { startService } from "hawser/run";
 import { beforeEach, expect, test } from "vitest";
 import { encodeLogMessage } from "../../generated/log/codec.ts";
+import { WriteAheadContent } from "../../runtime/engine/lmdb/write-ahead-content.ts";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { planRestore } from "../../runtime/server/archive/history/restore-plan.ts";
 import { chainOf, type LogFile, logPath } from "../../runtime/server/archive/names.ts";
@@ -13,8 +14,10 @@ import { treeOf } from "../../runtime/server/archive/read-tree.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
 import { desk } from "../support/desk.ts";
+import { sourceFlags } from "../support/node-flags.ts";
 import { order } from "../support/operator-stage.ts";
 import { administer, base64, describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import { ServiceProcess } from "../support/running-service.ts";
 import { until } from "../support/until.ts";
 import { at, files, freshStage, restore, saying, start } from "./stage.ts";
 
@@ -48,23 +51,36 @@ test.each([
 });
 
 test.each([true, false])("a copy of the same run is noticed over a killed server (put back: %s)", async (isPutBack) => {
-  const { client, stop } = await start("data", { continuousBackup: undefined });
-  const copyStore = (to: string) =>
-    cpSync(at("data"), at(to), { recursive: true, filter: (path) => !/home-|sock/.test(basename(path)) });
+  const server = new ServiceProcess([...sourceFlags, join(import.meta.dirname, "server.child.ts")], {
+    DATA: at("data"),
+  });
+  const client = await connect({ members: { a: (await server.serving()).address } });
   await order(client, "work");
-  copyStore("copy");
+  await server.freeze();
+  cpSync(at("data"), at("copy"), { recursive: true, filter: (path) => !/home-|sock/.test(basename(path)) });
+  server.signal("SIGCONT");
   // These commands fill the first write-ahead file, so that the server removes it.
   while (readdirSync(at("copy")).every((name) => existsSync(at(`data/${name}`))))
     await order(client, "a".repeat(50_000));
   const lost = await order(client, "work");
-  // The files of a running server are those that a kill would leave.
-  copyStore("killed");
-  await stop();
-  if (isPutBack) copy("copy", "killed");
-  const first = await addJob("killed");
+  await client.close();
+  await server.end("SIGKILL");
+  if (isPutBack) copy("copy", "data");
+  const first = await addJob("data");
   expect(first.copied).toHaveLength(isPutBack ? 1 : 0);
   expect(first.workId).toBeGreaterThan(lost.workId);
-  expect(await addJob("killed")).toMatchObject({ workId: first.workId + 1, copied: [] });
+  expect(await addJob("data")).toMatchObject({ workId: first.workId + 1, copied: [] });
+});
+
+test.each([
+  ["cannot be read", (path: string) => symlinkSync(path, path), 1],
+  ["is incomplete", (path: string) => writeFileSync(path, Buffer.alloc(4096)), 0],
+])("a leftover write-ahead file that %s skips ids only if it may have entries", async (_, create, skips) => {
+  await addJob("data");
+  create(at(`data/${WriteAheadContent.newId()}.ahead`));
+  const first = await addJob("data");
+  expect(first.copied).toHaveLength(skips);
+  expect(await addJob("data")).toMatchObject({ workId: first.workId + 1, copied: [] });
 });
 
 test("a renamed directory is no copy", async () => {

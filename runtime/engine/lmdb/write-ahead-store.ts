@@ -173,13 +173,18 @@ export class WriteAheadStore implements LogStore {
     if (gapIn !== undefined) throw corrupt(this.#disk.pathOf(gapIn), `entry ${this.#lastIndex + 1} is missing`);
   }
 
-  /** Whether a file that the store does not name has entries beyond the log, because a copy was written over the directory. */
+  /** Whether a file that the store does not name may have entries beyond the log, because a copy was written over the directory. */
   async #hasNewerLeftover(): Promise<boolean> {
     for (const id of this.#obsolete) {
-      // A crash may have left the file incomplete.
-      const entries = await this.#read(id).catch(() => undefined);
-      // The very next entry may be one that a replaced process has written, and never answered.
-      if (entries?.some(({ index }) => index > this.#lastIndex + 1)) return true;
+      try {
+        const entries = new WriteAheadContent(id).entriesOf(await this.#disk.read(id));
+        // The very next entry may be one that a replaced process has written, and never answered.
+        if (entries.some(({ index }) => index > this.#lastIndex + 1)) return true;
+      } catch (error) {
+        // A crash may have left the file incomplete, or a former process has removed it. A file that cannot be read may
+        // have such entries, and skipping ids loses nothing.
+        if (error instanceof Error && "syscall" in error && errorCodeOf(error) !== "ENOENT") return true;
+      }
     }
     return false;
   }
