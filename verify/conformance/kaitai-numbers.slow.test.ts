@@ -129,6 +129,18 @@ function wideSubject(): Subject {
   );
 }
 
+/** `Inner` gets such a number as a parameter. */
+function parameterSubject(): Subject {
+  const types = { Inner: { struct: { first: "u8", large: { type: "u8", when: "joined>300" } } } };
+  const fields = { joined: { type: "v32", example: 301 }, inner: "Inner", plain: "i64" };
+  const inner = { first: 1, large: 7 };
+  return comparing(
+    subjectOf("passed", { types, messages: { M0: { tag: 0, fields } } }),
+    [2 ** 31, 2 ** 32 - 1].map((joined) => ({ type: "M0", joined, inner, plain: BigInt(joined) })),
+    "wide_value",
+  );
+}
+
 test.for(languages)("readers in $name compute varints and numbers of odd widths", async (language, { skip }) => {
   const { buildWriters: _, ...reader } = language;
   const subjects = [
@@ -138,6 +150,8 @@ test.for(languages)("readers in $name compute varints and numbers of odd widths"
     decidingSubject("big"),
     decidingSubject("little"),
   ];
+  // Kaitai's compiler leaves parameters out for Perl, and our driver for Rust cannot pass them.
+  if (!["Perl", "Rust"].includes(language.name)) subjects.push(parameterSubject());
   const { failures, isSkipped, toolchain } = await runLanguage(reader, subjects);
   skip(isSkipped && process.env["CI"] === undefined, toolchain);
   expect({ failures, isSkipped }).toEqual({ failures: [], isSkipped: false });
