@@ -120,7 +120,7 @@ export interface ConsensusEngine {
   readonly stateHome?: StateHome | undefined;
   /**
    * One short note of each member, outside the log. The leader learns from them what the other members can run, so a
-   * cluster without notes refuses upgrades. An engine of one member leaves the property out.
+   * strict service without notes refuses upgrades. An engine of one member leaves the property out.
    */
   readonly notes?: MemberNotes | undefined;
   /** @internal Lets the members of a cluster warn each other of a query that has stopped one of them. */

@@ -58,8 +58,8 @@ export type JobOrTimer = { readonly workId: number } | { readonly name: string }
  */
 export interface TestOperator<Types extends ServiceTypes> {
   /**
-   * Adds or replaces a row. The handler `changed` sees it. While the table is half migrated, `version` must say which
-   * version of the service the values belong to, except for the row at which the migration has stopped.
+   * Adds or replaces a row. The handler `changed` sees it. `version` says which version of the service the values belong
+   * to. A strict service needs it while the table is half migrated, except for the row at which the migration has stopped.
    */
   put<Name extends keyof Types["tables"] & string>(
     table: Name,

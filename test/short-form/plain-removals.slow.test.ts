@@ -49,6 +49,16 @@ test("the same holds for a field that an answer has gained without a fallback", 
   expect(await old.list()).toMatchObject({ items: [{ id: 1, views: 7 }], total: 0 });
 });
 
+test("an optional argument in the place of a removed one needs --yes, and the release names the loss", async () => {
+  const project = await Project.released(schema.replace("args: { id: id", "args: { id: id, euros: int"));
+  project.edit("euros: int", "cents: string?");
+  expect(await project.run("release")).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining("Add.euros is gone and cents is new. Where do its values come from?"),
+  });
+  expect(await project.release()).toContain("An old value in Add is DROPPED");
+});
+
 test("old callers of a strict service fail", async () => {
   const { old } = await released(await Project.released(`${schema}strict: true`), [", views: int", ""]);
   await expect(old.list()).rejects.toMatchObject({ cause: "Outdated" });
