@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { cpSync, existsSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { connect } from "hawser/client";
@@ -74,6 +74,7 @@ test.each([true, false])("a copy of the same run is noticed over a killed server
 
 test.each([
   ["cannot be read", (path: string) => symlinkSync(path, path), 1],
+  ["is a directory", (path: string) => mkdirSync(path), 0],
   ["is incomplete", (path: string) => writeFileSync(path, Buffer.alloc(4096)), 0],
 ])("a leftover write-ahead file that %s skips ids only if it may have entries", async (_, create, skips) => {
   await addJob("data");

@@ -181,9 +181,9 @@ export class WriteAheadStore implements LogStore {
         // The very next entry may be one that a replaced process has written, and never answered.
         if (entries.some(({ index }) => index > this.#lastIndex + 1)) return true;
       } catch (error) {
-        // A crash may have left the file incomplete, or a former process has removed it. A file that cannot be read may
-        // have such entries, and skipping ids loses nothing.
-        if (error instanceof Error && "syscall" in error && errorCodeOf(error) !== "ENOENT") return true;
+        // A crash may have left the file incomplete. But one that cannot be read may have such entries, and skipping ids
+        // loses nothing.
+        if (isUnreadableFile(error)) return true;
       }
     }
     return false;
@@ -609,6 +609,11 @@ function storeCanDoWithout(error: unknown): boolean {
   const { cause } = error;
   const hasMetFullDisk = error.lacksSpace && cause instanceof Error && "syscall" in cause && cause.syscall !== "open";
   return !hasMetFullDisk && errorCodeOf(cause) !== "EDQUOT";
+}
+
+function isUnreadableFile(error: unknown): boolean {
+  const code = errorCodeOf(error);
+  return error instanceof Error && "syscall" in error && code !== "ENOENT" && code !== "EISDIR";
 }
 
 /** Ignores an error that is handled elsewhere. */
