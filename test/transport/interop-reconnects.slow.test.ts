@@ -8,7 +8,7 @@ afterEach(() => stage.clear());
 const KiB = 1024;
 const reconnects = 1_000;
 /** After this many connections, one-time allocations are complete: compiled code, tables and pools. */
-const warmUps = 500;
+const warmUps = 2_500;
 /** The smallest leak of one connection that the test detects, for all connections together. */
 const usedBytesMax = 1.5 * KiB * reconnects;
 /** The same for memory outside of the heap. Allocators always keep some MiB for later. */
