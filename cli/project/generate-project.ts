@@ -9,10 +9,11 @@ import { applyChanges, type FileChange } from "./apply-changes.ts";
 import { BuildRecord, type Digests, digestsOf } from "./build-record.ts";
 import { etcdDefinition, etcdDefinitionModule } from "./etcd-definition.ts";
 import { type ProjectTask, projectTasks } from "./tasks.ts";
+import { bundleWatchdogProgram, watchdogProgramModule } from "./watchdog-program.ts";
 
 /**
- * Generates everything in this repository that is derived from a schema or from the sources of the admin page, or with
- * `check` only compares it. The working directory is the root of the repository.
+ * Generates everything in this repository that is derived from a schema, and bundles the admin page and the watchdog's
+ * thread. With `check` it only compares them. The working directory is the root of the repository.
  *
  * All files are generated in memory first, so a failure changes none. Tasks whose files are unchanged since their last
  * run are skipped, except by `check`.
@@ -35,10 +36,12 @@ export async function generateProject(check: boolean, output: CommandOutput): Pr
   }
   changes.push(...planModule(adminPageModule, await bundleAdminPage()));
   changes.push(...planModule(etcdDefinitionModule, etcdDefinition()));
-  if (check) return reportDifferences(changes, output);
+  if (check) return reportDifferences(changes.length > 0 ? changes : await planWatchdogProgram(), output);
 
   await applyChanges(changes);
-  for (const { kind, path } of changes) output.print(`${changeVerbs[kind]} ${path}`);
+  const program = await planWatchdogProgram();
+  await applyChanges(program);
+  for (const { kind, path } of [...changes, ...program]) output.print(`${changeVerbs[kind]} ${path}`);
   for (const [task, inputs] of inputsByTask) record.add(nameOf(task), inputs, [task.out]);
   if (inputsByTask.size > 0) await record.save();
   return 0;
@@ -61,6 +64,10 @@ async function planTask(task: ProjectTask, output: CommandOutput): Promise<TaskP
   const differences = await compareOutput(task.out, files, document.protocol);
   const changes = differences.map(({ kind, path }) => ({ kind, path, text: texts.get(path) }));
   return { changes, inputs: digestsOf(inputs.paths) };
+}
+
+async function planWatchdogProgram(): Promise<readonly FileChange[]> {
+  return planModule(watchdogProgramModule, await bundleWatchdogProgram());
 }
 
 function planModule(path: string, text: string): readonly FileChange[] {

@@ -18,7 +18,7 @@ import type { RestoringServer } from "./auto-restore.ts";
 import { claimsTypeOf } from "./claims-type.ts";
 import { Credentials } from "./credentials.ts";
 import { withDevClaims } from "./dev-claims.ts";
-import { lineLogger } from "./line-logger.ts";
+import { lineFormatOf, lineLogger } from "./line-logger.ts";
 import { type Membership, membershipOf } from "./membership.ts";
 import { logEndpoints } from "./open-listeners.ts";
 import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions, serverOptionsIn } from "./options.ts";
@@ -135,7 +135,8 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     };
     const controls = { logger, stop, reload };
     const start = async (ownsProcess = false): Promise<StartedService> => {
-      server.setWatchdogHost({ ownsProcess, logsAtOnce: options.logger === undefined });
+      const lineFormat = options.logger === undefined ? lineFormatOf(process.stdout) : undefined;
+      server.setWatchdogHost({ ownsProcess, lineFormat });
       const [member, adminAddress] = [membership.memberId, admin?.address];
       log.info({ member, event: "starting", adminAddress }, "the server starts");
       for (const problem of settings.warnings) log.warn({ member, event: "settingUnused" }, problem);

@@ -94,9 +94,13 @@ function awaitCollection(given: FinalizationRegistry<void>): FinalizationRegistr
   return given;
 }
 
-/** The command line comes after `NODE_OPTIONS`, and the last value counts. 0 stands for the default. */
+/**
+ * The command line comes after `NODE_OPTIONS`, and the last value counts. 0 stands for the default. This may run within a
+ * handler, whose `RegExp.$1` a regular expression would overwrite.
+ */
 function flagValue(name: string): number | undefined {
-  return Number([...nodeFlags().matchAll(new RegExp(`--${name}[= ](\\d+)`, "g"))].at(-1)?.[1]) || undefined;
+  const [, ...rests] = nodeFlags().replaceAll("=", " ").split(`--${name} `);
+  return Number.parseInt(rests.at(-1) ?? "", 10) || undefined;
 }
 
 function nodeFlags(): string {

@@ -22,19 +22,6 @@ export function replaceDate(): DateConstructor | undefined {
   return usual;
 }
 
-/** Calls `onRead` whenever code reads the global variable `Date`, which keeps its value. Returns a function that ends this. */
-export function watchDateVariable(onRead: (getter: Wrapper) => void): (() => void) | undefined {
-  const descriptor = Reflect.getOwnPropertyDescriptor(globalThis, "Date");
-  if (descriptor?.writable !== true || wrappers.has(Date)) return undefined;
-  const get = (): unknown => {
-    if (isObserved()) onRead(get);
-    return descriptor.value;
-  };
-  const set = (value: unknown) => void Object.assign(descriptor, { value });
-  Reflect.defineProperty(globalThis, "Date", { get, set });
-  return () => Reflect.defineProperty(globalThis, "Date", descriptor);
-}
-
 function observedDateOf(usual: DateConstructor): DateConstructor {
   const read = (what: string, wrapper: Wrapper) => observedTime(what, unobserved(usual.now), wrapper);
   const now = (): number => (isObserved() ? read("Date.now()", now) : usual.now());

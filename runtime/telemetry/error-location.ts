@@ -2,13 +2,16 @@
 export function placeOf(error: unknown): { readonly at?: string } {
   const frames = error instanceof Error ? framesOf(error) : [];
   const ownFolder = findOwnFolder();
-  const isOwn = (frame: string) => ownFolder !== undefined && frame.includes(ownFolder);
   // hawser wraps what a migration step has thrown.
   const causeFrames = error instanceof Error && error.cause instanceof Error ? framesOf(error.cause) : [];
   const at =
-    [...frames, ...causeFrames].find((frame) => !isOwn(frame) && isOfProgram(frame)) ??
-    frames.slice(0, 1).find((one) => !isOwn(one));
+    frameOfProgram([...frames, ...causeFrames], ownFolder) ??
+    frames.slice(0, 1).find((frame) => !isIn(ownFolder, frame));
   return at === undefined ? {} : { at };
+}
+
+export function frameOfProgram(frames: readonly string[], ownFolder: string | undefined): string | undefined {
+  return frames.find((frame) => !isIn(ownFolder, frame) && isOfProgram(frame));
 }
 
 /** The frames follow the message, which may itself have lines that look like frames. */
@@ -18,12 +21,16 @@ export function framesOf({ stack, message }: Error): readonly string[] {
   return lines.split(/\n\s+at /).slice(1);
 }
 
+function isIn(folder: string | undefined, frame: string): boolean {
+  return folder !== undefined && frame.includes(folder);
+}
+
 function isOfProgram(frame: string): boolean {
   return /:\d+:\d+\)?$/.test(frame) && !/(?:^|\()node:|[/\\](?:node_modules|generated)[/\\]/.test(frame);
 }
 
 /** The folder of hawser's sources or package as stacks show it; `undefined` in a program's own bundle, whose frames all have one file. */
-function findOwnFolder(): string | undefined {
+export function findOwnFolder(): string | undefined {
   return /[^ (]+[/\\](?:runtime[/\\](?=telemetry[/\\])|dist[/\\](?=chunks[/\\]runtime-))/.exec(
     framesOf(new Error("here"))[0] ?? "",
   )?.[0];

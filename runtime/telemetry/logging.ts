@@ -9,6 +9,7 @@ import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { callSafely, warnOnceOf } from "../shell/call-safely.ts";
 import { framesOf, placeOf } from "./error-location.ts";
 import { limits } from "./limits.ts";
+import { stuckLine } from "./log-lines.ts";
 import { keptAdvice, loggedText, loggedTimer } from "./logged-text.ts";
 
 /** Receives log lines: a pino logger, or any object with these methods. */
@@ -384,11 +385,7 @@ const serverLines: Lines<ServerReport> = {
     isFrequent: true,
     source: ({ handler }) => handler,
   },
-  handlerStuck: {
-    level: "error",
-    message: ({ handler, advice }) => `${handler} does not end. ${advice}`,
-    fields: ({ handler, index, at, cpuMs, skipCalls }) => ({ handler, index, at, cpuMs, skipCalls }),
-  },
+  handlerStuck: stuckLine,
   callSkipped: {
     level: "warn",
     message: "a call was skipped because its handler did not end: hawser skipped shows it",

@@ -11,12 +11,15 @@ import { StateMachineFault } from "./fault.ts";
  * reveals that, since the twin's clock is ahead by `skewMs`. The uses that `strict` settles never get here.
  */
 export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQuery = false): Result {
-  let fault: StateMachineFault | undefined;
+  const uses: StateMachineFault[] = [];
   const note = (what: string, problem: string, wrapper: Wrapper) => {
-    const found = new StateMachineFault(`the state machine calls ${what}, ${problem}`);
-    Error.captureStackTrace(found, wrapper);
-    if (!isCalledByLibrary(found)) fault ??= found;
+    if (uses.length === USES_MAX) return;
+    const use = new StateMachineFault(`the state machine calls ${what}, ${problem}`);
+    Error.captureStackTrace(use, wrapper);
+    uses.push(use);
   };
+  // Reading a stack runs regular expressions, which would overwrite the `RegExp.$1` of a running handler.
+  const findFault = () => uses.find((use) => !isCalledByLibrary(use));
   const clockProblem = isQuery ? QUERY_CLOCK_PROBLEM : CLOCK_PROBLEM;
   const realMonotonic = performance.now;
   function monotonic(): number {
@@ -39,12 +42,13 @@ export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQ
   try {
     result = run();
   } catch (error) {
-    throw fault ?? error;
+    throw findFault() ?? error;
   } finally {
     observePlatform(outer);
     if (usualDate !== undefined) globalThis.Date = usualDate;
     restoreMonotonic();
   }
+  const fault = findFault();
   if (fault !== undefined) throw fault;
   return result;
 }
@@ -57,6 +61,8 @@ export function replace(owner: object, name: string, value: unknown): () => void
     before === undefined ? Reflect.deleteProperty(owner, name) : Reflect.defineProperty(owner, name, before);
 }
 
+/** Each takes memory until the call ends. The twin still reveals a later one that reaches the state. */
+const USES_MAX = 10_000;
 const CLOCK_PROBLEM = "which differs between members: take context.atUnixMs, or set a timer";
 const RANDOM_PROBLEM =
   "which differs between members: take context.id, or let the client put a random value into the command";

@@ -5,6 +5,7 @@ import type { QueryNoteStore } from "../../runtime/engine/query-notes.ts";
 import { watchdogThread } from "../../runtime/server/watchdog/watchdog-thread.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
+import { newWatchedMember } from "../support/watched-member.ts";
 import { checkRules, leaderOf, leading, type StartedMember, startMember, startMembers } from "./etcd-members.ts";
 import { rejectionOf } from "./recorder.ts";
 
@@ -64,14 +65,12 @@ describeWithEtcd("an etcd that does not trust everybody", () => {
 async function checkQueryNotes({ engine }: StartedMember): Promise<void> {
   const store = engine.queryNotes as QueryNoteStore;
   const thread = watchdogThread();
-  const author = thread.newAuthor();
+  const author = newWatchedMember();
   const note = Buffer.from("note");
-  thread.setTemplates(author, { placeholder: note, slow: store.prepare(note), stuck: store.prepare(note) });
   await thread.write(author, store.prepare(note));
   await expect.poll(async () => [...(await store.read()).values()].map((value) => Buffer.from(value))).toEqual([note]);
   await thread.write(author, store.prepare(undefined));
   await expect.poll(async () => (await store.read()).size).toBe(0);
-  thread.setTemplates(author, undefined);
 }
 
 async function commitAndSave({ engine, application }: StartedMember, payload: string): Promise<void> {

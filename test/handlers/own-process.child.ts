@@ -21,8 +21,8 @@ const commands = {
   Compare: (_: unknown, { atUnixMs }: ProbeContext) => ({ type: "CompareResult", isSame: isSame(new Date(atUnixMs)) }),
   Now(_: unknown, { atUnixMs }: ProbeContext) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
-    const now = new Date();
-    return { type: "NowResult", aheadMs: now.getTime() - atUnixMs };
+    const times = [new Date(), Date.now()].map(Number);
+    return { type: "NowResult", aheadMs: Math.max(...times) - atUnixMs };
   },
   Read(_: unknown, { tables }: ProbeContext) {
     void (async () => tables.items.range())();

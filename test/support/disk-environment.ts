@@ -18,8 +18,16 @@ export async function diskEnvironment(): Promise<{ readonly PATH: string; readon
 }
 
 /** Returns a `PATH` whose command `node` is the pinned Node 24. The first call installs it into the cache. */
-export async function pathWithNode24(): Promise<string> {
-  const folder = await install(NODE_PACKAGE, NODE_VERSION, process.env["PATH"]);
+export function pathWithNode24(): Promise<string> {
+  return pathWithNode("24.23.0");
+}
+
+export function pathWithNode20(): Promise<string> {
+  return pathWithNode("20.20.2");
+}
+
+async function pathWithNode(version: string): Promise<string> {
+  const folder = await install(NODE_PACKAGE, version, process.env["PATH"]);
   return [join(folder, NODE_PACKAGE, "bin"), process.env["PATH"]].join(delimiter);
 }
 
@@ -38,6 +46,5 @@ async function install(name: string, version: string, PATH: string | undefined):
 }
 
 const BINDING = "@harperfast/rocksdb-js";
-const NODE_VERSION = "24.23.0";
 const PLATFORM = `${process.platform}-${process.arch}`;
 const NODE_PACKAGE = PLATFORM === "darwin-arm64" ? `node-bin-${PLATFORM}` : `node-${PLATFORM}`;

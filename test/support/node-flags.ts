@@ -6,10 +6,12 @@ const lateOptimization = process.versions.node.startsWith("20.")
   ? "--interrupt-budget=1350000"
   : "--invocation-count-for-turbofan=30000";
 
-/** The flags with which Node runs a program in TypeScript, and takes hawser from its sources. */
-export const sourceFlags: readonly string[] = [
-  lateOptimization,
+/** The flags with which any version of Node runs a program in TypeScript, and takes hawser from its sources. */
+export const loaderFlags: readonly string[] = [
   "--conditions=hawser-source",
   "--import",
   new URL("./typescript-hooks.mjs", import.meta.url).href,
 ];
+
+/** The flags for a program that runs on this process's Node. */
+export const sourceFlags: readonly string[] = [lateOptimization, ...loaderFlags];

@@ -52,9 +52,9 @@ export class SkipPlan {
     this.marks = { ...this.marks, stuck: this.marks.stuck.filter((call) => call.index !== index) };
   }
 
-  /** The marks that make the next process skip a running call too; `undefined` if that is not safe. */
-  marksWith(call: CallPosition): Marks | undefined {
-    return this.#isUnanswered ? { ...this.marks, stuck: [...this.marks.stuck, call] } : undefined;
+  /** The marks to which a running call may be added; `undefined` if that is not safe. */
+  get extensibleMarks(): Marks | undefined {
+    return this.#isUnanswered ? this.marks : undefined;
   }
 }
 

@@ -54,6 +54,8 @@ export interface CallWatcher {
 export interface CallSupervisor {
   readonly queries: QuerySupervisor | undefined;
   run(call: SupervisedCall): unknown;
+  /** The outermost call is over, and the rules for handlers no longer apply. */
+  callEnded(): void;
   /** Builds the rest of an index in the middle of a call. That time does not count as the handler's. */
   completeIndex(name: string, build: () => void): void;
 }

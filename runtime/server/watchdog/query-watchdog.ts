@@ -12,6 +12,8 @@ import { WireError } from "../../wire/index.ts";
 import { watchdogThread } from "./watchdog-thread.ts";
 
 export interface NotingMember {
+  /** The number by which the thread knows the member. */
+  readonly number: number;
   readonly memberId: MemberId;
   readonly store: QueryNoteStore;
   readonly isCluster: boolean;
@@ -26,11 +28,13 @@ export class QueryWatchdog implements QuerySupervisor {
   readonly evidence: QueryEvidence;
   /** The handlers that this member's last process or another member is stuck in, outside of entries and queries. */
   stuckHandlers: readonly string[] = [];
+  isInQuery = false;
   readonly #member: NotingMember;
   readonly #thread = watchdogThread();
-  readonly #author = this.#thread.newAuthor();
-  /** The thread has no codec. So it gets encoded notes with these bytes, and replaces them by the digest of a query. */
+  /** The thread gets notes with these bytes, and replaces them by the digest of a query. */
   readonly #placeholder = randomBytes(DIGEST_BYTES);
+  /** The handlers that have run outside of entries and queries. The thread has a note for each. */
+  readonly #expected = new Set<string>();
   /** The note of the last process must be read before it is overwritten. */
   #state: "unread" | "open" | "closed" = "unread";
   #inheritedHandler: string | undefined;
@@ -39,7 +43,6 @@ export class QueryWatchdog implements QuerySupervisor {
   #hasArrivals = false;
   #hasNote = false;
   #timer: NodeJS.Timeout | undefined;
-  #isInQuery = false;
   #judged: { readonly digest: Uint8Array; readonly verdict: QueryVerdict } | undefined;
 
   constructor(member: NotingMember) {
@@ -74,45 +77,45 @@ export class QueryWatchdog implements QuerySupervisor {
 
   begin(query: Uint8Array, name: string): void {
     const verdict = this.evidence.isActive ? this.#judge(query, name) : "run";
-    this.#isInQuery = true;
+    this.isInQuery = true;
     // The thread must not replace the note of a trial by a weaker one.
-    if (verdict === "run") this.#thread.beginQuery(this.#author, query);
+    if (verdict === "run") this.#thread.beginQuery(this.#member.number, query);
   }
 
   end(isComplete: boolean): void {
-    this.#isInQuery = false;
+    this.isInQuery = false;
     if (this.#thread.endQuery()) void this.#post();
     if (this.#judged === undefined) return;
     const { digest, verdict } = this.#judged;
     this.#judged = undefined;
     if (isComplete) this.evidence.ended(digest, verdict);
-    if (verdict === "trial") this.#thread.writeNow(this.#author, this.#prepare({}));
+    if (verdict === "trial") this.#thread.writeNow(this.#member.number, this.#prepare({}));
   }
 
-  /** Notes a call outside of the log. This blocks, because the process may be killed as soon as it has logged the call. */
-  noteStuck(stuckHandler: string): void {
-    if (!this.#isInQuery) void this.#post({ stuckHandler });
-    this.#thread.noteStuck(this.#author);
+  /** Precedes a call outside of entries and queries, so that the thread can note it. */
+  expect(handler: string): void {
+    if (this.#expected.has(handler)) return;
+    this.#expected.add(handler);
+    if (this.#state === "open") this.#sendTemplates();
   }
 
   /** The call has ended after all. The note about a query stays until `end`. */
   withdrawStuck(): void {
-    if (!this.#isInQuery) void this.#post();
+    if (!this.isInQuery) void this.#post();
   }
 
   /** Replaces this member's note. Without `fields`, this withdraws what the note says about a running call. */
   async #post(fields: Partial<QueryNote> = {}): Promise<void> {
     if (this.#state !== "open") return;
     this.#hasNote = true;
-    await this.#thread.write(this.#author, this.#prepare(fields));
+    await this.#thread.write(this.#member.number, this.#prepare(fields));
   }
 
   /** Deletes the note, so that the next process, which may have a fix, runs every query. */
   async close(): Promise<void> {
     this.#state = "closed";
     clearInterval(this.#timer);
-    if (this.#hasNote) await this.#thread.write(this.#author, this.#member.store.prepare(undefined));
-    this.#thread.setTemplates(this.#author, undefined);
+    if (this.#hasNote) await this.#thread.write(this.#member.number, this.#member.store.prepare(undefined));
   }
 
   #judge(query: Uint8Array, name: string): QueryVerdict {
@@ -123,7 +126,7 @@ export class QueryWatchdog implements QuerySupervisor {
     if (verdict === "trial") {
       // A process is often killed at a breakpoint.
       if (this.#thread.isDebugged || this.#state === "closed") return "run";
-      if (!this.#thread.writeNow(this.#author, this.#prepare({ stuck: digest }))) this.evidence.pauseTrials();
+      if (!this.#thread.writeNow(this.#member.number, this.#prepare({ stuck: digest }))) this.evidence.pauseTrials();
     }
     this.#judged = { digest, verdict };
     return verdict;
@@ -155,14 +158,22 @@ export class QueryWatchdog implements QuerySupervisor {
     this.evidence.learn(notes, performance.now());
     const handlers = [...notes].map(([author, note]) => (author === memberId ? undefined : note.stuckHandler));
     this.stuckHandlers = [this.#inheritedHandler, ...handlers].filter((handler) => handler !== undefined);
-    const placeholder = this.#placeholder;
-    const slow = this.#prepare({ slow: placeholder });
-    const stuck = this.#prepare({ stuck: placeholder });
-    this.#thread.setTemplates(this.#author, { placeholder, slow, stuck });
+    this.#sendTemplates();
     // This also repeats a write that has failed.
     const own = stored.get(memberId);
     this.#hasNote ||= own !== undefined;
     if (!isDeepStrictEqual(own && new Uint8Array(own), this.#encode({}))) void this.#post();
+  }
+
+  #sendTemplates(): void {
+    const placeholder = this.#placeholder;
+    const templates = {
+      placeholder,
+      slow: this.#prepare({ slow: placeholder }),
+      stuck: this.#prepare({ stuck: placeholder }),
+      stuckHandlers: new Map(Array.from(this.#expected, (path) => [path, this.#prepare({ stuckHandler: path })])),
+    };
+    this.#thread.post({ type: "templates", member: this.#member.number, templates });
   }
 
   #prepare(fields: Partial<QueryNote>): PreparedWrite {

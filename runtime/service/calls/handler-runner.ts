@@ -3,7 +3,7 @@ import type { CallOutcome, HandlerKind } from "../../protocol/replicated/call-wa
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import { awaitsUpgradeError } from "../../protocol/shared/locked-tables.ts";
-import { replaceDate, watchDateVariable } from "../../shell/observed-date.ts";
+import { replaceDate } from "../../shell/observed-date.ts";
 import { observePlatform } from "../../shell/platform.ts";
 import type { Database } from "../tables/database.ts";
 import { Allowance } from "./budget.ts";
@@ -50,10 +50,11 @@ export class HandlerRunner {
     for (const watcher of watchers) watcher.began(handler, logged);
 
     const outerMeter = database.meter;
+    const { isCalling } = this.#table;
+    this.#table.isCalling = true;
     let hasThrown = true;
     database.meter = call;
     const usualDate = isStrict ? replaceDate() : undefined;
-    const unwatchDate = isStrict || handler.dateChecksLeft === 0 ? undefined : watchDate(handler, call);
     call.outer = observePlatform(call);
     try {
       const skipped = (logged as Partial<WithSystemCalls> | undefined)?.system?.skipped;
@@ -76,8 +77,10 @@ export class HandlerRunner {
     } finally {
       observePlatform(call.outer);
       if (usualDate !== undefined) globalThis.Date = usualDate;
-      unwatchDate?.();
       database.meter = outerMeter;
+      this.#table.isCalling = isCalling;
+      if (!isCalling) supervisor?.callEnded();
+      if (!isCalling && warnings.pending.length > 0) warnings.report();
       for (const watcher of watchers) watcher.ended(handler, call, hasThrown);
     }
   }
@@ -112,11 +115,6 @@ function refuseInRollback({ kind }: Handler, { system }: ApplyContext & Partial<
   )
     return;
   throw awaitsUpgradeError("the service is being rolled back: start the code of the active release");
-}
-
-function watchDate(handler: Handler, call: RunningCall): (() => void) | undefined {
-  handler.dateChecksLeft -= 1;
-  return watchDateVariable((getter) => call.readsDateVariable(getter));
 }
 
 const NOUNS: Readonly<Partial<Record<HandlerKind, string>>> = { rule: "a rule", migration: "a migration" };

@@ -1,14 +1,13 @@
 import type { HandlerWarning, TableUse } from "../../protocol/replicated/call-watcher.ts";
-import { faultAt, type HandlerFault } from "../../protocol/replicated/handler-fault.ts";
+import { faultAt, type HandlerFault, unreadFaultAt } from "../../protocol/replicated/handler-fault.ts";
 import { RAISE_HEAP } from "../../protocol/replicated/limits.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
-import { isCalledByLibrary, type PlatformObserver, QUERY_CLOCK_PROBLEM, type Wrapper } from "../../shell/platform.ts";
+import { type PlatformObserver, QUERY_CLOCK_PROBLEM, type Wrapper } from "../../shell/platform.ts";
 import { type Allowance, READ_LESS } from "./budget.ts";
 import type { Handler } from "./handler-table.ts";
 import type { HandlerWarnings } from "./handler-warnings.ts";
 import { HeapGuard } from "./heap-guard.ts";
 import { expectRejectedFault } from "./rejected-faults.ts";
-import { callsDateForNow } from "./source-of-call.ts";
 
 /** One call of a handler. The tables and the platform tell it what the handler does, and it applies the rules. */
 export class RunningCall implements TableUse, PlatformObserver {
@@ -27,7 +26,6 @@ export class RunningCall implements TableUse, PlatformObserver {
   readonly #isStrict: boolean;
   readonly #allowance: Allowance;
   readonly #warnings: HandlerWarnings;
-  #dateReadCount = 0;
   #heap: HeapGuard | undefined;
   #bytesUntilHeapCheck = HEAP_CHECK_BYTES;
 
@@ -77,13 +75,6 @@ export class RunningCall implements TableUse, PlatformObserver {
     return this.outer?.readsClock(what, realUnixMs, wrapper) ?? realUnixMs;
   }
 
-  /** Where the constructor is not observed, only the source tells `new Date()` from `new Date(atUnixMs)`. */
-  readsDateVariable(getter: Wrapper): void {
-    this.#dateReadCount += 1;
-    if (this.#dateReadCount <= DATE_READS_MAX && callsDateForNow(faultAt("Date is read", getter)))
-      this.#warnOfClock("new Date()", getter);
-  }
-
   usesRandomness(what: string, wrapper: Wrapper): void {
     if (this.context !== undefined) {
       const problem = `${this.handler.path} calls ${what}, ${DIFFERS}`;
@@ -101,10 +92,9 @@ export class RunningCall implements TableUse, PlatformObserver {
     if (this.context !== undefined) {
       const advice = `Unless the time only goes to a logger, ${CLOCK_ADVICE}`;
       this.#warn("clock", `${path} calls ${what}, ${DIFFERS}. ${advice}`, wrapper);
-    } else if (kind === "query" && this.#warnings.isDue(this.handler, "clock")) {
-      const error = faultAt(`${path} calls ${what}, ${QUERY_CLOCK_PROBLEM}`, wrapper);
+    } else if (kind === "query") {
       // No setting ends this warning, so a logger must not cause it.
-      if (!isCalledByLibrary(error)) this.#warnings.report(this.handler, { topic: "clock", error });
+      this.#warn("clock", `${path} calls ${what}, ${QUERY_CLOCK_PROBLEM}`, wrapper, true);
     }
   }
 
@@ -128,9 +118,9 @@ export class RunningCall implements TableUse, PlatformObserver {
     throwFault(this.fault);
   }
 
-  #warn(topic: HandlerWarning["topic"], problem: string, wrapper: Wrapper): void {
-    if (this.#warnings.isDue(this.handler, topic))
-      this.#warnings.report(this.handler, { topic, error: faultAt(problem, wrapper) });
+  #warn(topic: HandlerWarning["topic"], problem: string, wrapper: Wrapper, sparesLibraries = false): void {
+    if (!this.#warnings.isDue(this.handler, topic)) return;
+    this.#warnings.pending.push([this.handler, { topic, error: unreadFaultAt(problem, wrapper), sparesLibraries }]);
   }
 }
 
@@ -142,7 +132,5 @@ function throwFault(fault: HandlerFault): never {
 const DIFFERS = "which gives another value on each member and after each restart";
 const POOL_WARNING = "Do so even if later calls succeed: a library may draw from a pool, which spoils the log";
 const CLOCK_ADVICE = "use context.atUnixMs, or add strict to the schema, which makes Date give that time";
-/** Each needs a stack, and a loop may read `Date` for every row. */
-const DATE_READS_MAX = 20;
 const HEAP_CHECK_BYTES = 32 * 1_024;
 const ROW_OVERHEAD_BYTES = 32;

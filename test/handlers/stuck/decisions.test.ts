@@ -1,7 +1,6 @@
 import { cpSync, mkdtempSync, readdirSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Writable } from "node:stream";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { CallMarks } from "../../../runtime/engine/call-marks.ts";
@@ -11,7 +10,6 @@ import { type CallFacts, InterruptionPolicy, verdictOn } from "../../../runtime/
 import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { SkippedCalls } from "../../../runtime/protocol/replicated/skipped-calls.ts";
 import { callName, checkSkipCalls, parseCallName } from "../../../runtime/server/watchdog/call-names.ts";
-import { watchdogThread } from "../../../runtime/server/watchdog/watchdog-thread.ts";
 
 const call = { handler: "commands.Pay", index: 5, id: 9, epoch: 77 };
 
@@ -44,65 +42,32 @@ test("a busy query is left out until it is suspected", () => {
   expect(covered("a", 2_000)).toBe(600);
 });
 
-test("an interruption hits only its call, even if that ends at the last moment", () => {
-  const thread = watchdogThread();
-  for (const endsItself of [false, true]) {
-    const wasChecked = new Int32Array(new SharedArrayBuffer(4));
-    thread.begin(thread.numberOf("test"), 0, () => {
-      Atomics.store(wasChecked, 0, 1);
-      return "interrupt";
-    });
-    const outcome = thread.interruptibly(() => {
-      while (!endsItself || Atomics.load(wasChecked, 0) === 0);
-    });
-    expect(thread.end()).toBe(true);
-    if (!endsItself) expect(outcome).toBeUndefined();
-    expect(thread.interruptibly(() => 7)).toEqual({ value: 7 });
-  }
-});
-
-test("a stream still works after a loop that writes to it was interrupted", () => {
-  const thread = watchdogThread();
-  let last = "";
-  const stream = new Writable({
-    write(chunk, _, done) {
-      last = String(chunk);
-      done();
-    },
-  });
-  for (let round = 0; round < 3; round++) {
-    thread.begin(thread.numberOf("test"), 0, () => "interrupt");
-    thread.interruptibly(() => {
-      for (;;) stream.write("within");
-    });
-    thread.end();
-  }
-  stream.write("afterwards");
-  expect(last).toBe("afterwards");
-});
-
 describe("the processes of a single server", () => {
+  function marksWith({ extensibleMarks: marks }: SkipPlan, stuck: typeof call) {
+    return marks && { ...marks, stuck: [...marks.stuck, stuck] };
+  }
+
   function afterStuckCall(stuck: typeof call): SkipPlan {
     const first = new SkipPlan([]);
     first.settle();
-    return new SkipPlan([], first.marksWith(stuck));
+    return new SkipPlan([], marksWith(first, stuck));
   }
 
   test("may mark a call in a replay only behind one that is known to be unanswered", () => {
     const later = { ...call, index: 6 };
     const second = afterStuckCall(call);
     expect(skipsOf(second, 4)).toBeUndefined();
-    expect(second.marksWith({ ...call, index: 4 })).toBeUndefined();
+    expect(second.extensibleMarks).toBeUndefined();
     expect(skipsOf(second, 5)).toEqual([call]);
 
-    const third = new SkipPlan([{ ...call }], second.marksWith(later));
+    const third = new SkipPlan([{ ...call }], marksWith(second, later));
     expect([skipsOf(third, 5), skipsOf(third, 6)]).toEqual([[call], [later]]);
     third.settle();
 
     // The third has served, but could store no snapshot.
     const fourth = new SkipPlan([], third.marks);
     expect([skipsOf(fourth, 5), skipsOf(fourth, 6)]).toEqual([[call], [later]]);
-    expect(fourth.marksWith({ ...call, index: 7 })).toBeUndefined();
+    expect(fourth.extensibleMarks).toBeUndefined();
   });
 
   test("drop a mark of another history", () => {

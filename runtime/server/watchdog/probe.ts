@@ -1,0 +1,19 @@
+import { runInNewContext } from "node:vm";
+import type { InspectorEntries } from "./thread-messages.ts";
+
+/**
+ * Makes the only function that runs in the middle of a call that may still succeed. It must share no state with the handler.
+ * So it has a context of its own, whose `Error` never reaches source maps or the program's `prepareStackTrace`. It uses no
+ * regular expression, because V8 keeps a running match in memory that all contexts share.
+ */
+export function newProbe(): InspectorEntries["probe"] {
+  return runInNewContext(`
+    Error.stackTraceLimit = 50;
+    Error.prepareStackTrace = (_, sites) =>
+      sites.map((site) => [site.getFileName(), site.getLineNumber(), site.getColumnNumber(), site.getFunctionName()]);
+    () => {
+      const sites = new Error().stack;
+      // V8 returns a text if the handler is formatting a stack itself. The first frames are this one and the inspector's.
+      return JSON.stringify({ sites: Array.isArray(sites) ? sites.slice(2) : [] });
+    }`);
+}

@@ -1,0 +1,133 @@
+import type { Member } from "../../../generated/protocol/messages.ts";
+import { CallMarks } from "../../engine/call-marks.ts";
+import type { Entry } from "../../engine/consensus.ts";
+import { readLogEntry } from "../../engine/log-reading.ts";
+import { queryNoteFile } from "../../engine/query-notes.ts";
+import { readNotes } from "../../protocol/member/member-notes.ts";
+import { type Marks, SkipPlan } from "../../protocol/member/skip-plan.ts";
+import { migratorOf } from "../../protocol/replicated/migrator.ts";
+import type { AppliedEntry } from "../../protocol/replicated/replicated-state.ts";
+import type { CheckedServerOptions } from "../options.ts";
+import { HandlerWatchdog, type WatchedMember } from "./handler-watchdog.ts";
+import { HeldReports } from "./held-reports.ts";
+import { QueryWatchdog } from "./query-watchdog.ts";
+import type { WatchdogHost } from "./thread-messages.ts";
+import { watchdogThread } from "./watchdog-thread.ts";
+
+export interface SupervisedMember {
+  members(): readonly Member[];
+  isReplaying(): boolean;
+}
+
+/** All that one member does about calls that do not end: it watches them, and skips those that have stopped a process. */
+export class Supervision implements WatchedMember {
+  readonly number: number = 0;
+  readonly reports: HeldReports;
+  readonly marks: CallMarks | undefined;
+  readonly queries: QueryWatchdog | undefined;
+  epoch: number | undefined;
+  readonly isReplaying: () => boolean;
+  /** Whether the notes of the other members, with the calls that they have skipped, have yet to be read. */
+  lacksSkips = false;
+  readonly #options: CheckedServerOptions;
+  /** Only the handlers of a service are watched. */
+  readonly #handlers: HandlerWatchdog | undefined;
+  #host: WatchdogHost = { ownsProcess: false, lineFormat: undefined };
+  #plan: SkipPlan | undefined;
+  /** The marks that the thread knows. */
+  #sharedMarks: Marks | undefined;
+
+  constructor(options: CheckedServerOptions, { members, isReplaying }: SupervisedMember) {
+    const { engine, memberId } = options;
+    this.#options = options;
+    this.isReplaying = isReplaying;
+    this.reports = new HeldReports(options.onReport);
+    const service = migratorOf(options.stateMachine);
+    if (service === undefined) return;
+    const directory = engine.home?.directory;
+    const store = directory === undefined ? engine.queryNotes : queryNoteFile(directory, memberId);
+    const number = watchdogThread().newMember();
+    this.number = number;
+    this.marks = directory === undefined ? undefined : new CallMarks(directory);
+    this.queries = store && new QueryWatchdog({ number, memberId, store, isCluster: directory === undefined, members });
+    this.lacksSkips = engine.notes !== undefined;
+    this.#handlers = new HandlerWatchdog(service, this);
+    this.#tellThread();
+  }
+
+  /** The marks are read late, because until the engine has locked the directory they may belong to a running server. */
+  get plan(): SkipPlan {
+    this.#plan ??= new SkipPlan(this.#options.skips, this.marks?.read());
+    return this.#plan;
+  }
+
+  setHost(host: WatchdogHost): void {
+    this.#host = host;
+    this.#tellThread();
+  }
+
+  /** Without the notes a member gets stuck where the others have skipped, and says so. That is no reason to refuse each start. */
+  async learnSkips(): Promise<void> {
+    this.lacksSkips = false;
+    const notes = await this.#options.engine.notes?.read().catch(() => undefined);
+    if (notes !== undefined) this.plan.learn(readNotes(notes));
+  }
+
+  /** Reads the entry that is applied next, and adds the calls that it must skip. */
+  prepare(stored: Entry, indexBase: number): { readonly entry: AppliedEntry; readonly payload: Uint8Array } {
+    const amended = this.plan.amend(stored, indexBase + stored.index);
+    const entry = readLogEntry(amended, indexBase);
+    this.epoch = entry.epoch;
+    this.#shareMarks();
+    return { entry, payload: amended.payload };
+  }
+
+  /** `hasLog`: whether the service has had a leader before, whose clients may send their queries again. */
+  roleChanged(isLeader: boolean, hasLog: boolean): void {
+    if (isLeader && this.marks !== undefined) {
+      this.plan.settle();
+      this.#storeMarks();
+    }
+    this.queries?.roleChanged(isLeader && hasLog);
+  }
+
+  diverged(index: number): void {
+    this.plan.diverged(index);
+    this.#storeMarks();
+  }
+
+  async close(): Promise<void> {
+    await this.queries?.close();
+    if (this.#handlers !== undefined) watchdogThread().post({ type: "member", member: this.number, facts: undefined });
+  }
+
+  #storeMarks(): void {
+    this.marks?.store(this.plan.marks);
+    this.#shareMarks();
+  }
+
+  #shareMarks(): void {
+    const marks = this.plan.extensibleMarks;
+    if (marks === this.#sharedMarks) return;
+    this.#sharedMarks = marks;
+    this.#tellThread();
+  }
+
+  #tellThread(): void {
+    if (this.#handlers === undefined) return;
+    const { engine, memberId, limits, skips } = this.#options;
+    const directory = engine.home?.directory;
+    const marks = this.#sharedMarks;
+    const facts = {
+      ...this.#host,
+      memberId,
+      handlers: this.#handlers.handlerPaths,
+      cpuMsMax: limits.member.handlerCpuMsMax,
+      electionTimeoutMs: engine.electionTimeoutMs,
+      isSingleMember: engine.isSingleMember === true,
+      givenSkips: skips,
+      marking: directory === undefined || marks === undefined ? undefined : { directory, marks },
+    };
+    watchdogThread().post({ type: "member", member: this.number, facts });
+  }
+}

@@ -1,0 +1,186 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { CallPosition } from "../../../../generated/log/messages.ts";
+import { CallMarks } from "../../../engine/call-marks.ts";
+import { NAMED_HEAP_SHARE, verdictOn } from "../../../protocol/member/stuck-calls.ts";
+import { formatLine, type StuckReport, stuckLine } from "../../../telemetry/log-lines.ts";
+import { callName } from "../call-names.ts";
+import type { SharedCall, WatchedCall } from "../shared-call.ts";
+import { type Findings, type MemberFacts, type ThreadData, WRITE_TIMEOUT_MS } from "../thread-messages.ts";
+import { warnAtOnce, writeAtOnce } from "../write-at-once.ts";
+import { CallGauge } from "./call-gauge.ts";
+import { findHandlerLine } from "./handler-line.ts";
+import type { MainThread } from "./main-thread.ts";
+import type { NoteWriter } from "./note-writer.ts";
+import type { QueryWatch } from "./query-watch.ts";
+
+interface Member {
+  readonly facts: MemberFacts;
+  readonly notes: NoteWriter;
+}
+
+interface Parts {
+  readonly data: ThreadData;
+  readonly shared: SharedCall;
+  readonly main: MainThread;
+  readonly queries: QueryWatch;
+}
+
+/** Watches one call that has lasted for a tick, and carries out the decisions of `verdictOn`. */
+export class CallWatch {
+  readonly number: number;
+  readonly #call: WatchedCall;
+  readonly #member: Member;
+  readonly #parts: Parts;
+  readonly #gauge: CallGauge;
+  #findings: Findings = { isMarked: false };
+  #isNamed = false;
+  #isLogging = false;
+
+  constructor(number: number, call: WatchedCall, member: Member, parts: Parts) {
+    this.number = number;
+    this.#call = call;
+    this.#member = member;
+    this.#parts = parts;
+    this.#gauge = new CallGauge(parts.data, parts.main);
+  }
+
+  tick(passedMs: number): void {
+    const { isStrict, isDryRun, isInterruptible, isInQuery } = this.#call;
+    const { cpuMsMax, electionTimeoutMs } = this.#member.facts;
+    const gauge = this.#gauge;
+    gauge.tick(passedMs);
+    if (isInQuery && gauge.fillsMemoryNatively) this.#parts.queries.note("stuck");
+    // Without strict, a member of a cluster interrupts only what would cost it the leadership.
+    const hasCpuLimit = isStrict || electionTimeoutMs === undefined;
+    const verdict = verdictOn({
+      cpuMs: gauge.cpuMs,
+      awakeMs: gauge.awakeMs,
+      heapShare: gauge.heapShare,
+      isNamed: this.#isNamed,
+      isInterruptible,
+      mayExit: this.#mayExit && !this.#isLogging,
+      cpuMsMax: hasCpuLimit ? cpuMsMax : Number.POSITIVE_INFINITY,
+      // The other members expect the pause of a dry run.
+      electionTimeoutMs: isDryRun ? undefined : electionTimeoutMs,
+    });
+    if (verdict.type === "name") void this.#name();
+    else if (verdict.type === "interrupt") void this.#interrupt(verdict.problem);
+    else if (verdict.type === "exit") void this.#exit();
+  }
+
+  get #handler(): string {
+    return this.#member.facts.handlers[this.#call.handler] as string;
+  }
+
+  /** `undefined` outside of the log, and in its format 1. */
+  get #position(): CallPosition | undefined {
+    const { index, id, epoch } = this.#call;
+    return index === 0 || epoch === 0 ? undefined : { handler: this.#handler, index, id, epoch };
+  }
+
+  /** A replay that the next process would only repeat must go on, because this machine may just be slower. */
+  get #mayExit(): boolean {
+    const { isStrict, isReplaying } = this.#call;
+    return isStrict && this.#member.facts.ownsProcess && (this.#findings.isMarked || !isReplaying);
+  }
+
+  /** Stores the evidence first, because the process may be killed as soon as it has logged the call. */
+  async #name(): Promise<void> {
+    const { shared } = this.#parts;
+    this.#isNamed = true;
+    this.#isLogging = true;
+    shared.hold(this.number, () => this.#found({ isMarked: this.#storeEvidence() }));
+    const [at] = await Promise.all([this.#findLine(), within(WRITE_TIMEOUT_MS, this.#member.notes.written)]);
+    shared.hold(this.number, () => this.#log(this.#report(at, this.#fate)));
+    this.#isLogging = false;
+  }
+
+  /** Returns whether the call has a mark. */
+  #storeEvidence(): boolean {
+    const { index, isInQuery } = this.#call;
+    const { facts, notes } = this.#member;
+    const position = this.#position;
+    if (isInQuery) this.#parts.queries.note("stuck");
+    else if (index === 0) notes.noteHandler(this.#handler);
+    if (position === undefined || facts.marking === undefined) return false;
+    const { directory, marks } = facts.marking;
+    return new CallMarks(directory).tryToStore({ ...marks, stuck: [...marks.stuck, position] });
+  }
+
+  async #findLine(): Promise<string | undefined> {
+    const { silentMs, heapShare } = this.#gauge;
+    // Reading source maps would delay the interruption until the heap is full. The call's error will have the line.
+    const isUrgent = this.#call.isInterruptible && heapShare >= NAMED_HEAP_SHARE;
+    if (isUrgent || silentMs >= ANSWER_TIMEOUT_MS) return undefined;
+    return within(ANSWER_TIMEOUT_MS, findHandlerLine(this.#parts.main, this.#parts.data.ownFolder));
+  }
+
+  #log(report: StuckReport): void {
+    const { lineFormat, memberId } = this.#member.facts;
+    const { handler, index, at, advice } = report;
+    this.#found({ report });
+    if (lineFormat === undefined) {
+      warnAtOnce(`${handler} does not end${index ? ` in entry ${index}` : ""}${at ? `, at ${at}` : ""}. ${advice}`);
+      return;
+    }
+    const fields = { member: memberId, event: report.type, ...stuckLine.fields(report) };
+    writeAtOnce(1, formatLine(lineFormat, "error", fields, stuckLine.message(report)));
+  }
+
+  /** `fate` says what happens to the call or the process. */
+  #report(at: string | undefined, fate: string): StuckReport {
+    const position = this.#position;
+    const skips = position && !this.#findings.isMarked ? [...this.#member.facts.givenSkips, position] : undefined;
+    const skipCalls = skips?.map(callName).join(",");
+    const index = this.#call.index || undefined;
+    const advice = index === undefined ? fate : `${fate}. ${this.#wayPast(skipCalls)}`;
+    const cpuMs = Math.round(this.#gauge.cpuMs);
+    return { type: "handlerStuck", handler: this.#handler, index, at, cpuMs, skipCalls, advice };
+  }
+
+  get #fate(): string {
+    if (this.#call.isInterruptible) return "The call will fail if it goes on";
+    return this.#mayExit
+      ? `The process kills itself after ${this.#member.facts.cpuMsMax} ms of processor time (HANDLER_CPU_MS_MAX)`
+      : "If it is not just slow, end the process with kill -9";
+  }
+
+  /** How the service gets past a call of the log. */
+  #wayPast(skipCalls: string | undefined): string {
+    if (this.#findings.isMarked) return "The next start skips this call";
+    const setting = skipCalls === undefined ? `REFUSE_ENTRIES=${this.#call.index}` : `SKIP_CALLS=${skipCalls}`;
+    return this.#member.facts.isSingleMember
+      ? `If other code has answered this call, start that code. Otherwise start once with ${setting}`
+      : `To go on without this call, kill all members that log it, and then start them with ${setting}`;
+  }
+
+  async #interrupt(problem: string): Promise<void> {
+    if (!this.#parts.shared.doom(this.number)) return;
+    this.#found({ problem });
+    await this.#parts.main.interrupt();
+  }
+
+  async #exit(): Promise<void> {
+    const { shared, main } = this.#parts;
+    if (!shared.doom(this.number)) return;
+    this.#found({
+      report: this.#report(this.#findings.report?.at, "The process kills itself now (HANDLER_CPU_MS_MAX)"),
+    });
+    await within(ANSWER_TIMEOUT_MS, main.beforeExit());
+    process.kill(process.pid, "SIGKILL");
+    // The first process of a container cannot kill itself.
+    await main.abort();
+  }
+
+  #found(more: Partial<Findings>): void {
+    this.#findings = { ...this.#findings, ...more };
+    this.#parts.data.findingsPort.postMessage(this.#findings);
+  }
+}
+
+function within<Value>(timeoutMs: number, promise: Promise<Value>): Promise<Value | undefined> {
+  return Promise.race([promise, sleep(timeoutMs, undefined)]);
+}
+
+/** Listing the scripts of a large program takes the inspector up to a second. */
+const ANSWER_TIMEOUT_MS = 3_000;
