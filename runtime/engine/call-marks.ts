@@ -13,72 +13,103 @@ import {
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { decodeStoreMessage, encodeStoreMessage } from "../../generated/log/codec.ts";
+import { decodeSuspectMessage, encodeSuspectMessage } from "../../generated/suspect-call/codec.ts";
 import type { Marks } from "../protocol/member/skip-plan.ts";
 import { WireError } from "../wire/index.ts";
 import { EngineError } from "./consensus.ts";
 
 /**
- * The file in which a single server tells its next process which calls to skip. The methods are synchronous, because the
- * event loop does not turn while a handler is stuck.
+ * The files in which a single server tells its next process which calls to skip, and which one has lasted. The suspect has a
+ * file of its own, so that hawser 0.4.0 can read the other. The methods are synchronous, because a call waits for them.
  */
 export class CallMarks {
   readonly #directory: string;
-  readonly #path: string;
 
   constructor(directory: string) {
     this.#directory = directory;
-    this.#path = join(directory, FILE);
   }
 
-  read(): Marks | undefined {
-    if (!existsSync(this.#path)) return undefined;
-    try {
-      const { message } = decodeStoreMessage(readFileSync(this.#path));
-      if (message.type === "StuckCalls") {
-        const isCopy = message.inode !== statSync(this.#path, { bigint: true }).ino;
-        return { stuck: isCopy ? [] : message.stuck, skipped: message.skipped };
-      }
-    } catch (error) {
-      if (!(error instanceof WireError)) throw error;
-    }
-    const advice = "delete it, and start with the same code as before, which names any call that must be skipped";
-    throw new EngineError("ERR_STORE_CORRUPT", `${this.#path} is damaged: ${advice}`);
+  /** A copy of a file proves nothing about unanswered calls, because the original server may have answered them since. */
+  read(): Marks {
+    const calls = this.#read(CALLS, (bytes, inode) => {
+      const { message } = decodeStoreMessage(bytes);
+      if (message.type !== "StuckCalls") throw this.#damaged(CALLS);
+      return { stuck: message.inode === inode ? message.stuck : [], skipped: message.skipped };
+    });
+    const suspect = this.#read(SUSPECT, (bytes, inode) => {
+      const { handler, index, id, epoch, ...record } = decodeSuspectMessage(bytes).message;
+      return record.inode === inode ? { handler, index, id, epoch } : undefined;
+    });
+    return { stuck: [], skipped: [], ...calls, ...(suspect && { suspect }) };
   }
 
   /** Replaces the marks, so that they survive a loss of power. */
   store(marks: Marks): void {
-    // A start that changes nothing must also work on a full disk.
-    if (marks.skipped.length > 0 && isDeepStrictEqual(marks, this.read())) return;
-    if (marks.stuck.length + marks.skipped.length > 0) this.#replace(marks);
-    else if (existsSync(this.#path)) rmSync(this.#path);
-    else return;
     // Windows cannot flush a directory.
-    if (process.platform !== "win32") withFile(this.#directory, "r", fsyncSync);
+    if (this.#change(marks) && process.platform !== "win32") withFile(this.#directory, "r", fsyncSync);
   }
 
   /** Returns false if the former marks remain, as on a full disk. A loss of power may bring them back too. */
   tryToStore(marks: Marks): boolean {
     try {
-      this.#replace(marks);
+      this.#change(marks);
       return true;
     } catch {
       return false;
     }
   }
 
-  #replace(marks: Marks): void {
+  /** Returns whether a file has changed. A start that changes nothing must also work on a full disk. */
+  #change({ stuck, skipped, suspect }: Marks): boolean {
+    const stored = this.read();
+    const changeCalls = () => {
+      if (stuck.length + skipped.length === 0) return this.#remove(CALLS);
+      if (isDeepStrictEqual([stuck, skipped], [stored.stuck, stored.skipped])) return false;
+      return this.#replace(CALLS, (inode) => encodeStoreMessage({ type: "StuckCalls", inode, stuck, skipped }, 4));
+    };
+    const changeSuspect = () => {
+      if (suspect === undefined) return this.#remove(SUSPECT);
+      if (isDeepStrictEqual(suspect, stored.suspect)) return false;
+      return this.#replace(SUSPECT, (inode) => encodeSuspectMessage({ type: "SuspectCall", inode, ...suspect }, 1));
+    };
+    return [changeCalls(), changeSuspect()].includes(true);
+  }
+
+  #read<Content>(name: string, decode: (bytes: Uint8Array, inode: bigint) => Content): Content | undefined {
+    const path = join(this.#directory, name);
+    if (!existsSync(path)) return undefined;
+    try {
+      return decode(readFileSync(path), statSync(path, { bigint: true }).ino);
+    } catch (error) {
+      throw error instanceof WireError ? this.#damaged(name) : error;
+    }
+  }
+
+  #damaged(name: string): EngineError {
+    const advice = "delete it, and start with the same code as before, which names any call that must be skipped";
+    return new EngineError("ERR_STORE_CORRUPT", `${join(this.#directory, name)} is damaged: ${advice}`);
+  }
+
+  #remove(name: string): boolean {
+    const path = join(this.#directory, name);
+    if (!existsSync(path)) return false;
+    rmSync(path);
+    return true;
+  }
+
+  #replace(name: string, encode: (inode: bigint) => Uint8Array): true {
     const draft = join(this.#directory, DRAFT);
     withFile(draft, "w", (descriptor) => {
-      const inode = fstatSync(descriptor, { bigint: true }).ino;
-      writeFileSync(descriptor, encodeStoreMessage({ type: "StuckCalls", inode, ...marks }, 4));
+      writeFileSync(descriptor, encode(fstatSync(descriptor, { bigint: true }).ino));
       fsyncSync(descriptor);
     });
-    renameSync(draft, this.#path);
+    renameSync(draft, join(this.#directory, name));
+    return true;
   }
 }
 
 export function isCallMark(name: string): boolean {
-  return name === FILE || name === DRAFT;
+  return name === CALLS || name === SUSPECT || name === DRAFT;
 }
 
 function withFile(path: string, flags: string, use: (descriptor: number) => void): void {
@@ -90,5 +121,6 @@ function withFile(path: string, flags: string, use: (descriptor: number) => void
   }
 }
 
-const FILE = "call-marks";
+const CALLS = "call-marks";
+const SUSPECT = "call-suspect";
 const DRAFT = "call-marks.new";

@@ -25,6 +25,7 @@ const copied = [
   "generated/work-extension",
   "generated/page-cursor",
   "generated/app-link",
+  "generated/suspect-call",
   "test/support/deployed-client.ts",
   "test/support/deployed-server.ts",
   "test/support/heap-store.ts",

@@ -10,7 +10,8 @@ export type QueryVerdict = "run" | "trial" | "postpone" | "refuse";
  *
  * - A query that a note calls `stuck` is refused. Its member may still finish it and withdraw the note, so at first the query
  *   is only postponed.
- * - A query that was `slow` or `waiting` may just have been in flight at a kill. It gets a trial.
+ * - A query that was `slow` or `waiting` may just have been in flight at a kill. It gets a trial. Without `strict`, and for
+ *   a query that waits, `slow` is all that a first run leaves.
  * - A query that crashes its process at once leaves no note. So a new leader notes the queries that are `waiting` for it.
  */
 export class QueryEvidence {

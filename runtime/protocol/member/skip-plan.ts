@@ -3,7 +3,17 @@ import type { CallPosition, StuckCalls } from "../../../generated/log/messages.t
 import { encodeEntry } from "../replicated/entry-format.ts";
 import type { Notes } from "./member-notes.ts";
 
-export type Marks = Pick<StuckCalls, "stuck" | "skipped">;
+export interface Marks extends Pick<StuckCalls, "stuck" | "skipped"> {
+  /** A process has stopped in this call once. Like those in `stuck`, it was never answered. */
+  readonly suspect?: CallPosition | undefined;
+}
+
+/** Adds a call that lasts. Without `strict` it may be correct, so only a second stop in it makes the next process skip it. */
+export function marksWith(marks: Marks, call: CallPosition, isStrict: boolean): Marks {
+  const { suspect } = marks;
+  const isSecondStop = suspect?.index === call.index && suspect.epoch === call.epoch && isSameCall(suspect, call);
+  return isStrict || isSecondStop ? { ...marks, stuck: [...marks.stuck, call] } : { ...marks, suspect: call };
+}
 
 /**
  * Knows which calls this process skips: those that the operator names, those that the last process of a single server was
@@ -30,10 +40,13 @@ export class SkipPlan {
 
   /** Returns the entry with the calls that it must skip. `index`: its index as the replicated state counts. */
   amend<Entry extends { readonly payload: Uint8Array }>(entry: Entry, index: number): Entry {
-    if (this.#wanted.length === 0 || !this.#wanted.some((call) => call.index === index)) return entry;
+    const { suspect } = this.marks;
+    if (suspect?.index !== index && !this.#wanted.some((call) => call.index === index)) return entry;
     const { message } = decodeLogMessage(entry.payload);
     // After a restore, another entry can have the same index.
-    const calls = this.#wanted.filter((call) => call.index === index && call.epoch === message.epoch);
+    const isHere = (call: CallPosition) => call.index === index && call.epoch === message.epoch;
+    this.#isUnanswered ||= suspect !== undefined && isHere(suspect);
+    const calls = this.#wanted.filter(isHere);
     if (calls.length === 0) return entry;
     this.#applied.push(...distinct(calls));
     this.#isUnanswered ||= this.marks.stuck.some((call) => calls.includes(call));
@@ -49,7 +62,9 @@ export class SkipPlan {
 
   /** The log shows that clients got other outcomes from this entry, so a mark must not skip its calls again. */
   diverged(index: number): void {
-    this.marks = { ...this.marks, stuck: this.marks.stuck.filter((call) => call.index !== index) };
+    const { stuck, skipped, suspect } = this.marks;
+    const others = stuck.filter((call) => call.index !== index);
+    this.marks = { stuck: others, skipped, suspect: suspect?.index === index ? undefined : suspect };
   }
 
   /** The marks to which a running call may be added; `undefined` if that is not safe. */
@@ -60,7 +75,10 @@ export class SkipPlan {
 
 /** The calls must belong to one entry. */
 function distinct(calls: readonly CallPosition[]): readonly CallPosition[] {
-  return calls.filter(
-    (call, position) => calls.findIndex(({ id, handler }) => id === call.id && handler === call.handler) === position,
-  );
+  return calls.filter((call, position) => calls.findIndex((other) => isSameCall(other, call)) === position);
+}
+
+/** The calls must belong to one entry. */
+function isSameCall(first: CallPosition, second: CallPosition): boolean {
+  return first.id === second.id && first.handler === second.handler;
 }

@@ -4,17 +4,20 @@
  * A call outside of the log changes nothing, so it can be interrupted, and then only that call fails. A call of an entry may
  * be halfway through a write. Only a restart repairs that, and the next process skips the call.
  *
- * Time that the whole process stands still never counts, so a pause is not taken for a loop.
+ * Only what the call itself uses counts against it: the processor time of its thread, and the heap. A call that waits may be
+ * waiting for a slow disk or a processor, so it is named and nothing more.
  */
 
 /** The watchdog's measurements of a running call, and the limits that apply to it. */
 export interface CallFacts {
+  /** The processor time of the handler's thread. */
   readonly cpuMs: number;
   /** For how long the watching thread has been able to run meanwhile. */
   readonly awakeMs: number;
   /** The part of the free heap that the call has taken, from 0 to 1. */
   readonly heapShare: number;
   readonly isNamed: boolean;
+  readonly isBlamed: boolean;
   readonly isInterruptible: boolean;
   /** Whether the process may exit because of this call. */
   readonly mayExit: boolean;
@@ -23,25 +26,25 @@ export interface CallFacts {
   readonly electionTimeoutMs: number | undefined;
 }
 
+/** `name` logs the call. `blame` also leaves evidence against it, for the next process and the other members. */
 export type Verdict =
-  | { readonly type: "wait" | "name" | "exit" }
+  | { readonly type: "wait" | "name" | "blame" | "exit" }
   | { readonly type: "interrupt"; readonly problem: string };
 
 export function verdictOn(facts: CallFacts): Verdict {
   const { cpuMs, cpuMsMax, awakeMs, heapShare } = facts;
   const problem = facts.isInterruptible ? reasonToInterrupt(facts) : undefined;
   if (problem !== undefined) return { type: "interrupt", problem };
-  if (facts.isNamed) return { type: facts.mayExit && cpuMs >= cpuMsMax ? "exit" : "wait" };
+  if (facts.isBlamed) return { type: facts.mayExit && cpuMs >= cpuMsMax ? "exit" : "wait" };
   // A loop that allocates would abort the process before its time is up.
-  const isStuck =
-    cpuMs >= Math.min(NAMED_AFTER_CPU_MS, cpuMsMax) || awakeMs >= NAMED_AFTER_MS || heapShare >= NAMED_HEAP_SHARE;
-  return { type: isStuck ? "name" : "wait" };
+  if (cpuMs >= Math.min(BLAMED_AFTER_CPU_MS, cpuMsMax) || heapShare >= BLAMED_HEAP_SHARE) return { type: "blame" };
+  return { type: !facts.isNamed && awakeMs >= NAMED_AFTER_MS ? "name" : "wait" };
 }
 
-function reasonToInterrupt({ cpuMs, cpuMsMax, awakeMs, heapShare, electionTimeoutMs }: CallFacts): string | undefined {
+function reasonToInterrupt({ cpuMs, cpuMsMax, heapShare, electionTimeoutMs }: CallFacts): string | undefined {
   if (cpuMs >= cpuMsMax)
     return `did not end within ${cpuMsMax} ms of processor time: fix it, or raise HANDLER_CPU_MS_MAX`;
-  if (electionTimeoutMs !== undefined && awakeMs >= ELECTION_SHARE * electionTimeoutMs)
+  if (electionTimeoutMs !== undefined && cpuMs >= ELECTION_SHARE * electionTimeoutMs)
     return `did not end in time for the election timeout of ${electionTimeoutMs} ms: fix it, or raise ELECTION_TIMEOUT_MS`;
   if (heapShare >= INTERRUPTED_HEAP_SHARE) return "did not end before it had taken most of the free heap";
   return undefined;
@@ -74,8 +77,8 @@ export class InterruptionPolicy {
 
 /** When a call is named although it hardly uses the processor. */
 export const NAMED_AFTER_MS = 5_000;
-const NAMED_AFTER_CPU_MS = 2_000;
-export const NAMED_HEAP_SHARE = 0.25;
+const BLAMED_AFTER_CPU_MS = 2_000;
+export const BLAMED_HEAP_SHARE = 0.25;
 /** Garbage does not reach this, because V8 collects it before half of the free heap is taken. */
 const INTERRUPTED_HEAP_SHARE = 0.6;
 /** The last heartbeat may have been sent a fifth of the timeout before the call began. */

@@ -110,11 +110,11 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
   }
 
   /** The call has ended after all, and is about to be answered. No later process may skip it. */
-  #withdraw({ isMarked, report, problem }: Findings): void {
+  #withdraw({ mark, report, problem }: Findings): void {
     const member = this.#member;
     this.queries?.withdrawStuck();
     try {
-      if (isMarked) member.marks?.store(member.plan.marks);
+      if (mark !== undefined) member.marks?.store(member.plan.marks);
     } catch (error) {
       // An error from here would count as the handler's, and the entry would be answered.
       warnAtOnce(`the process aborts, because it cannot remove a call's mark from its store: ${textOfThrown(error)}`);

@@ -7,13 +7,19 @@ import type { InspectorEntries } from "./thread-messages.ts";
  * regular expression, because V8 keeps a running match in memory that all contexts share.
  */
 export function newProbe(): InspectorEntries["probe"] {
-  return runInNewContext(`
-    Error.stackTraceLimit = 50;
-    Error.prepareStackTrace = (_, sites) =>
-      sites.map((site) => [site.getFileName(), site.getLineNumber(), site.getColumnNumber(), site.getFunctionName()]);
-    () => {
-      const sites = new Error().stack;
-      // V8 returns a text if the handler is formatting a stack itself. The first frames are this one and the inspector's.
-      return JSON.stringify({ sites: Array.isArray(sites) ? sites.slice(2) : [] });
-    }`);
+  // Node has this function since 22.19.
+  const threadCpuUsage: unknown = Reflect.get(process, "threadCpuUsage");
+  return runInNewContext(SOURCE, { threadCpuUsage });
 }
+
+const SOURCE = `
+Error.stackTraceLimit = 50;
+Error.prepareStackTrace = (_, sites) =>
+  sites.map((site) => [site.getFileName(), site.getLineNumber(), site.getColumnNumber(), site.getFunctionName()]);
+() => {
+  const stack = new Error().stack;
+  // V8 returns a text if the handler is formatting a stack itself. The first frames are this one and the inspector's.
+  const sites = Array.isArray(stack) ? stack.slice(2) : [];
+  const usage = threadCpuUsage?.();
+  return JSON.stringify({ sites, cpuMs: usage && (usage.user + usage.system) / 1000 });
+}`;

@@ -12,6 +12,8 @@ export interface ThreadData {
   readonly findingsPort: MessagePort;
   /** The expression for the main thread's `InspectorEntries`; `undefined` without an inspector. */
   readonly entries: string | undefined;
+  /** The descriptor of the file in which Linux gives the processor time of the handlers' thread. */
+  readonly statFile: number | undefined;
   readonly heapLimitBytes: number;
   /** The most garbage that the young generation can hold. */
   readonly youngBytesMax: number;
@@ -30,6 +32,8 @@ export interface InspectorEntries {
 
 export interface ProbeResult {
   readonly sites: readonly CallSite[];
+  /** The processor time of the thread so far, if Node tells it. */
+  readonly cpuMs?: number;
 }
 
 /** A frame of a stack, before source maps. */
@@ -76,8 +80,8 @@ export interface NoteTemplates {
 
 /** What the watching thread has done about a call so far. */
 export interface Findings {
-  /** Whether the store has a mark that must go if the call ends. */
-  readonly isMarked: boolean;
+  /** What the store says about the call. That must be withdrawn if the call ends. */
+  readonly mark?: "suspect" | "stuck" | undefined;
   readonly report?: StuckReport;
   /** Why the call is interrupted. */
   readonly problem?: string;

@@ -1,4 +1,5 @@
 /// <reference lib="es2024.sharedmemory" />
+import { openSync } from "node:fs";
 import type { Session } from "node:inspector";
 import { createRequire } from "node:module";
 import { runInThisContext } from "node:vm";
@@ -78,6 +79,7 @@ export class WatchdogThread implements InspectorEntries {
       queryMemory: this.#query.memory,
       findingsPort: port2,
       entries: this.#inspector && ENTRIES,
+      statFile: openStatFile(),
       heapLimitBytes: heapLimitBytes(),
       youngBytesMax: promotedBytesMax(),
       ownFolder: findOwnFolder(),
@@ -242,6 +244,16 @@ function isWithinNode(): boolean {
   const error = faultAt("here", isWithinNode);
   const nearest = /[( ]node:(\w+)/.exec(String(error.stack))?.[1];
   return nearest !== undefined && nearest !== "inspector";
+}
+
+/** The file stays open, so it can also be read when the process is out of descriptors. */
+function openStatFile(): number | undefined {
+  try {
+    return openSync("/proc/thread-self/stat", "r");
+  } catch {
+    // Only Linux has it.
+    return undefined;
+  }
 }
 
 type Inspector = typeof import("node:inspector");

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { CallMarks } from "../../../runtime/engine/call-marks.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
-import { SkipPlan } from "../../../runtime/protocol/member/skip-plan.ts";
+import { marksWith, SkipPlan } from "../../../runtime/protocol/member/skip-plan.ts";
 import { type CallFacts, InterruptionPolicy, verdictOn } from "../../../runtime/protocol/member/stuck-calls.ts";
 import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { SkippedCalls } from "../../../runtime/protocol/replicated/skipped-calls.ts";
@@ -15,19 +15,22 @@ const call = { handler: "commands.Pay", index: 5, id: 9, epoch: 77 };
 
 test.each<[Partial<CallFacts>, string]>([
   [{ cpuMs: 1_999, awakeMs: 4_999 }, "wait"],
-  [{ cpuMs: 2_000 }, "name"],
+  [{ cpuMs: 2_000 }, "blame"],
   [{ awakeMs: 5_000 }, "name"],
-  [{ heapShare: 0.3 }, "name"],
-  [{ cpuMs: 5_000, mayExit: true }, "name"],
-  [{ cpuMs: 5_000, mayExit: true, isNamed: true }, "exit"],
-  [{ cpuMs: 4_999, awakeMs: 1e6, mayExit: true, isNamed: true }, "wait"],
-  [{ cpuMs: 1e6, isNamed: true }, "wait"],
-  [{ cpuMs: 5_000, mayExit: true, isNamed: true, isInterruptible: true }, "interrupt"],
+  [{ awakeMs: 1e6, isNamed: true, mayExit: true }, "wait"],
+  [{ cpuMs: 2_000, isNamed: true }, "blame"],
+  [{ heapShare: 0.3 }, "blame"],
+  [{ cpuMs: 5_000, mayExit: true }, "blame"],
+  [{ cpuMs: 5_000, mayExit: true, isBlamed: true }, "exit"],
+  [{ cpuMs: 4_999, awakeMs: 1e6, mayExit: true, isBlamed: true }, "wait"],
+  [{ cpuMs: 1e6, isBlamed: true }, "wait"],
+  [{ cpuMs: 5_000, mayExit: true, isBlamed: true, isInterruptible: true }, "interrupt"],
   [{ heapShare: 0.6, isInterruptible: true }, "interrupt"],
-  [{ awakeMs: 700, electionTimeoutMs: 1_000, isInterruptible: true }, "interrupt"],
-  [{ awakeMs: 700, electionTimeoutMs: 1_000 }, "wait"],
+  [{ cpuMs: 700, electionTimeoutMs: 1_000, isInterruptible: true }, "interrupt"],
+  [{ awakeMs: 4_000, electionTimeoutMs: 1_000, isInterruptible: true }, "wait"],
+  [{ cpuMs: 700, electionTimeoutMs: 1_000 }, "wait"],
 ])("the verdict on %o is to %s", (facts, type) => {
-  const flags = { isNamed: false, isInterruptible: false, mayExit: false };
+  const flags = { isNamed: false, isBlamed: false, isInterruptible: false, mayExit: false };
   const usual = { cpuMs: 0, awakeMs: 0, heapShare: 0, cpuMsMax: 5_000, electionTimeoutMs: undefined, ...flags };
   expect(verdictOn({ ...usual, ...facts }).type).toBe(type);
 });
@@ -43,14 +46,14 @@ test("a busy query is left out until it is suspected", () => {
 });
 
 describe("the processes of a single server", () => {
-  function marksWith({ extensibleMarks: marks }: SkipPlan, stuck: typeof call) {
-    return marks && { ...marks, stuck: [...marks.stuck, stuck] };
+  function marked({ extensibleMarks: marks }: SkipPlan, stuck: typeof call, isStrict = true) {
+    return marks && marksWith(marks, stuck, isStrict);
   }
 
-  function afterStuckCall(stuck: typeof call): SkipPlan {
+  function afterStuckCall(stuck: typeof call, isStrict = true): SkipPlan {
     const first = new SkipPlan([]);
     first.settle();
-    return new SkipPlan([], marksWith(first, stuck));
+    return new SkipPlan([], marked(first, stuck, isStrict));
   }
 
   test("may mark a call in a replay only behind one that is known to be unanswered", () => {
@@ -60,7 +63,7 @@ describe("the processes of a single server", () => {
     expect(second.extensibleMarks).toBeUndefined();
     expect(skipsOf(second, 5)).toEqual([call]);
 
-    const third = new SkipPlan([{ ...call }], marksWith(second, later));
+    const third = new SkipPlan([{ ...call }], marked(second, later));
     expect([skipsOf(third, 5), skipsOf(third, 6)]).toEqual([[call], [later]]);
     third.settle();
 
@@ -68,6 +71,16 @@ describe("the processes of a single server", () => {
     const fourth = new SkipPlan([], third.marks);
     expect([skipsOf(fourth, 5), skipsOf(fourth, 6)]).toEqual([[call], [later]]);
     expect(fourth.extensibleMarks).toBeUndefined();
+  });
+
+  test("skip a call without strict only after a second stop in it", () => {
+    const second = afterStuckCall(call, false);
+    expect(second.extensibleMarks).toBeUndefined();
+    expect(skipsOf(second, 5)).toBeUndefined();
+    const after = (stuck: typeof call) => skipsOf(new SkipPlan([], marked(second, stuck, false)), 5);
+    expect([after({ ...call }), after({ ...call, id: 10 })]).toEqual([[call], undefined]);
+    second.settle();
+    expect(second.marks).toEqual({ stuck: [], skipped: [] });
   });
 
   test("drop a mark of another history", () => {
@@ -86,7 +99,7 @@ describe("the processes of a single server", () => {
 });
 
 describe("the file of marks", () => {
-  const marks = { stuck: [call], skipped: [{ ...call, handler: "é/".repeat(300) }] };
+  const marks = { suspect: { ...call, id: 10 }, stuck: [call], skipped: [{ ...call, handler: "é/".repeat(300) }] };
 
   function newFile() {
     const directory = mkdtempSync(join(tmpdir(), "hawser-marks-"));
@@ -106,12 +119,12 @@ describe("the file of marks", () => {
   test("proves no stuck call once it was copied", () => {
     const copy = newFile();
     cpSync(newFile().directory, copy.directory, { recursive: true });
-    expect(copy.file.read()).toEqual({ ...marks, stuck: [] });
+    expect(copy.file.read()).toEqual({ skipped: marks.skipped, stuck: [] });
   });
 
-  test("is refused if it is damaged", () => {
+  test.each(["call-marks", "call-suspect"])("is refused if %s is damaged", (name) => {
     const { directory, file } = newFile();
-    truncateSync(join(directory, "call-marks"), 20);
+    truncateSync(join(directory, name), 20);
     expect(() => file.read()).toThrow(expect.objectContaining({ code: "ERR_STORE_CORRUPT" }));
   });
 

@@ -19,7 +19,8 @@ describe("one server", () => {
 
   test.each([
     { behaviour: "fillsOneArray", call: "query", isStrict: true, stops: 1 },
-    { behaviour: "fillsOneArray", call: "watch", isStrict: false, stops: 1 },
+    { behaviour: "fillsOneArray", call: "watch", isStrict: true, stops: 1 },
+    { behaviour: "fillsOneArray", call: "watch", isStrict: false, stops: 2 },
     { behaviour: "crashes", call: "query", isStrict: false, stops: 3 },
   ] as const)("a $call that $behaviour is refused after $stops stops, until a clean restart", async (given) => {
     const { stage, member } = await start(given.isStrict);
@@ -37,7 +38,7 @@ describe("one server", () => {
   });
 
   test("a watch whose rule aborts the process is refused", async () => {
-    const { stage } = await start();
+    const { stage } = await start(true);
     const client = await stage.connect();
     stage.setFault({ path: "allow.Ask", isLogged: false, behaviour: "fillsOneArray" });
     expect(await restartsUntilRefused(stage, client.watch(ASK)[Symbol.asyncIterator]().next())).toBe(1);
@@ -69,24 +70,27 @@ describe("one server", () => {
 });
 
 describeWithEtcd("three members", () => {
-  const start = async () => {
+  const start = async (isStrict = false) => {
     const stage = new Stage();
-    await stage.startCluster(await startLoneEtcd(undefined), options);
+    await stage.startCluster(await startLoneEtcd(undefined), { ...options, isStrict });
     return { stage, client: await stage.connect({ sessionTimeoutMs: 30_000 }) };
   };
 
-  test.each(["fillsOneArray", "waitsNatively"] as const)("a query that %s stops one leader", async (behaviour) => {
-    const { stage, client } = await start();
+  test.each([
+    { behaviour: "fillsOneArray", isStrict: true, stops: 1 },
+    { behaviour: "waitsNatively", isStrict: false, stops: 2 },
+  ] as const)("a query that $behaviour stops $stops leaders", async ({ behaviour, isStrict, stops }) => {
+    const { stage, client } = await start(isStrict);
     stage.setFault({ ...QUERY, behaviour });
     await expect(client.query(ASK)).rejects.toThrow(REFUSAL);
     await expect(client.watch(ASK)[Symbol.asyncIterator]().next()).rejects.toThrow(REFUSAL);
     expect(await client.query({ type: "Count" })).toMatchObject({ items: 0 });
     const answers = await Promise.all(stage.members.map(askOverHttp));
-    expect(answers.filter((answer) => answer.includes(REFUSAL))).toHaveLength(2);
+    expect(answers.filter((answer) => answer.includes(REFUSAL))).toHaveLength(3 - stops);
   });
 
   test("a caller who tries each member over HTTP stops one of them", async () => {
-    const { stage } = await start();
+    const { stage } = await start(true);
     for (const member of stage.members) expect(await askOverHttp(member)).toContain("AskResult");
     stage.setFault({ ...QUERY, behaviour: "fillsOneArray" });
     const [follower, ...others] = stage.members.toReversed() as [Member, ...Member[]];

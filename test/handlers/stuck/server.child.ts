@@ -1,13 +1,16 @@
 /** Runs the probe. A file, which is read at each call, says which handler misbehaves. */
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import fs, { readFileSync } from "node:fs";
 import { open } from "node:inspector";
+import { syncBuiltinESMExports } from "node:module";
+import { Worker } from "node:worker_threads";
 import { runService, startService } from "hawser";
 import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import { built, Probe, type ProbeContext } from "../probe.ts";
 import type { ChildOptions, Fault } from "./stage.ts";
 
-const { faultFile, isStrict, isEmbedded, isDebugged, settings }: ChildOptions = JSON.parse(process.argv[2] as string);
+const options: ChildOptions = JSON.parse(process.argv[2] as string);
+const { faultFile, isStrict, isEmbedded, isDebugged, hasBusyThread, lacksProc, settings } = options;
 const readFault = (): Partial<Fault> => JSON.parse(readFileSync(faultFile, "utf8"));
 
 const behaviours = {
@@ -30,6 +33,12 @@ const behaviours = {
     return "done";
   },
   sleeps: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
+  // Like a handler that reads rows from a slow disk.
+  waitsInSteps() {
+    console.log("began");
+    while (readFault().path !== undefined) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+    return "done";
+  },
   // `cat` ends when the test closes this process's input.
   waitsNatively: () => spawnSync("cat", { stdio: ["inherit", "ignore", "ignore"] }).status,
 };
@@ -46,6 +55,12 @@ migratorOf(stateMachine)?.watchCalls({
 });
 
 if (isDebugged) open(0, "127.0.0.1");
+if (hasBusyThread) new Worker("for (;;);", { eval: true, execArgv: [] }).unref();
+if (lacksProc) {
+  const { openSync } = fs;
+  fs.openSync = (path, ...rest) => openSync(String(path).replace(/^\/proc\//, "/no-proc/"), ...rest);
+  syncBuiltinESMExports();
+}
 const program = { stateMachine, api: built.api };
 if (isEmbedded) await startService({ ...program, settings });
 else await runService({ ...program, defaults: settings, args: [] });

@@ -20,6 +20,8 @@ test("in format 3, a key stays refused over restarts and restores, until the ope
   );
   stage.setFault(COMMAND);
   void member.run("endless");
+  expect((await member.logged("handlerStuck")).msg).toContain("kill -9. The next start runs this call again");
+  await member.launch();
   const { index, msg } = await member.logged("handlerStuck");
   expect(msg).toContain("end the process with kill -9. The next start skips this call");
   for (let starts = 0; starts < 3; starts++) {
@@ -116,16 +118,23 @@ test("a copy of the store does not trust the mark, and starts with the printed s
   expect(await member.run("endless")).toMatchObject(refusalIn(index));
 });
 
-test("a loop that fills the heap is named before the process aborts", async () => {
-  const stage = new Stage();
-  const member = await stage.startSingle({ heapMiB: 256, settings: { handlerCpuMsMax: 60_000 } });
-  stage.setFault({ ...COMMAND, behaviour: "allocates" });
-  void member.run("endless");
-  await member.child.ended();
-  const [{ index }] = member.events("handlerStuck");
-  await member.start();
-  expect(await member.run("endless")).toMatchObject(refusalIn(index));
-});
+test.each([true, false])(
+  "with strict %s, a loop that fills the heap is named before the process aborts",
+  async (isStrict) => {
+    const stage = new Stage();
+    const member = await stage.startSingle({ isStrict, heapMiB: 256, settings: { handlerCpuMsMax: 60_000 } });
+    stage.setFault({ ...COMMAND, behaviour: "allocates" });
+    void member.run("endless");
+    await member.child.ended();
+    const [{ index }] = member.events("handlerStuck");
+    if (!isStrict) {
+      await member.launch();
+      await member.child.ended();
+    }
+    await member.start();
+    expect(await member.run("endless")).toMatchObject(refusalIn(index));
+  },
+);
 
 test.each(["pause", "debugger"])("a %s is not taken for a loop", async (cause) => {
   const stage = new Stage();
@@ -182,13 +191,15 @@ test("the garbage of an interrupted query does not hide the growth of the next o
   }
 });
 
-test("without strict, a query that its client resends does not stop the next process", async () => {
+test("without strict, a query that its client resends stops only one more process", async () => {
   const stage = new Stage();
   const member = await stage.startSingle();
   const client = await stage.connect();
   stage.setFault(QUERY);
   const outcome = client.query({ type: "Ask" }).catch(String);
   expect(await member.logged("handlerStuck")).toMatchObject({ handler: "queries.Ask" });
+  await member.launch();
+  await member.logged("handlerStuck");
   await member.start();
   expect(await outcome).toContain("queries.Ask did not end");
 });

@@ -23,6 +23,7 @@ export interface Fault {
     | "crashes"
     | "lasts"
     | "sleeps"
+    | "waitsInSteps"
     | "waitsNatively";
 }
 
@@ -31,6 +32,9 @@ export interface ChildOptions {
   readonly isStrict?: boolean;
   readonly isEmbedded?: boolean;
   readonly isDebugged?: boolean;
+  readonly hasBusyThread?: boolean;
+  /** As on any system but Linux. */
+  readonly lacksProc?: boolean;
   readonly heapMiB?: number;
   readonly settings: Record<string, string | number>;
 }

@@ -1,49 +1,63 @@
+import { readSync } from "node:fs";
 import type { ThreadData } from "../thread-messages.ts";
 import type { MainThread } from "./main-thread.ts";
 
-/** Measures one call from outside, from the first tick that has seen it. */
+/** Measures one call from outside, from the first tick that has seen it. Under doubt a measurement is too low, never too high. */
 export class CallGauge {
+  /** The processor time of the handler's thread alone. It stays 0 on a platform that does not tell it. */
   cpuMs = 0;
   /** For how long the watching thread has been able to run. */
   awakeMs = 0;
-  /** The part of the free heap that the call has certainly taken, from 0 to 1. */
+  /** The part of the free heap that the call has taken, from 0 to 1. */
   heapShare = 0;
   /** For how long the inspector has not answered. The call is then in native code. */
   silentMs = 0;
   readonly #data: ThreadData;
   readonly #main: MainThread;
-  #usedMs = processMs();
+  readonly #firstResidentBytes = residentBytes();
+  #firstCpuMs: number | undefined;
   #leastHeapBytes = Number.POSITIVE_INFINITY;
   #isAsking = false;
-  #firstResidentBytes = residentBytes();
 
   constructor(data: ThreadData, main: MainThread) {
     this.#data = data;
     this.#main = main;
+    this.#readStatFile();
   }
 
-  /** Whether native code has taken a quarter of the heap's limit. The heap cannot be measured meanwhile. */
+  /** Whether the memory has grown by a quarter of the heap's limit while the call works in native code. */
   get fillsMemoryNatively(): boolean {
-    const grownBytes = residentBytes() - this.#firstResidentBytes;
-    return this.silentMs > 0 && grownBytes > this.#data.heapLimitBytes / 4;
+    if (this.silentMs === 0 || this.cpuMs === 0) return false;
+    return residentBytes() - this.#firstResidentBytes > this.#data.heapLimitBytes / 4;
   }
 
   tick(passedMs: number): void {
     this.awakeMs += passedMs;
-    const usedMs = processMs();
-    // The usage is that of all threads. A little is this thread's own, and more than a tick cannot be the handler's.
-    const spentMs = Math.min(usedMs - this.#usedMs, passedMs);
-    if (spentMs > passedMs / 10) this.cpuMs += spentMs;
-    this.#usedMs = usedMs;
+    this.#readStatFile();
     if (this.#isAsking) this.silentMs += passedMs;
-    else void this.#measureHeap();
+    else void this.#ask();
   }
 
-  async #measureHeap(): Promise<void> {
+  #readStatFile(): void {
+    const { statFile } = this.#data;
+    if (statFile !== undefined) this.#setCpuTime(cpuMsIn(statFile));
+  }
+
+  async #ask(): Promise<void> {
     this.#isAsking = true;
-    const usedBytes = await this.#main.heapBytes();
+    this.#setHeapSize(await this.#main.heapBytes());
+    if (this.#data.statFile === undefined) this.#setCpuTime((await this.#main.probe())?.cpuMs);
     this.#isAsking = false;
     this.silentMs = 0;
+  }
+
+  #setCpuTime(totalMs: number | undefined): void {
+    if (totalMs === undefined) return;
+    this.#firstCpuMs ??= totalMs;
+    this.cpuMs = totalMs - this.#firstCpuMs;
+  }
+
+  #setHeapSize(usedBytes: number | undefined): void {
     if (usedBytes === undefined) return;
     const { heapLimitBytes, youngBytesMax } = this.#data;
     // The first measurement may include garbage that is collected later.
@@ -53,9 +67,12 @@ export class CallGauge {
   }
 }
 
-function processMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1_000;
+/** The sum of `utime` and `stime`, the fields 14 and 15 of proc_pid_stat(5). Field 2 is a name that may have spaces. */
+function cpuMsIn(statFile: number): number {
+  const buffer = Buffer.alloc(1_024);
+  const text = buffer.toString("latin1", 0, readSync(statFile, buffer, 0, buffer.length, 0));
+  const fromField3 = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  return (Number(fromField3[11]) + Number(fromField3[12])) * CLOCK_TICK_MS;
 }
 
 function residentBytes(): number {
@@ -66,3 +83,6 @@ function residentBytes(): number {
     return Number.NaN;
   }
 }
+
+/** Linux's `USER_HZ` is 100 on all processors that Node runs on. */
+const CLOCK_TICK_MS = 10;

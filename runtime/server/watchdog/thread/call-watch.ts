@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CallPosition } from "../../../../generated/log/messages.ts";
 import { CallMarks } from "../../../engine/call-marks.ts";
-import { NAMED_HEAP_SHARE, verdictOn } from "../../../protocol/member/stuck-calls.ts";
+import { marksWith } from "../../../protocol/member/skip-plan.ts";
+import { BLAMED_HEAP_SHARE, verdictOn } from "../../../protocol/member/stuck-calls.ts";
 import { formatLine, type StuckReport, stuckLine } from "../../../telemetry/log-lines.ts";
 import { callName } from "../call-names.ts";
 import type { SharedCall, WatchedCall } from "../shared-call.ts";
@@ -32,9 +33,11 @@ export class CallWatch {
   readonly #member: Member;
   readonly #parts: Parts;
   readonly #gauge: CallGauge;
-  #findings: Findings = { isMarked: false };
+  #findings: Findings = {};
   #isNamed = false;
-  #isLogging = false;
+  #isBlamed = false;
+  /** How many lines wait to be logged. */
+  #linesDue = 0;
 
   constructor(number: number, call: WatchedCall, member: Member, parts: Parts) {
     this.number = number;
@@ -49,7 +52,7 @@ export class CallWatch {
     const { cpuMsMax, electionTimeoutMs } = this.#member.facts;
     const gauge = this.#gauge;
     gauge.tick(passedMs);
-    if (isInQuery && gauge.fillsMemoryNatively) this.#parts.queries.note("stuck");
+    if (isInQuery && gauge.fillsMemoryNatively) this.#noteQuery();
     // Without strict, a member of a cluster interrupts only what would cost it the leadership.
     const hasCpuLimit = isStrict || electionTimeoutMs === undefined;
     const verdict = verdictOn({
@@ -57,13 +60,15 @@ export class CallWatch {
       awakeMs: gauge.awakeMs,
       heapShare: gauge.heapShare,
       isNamed: this.#isNamed,
+      isBlamed: this.#isBlamed,
       isInterruptible,
-      mayExit: this.#mayExit && !this.#isLogging,
+      mayExit: this.#mayExit && this.#linesDue === 0,
       cpuMsMax: hasCpuLimit ? cpuMsMax : Number.POSITIVE_INFINITY,
       // The other members expect the pause of a dry run.
       electionTimeoutMs: isDryRun ? undefined : electionTimeoutMs,
     });
     if (verdict.type === "name") void this.#name();
+    else if (verdict.type === "blame") this.#blame();
     else if (verdict.type === "interrupt") void this.#interrupt(verdict.problem);
     else if (verdict.type === "exit") void this.#exit();
   }
@@ -81,36 +86,47 @@ export class CallWatch {
   /** A replay that the next process would only repeat must go on, because this machine may just be slower. */
   get #mayExit(): boolean {
     const { isStrict, isReplaying } = this.#call;
-    return isStrict && this.#member.facts.ownsProcess && (this.#findings.isMarked || !isReplaying);
+    return isStrict && this.#member.facts.ownsProcess && (this.#findings.mark === "stuck" || !isReplaying);
   }
 
   /** Stores the evidence first, because the process may be killed as soon as it has logged the call. */
-  async #name(): Promise<void> {
-    const { shared } = this.#parts;
-    this.#isNamed = true;
-    this.#isLogging = true;
-    shared.hold(this.number, () => this.#found({ isMarked: this.#storeEvidence() }));
-    const [at] = await Promise.all([this.#findLine(), within(WRITE_TIMEOUT_MS, this.#member.notes.written)]);
-    shared.hold(this.number, () => this.#log(this.#report(at, this.#fate)));
-    this.#isLogging = false;
+  #blame(): void {
+    const { index, isInQuery } = this.#call;
+    this.#isBlamed = true;
+    this.#parts.shared.hold(this.number, () => {
+      if (isInQuery) this.#noteQuery();
+      else if (index === 0) this.#member.notes.noteHandler(this.#handler);
+      this.#found({ mark: this.#storeMark() });
+    });
+    void this.#name();
   }
 
-  /** Returns whether the call has a mark. */
-  #storeEvidence(): boolean {
-    const { index, isInQuery } = this.#call;
-    const { facts, notes } = this.#member;
+  /** Without `strict` a long query may be correct. A note that calls it slow gives it a second run. */
+  #noteQuery(): void {
+    this.#parts.queries.note(this.#call.isStrict ? "stuck" : "slow");
+  }
+
+  #storeMark(): Findings["mark"] {
+    const { marking } = this.#member.facts;
     const position = this.#position;
-    if (isInQuery) this.#parts.queries.note("stuck");
-    else if (index === 0) notes.noteHandler(this.#handler);
-    if (position === undefined || facts.marking === undefined) return false;
-    const { directory, marks } = facts.marking;
-    return new CallMarks(directory).tryToStore({ ...marks, stuck: [...marks.stuck, position] });
+    if (position === undefined || marking === undefined) return undefined;
+    const marks = marksWith(marking.marks, position, this.#call.isStrict);
+    if (!new CallMarks(marking.directory).tryToStore(marks)) return undefined;
+    return marks.stuck.includes(position) ? "stuck" : "suspect";
+  }
+
+  async #name(): Promise<void> {
+    this.#isNamed = true;
+    this.#linesDue += 1;
+    const [at] = await Promise.all([this.#findLine(), within(WRITE_TIMEOUT_MS, this.#member.notes.written)]);
+    this.#parts.shared.hold(this.number, () => this.#log(this.#report(at, this.#fate)));
+    this.#linesDue -= 1;
   }
 
   async #findLine(): Promise<string | undefined> {
     const { silentMs, heapShare } = this.#gauge;
     // Reading source maps would delay the interruption until the heap is full. The call's error will have the line.
-    const isUrgent = this.#call.isInterruptible && heapShare >= NAMED_HEAP_SHARE;
+    const isUrgent = this.#call.isInterruptible && heapShare >= BLAMED_HEAP_SHARE;
     if (isUrgent || silentMs >= ANSWER_TIMEOUT_MS) return undefined;
     return within(ANSWER_TIMEOUT_MS, findHandlerLine(this.#parts.main, this.#parts.data.ownFolder));
   }
@@ -130,7 +146,8 @@ export class CallWatch {
   /** `fate` says what happens to the call or the process. */
   #report(at: string | undefined, fate: string): StuckReport {
     const position = this.#position;
-    const skips = position && !this.#findings.isMarked ? [...this.#member.facts.givenSkips, position] : undefined;
+    const skips =
+      position && this.#findings.mark !== "stuck" ? [...this.#member.facts.givenSkips, position] : undefined;
     const skipCalls = skips?.map(callName).join(",");
     const index = this.#call.index || undefined;
     const advice = index === undefined ? fate : `${fate}. ${this.#wayPast(skipCalls)}`;
@@ -139,16 +156,20 @@ export class CallWatch {
   }
 
   get #fate(): string {
+    if (!this.#isBlamed) return `It may be waiting for the disk, or for a processor. ${KILL}`;
     if (this.#call.isInterruptible) return "The call will fail if it goes on";
     return this.#mayExit
       ? `The process kills itself after ${this.#member.facts.cpuMsMax} ms of processor time (HANDLER_CPU_MS_MAX)`
-      : "If it is not just slow, end the process with kill -9";
+      : KILL;
   }
 
   /** How the service gets past a call of the log. */
   #wayPast(skipCalls: string | undefined): string {
-    if (this.#findings.isMarked) return "The next start skips this call";
+    const { mark } = this.#findings;
+    if (mark === "stuck") return "The next start skips this call";
     const setting = skipCalls === undefined ? `REFUSE_ENTRIES=${this.#call.index}` : `SKIP_CALLS=${skipCalls}`;
+    if (mark === "suspect")
+      return `The next start runs this call again, and skips it after a second stop in it. To skip it at once, start with ${setting}`;
     return this.#member.facts.isSingleMember
       ? `If other code has answered this call, start that code. Otherwise start once with ${setting}`
       : `To go on without this call, kill all members that log it, and then start them with ${setting}`;
@@ -182,5 +203,6 @@ function within<Value>(timeoutMs: number, promise: Promise<Value>): Promise<Valu
   return Promise.race([promise, sleep(timeoutMs, undefined)]);
 }
 
+const KILL = "If it is not just slow, end the process with kill -9";
 /** Listing the scripts of a large program takes the inspector up to a second. */
 const ANSWER_TIMEOUT_MS = 3_000;

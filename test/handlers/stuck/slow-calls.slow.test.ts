@@ -1,0 +1,100 @@
+/** Correct calls that only look endless. */
+import { setTimeout as delay } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { startLoneEtcd } from "../../support/lone-etcd.ts";
+import { describeWithEtcd } from "../../support/real-etcd.ts";
+import { until } from "../../support/until.ts";
+import { COMMAND, QUERY, Stage } from "./stage.ts";
+
+test("a strict command that waits beside a busy thread is only named, and runs again after a kill", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ isStrict: true, hasBusyThread: true });
+  stage.setFault({ ...COMMAND, behaviour: "waitsInSteps" });
+  void member.run("slow");
+  const { msg, cpuMs } = await member.logged("handlerStuck");
+  expect(msg).toContain("It may be waiting for the disk");
+  expect(cpuMs).toBeLessThan(300);
+  expect(member.hasEnded).toBe(false);
+  await member.launch();
+  await member.logged("handlerStuck");
+  stage.setFault(undefined);
+  await member.child.said("serving");
+  expect(await member.run("slow")).toMatchObject({ status: 200, body: { text: "done" } });
+});
+
+test("a strict query that waits beside a busy thread is not interrupted, nor refused after a kill", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ isStrict: true, hasBusyThread: true });
+  const client = await stage.connect();
+  stage.setFault({ ...QUERY, behaviour: "waitsInSteps" });
+  const answer = client.query({ type: "Ask" });
+  await member.logged("handlerStuck");
+  await member.child.kill();
+  stage.setFault(undefined);
+  await member.start();
+  expect(await answer).toMatchObject({ type: "AskResult" });
+});
+
+test("without strict, a command that has computed for long runs again after a kill", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle();
+  stage.setFault({ ...COMMAND, behaviour: "lasts" });
+  void member.run("slow");
+  await member.logged("handlerStuck");
+  await member.launch();
+  await member.logged("handlerStuck");
+  stage.setFault(undefined);
+  await member.child.said("serving");
+  expect(await member.run("slow")).toMatchObject({ status: 200, body: { text: "done" } });
+  expect(await stage.hawser("status")).toMatchObject({ exitCode: 0 });
+});
+
+test("without strict, the printed setting skips a command after one stop", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle();
+  stage.setFault(COMMAND);
+  void member.run("endless");
+  const { skipCalls } = await member.logged("handlerStuck");
+  await member.start({ skipCalls });
+  expect(await member.run("endless")).toMatchObject({ status: 500 });
+});
+
+test("without strict, a query that has computed for long is answered after a kill", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle();
+  const client = await stage.connect();
+  stage.setFault({ ...QUERY, behaviour: "lasts" });
+  const answer = client.query({ type: "Ask" });
+  await member.logged("handlerStuck");
+  await member.launch();
+  await member.child.said("began");
+  stage.setFault(undefined);
+  expect(await answer).toMatchObject({ text: "done" });
+});
+
+test("without /proc, a loop is stopped only if Node tells the time of a thread", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ isStrict: true, lacksProc: true });
+  stage.setFault(COMMAND);
+  void member.run("endless");
+  const { msg } = await member.logged("handlerStuck");
+  if ("threadCpuUsage" in process) expect(await member.child.ended()).toMatchObject({ signal: "SIGKILL" });
+  else expect(msg).toContain("end the process with kill -9");
+});
+
+describeWithEtcd("in a cluster", () => {
+  test("a strict query that waits for most of the election timeout is answered", async () => {
+    const stage = new Stage();
+    await stage.startCluster(await startLoneEtcd(undefined), {
+      isStrict: true,
+      settings: { electionTimeoutMs: 3_000 },
+    });
+    const client = await stage.connect();
+    stage.setFault({ ...QUERY, behaviour: "waitsInSteps" });
+    const answer = client.query({ type: "Ask" });
+    await until(() => stage.members.some(({ child }) => child.lines.includes("began")));
+    await delay(2_700);
+    stage.setFault(undefined);
+    expect(await answer).toMatchObject({ type: "AskResult" });
+  });
+});
