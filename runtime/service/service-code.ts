@@ -46,8 +46,6 @@ export interface ServiceCode {
   readonly guard: ServiceGuard | undefined;
   /** The options that are given beside the handlers of each job type. */
   readonly workOptions: ReadonlyMap<string, WorkOptions>;
-  /** See `SystemPort.refuseEntries`. */
-  refusedEntries: ReadonlySet<number>;
   schemaVersionOf(version: number): number;
 }
 

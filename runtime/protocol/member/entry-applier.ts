@@ -16,7 +16,7 @@ export class EntryApplier {
 
   apply(entry: AppliedEntry, byteLength: number): void {
     const { member, guard, time, changes, snapshots, notes } = this.#parts;
-    const { replicated, heap, clocks, refuseEntries } = member.options;
+    const { replicated, heap, clocks } = member.options;
     const isStarting = member.phase === "starting";
     // Entries that are replayed at the start were already reported. Those that the member adds as the leader are new.
     const isPast = isStarting && !member.isLeader;
@@ -34,7 +34,7 @@ export class EntryApplier {
     }
     if (formatBefore !== replicated.service.format) this.#changedFormat();
     changes.applied(entry, effects, isPast);
-    if (refuseEntries?.includes(entry.index)) this.#refused(entry.index, effects);
+    if (entry.isRefused) this.#refused(entry.index, effects);
     if (entry.skips !== undefined) this.#skipped(entry.index);
     if (entry.service?.some(({ type }) => type === "ClearSkipped")) this.#cleared();
     // An entry that only fires deadlines leaves its outcome check to the next entry, so that a deadline costs one entry

@@ -76,7 +76,6 @@ export interface MemberOptions extends MemberState {
   readonly snapshotBytesStretchMax?: number;
   readonly snapshotAtStop: boolean;
   readonly acceptDivergence?: number | undefined;
-  readonly refuseEntries?: readonly number[];
 }
 
 /** A time zone database. */

@@ -8,6 +8,12 @@ export interface Marks extends Pick<StuckCalls, "stuck" | "skipped"> {
   readonly suspect?: CallPosition | undefined;
 }
 
+/** The options `skipCalls` and `refuseEntries`. */
+export interface GivenSkips {
+  readonly skips: readonly CallPosition[];
+  readonly refuseEntries: readonly number[];
+}
+
 /** Adds a call that lasts. Without `strict` it may be correct, so only a second stop in it makes the next process skip it. */
 export function marksWith(marks: Marks, call: CallPosition, isStrict: boolean): Marks {
   const { suspect } = marks;
@@ -18,27 +24,34 @@ export function marksWith(marks: Marks, call: CallPosition, isStrict: boolean): 
 /**
  * Knows which calls this process skips: those that the operator names, those that the last process of a single server was
  * stuck in, and those that other members have skipped. It adds them to their entries, so the replicated state and the archive
- * need nothing but the entry.
+ * need nothing but the entry. The operator can also name whole entries, for a process that crashes before it can name a call.
  */
 export class SkipPlan {
   /** The marks that a single server must store for its next process. */
   marks: Marks;
   readonly #wanted: CallPosition[];
+  readonly #refusedEntries: ReadonlySet<number>;
   /** The calls that were added to their entries. */
   readonly #applied: CallPosition[] = [];
   /** Whether nobody can have got an answer from the entry that is being applied. Only a single server knows that. */
   #isUnanswered = false;
 
-  constructor(given: readonly CallPosition[], marks: Marks = { stuck: [], skipped: [] }) {
+  constructor(given: GivenSkips, marks: Marks = { stuck: [], skipped: [] }) {
     this.marks = marks;
-    this.#wanted = [...given, ...marks.stuck, ...marks.skipped];
+    this.#refusedEntries = new Set(given.refuseEntries);
+    this.#wanted = [...given.skips, ...marks.stuck, ...marks.skipped];
   }
 
   learn(notes: Notes): void {
     for (const note of notes.values()) this.#wanted.push(...(note.skips ?? []));
   }
 
-  /** Returns the entry with the calls that it must skip. `index`: its index as the replicated state counts. */
+  /** Whether the entry skips all its calls. `index`, here and below: its index as the replicated state counts. */
+  refuses(index: number): boolean {
+    return this.#refusedEntries.has(index);
+  }
+
+  /** Returns the entry with the calls that it must skip. */
   amend<Entry extends { readonly payload: Uint8Array }>(entry: Entry, index: number): Entry {
     const { suspect } = this.marks;
     if (suspect?.index !== index && !this.#wanted.some((call) => call.index === index)) return entry;

@@ -6,8 +6,10 @@ import { refusePromise } from "./application-bytes.ts";
 import type { CurrentEntry } from "./current-entry.ts";
 import type { Job } from "./jobs/job.ts";
 import type { MachineCalls } from "./machine-calls.ts";
+import { isHook } from "./machine-versions.ts";
+import { hasSystemTables } from "./migrator.ts";
 import type { ApplyContext, SessionEndReason, SessionInfo, StateMachine, WorkContext } from "./state-machine.ts";
-import { isProgrammingError } from "./state-machine-report.ts";
+import { entryRefusedError, isProgrammingError } from "./state-machine-report.ts";
 import type { ErrorPlace } from "./system-calls.ts";
 
 /**
@@ -57,6 +59,7 @@ export class MachineEvents {
   workDone(job: Job, result: Uint8Array, session: SessionInfo): string | undefined {
     const context = Object.assign(withJob(this.#calls.beginEvent(), job), { session });
     try {
+      if (this.#isHidden(context) && isHook(this.#machine.workDone)) throw entryRefusedError(context.index);
       refusePromise(this.#machine.workDone?.(copyOut(job.payload), result, context), "workDone");
     } catch (thrown) {
       this.#calls.drop();
@@ -89,12 +92,17 @@ export class MachineEvents {
     job?: Uint8Array,
   ): void {
     try {
-      refusePromise(notify(this.#calls.beginEvent()), where.call ?? where.event ?? "");
+      const context = this.#calls.beginEvent();
+      if (!this.#isHidden(context)) refusePromise(notify(context), where.call ?? where.event ?? "");
     } catch (error) {
       this.#report(where, sessionId, readableError(error));
     }
     this.#storeSkipped({ timer: where.timer, workId: where.workId, job, sessionId });
     this.#calls.commit();
+  }
+
+  #isHidden({ version }: ApplyContext): boolean {
+    return this.#calls.skipped.isEntryRefused && !hasSystemTables(this.#machine, version);
   }
 
   #storeSkipped(input: SkippedInput): void {

@@ -19,7 +19,7 @@ import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
 import type { StateEffect } from "./state-effect.ts";
 import type { SessionInfo, StateMachine } from "./state-machine.ts";
-import { isBug } from "./state-machine-report.ts";
+import { entryRefusedError, isBug } from "./state-machine-report.ts";
 
 /** A record whose requests have ids in the session's sequence of commands. */
 type NumberedRecord = LogRecord & { readonly type: "Commands" | "FinishWork" | "TakeWork" };
@@ -94,6 +94,7 @@ export class NumberedRequests {
     const context = this.#calls.beginCommand(session, requestId);
     let result: unknown;
     try {
+      if (skipped.isEntryRefused) throw entryRefusedError(context.index);
       result = this.#parts.machine.apply(payload, context);
     } catch (thrown) {
       const error = readableError(thrown);

@@ -12,6 +12,11 @@ export class SkippedCalls {
   stored: readonly SkippedCall[] = [];
   /** The calls that the present entry skips. */
   planned: readonly CallPosition[] | undefined;
+  /**
+   * Whether the present entry skips all its calls. Its commands and workers' results are refused, and nothing is stored
+   * here. A service with system tables stores its other events as failures, and other state machines are not told of them.
+   */
+  isEntryRefused = false;
   /** The calls that were skipped within the running call of the state machine. */
   readonly #met = new Set<CallPosition>();
 

@@ -10,7 +10,7 @@ import type { StateMachineReport } from "./state-machine-report.ts";
  * it has returned. No limit applies to them, because recording a failure must not fail.
  */
 export interface SystemCalls {
-  readonly skipped: Pick<SkippedCalls, "planned" | "faultOf" | "wasSkipped">;
+  readonly skipped: Pick<SkippedCalls, "planned" | "isEntryRefused" | "faultOf" | "wasSkipped">;
   /** When a timer fires; `undefined` if there is no such timer. */
   timerAt(name: string): number | undefined;
   keepTimer(name: string, atUnixMs: number): void;
@@ -79,4 +79,9 @@ export interface WithSystemCalls {
 export function systemCallsOf(context: ApplyContext & Partial<WithSystemCalls>): SystemCalls {
   if (context.system !== undefined) return context.system;
   throw ownError(new TypeError("a service with systemTables needs the context of a server, or that of hawser/testing"));
+}
+
+/** See `SkippedCalls.isEntryRefused`. A test's own context belongs to no entry. */
+export function isInRefusedEntry({ system }: ApplyContext & Partial<WithSystemCalls>): boolean {
+  return system?.skipped.isEntryRefused === true;
 }

@@ -33,8 +33,6 @@ export interface SystemPort {
    * has changed none.
    */
   applyAdminCommand(payload: Uint8Array, context: ApplyContext): number;
-  /** Stores the events of these entries as failures for the operator, without calling their handlers. */
-  refuseEntries(indexes: ReadonlySet<number>): void;
 }
 
 /**

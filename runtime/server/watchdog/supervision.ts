@@ -57,7 +57,7 @@ export class Supervision implements WatchedMember {
 
   /** The marks are read late, because until the engine has locked the directory they may belong to a running server. */
   get plan(): SkipPlan {
-    this.#plan ??= new SkipPlan(this.#options.skips, this.marks?.read());
+    this.#plan ??= new SkipPlan(this.#options, this.marks?.read());
     return this.#plan;
   }
 
@@ -75,11 +75,12 @@ export class Supervision implements WatchedMember {
 
   /** Reads the entry that is applied next, and adds the calls that it must skip. */
   prepare(stored: Entry, indexBase: number): { readonly entry: AppliedEntry; readonly payload: Uint8Array } {
-    const amended = this.plan.amend(stored, indexBase + stored.index);
+    const { plan } = this;
+    const amended = plan.amend(stored, indexBase + stored.index);
     const entry = readLogEntry(amended, indexBase);
     this.epoch = entry.epoch;
     this.#shareMarks();
-    return { entry, payload: amended.payload };
+    return { entry: plan.refuses(entry.index) ? { ...entry, isRefused: true } : entry, payload: amended.payload };
   }
 
   /** `hasLog`: whether the service has had a leader before, whose clients may send their queries again. */

@@ -3,6 +3,7 @@ import { decodeOrderMessage, encodeOrderMessage } from "../../../generated/table
 import type { OrderMessage, RowChange } from "../../../generated/tables/messages.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
+import { isInRefusedEntry } from "../../protocol/replicated/system-calls.ts";
 import {
   type AdminCommand,
   AdminCommandError,
@@ -70,7 +71,7 @@ export function applyAdminCommand(
     for (const [position, item] of items.entries()) if (refusing(position, () => change(item))) changed += 1;
   };
   refusing(undefined, () => {
-    if (calls.code.refusedEntries.has(context.index)) throw entryRefusedError(context.index);
+    if (isInRefusedEntry(context)) throw entryRefusedError(context.index);
     const order = decodeOrderMessage(payload).message;
     calls.run(context, () => {
       if (order.type === "ChangeRows") each(order.changes, (change) => changeRow(calls, system, change, order.onlyNew));

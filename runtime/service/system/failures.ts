@@ -2,7 +2,7 @@ import type { Event, Session, SessionEvents } from "../../../generated/tables/me
 import { userOf } from "../../protocol/replicated/session.ts";
 import type { ApplyContext, SessionInfo } from "../../protocol/replicated/state-machine.ts";
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
-import { type ErrorPlace, systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import { type ErrorPlace, isInRefusedEntry, systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { backoffMs } from "../../protocol/shared/doubling.ts";
 import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import { isLockedTable } from "../../protocol/shared/locked-tables.ts";
@@ -42,7 +42,7 @@ export class Failures {
     toWait?: () => readonly [name: string, event: Event],
   ): void {
     try {
-      if (this.#isRefused(context)) throw entryRefusedError(context.index);
+      if (isInRefusedEntry(context)) throw entryRefusedError(context.index);
       this.#calls.run(context, handle);
     } catch (error) {
       if (error instanceof Rejection && where.event === "workDone") throw error;
@@ -66,7 +66,7 @@ export class Failures {
     const pauseMs = Math.max(grownMs, Math.floor(failedCount / TRIES_PER_MS));
     const system = systemCallsOf(context);
     // A handler is refused or skipped because it stops the process, which a retry would do too.
-    const awaitsOperator = this.#isRefused(context) || system.skipped.wasSkipped(context.id);
+    const awaitsOperator = isInRefusedEntry(context) || system.skipped.wasSkipped(context.id);
     system.keepTimer(name, awaitsOperator ? NEVER : context.atUnixMs + pauseMs);
     problems.delete(name);
     if (problems.stored.bytes >= PROBLEM_BYTES_MAX) return;
@@ -89,10 +89,6 @@ export class Failures {
     if (!this.#tables.failedTimers.delete(name)) return false;
     this.#tables.problems.delete(name);
     return true;
-  }
-
-  #isRefused({ index }: ApplyContext): boolean {
-    return this.#calls.code.refusedEntries.has(index);
   }
 }
 

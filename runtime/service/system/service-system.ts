@@ -88,10 +88,6 @@ export class ServiceSystem implements SystemPort {
     return applyAdminCommand(this.#calls(), this.#rules(), payload, context);
   }
 
-  refuseEntries(indexes: ReadonlySet<number>): void {
-    this.#calls().code.refusedEntries = indexes;
-  }
-
   #rules(): SystemRules {
     return this.#calls().system as SystemRules;
   }

@@ -12,6 +12,7 @@ import { SkippedCalls } from "../../../runtime/protocol/replicated/skipped-calls
 import { callName, checkSkipCalls, parseCallName } from "../../../runtime/server/watchdog/call-names.ts";
 
 const call = { handler: "commands.Pay", index: 5, id: 9, epoch: 77 };
+const NONE = { skips: [], refuseEntries: [] };
 
 test.each<[Partial<CallFacts>, string]>([
   [{ cpuMs: 1_999, awakeMs: 4_999 }, "wait"],
@@ -51,9 +52,9 @@ describe("the processes of a single server", () => {
   }
 
   function afterStuckCall(stuck: typeof call, isStrict = true): SkipPlan {
-    const first = new SkipPlan([]);
+    const first = new SkipPlan(NONE);
     first.settle();
-    return new SkipPlan([], marked(first, stuck, isStrict));
+    return new SkipPlan(NONE, marked(first, stuck, isStrict));
   }
 
   test("may mark a call in a replay only behind one that is known to be unanswered", () => {
@@ -63,12 +64,12 @@ describe("the processes of a single server", () => {
     expect(second.extensibleMarks).toBeUndefined();
     expect(skipsOf(second, 5)).toEqual([call]);
 
-    const third = new SkipPlan([{ ...call }], marked(second, later));
+    const third = new SkipPlan({ ...NONE, skips: [{ ...call }] }, marked(second, later));
     expect([skipsOf(third, 5), skipsOf(third, 6)]).toEqual([[call], [later]]);
     third.settle();
 
     // The third has served, but could store no snapshot.
-    const fourth = new SkipPlan([], third.marks);
+    const fourth = new SkipPlan(NONE, third.marks);
     expect([skipsOf(fourth, 5), skipsOf(fourth, 6)]).toEqual([[call], [later]]);
     expect(fourth.extensibleMarks).toBeUndefined();
   });
@@ -77,7 +78,7 @@ describe("the processes of a single server", () => {
     const second = afterStuckCall(call, false);
     expect(second.extensibleMarks).toBeUndefined();
     expect(skipsOf(second, 5)).toBeUndefined();
-    const after = (stuck: typeof call) => skipsOf(new SkipPlan([], marked(second, stuck, false)), 5);
+    const after = (stuck: typeof call) => skipsOf(new SkipPlan(NONE, marked(second, stuck, false)), 5);
     expect([after({ ...call }), after({ ...call, id: 10 })]).toEqual([[call], undefined]);
     second.settle();
     expect(second.marks).toEqual({ stuck: [], skipped: [] });
@@ -94,7 +95,7 @@ describe("the processes of a single server", () => {
     const second = afterStuckCall(call);
     skipsOf(second, 5);
     second.diverged(5);
-    expect(skipsOf(new SkipPlan([], second.marks), 5)).toBeUndefined();
+    expect(skipsOf(new SkipPlan(NONE, second.marks), 5)).toBeUndefined();
   });
 });
 
