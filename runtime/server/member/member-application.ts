@@ -1,0 +1,159 @@
+import type { Member } from "../../../generated/protocol/messages.ts";
+import type { AccessReviews } from "../../access/access-reviews.ts";
+import type { Application, Entry, Leadership, SnapshotRef } from "../../engine/consensus.ts";
+import { checkDelivery, isEmptyEntry, readLogEntry } from "../../engine/log-reading.ts";
+import type { MemberCore } from "../../protocol/member/member-core.ts";
+import type { MemberState } from "../../protocol/member/member-events.ts";
+import { readNotes, wantedIndex } from "../../protocol/member/member-notes.ts";
+import { type Deferred, deferred } from "../../shell/deferred.ts";
+import { inNextTurn } from "../../shell/next-turn.ts";
+import type { CommitProblems } from "../monitoring/commit-problems.ts";
+import type { LoadProgressMonitor } from "../monitoring/load-progress.ts";
+import { isLedByStranger } from "../monitoring/server-status.ts";
+import type { ServerTelemetry } from "../monitoring/server-telemetry.ts";
+import type { CheckedServerOptions } from "../options.ts";
+import { restoreSnapshot } from "../snapshots/snapshot.ts";
+import type { SnapshotReader } from "../snapshots/snapshot-reader.ts";
+import type { StateStorage } from "../storage/state-storage.ts";
+import type { Supervision } from "../watchdog/supervision.ts";
+import type { HeapMonitor } from "./heap-monitor.ts";
+import type { IndexBuilder } from "./index-builder.ts";
+import type { MemberBackups } from "./member-backups.ts";
+import type { Stepper } from "./stepper.ts";
+
+interface Parts {
+  readonly options: CheckedServerOptions;
+  readonly state: MemberState;
+  readonly telemetry: ServerTelemetry | undefined;
+  readonly core: MemberCore;
+  readonly members: readonly Member[];
+  readonly supervision: Supervision;
+  readonly accessReviews: AccessReviews;
+  readonly storage: StateStorage | undefined;
+  readonly indexBuilder: IndexBuilder | undefined;
+  readonly heap: HeapMonitor;
+  readonly loading: LoadProgressMonitor;
+  readonly commitProblems: CommitProblems;
+  readonly reader: SnapshotReader;
+  readonly backups: MemberBackups;
+}
+
+/** A member as its engine sees it. It turns entries, snapshots and changes of the leader into events. */
+export class MemberApplication {
+  /** Rejects when the core refuses an entry. */
+  readonly refused: Deferred = deferred();
+  isNameTaken = false;
+  readonly #parts: Parts;
+  readonly #shell: Stepper;
+  /** The engine's index of the last entry or snapshot that it has delivered. */
+  #deliveredIndex = 0;
+  /** The engine's index of the last empty entry. */
+  #emptyIndex: number | undefined;
+
+  constructor(parts: Parts, shell: Stepper) {
+    this.#parts = parts;
+    this.#shell = shell;
+  }
+
+  /** The newest committed entry that this member knows of. Empty entries at the end of the log do not count as lag. */
+  get committedIndex(): number | undefined {
+    const { options, state, core } = this.#parts;
+    const { committedIndex } = options.engine;
+    if (committedIndex === undefined) return undefined;
+    return committedIndex === this.#emptyIndex ? state.replicated.appliedIndex : core.indexBase + committedIndex;
+  }
+
+  forEngine(): Application {
+    const { options, state, core, loading } = this.#parts;
+    const { engine, memberId, onReport } = options;
+    return {
+      onEntry: (entry) => this.#apply(entry),
+      onSnapshot: (snapshot) => this.#restore(snapshot),
+      onLeadership: (role) => this.#roleChanged(role),
+      stateStorage: options.stateStorage,
+      onFatal: (error) => this.#shell.step({ type: "failed", error }),
+      onNameTaken: (isTaken) => {
+        this.isNameTaken = isTaken;
+        if (isTaken) onReport({ type: "nameTaken" });
+      },
+      onReport,
+      onProgress: (progress) => {
+        const { phase } = core;
+        // A member that serves loads only if it has fallen so far behind that it needs a snapshot.
+        if (phase === "starting" || (phase === "serving" && progress.step === "fetching")) loading.advanced(progress);
+      },
+      members: () => this.#parts.members,
+      watchesHome: true,
+      snapshotNeedsEntry: () => state.replicated.service.format === 1,
+      refusedIndex: async () => wantedIndex(readNotes((await engine.notes?.read()) ?? new Map()).get(memberId)),
+      requestSnapshot: () => void inNextTurn(() => this.#shell.step({ type: "snapshotWanted" })),
+    };
+  }
+
+  #roleChanged(role: Leadership): void {
+    const { options, state, storage, supervision, commitProblems, backups } = this.#parts;
+    const error = role.role === "leader" ? storage?.wrongLog() : undefined;
+    if (error !== undefined) {
+      this.#shell.step({ type: "failed", error });
+      return;
+    }
+    supervision.roleChanged(role.role === "leader", state.replicated.appliedIndex > 0);
+    commitProblems.clear();
+    this.#shell.step({ type: "role", role });
+    backups.updateShipper();
+    if (isLedByStranger(role, this.#parts.members)) options.onReport({ type: "ledByStranger", leader: role.leader });
+  }
+
+  /** If this returns a promise, the next entry waits for it. */
+  #apply(stored: Entry): void | Promise<void> {
+    const { state, core, reader, supervision, storage, indexBuilder } = this.#parts;
+    let waiting: Promise<unknown> | undefined = reader.reading;
+    if (supervision.lacksSkips && core.phase === "starting") waiting ??= supervision.learnSkips();
+    waiting ??= storage?.ready();
+    if (indexBuilder?.isActive && !isEmptyEntry(stored))
+      waiting ??= indexBuilder.beforeEntry(state.replicated, readLogEntry(stored));
+    if (waiting !== undefined) return waiting.then(() => this.#apply(stored));
+    checkDelivery(stored, this.#deliveredIndex);
+    this.#deliveredIndex = stored.index;
+    if (!isEmptyEntry(stored)) return this.#applyNow(stored);
+    this.#emptyIndex = stored.index;
+  }
+
+  #applyNow(stored: Entry): void | Promise<void> {
+    const { options, state, core, reader, supervision, storage, loading, backups } = this.#parts;
+    const { entry, payload } = supervision.prepare(stored, core.indexBase);
+    const ship = backups.shipper?.applying(payload);
+    const tracing = this.#parts.telemetry?.tracing;
+    tracing?.applying(entry.index, entry.records);
+    if (core.phase === "starting") {
+      loading.advanced({ step: "replaying" });
+      this.#parts.heap.checkReplay((options.engine.committedIndex ?? stored.index) - stored.index);
+    } else loading.ended();
+    this.#parts.commitProblems.clear();
+    const { replicated } = state;
+    const { version } = replicated.service;
+    this.#shell.step({ type: "entry", entry, byteLength: stored.payload.length });
+    if (storage?.error !== undefined) return Promise.reject(storage.error);
+    if (replicated.appliedIndex < entry.index) return this.refused.promise;
+    backups.updateShipper();
+    ship?.(entry);
+    this.#parts.accessReviews.applied(replicated.service.version === version ? replicated.changes : undefined);
+    tracing?.applied(entry.records);
+    return reader.reading;
+  }
+
+  async #restore(snapshot: SnapshotRef): Promise<void> {
+    const { state, core, reader, storage, heap, loading, indexBuilder, backups, accessReviews } = this.#parts;
+    this.#shell.step({ type: "restoring" });
+    await reader.reading;
+    const guard = (loaded: SnapshotRef) => (storage?.isOnDisk ? loaded : heap.guarding(loaded));
+    const watch = (loaded: SnapshotRef) => (core.phase === "stopped" ? loaded : loading.watching(guard(loaded)));
+    await (storage?.restore(snapshot, watch) ?? restoreSnapshot(state, watch(snapshot)));
+    this.#deliveredIndex = snapshot.index;
+    this.#shell.step({ type: "restored", engineIndex: snapshot.index });
+    indexBuilder?.start();
+    backups.shipper?.restored();
+    accessReviews.applied(undefined);
+    if (core.phase !== "starting") loading.ended();
+  }
+}

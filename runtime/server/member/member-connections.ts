@@ -1,0 +1,187 @@
+import { decodeClientMessage } from "../../../generated/protocol/codec.ts";
+import type { ClientMessage } from "../../../generated/protocol/messages.ts";
+import type { AccessReviews } from "../../access/access-reviews.ts";
+import { appIdentity, decodeIntroduction } from "../../access/app-identity.ts";
+import { GatedConnections } from "../../access/connections.ts";
+import type { Gate } from "../../access/gate.ts";
+import { untransferable } from "../../engine/untransferable.ts";
+import type { MemberEffect, MemberEvent, MemberState } from "../../protocol/member/member-events.ts";
+import { accountKey } from "../../protocol/server/client-accounts.ts";
+import { requestHeadOf } from "../../protocol/shared/message-head.ts";
+import { Traffic } from "../../shell/traffic.ts";
+import type { ClientIdentity, Listener, ListenerHandlers, LongFrame, RoutingId } from "../../transport/transport.ts";
+import { WireError } from "../../wire/index.ts";
+import type { Authorize } from "../access.ts";
+import { limits } from "../limits.ts";
+import type { CheckedServerOptions } from "../options.ts";
+import type { Supervision } from "../watchdog/supervision.ts";
+import { FrameEncoder } from "./frame-encoder.ts";
+import type { GatewayAccess } from "./gateway-listener.ts";
+import { listenAt } from "./listening.ts";
+import { SendBacklogs } from "./send-backlogs.ts";
+import type { Stepper } from "./stepper.ts";
+
+interface Parts {
+  readonly options: CheckedServerOptions;
+  readonly state: MemberState;
+  readonly gate: Gate;
+  readonly gatewayAccess: GatewayAccess;
+  readonly accessReviews: AccessReviews;
+  readonly supervision: Supervision;
+}
+
+/** A member's listeners. It turns what happens on their connections into events, and sends the core's messages. */
+export class MemberConnections {
+  readonly traffic: Traffic = new Traffic();
+  listener: Listener | undefined;
+  readonly #parts: Parts;
+  readonly #shell: Stepper;
+  readonly #gated: GatedConnections;
+  readonly #sendBacklogs: SendBacklogs;
+  readonly #encoder = new FrameEncoder();
+  /** The connections of members that have not sent a frame yet. Only these may introduce an app. */
+  readonly #newMemberConnections = new Set<RoutingId>();
+  /** Resolves when the start no longer waits for its listeners. */
+  #listening: Promise<unknown> | undefined;
+  #closed: Promise<void> | undefined;
+
+  constructor(parts: Parts, shell: Stepper) {
+    this.#parts = parts;
+    this.#shell = shell;
+    this.#gated = new GatedConnections(parts.gate, parts.accessReviews, {
+      drop: (connectionId) => this.#drop(connectionId),
+      step: (event) => shell.step(event),
+    });
+    const queueOf = (connectionId: RoutingId) => this.listener?.queueOf?.(connectionId);
+    this.#sendBacklogs = new SendBacklogs(queueOf, parts.options.onReport);
+  }
+
+  /** Resolves with the addresses. */
+  listen(): Promise<readonly string[]> {
+    const listening = this.#listen();
+    this.#listening = listening.catch(() => {});
+    return listening;
+  }
+
+  async close(): Promise<void> {
+    if (this.listener === undefined) await this.#listening;
+    this.#closed ??= this.listener?.close();
+    await this.#closed;
+  }
+
+  send({ connectionId, message, version }: MemberEffect & { readonly type: "send" }): void {
+    const frame = this.#encoder.encode(message, version);
+    this.traffic.sent(frame);
+    this.listener?.send(connectionId, frame);
+    this.#sendBacklogs.sent(frame.length);
+  }
+
+  drop(connectionId: RoutingId): void {
+    this.#gated.forget(connectionId);
+    this.#drop(connectionId);
+  }
+
+  /**
+   * Checks access: first the `Gate`, then the application's `authorize`. The gate checks a gateway's callers instead of
+   * the gateway.
+   */
+  authorizing(connectionId: RoutingId): Authorize {
+    const { gate, gatewayAccess, options } = this.#parts;
+    return (request) => {
+      const isGateway =
+        gatewayAccess.admits(request, request.capabilities) && gatewayAccess.isMemberConnection(connectionId);
+      if (isGateway) this.#gated.forget(connectionId);
+      const refusal = isGateway ? undefined : this.#gated.refusal(connectionId, request);
+      if (refusal === undefined) return gatewayAccess.authorize(request);
+      // Confirms the leadership first, because a refusal ends the client, and a leader that has been replaced without
+      // knowing it has outdated rows.
+      return gate.hasRules ? options.engine.readBarrier().then(() => refusal) : refusal;
+    };
+  }
+
+  async #listen(): Promise<readonly string[]> {
+    const { options, gatewayAccess } = this.#parts;
+    const { transport, address, alsoAt, onReport } = options;
+    const handlers: ListenerHandlers = {
+      connected: (connectionId, client) => this.#connected(connectionId, client),
+      received: (connectionId, frame) => this.#received(connectionId, frame),
+      progressed: (connectionId) => this.#shell.step({ type: "progressed", connectionId }),
+      tooLong: (connectionId, frame) => this.#tooLong(connectionId, frame),
+      lost: (connectionId) => this.#lost(connectionId),
+      overflowed: (connectionId) => this.#sendBacklogs.overflowed(connectionId),
+      broke: (_, reason) => options.logDroppedConnection?.(reason),
+      dismissed: (connectionId) => this.#gated.dismiss(connectionId, false),
+      refused: (client, reason) => onReport({ type: "connectionRefused", client, reason }),
+      failed: (error) => this.#shell.step({ type: "failed", error }),
+    };
+    const { listener, addresses } = await listenAt([{ address, transport }, ...alsoAt], handlers);
+    this.listener = await gatewayAccess.beside(listener, handlers);
+    return addresses;
+  }
+
+  #connected(connectionId: RoutingId, client: ClientIdentity): void {
+    const derived = this.#gated.connected(connectionId, client);
+    if (this.#parts.gatewayAccess.mayBeMember(connectionId, client)) {
+      this.listener?.widenQueue?.(connectionId, limits.gatewayQueueBytesMax);
+      this.#newMemberConnections.add(connectionId);
+    } else this.#sendBacklogs.add(connectionId, derived?.account ?? accountKey(client));
+    this.#shell.step({ type: "connected", connectionId, client, derived });
+  }
+
+  /** If a member's first frame introduces its app, the connection starts again as that of the app. */
+  #takeIntroduction(connectionId: RoutingId, frame: Uint8Array): boolean {
+    const { state, options } = this.#parts;
+    const introduction = decodeIntroduction(frame);
+    if (introduction === undefined) return false;
+    const client = appIdentity(state.stateMachine, introduction);
+    this.#lost(connectionId);
+    if (client === undefined) {
+      options.logDroppedConnection?.("the claims in runAs of another member do not fit this member's release");
+      this.#drop(connectionId);
+    } else this.#connected(connectionId, client);
+    return true;
+  }
+
+  #drop(connectionId: RoutingId): void {
+    this.#newMemberConnections.delete(connectionId);
+    this.#sendBacklogs.delete(connectionId);
+    this.listener?.drop(connectionId);
+  }
+
+  #lost(connectionId: RoutingId): void {
+    this.#newMemberConnections.delete(connectionId);
+    this.#sendBacklogs.delete(connectionId);
+    this.#gated.forget(connectionId);
+    this.#shell.step({ type: "connectionLost", connectionId });
+  }
+
+  #received(connectionId: RoutingId, frame: Uint8Array): void {
+    this.traffic.received(frame);
+    if (this.#newMemberConnections.delete(connectionId) && this.#takeIntroduction(connectionId, frame)) return;
+    const { queries } = this.#parts.supervision;
+    let event: MemberEvent;
+    try {
+      const { version, message } = decodeClientMessage(frame);
+      // The state machine receives queries as parts of their frames. Commands reach it as parts of log entries.
+      if (holdsQuery(message)) untransferable(frame);
+      if (queries?.evidence.isActive) queries.received(message);
+      event = { type: "received", connectionId, version, message, byteLength: frame.length };
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error;
+      event = { type: "malformed", connectionId, error };
+    }
+    this.#shell.step(event);
+  }
+
+  /** Returns false if the frame is not a request that clients of version 1 send; the transport then closes the connection. */
+  #tooLong(connectionId: RoutingId, frame: LongFrame): boolean {
+    this.traffic.received({ length: frame.byteLength });
+    const request = requestHeadOf(frame.head);
+    if (request !== undefined) this.#shell.step({ type: "tooLong", connectionId, request, frame });
+    return request !== undefined;
+  }
+}
+
+function holdsQuery(message: ClientMessage): boolean {
+  return message.type === "Batch" ? message.items.some(({ type }) => type === "Query") : message.type === "Query";
+}
