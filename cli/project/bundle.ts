@@ -168,7 +168,7 @@ const inRuntime = (...paths: readonly string[]) => paths.map((path) => `dist/run
 const ALONE = [...inRuntime("react/index", "security/index", "service/index"), "dist/cli/main.js"];
 const BARE_SERVER = inRuntime("server/index", "engine/lmdb/index", "telemetry/prometheus", "http/index", "admin/index");
 /** The test kit needs these, but not the packages of a service or of `run`. */
-const OF_TEST_KIT = inRuntime("app/options", "shell/observed-date");
+const OF_TEST_KIT = inRuntime("app/options", "shell/traps");
 /** From the barest server to `runService`. Each needs packages that the one before does not. */
 const SERVERS = [
   BARE_SERVER,

@@ -1,31 +1,35 @@
-/**
- * Lets one observer at a time see the uses of the platform's clock and randomness.
- *
- * Functions are wrapped when this module loads, because libraries such as uuid and lodash keep the function that they find
- * when they load. Without an observer a wrapper only passes the call on. It never throws, since that would leave a
- * library's pool of random bytes unfilled. observed-date.ts deals with the constructor `Date`.
- */
+/** Lets one observer at a time see the uses of the platform's clock, randomness and network, as far as traps.ts shows them. */
 import nodeCrypto from "node:crypto";
-import { syncBuiltinESMExports } from "node:module";
 
 /** `wrapper` is the function that the program has called. A stack that is cut there begins with the program's line. */
 export interface PlatformObserver {
   /** Returns the time that the program gets. */
   readsClock(what: string, realUnixMs: number, wrapper: Wrapper): number;
   usesRandomness(what: string, wrapper: Wrapper): void;
+  fetches?(wrapper: Wrapper): void;
 }
 
 export type Wrapper = (...args: never[]) => unknown;
 
 /** Sets the observer, and returns the previous one. The caller must set that again. */
 export function observePlatform(observer: PlatformObserver | undefined): PlatformObserver | undefined {
+  shared ??= findSharedState();
   const previous = shared.observer;
   shared.observer = observer;
   return previous;
 }
 
-export function isObserved(): boolean {
-  return shared.observer !== undefined;
+export function observedTime(what: string, realUnixMs: number, wrapper: Wrapper): number {
+  return platformState().observer?.readsClock(what, realUnixMs, wrapper) ?? realUnixMs;
+}
+
+export function unobserved<Value>(read: () => Value): Value {
+  const observer = observePlatform(undefined);
+  try {
+    return read();
+  } finally {
+    observePlatform(observer);
+  }
 }
 
 /** Whether a library has called the wrapper at which the stack of this error was cut. Loggers read the clock. */
@@ -38,96 +42,23 @@ export const QUERY_CLOCK_PROBLEM: string =
   "but a watch does not run again when only the time has changed: let the caller pass the time as an argument, " +
   "or let a timer change a row";
 
-export function observedTime(what: string, realUnixMs: number, wrapper: Wrapper): number {
-  return shared.observer?.readsClock(what, realUnixMs, wrapper) ?? realUnixMs;
-}
-
-export function unobserved<Value>(read: () => Value): Value {
-  const { observer } = shared;
-  shared.observer = undefined;
-  try {
-    return read();
-  } finally {
-    shared.observer = observer;
-  }
-}
-
-type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
-
-/** Replaces a method or a getter, unless the platform lacks it or another copy of hawser has replaced it. */
-function wrap(owner: object, name: string, wrapperOf: (real: AnyFunction) => AnyFunction): void {
-  const descriptor = Reflect.getOwnPropertyDescriptor(owner, name);
-  const slot = descriptor?.get === undefined ? "value" : "get";
-  const real: AnyFunction | undefined = descriptor?.[slot];
-  if (real === undefined || shared.wrappers.has(real)) return;
-  const wrapper = wrapperOf(real);
-  Object.defineProperties(wrapper, { name: { value: real.name }, length: { value: real.length } });
-  shared.wrappers.add(wrapper);
-  Reflect.defineProperty(owner, name, { [slot]: wrapper });
-}
-
-function wrapRandomness(owner: object, ownerName: string, names: readonly string[]): void {
-  for (const name of names) {
-    const what = `${ownerName}.${name}()`;
-    wrap(owner, name, (real) => {
-      return function wrapper(...args) {
-        shared.observer?.usesRandomness(what, wrapper);
-        return real.apply(this, args);
-      };
-    });
-  }
-}
-
-function wrapClocks(): void {
-  wrap(Date, "now", (real) => {
-    return function now() {
-      return observedTime("Date.now()", real() as number, now);
-    };
-  });
-  const formatting = (real: AnyFunction): AnyFunction => {
-    return function format(date) {
-      if (date !== undefined || shared.observer === undefined) return real.call(this, date);
-      return real.call(this, observedTime("Intl.DateTimeFormat without a date", unobserved(Date.now), format));
-    };
-  };
-  const formats = globalThis.Intl?.DateTimeFormat.prototype ?? {};
-  wrap(formats, "formatToParts", formatting);
-  wrap(formats, "format", (real) => {
-    return function getFormat() {
-      const format = real.call(this) as AnyFunction;
-      return shared.observer === undefined ? format : formatting(format);
-    };
-  });
-}
-
-interface Shared {
+export interface PlatformState {
   observer: PlatformObserver | undefined;
+  /** The functions that any copy of hawser has made to stand in for the platform's. */
   readonly wrappers: WeakSet<object>;
 }
 
+export function platformState(): PlatformState {
+  shared ??= findSharedState();
+  return shared;
+}
+
 /** The state is kept on Node's module, because all copies of hawser and all realms of a test runner share its wrappers. */
-function sharedState(): Shared {
+function findSharedState(): PlatformState {
   const key = Symbol.for("hawser.platform");
-  const state: Shared = Reflect.get(nodeCrypto, key) ?? { observer: undefined, wrappers: new WeakSet() };
+  const state: PlatformState = Reflect.get(nodeCrypto, key) ?? { observer: undefined, wrappers: new WeakSet() };
   Reflect.defineProperty(nodeCrypto, key, { value: state });
   return state;
 }
 
-const shared = sharedState();
-/** The functions that any copy of hawser has put in the place of the platform's. */
-export const wrappers: WeakSet<object> = shared.wrappers;
-
-wrapClocks();
-wrapRandomness(Math, "Math", ["random"]);
-wrapRandomness(Object.getPrototypeOf(nodeCrypto.webcrypto), "crypto", ["randomUUID", "getRandomValues"]);
-wrapRandomness(nodeCrypto, "crypto", [
-  "randomUUID",
-  "randomUUIDv7",
-  "randomBytes",
-  "randomInt",
-  "randomFillSync",
-  "generateKeySync",
-  "generateKeyPairSync",
-  "generatePrimeSync",
-]);
-syncBuiltinESMExports();
+let shared: PlatformState | undefined;

@@ -396,6 +396,11 @@ const serverLines: Lines<ServerReport> = {
     message: ({ problem }) => problem,
     fields: ({ handler, topic, at }) => ({ handler, topic, at }),
   },
+  handlerLeftover: {
+    level: "warn",
+    message: ({ problem }) => problem,
+    fields: ({ handler, at, error }) => ({ handler, at, ...(error !== undefined && { error: loggedError(error) }) }),
+  },
   logFormatChanged: {
     level: "info",
     message: "the log has changed its format",

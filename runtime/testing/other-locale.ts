@@ -1,26 +1,68 @@
-import { replace } from "./randomness-traps.ts";
+import { runInNewContext } from "node:vm";
+import { replaceProperty, setTraps } from "../shell/traps.ts";
 
 /**
- * Runs a function as on a machine with another time zone and locale. `process.env.TZ` would not do: it has no effect in a worker
- * thread, and a change reaches all threads of the process. So `Date` and `Intl` are replaced for the time of the call.
+ * Runs a function with an imitation of `Date`, which shows `new Date()` to the platform's observer. With `isAbroad`, it also has
+ * another time zone and locale. `process.env.TZ` alone would not do: it has no effect in a worker thread, and a change reaches
+ * all threads of the process.
  *
  * Only dates that are made in such a call are in the other zone. A constant like `new Date(2030, 0, 1)` was made in the zone of the
  * process, and its `getFullYear()` gives the same on every machine.
+ *
+ * Code can tell the imitation from Node's `Date` by a date's `constructor`, or by a subclass that bypasses it. `noticed` is
+ * called then.
  */
-export function inOtherLocale<Result>(run: () => Result): Result {
-  const { Date: HomeDate } = globalThis;
-  place ??= otherPlace();
-  replacements ??= replacementsFor(place);
-  const undo = [
-    ...[...replacements, ...formatsIn(place)].map(([owner, name, value]) => replace(owner, name, value)),
-    replace(HomeDate, "parse", parserOf(place, HomeDate.parse)),
-    replace(globalThis, "Date", dateClassOf(place, HomeDate)),
-  ];
+export function withImitatedDate<Result>(run: () => Result, isAbroad: boolean, noticed: () => void): Result {
+  const readConstructor = () => {
+    noticed();
+    return Date;
+  };
+  const undo = isAbroad ? [...imitateZone(), ...replaceFormats()] : [];
+  undo.push(setTraps("all") ?? (() => {}));
+  undo.push(replaceProperty(DATE_PROTOTYPE, "constructor", { get: readConstructor, set: setOwnConstructor }));
+  onSubclass = noticed;
+  return undoingAfter(run, undo);
+}
+
+/** Runs a function with Node's own `Date`, in the other time zone as far as `process.env.TZ` has an effect. */
+export function inOtherZone<Result>(run: () => Result): Result {
+  const { TZ } = process.env;
+  const undo = replaceFormats();
+  process.env["TZ"] = otherPlace().timeZone;
+  undo.push(() => (TZ === undefined ? delete process.env["TZ"] : Object.assign(process.env, { TZ })));
+  return undoingAfter(run, undo);
+}
+
+function undoingAfter<Result>(run: () => Result, undo: readonly (() => void)[]): Result {
   try {
     return run();
   } finally {
-    for (const restore of undo) restore();
+    for (const restore of undo.toReversed()) restore();
   }
+}
+
+/** What an assignment would do without the getter. Subclasses in the style of ES5 need it. */
+function setOwnConstructor(this: object, value: unknown): void {
+  Reflect.defineProperty(this, "constructor", { value, writable: true, enumerable: true, configurable: true });
+}
+
+function imitateZone(): (() => void)[] {
+  const { Date: HomeDate } = globalThis;
+  const place = otherPlace();
+  dateReplacements ??= dateReplacementsFor(place);
+  return replaceAll([
+    ...dateReplacements,
+    [HomeDate, "parse", parserOf(place, HomeDate.parse)],
+    [globalThis, "Date", dateClassOf(place, HomeDate)],
+  ]);
+}
+
+function replaceFormats(): (() => void)[] {
+  return replaceAll([...numberMethodsIn(otherPlace()), ...formatsIn(otherPlace())]);
+}
+
+function replaceAll(replacements: readonly Replacement[]): (() => void)[] {
+  return replacements.map(([owner, name, value]) => replaceProperty(owner, name, { value }));
 }
 
 interface Locale {
@@ -39,28 +81,35 @@ type Replacement = readonly [owner: object, name: string, value: unknown];
  * and minute.
  */
 function otherPlace(): Locale {
+  if (chosenPlace !== undefined) return chosenPlace;
   const locale = new Intl.NumberFormat().resolvedOptions().locale.startsWith("en") ? "de-DE" : "en-US";
-  return new Date(Date.UTC(2030, 0)).getTimezoneOffset() > 0
-    ? { timeZone: "Australia/Darwin", offsetMs: 9.5 * 3_600_000, offsetText: "GMT+0930", locale }
-    : { timeZone: "Pacific/Marquesas", offsetMs: -9.5 * 3_600_000, offsetText: "GMT-0930", locale };
+  chosenPlace =
+    new Date(Date.UTC(2030, 0)).getTimezoneOffset() > 0
+      ? { timeZone: "Australia/Darwin", offsetMs: 9.5 * 3_600_000, offsetText: "GMT+0930", locale }
+      : { timeZone: "Pacific/Marquesas", offsetMs: -9.5 * 3_600_000, offsetText: "GMT-0930", locale };
+  return chosenPlace;
 }
 
-function replacementsFor(place: Locale): readonly Replacement[] {
-  const numbers = [Number.prototype, BigInt.prototype].map((owner): Replacement => {
+function numberMethodsIn(place: Locale): readonly Replacement[] {
+  return [Number.prototype, BigInt.prototype].map((owner): Replacement => {
     const home = owner.toLocaleString as Method;
     const method: Method = function (locales, options) {
       return home.call(this, locales ?? place.locale, options);
     };
     return [owner, "toLocaleString", method];
   });
-  const dates = Object.entries(dateMethodsOf(place)).map(([name, there]): Replacement => {
+}
+
+function dateReplacementsFor(place: Locale): readonly Replacement[] {
+  return Object.entries(dateMethodsOf(place)).map(([name, there]): Replacement => {
     const home = methodOf(name);
     const method: Method = function (...parts) {
-      return datesInOtherLocale.has(this as Date) ? there(this as Date, ...parts) : home.apply(this, parts);
+      if (datesInOtherLocale.has(this as Date)) return there(this as Date, ...parts);
+      if (Object.getPrototypeOf(this) !== DATE_PROTOTYPE) onSubclass?.();
+      return home.apply(this, parts);
     };
     return [DATE_PROTOTYPE, name, method];
   });
-  return [...numbers, ...dates];
 }
 
 /** Fake timers replace `Intl`, so each call takes the present one. */
@@ -82,10 +131,8 @@ function dateMethodsOf(place: Locale): Record<string, (date: Date, ...parts: unk
   const { offsetMs, offsetText, locale } = place;
   /** Its fields in UTC are those on the clock of the zone. */
   const onClock = (date: Date) => new NativeDate(date.getTime() + offsetMs);
-  const textOf = (date: Date, template: string) =>
-    onClock(date)
-      .toUTCString()
-      .replace(/^(\w+), (\d+) (\w+) (\S+) (\S+) GMT$/, template);
+  const utcParts = isolated(/^(\w+), (\d+) (\w+) (\S+) (\S+) GMT$/);
+  const textOf = (date: Date, template: string) => onClock(date).toUTCString().replace(utcParts, template);
   const methods: ReturnType<typeof dateMethodsOf> = {
     getTimezoneOffset: (date) => (date.getTime() - onClock(date).getTime()) / 60_000,
     toDateString: (date) => textOf(date, "$1 $3 $2 $4"),
@@ -124,10 +171,16 @@ function parserOf({ offsetMs }: Locale, parse: DateConstructor["parse"]): DateCo
   return (given) => {
     const text = String(given);
     const atHome = parse(text);
-    if (Number.isNaN(atHome) || NAMES_ITS_ZONE.test(text)) return atHome;
-    const onClock = parse(/\dT\d/i.test(text) ? `${text}Z` : `${text} UTC`);
+    if (Number.isNaN(atHome) || isolated(NAMES_ITS_ZONE).test(text)) return atHome;
+    const onClock = parse(isolated(/\dT\d/i).test(text) ? `${text}Z` : `${text} UTC`);
     return Number.isNaN(onClock) ? atHome : onClock - offsetMs;
   };
+}
+
+/** A copy from another context, whose matches leave the handler's `RegExp.$1` alone. */
+function isolated({ source, flags }: RegExp): RegExp {
+  OtherRegExp ??= runInNewContext("RegExp") as RegExpConstructor;
+  return new OtherRegExp(source, flags);
 }
 
 function inZone({ timeZone }: Locale, options: unknown): unknown {
@@ -144,8 +197,10 @@ function nativePrototype(prototype: Date): Date {
   return Object.hasOwn(prototype, "getHours") ? prototype : nativePrototype(Object.getPrototypeOf(prototype));
 }
 
-let place: Locale | undefined;
-let replacements: readonly Replacement[] | undefined;
+let chosenPlace: Locale | undefined;
+let dateReplacements: readonly Replacement[] | undefined;
+let onSubclass: (() => void) | undefined;
+let OtherRegExp: RegExpConstructor | undefined;
 const datesInOtherLocale = new WeakSet<Date>();
 const DATE_PROTOTYPE = nativePrototype(Date.prototype);
 const NativeDate = DATE_PROTOTYPE.constructor as DateConstructor;

@@ -1,5 +1,5 @@
-import { replaceDate } from "../shell/observed-date.ts";
 import { isCalledByLibrary, observePlatform, QUERY_CLOCK_PROBLEM, type Wrapper } from "../shell/platform.ts";
+import { replaceProperty, setTraps } from "../shell/traps.ts";
 import { StateMachineFault } from "./fault.ts";
 
 /**
@@ -8,7 +8,8 @@ import { StateMachineFault } from "./fault.ts";
  * refusal to the state machine.
  *
  * Libraries may use them, because loggers and the test runner's `console` do. If such a value reaches the state, the twin
- * reveals that, since the twin's clock is ahead by `skewMs`. The uses that `strict` settles never get here.
+ * reveals that, since the twin's clock is ahead by `skewMs`. The uses that `strict` settles never get here. Without
+ * `strict`, `new Date()` gets here only in the twin, so that the first member has the same `Date` as a server.
  */
 export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQuery = false): Result {
   const uses: StateMachineFault[] = [];
@@ -26,8 +27,8 @@ export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQ
     note("performance.now()", clockProblem, monotonic);
     return realMonotonic.call(performance);
   }
-  const restoreMonotonic = replace(performance, "now", monotonic);
-  const usualDate = replaceDate();
+  const restoreMonotonic = replaceProperty(performance, "now", { value: monotonic });
+  const removeTraps = setTraps("functions");
   const outer = observePlatform({
     readsClock(what, realUnixMs, wrapper) {
       note(what, clockProblem, wrapper);
@@ -45,20 +46,12 @@ export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQ
     throw findFault() ?? error;
   } finally {
     observePlatform(outer);
-    if (usualDate !== undefined) globalThis.Date = usualDate;
+    removeTraps?.();
     restoreMonotonic();
   }
   const fault = findFault();
   if (fault !== undefined) throw fault;
   return result;
-}
-
-/** Returns a function that puts the property back. */
-export function replace(owner: object, name: string, value: unknown): () => void {
-  const before = Reflect.getOwnPropertyDescriptor(owner, name);
-  Reflect.defineProperty(owner, name, { value, writable: true, configurable: true });
-  return () =>
-    before === undefined ? Reflect.deleteProperty(owner, name) : Reflect.defineProperty(owner, name, before);
 }
 
 /** Each takes memory until the call ends. The twin still reveals a later one that reaches the state. */

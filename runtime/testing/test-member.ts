@@ -7,7 +7,6 @@ import type { KeyRange, SessionInfo, StateMachine } from "../protocol/replicated
 import { restoreSnapshot, type SnapshotView, snapshotChunks } from "../server/snapshots/snapshot.ts";
 import { checkStateMachine } from "../server/state-machine/check-state-machine.ts";
 import { StateMachineFault } from "./fault.ts";
-import { inOtherLocale } from "./other-locale.ts";
 import { withoutRandomness } from "./randomness-traps.ts";
 
 /** One run of a query: its answer or the error that refused it, and what it has named in `dependOn`. */
@@ -25,6 +24,9 @@ export interface TestSnapshot {
   readonly state: readonly string[];
 }
 
+/** Runs the code of a member as on another machine. */
+export type Surround = <Result>(run: () => Result) => Result;
+
 /** One instance of the state machine, under the same replicated state as in a server. */
 export class TestMember implements MemberState {
   readonly stateMachine: StateMachine;
@@ -32,17 +34,17 @@ export class TestMember implements MemberState {
   readonly versions: MemberState["versions"];
   readonly limits: ReplicatedLimits;
   readonly #skewMs: number;
-  readonly #usesOtherLocale: boolean;
+  readonly #surround: Surround | undefined;
 
-  /** `skewMs`: how far this member's clock is ahead. `isAbroad`: whether it has another time zone and locale. */
-  constructor(stateMachine: StateMachine, limits: ReplicatedLimits, skewMs = 0, isAbroad = false) {
+  /** `skewMs`: how far this member's clock is ahead. */
+  constructor(stateMachine: StateMachine, limits: ReplicatedLimits, skewMs = 0, surround?: Surround) {
     checkStateMachine("the state machine", stateMachine);
     this.stateMachine = stateMachine;
     this.replicated = new ReplicatedState(stateMachine, limits);
     this.limits = limits;
     this.versions = versionsOf(stateMachine);
     this.#skewMs = skewMs;
-    this.#usesOtherLocale = isAbroad;
+    this.#surround = surround;
   }
 
   apply(entry: AppliedEntry): readonly StateEffect[] {
@@ -74,7 +76,7 @@ export class TestMember implements MemberState {
 
   #run<Result>(run: () => Result, isQuery = false): Result {
     const watched = () => withoutRandomness(run, this.#skewMs, isQuery);
-    return this.#usesOtherLocale ? inOtherLocale(watched) : watched();
+    return this.#surround === undefined ? watched() : this.#surround(watched);
   }
 }
 

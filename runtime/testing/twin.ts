@@ -6,7 +6,8 @@ import { OPERATOR_SESSION } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { viewOf } from "../server/snapshots/snapshot.ts";
 import { StateMachineFault } from "./fault.ts";
-import { type QueryRun, snapshotOf, TestMember, type TestSnapshot, textOf } from "./test-member.ts";
+import { inOtherZone, withImitatedDate } from "./other-locale.ts";
+import { type QueryRun, type Surround, snapshotOf, TestMember, type TestSnapshot, textOf } from "./test-member.ts";
 
 /**
  * A second member, which restarts from a snapshot after each entry while the first one runs on. Both get every entry and
@@ -21,6 +22,8 @@ export class Twin {
   readonly #straggler: TestMember;
   #twin: TestMember;
   #snapshot: TestSnapshot | undefined;
+  /** Whether the last call of the twin could tell its `Date` from Node's. */
+  #hasNoticed = false;
 
   constructor(first: TestMember, make: () => StateMachine, codec: ClientCodec, isAbroad: boolean) {
     this.#first = first;
@@ -39,10 +42,15 @@ export class Twin {
     const hasDeadline = (first.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) <= entry.proposedAt;
     const view = before !== undefined && first.stateMachine.snapshotView !== undefined ? viewOf(first) : undefined;
     const effects = applyFirst(entry);
-    this.#compareOutcomes(effects, this.#twin.apply(read()));
-    if (view !== undefined) expectSame(before, await snapshotOf(view), VIEW_CHANGED);
     const after = await snapshotOf(viewOf(first));
-    expectSame(after, await snapshotOf(viewOf(this.#twin)), `a restarted member reaches another state: ${DIFFERS}`);
+    await this.#compare(
+      (twin) => twin.apply(read()),
+      async (twins, twin) => {
+        this.#compareOutcomes(effects, twins, twin);
+        expectSame(after, await snapshotOf(viewOf(twin)), `a restarted member reaches another state: ${DIFFERS}`);
+      },
+    );
+    if (view !== undefined) expectSame(before, await snapshotOf(view), VIEW_CHANGED);
     const isOrder = entry.records.some(({ sessionId }) => sessionId === OPERATOR_SESSION);
     if (!hasDeadline && !isOrder && entry.service === undefined && effects.every(isRefusal))
       expectSame(before, after, REFUSAL_CHANGED);
@@ -70,14 +78,10 @@ export class Twin {
 
   /** Asks the twin a query that the first member has answered. */
   async check(payload: Uint8Array, session: SessionInfo, run: QueryRun): Promise<void> {
-    const runs = [run, this.#twin.query(payload, session)];
-    const [own, twins] = runs.map(({ answer, error }) => (answer ? textOfBytes(answer) : textOf(error)));
-    if (own !== twins) {
-      const shown = runs.map(({ answer, error }) =>
-        answer ? show(answer, this.#codec.queryResult) : refusal(textOf(error)),
-      );
-      throw new StateMachineFault(`a query gives ${shown[0]}, and on a restarted member ${shown[1]}: ${DIFFERS}`);
-    }
+    await this.#compare(
+      (twin) => twin.query(payload, session),
+      (twins) => this.#compareAnswers([run, twins]),
+    );
     expectSame(
       this.#snapshot,
       await snapshotOf(viewOf(this.#first)),
@@ -85,7 +89,33 @@ export class Twin {
     );
   }
 
-  #compareOutcomes(own: readonly StateEffect[], twins: readonly StateEffect[]): void {
+  /** The imitation of `Date` may itself cause a difference, if the code has noticed it. Then a member with Node's own decides. */
+  async #compare<Result>(
+    run: (twin: TestMember) => Result,
+    expectAgreement: (result: Result, twin: TestMember) => void | Promise<void>,
+  ): Promise<void> {
+    this.#hasNoticed = false;
+    const result = run(this.#twin);
+    try {
+      await expectAgreement(result, this.#twin);
+    } catch (fault) {
+      if (!this.#hasNoticed) throw fault;
+      const member = this.#newMember(this.#usesOtherLocale ? inOtherZone : (call) => call());
+      if (this.#snapshot !== undefined) await member.restore(this.#snapshot);
+      await expectAgreement(run(member), member);
+    }
+  }
+
+  #compareAnswers(runs: readonly QueryRun[]): void {
+    const [own, twins] = runs.map(({ answer, error }) => (answer ? textOfBytes(answer) : textOf(error)));
+    if (own === twins) return;
+    const shown = runs.map(({ answer, error }) =>
+      answer ? show(answer, this.#codec.queryResult) : refusal(textOf(error)),
+    );
+    throw new StateMachineFault(`a query gives ${shown[0]}, and on a restarted member ${shown[1]}: ${DIFFERS}`);
+  }
+
+  #compareOutcomes(own: readonly StateEffect[], twins: readonly StateEffect[], member: TestMember): void {
     const [ours, theirs] = [answersOf(own), answersOf(twins)];
     const key = (answer: Uint8Array | string | undefined) =>
       typeof answer === "object" ? textOfBytes(answer) : answer;
@@ -96,15 +126,19 @@ export class Twin {
       );
       throw new StateMachineFault(`a command gives ${shown[0]}, and on a restarted member ${shown[1]}: ${DIFFERS}`);
     }
-    const [first, twin] = [this.#first, this.#twin].map(({ replicated }) => replicated.service.checks.unchecked.at(-1));
+    const [first, twin] = [this.#first, member].map(({ replicated }) => replicated.service.checks.unchecked.at(-1));
     if (first?.digest === twin?.digest) return;
     throw new StateMachineFault(`a restarted member makes other server requests, jobs, timers or rows: ${DIFFERS}`);
   }
 
-  #newMember(): TestMember {
+  readonly #imitating: Surround = (run) =>
+    withImitatedDate(run, this.#usesOtherLocale, () => {
+      this.#hasNoticed = true;
+    });
+
+  #newMember(surround: Surround = this.#imitating): TestMember {
     const machine = this.#make();
-    if (machine !== this.#first.stateMachine)
-      return new TestMember(machine, this.#first.limits, SKEW_MS, this.#usesOtherLocale);
+    if (machine !== this.#first.stateMachine) return new TestMember(machine, this.#first.limits, SKEW_MS, surround);
     throw new InvalidArgumentError(
       "the function must make a new state machine at each call, and returned the same one",
     );

@@ -1,4 +1,5 @@
 import nodeCrypto, { createCipheriv, randomBytes } from "node:crypto";
+import { installStrictDate } from "hawser/service";
 import { pino } from "pino";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { randomOf } from "../../runtime/service/calls/random.ts";
@@ -11,7 +12,8 @@ async function run(action: Probe["action"], start = inKit): Promise<string> {
   return (await host.submit({ type: "Run" })).text;
 }
 
-// Libraries keep functions like this.
+// Libraries that are loaded after the generated code keep functions like this.
+installStrictDate();
 const { random: keptRandom } = Math;
 const { now: keptNow } = Date;
 

@@ -63,6 +63,7 @@ describe.each([false, true])("with fake timers: %s", (isFake) => {
       ["2030", "2030-06-01", "2030-06-01T12:00Z", "2030-06-01T12:00:00.5-02:00", "1 Jun 2030 12:00 EST"].map(
         Date.parse,
       ),
+    () => /(\d+)-(\d+)/.test("2030-06") && [new Date("2030-06-01T12:00").toDateString(), RegExp.$2],
     () => [new Date("no date"), new Date(Number.NaN).getHours(), new Date(0) instanceof Date],
   ])("the twin agrees on %s", async (compute) => {
     if (isFake) vi.useFakeTimers();

@@ -30,7 +30,7 @@ export function deliverReports(
     takers.push((report) => {
       const problem = problemOf(report);
       if (problem === undefined) return;
-      const hasKinds = report.type === "engineProblem" || report.type === "handlerWarning";
+      const hasKinds = ["engineProblem", "handlerWarning", "handlerLeftover"].includes(report.type);
       const kind = hasKinds ? problem.replaceAll(/\d+/g, "") : report.type;
       warnOnce(kind, `${problem}; this is reported once, the options onReport and logger report every case`);
     });
@@ -79,6 +79,7 @@ function problemOf(report: ServerReport): string | undefined {
     case "jobPriorityFailed":
       return `work.${report.capability}.priority has failed, so job ${report.workId} has the priority 0: ${loggedText(textOfThrown(report.error))}`;
     case "handlerWarning":
+    case "handlerLeftover":
       return report.at === undefined ? report.problem : `${report.problem} (at ${report.at})`;
     case "logUnchecked":
       return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";

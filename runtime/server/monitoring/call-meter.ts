@@ -93,7 +93,10 @@ export class CallMeter implements CallWatcher {
     const key = `${path} ${topic} ${at}`;
     if (this.#warned.has(key)) return;
     this.#warned.add(key);
-    this.#report({ type: "handlerWarning", handler: path, topic, problem: error.message, at });
+    const facts = { handler: path, problem: error.message, at };
+    this.#report(
+      topic === "fetch" ? { type: "handlerLeftover", ...facts } : { type: "handlerWarning", topic, ...facts },
+    );
   }
 }
 

@@ -3,8 +3,8 @@ import type { CallOutcome, HandlerKind } from "../../protocol/replicated/call-wa
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import { awaitsUpgradeError } from "../../protocol/shared/locked-tables.ts";
-import { replaceDate } from "../../shell/observed-date.ts";
 import { observePlatform } from "../../shell/platform.ts";
+import { setTraps } from "../../shell/traps.ts";
 import type { Database } from "../tables/database.ts";
 import { Allowance } from "./budget.ts";
 import type { Handler, HandlerTable } from "./handler-table.ts";
@@ -54,7 +54,7 @@ export class HandlerRunner {
     this.#table.isCalling = true;
     let hasThrown = true;
     database.meter = call;
-    const usualDate = isStrict ? replaceDate() : undefined;
+    const removeTraps = isStrict ? setTraps("all") : setTrapsForWarnings(handler);
     call.outer = observePlatform(call);
     try {
       const skipped = (logged as Partial<WithSystemCalls> | undefined)?.system?.skipped;
@@ -76,7 +76,7 @@ export class HandlerRunner {
       throw call.fault;
     } finally {
       observePlatform(call.outer);
-      if (usualDate !== undefined) globalThis.Date = usualDate;
+      removeTraps?.();
       database.meter = outerMeter;
       this.#table.isCalling = isCalling;
       if (!isCalling) supervisor?.callEnded();
@@ -85,8 +85,8 @@ export class HandlerRunner {
     }
   }
 
-  convert(name: string, way: "up" | "down", value: unknown): unknown {
-    return this.call(this.#table.conversions.get(name)?.get(way), this.applying, [value]);
+  convert(name: string, way: "up" | "down", input: () => unknown): unknown {
+    return this.call(this.#table.conversions.get(name)?.get(way), this.applying, [input]);
   }
 
   /** Tells the watchers how a command or query has ended. */
@@ -115,6 +115,12 @@ function refuseInRollback({ kind }: Handler, { system }: ApplyContext & Partial<
   )
     return;
   throw awaitsUpgradeError("the service is being rolled back: start the code of the active release");
+}
+
+function setTrapsForWarnings(handler: Handler): (() => void) | undefined {
+  if (handler.trappedCallsLeft === 0) return undefined;
+  handler.trappedCallsLeft -= 1;
+  return setTraps("functions");
 }
 
 const NOUNS: Readonly<Partial<Record<HandlerKind, string>>> = { rule: "a rule", migration: "a migration" };

@@ -13,7 +13,7 @@ export interface PendingWarning extends HandlerWarning {
 export class HandlerWarnings {
   readonly pending: (readonly [HandlerName, PendingWarning])[] = [];
   readonly #watchers: readonly CallWatcher[];
-  readonly #counts: Record<HandlerWarning["topic"], number[]> = { budget: [], clock: [], randomness: [] };
+  readonly #counts: Record<HandlerWarning["topic"], number[]> = { budget: [], clock: [], randomness: [], fetch: [] };
 
   constructor(watchers: readonly CallWatcher[]) {
     this.#watchers = watchers;

@@ -87,6 +87,11 @@ export class RunningCall implements TableUse, PlatformObserver {
     this.outer?.usesRandomness(what, wrapper);
   }
 
+  /** A logger may send its lines in batches. Each member would then fail another call, so this only warns. */
+  fetches(wrapper: Wrapper): void {
+    if (this.#isStrict) this.#warn("fetch", `${this.handler.path} calls fetch(), ${FETCH_PROBLEM}`, wrapper);
+  }
+
   #warnOfClock(what: string, wrapper: Wrapper): void {
     const { path, kind } = this.handler;
     if (this.context !== undefined) {
@@ -130,6 +135,7 @@ function throwFault(fault: HandlerFault): never {
 }
 
 const DIFFERS = "which gives another value on each member and after each restart";
+const FETCH_PROBLEM = "which it cannot await, and which each member and each replay sends again: add a job instead";
 const POOL_WARNING = "Do so even if later calls succeed: a library may draw from a pool, which spoils the log";
 const CLOCK_ADVICE = "use context.atUnixMs, or add strict to the schema, which makes Date give that time";
 const HEAP_CHECK_BYTES = 32 * 1_024;

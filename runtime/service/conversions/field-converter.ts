@@ -107,13 +107,16 @@ export class FieldConverter {
   /** One field is passed as its value, and several as an object. */
   #apply(way: Way, inputs: readonly string[], given: Fields, outputs: readonly string[], copy: Fields): void {
     const { via, keys, skipsAbsent } = this.#site;
-    const values = inputs.map((field) => this.#values.argument(field, given[field], way === "up"));
-    const input =
-      inputs.length === 1 ? values[0] : Object.fromEntries(inputs.map((field, at) => [keys[field], values[at]]));
-    const output = skipsAbsent && input === undefined ? undefined : this.#functions.call(via, way, input);
+    const argumentOf = (field: string) => this.#values.argument(field, given[field], way === "up");
+    const input = () =>
+      inputs.length === 1
+        ? argumentOf(inputs[0] as string)
+        : Object.fromEntries(inputs.map((field) => [keys[field], argumentOf(field)]));
+    const isAbsent = inputs.length === 1 && given[inputs[0] as string] === undefined;
+    const output = skipsAbsent && isAbsent ? undefined : this.#functions.call(via, way, input);
     let unknown: string | undefined;
     if (outputs.length === 1) {
-      if (skipsAbsent && input !== undefined && output === undefined) throw this.#wrongResult(way, "nothing");
+      if (skipsAbsent && !isAbsent && output === undefined) throw this.#wrongResult(way, "nothing");
       copy[outputs[0] as string] = output;
     } else {
       if (typeof output !== "object" || output === null) throw this.#wrongResult(way, "no object");

@@ -1,8 +1,7 @@
-import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
-import { observePlatform, type PlatformObserver } from "../../shell/platform.ts";
 import { Obstacle } from "./obstacle.ts";
+import { type PureConvert, pure } from "./purity.ts";
 
 export type Way = "up" | "down";
 
@@ -12,9 +11,9 @@ type Pair = { readonly [Name in Way]?: Convert } & { readonly rounds?: boolean }
 /** The functions that a service's author has written for its conversions. */
 export class ConversionFunctions {
   /** The functions by conversion and direction. They throw only `Obstacle`. */
-  readonly handlers: Record<string, { readonly [Name in Way]?: Convert }> = {};
+  readonly handlers: Record<string, { readonly [Name in Way]?: PureConvert }> = {};
   /** Returns the service's runner, unless a handler is running, whose call the conversion is a part of. */
-  runner: (() => { convert(name: string, way: Way, value: unknown): unknown } | undefined) | undefined;
+  runner: (() => { convert(name: string, way: Way, input: () => unknown): unknown } | undefined) | undefined;
   readonly #pairs: Readonly<Record<string, Pair | undefined>>;
 
   /** Throws `InvalidArgumentError` unless there is exactly one `up` for each conversion. */
@@ -51,43 +50,12 @@ export class ConversionFunctions {
     return this.#pairs[name]?.rounds === true;
   }
 
-  /** Throws `Obstacle` if the function is missing or throws. */
-  call(name: string, way: Way, value: unknown): unknown {
+  /** Throws `Obstacle` if the function is missing or throws. `input` returns a new copy of the argument. */
+  call(name: string, way: Way, input: () => unknown): unknown {
     const run = this.handlers[name]?.[way];
     if (run === undefined) throw new Obstacle(`conversions.${name} has no ${way}`);
     const runner = this.runner?.();
-    return runner === undefined ? run(value) : runner.convert(name, way, value);
-  }
-}
-
-function pure(path: string, run: Convert): Convert {
-  return (value) => {
-    const purity = new Purity();
-    const outer = observePlatform(purity);
-    try {
-      const result = run(value);
-      refusePromise(result, "a conversion");
-      if (purity.used === undefined) return result;
-    } catch (cause) {
-      if (purity.used === undefined) throw new Obstacle(`${path} throws`, { cause });
-    } finally {
-      observePlatform(outer);
-    }
-    throw new Obstacle(`${path} calls ${purity.used}, which only a migration may do`);
-  };
-}
-
-/** A row is converted at each read until it is rewritten, so not even the time of a log entry would give it one value. */
-class Purity implements PlatformObserver {
-  used: string | undefined;
-
-  readsClock(what: string, realUnixMs: number): number {
-    this.used ??= what;
-    return realUnixMs;
-  }
-
-  usesRandomness(what: string): void {
-    this.used ??= what;
+    return runner === undefined ? run(input) : runner.convert(name, way, input);
   }
 }
 

@@ -15,14 +15,18 @@ async function outcomesOf(isStrict: boolean) {
   return JSON.parse(stdout);
 }
 
+/** The twin still finds code that depends on the machine's zone. */
+const inKit = { isSame: true, hours: 7, localHours: expect.stringContaining("the time zone or locale of its machine") };
+
 test("with strict there is one Date, and a budget's error in an async callback fails only its call", async () => {
-  const expected = { isSame: true, isSameOutside: true, aheadMs: 0, read: "Mistake", warnings: [] };
+  const expected = { isSame: true, isSameOutside: true, aheadMs: 0, hours: 7, read: "Mistake", warnings: [], inKit };
   expect(await outcomesOf(true)).toMatchObject(expected);
 });
 
-test("without strict, Date stays as it is, and only its use as a clock gets a warning", async () => {
+test("without strict, the process keeps Node's functions, and only the use of Date as a clock gets a warning", async () => {
   const outcomes = await outcomesOf(false);
   const warnings = ["commands.Now clock", "commands.Read budget"];
   expect(outcomes).toMatchObject({ isSame: true, isSameOutside: true, read: { type: "ReadResult" }, warnings });
+  expect(outcomes).toMatchObject({ hours: 7, hasNodeFunctions: true, inKit });
   expect(outcomes.aheadMs).toBeGreaterThan(0);
 });

@@ -1,0 +1,170 @@
+/**
+ * Puts wrappers in the place of the platform's clocks, random functions and `fetch`, which show their uses to the observer.
+ * Without an observer a wrapper only passes the call on. It never throws, since that would leave a library's pool of random
+ * bytes unfilled.
+ *
+ * A strict service installs the traps for good, because libraries such as uuid keep the function that they find when they
+ * load. Everything else sets them for one call, and so misses such functions and the named imports from `node:crypto`.
+ */
+import nodeCrypto from "node:crypto";
+import { syncBuiltinESMExports } from "node:module";
+import { observedTime, platformState, unobserved, type Wrapper } from "./platform.ts";
+
+/**
+ * For generated code. Replaces the global `Date`, the random functions and `fetch`, so that the rules of `strict` apply
+ * within handlers. Outside of them they behave as before.
+ */
+export function installStrictDate(): void {
+  if (setTraps("all") !== undefined) syncBuiltinESMExports();
+}
+
+/**
+ * Sets the traps, unless they are set already; a test's fake timers may have removed installed ones. Returns a function that
+ * removes them again.
+ *
+ * `functions` leaves the constructor `Date` alone, so `new Date()` is not seen. Code that has stored the constructor would
+ * not recognize dates by another one: a deep clone then turns a date into `{}`.
+ */
+export function setTraps(which: "functions" | "all"): (() => void) | undefined {
+  const { wrappers } = platformState();
+  if (wrappers.has(Date) || (which === "functions" && wrappers.has(Date.now))) return undefined;
+  functionTraps ??= newFunctionTraps();
+  const removals = functionTraps.map((trap) => trap.set());
+  if (which === "all") removals.push(dateTrap.set(), replaceProperty(Date.prototype, "constructor", { value: Date }));
+  return () => {
+    for (const remove of removals) remove?.();
+  };
+}
+
+/** Returns a function that puts the property back. */
+export function replaceProperty(owner: object, name: string, descriptor: PropertyDescriptor): () => void {
+  const before = Reflect.getOwnPropertyDescriptor(owner, name);
+  const writable = "value" in descriptor ? { writable: true } : {};
+  Reflect.defineProperty(owner, name, { ...descriptor, ...writable, configurable: true });
+  return () =>
+    before === undefined ? Reflect.deleteProperty(owner, name) : Reflect.defineProperty(owner, name, before);
+}
+
+type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
+
+/** One method or getter of the platform. */
+class Trap {
+  /** Fake timers replace some owners. */
+  readonly #owner: () => object | undefined;
+  readonly #name: string;
+  readonly #wrap: (real: AnyFunction) => AnyFunction;
+  #last: { readonly real: AnyFunction; readonly wrapper: AnyFunction } | undefined;
+
+  constructor(owner: () => object | undefined, name: string, wrap: (real: AnyFunction) => AnyFunction) {
+    this.#owner = owner;
+    this.#name = name;
+    this.#wrap = wrap;
+  }
+
+  /** Returns a function that removes the trap; `undefined` if the platform lacks the function, or if it has a trap. */
+  set(): (() => void) | undefined {
+    const [owner = {}, name] = [this.#owner(), this.#name];
+    const descriptor = Reflect.getOwnPropertyDescriptor(owner, name);
+    const real: AnyFunction | undefined = descriptor?.get ?? descriptor?.value;
+    if (descriptor === undefined || typeof real !== "function" || platformState().wrappers.has(real)) return undefined;
+    if (this.#last?.real !== real) this.#last = { real, wrapper: standingIn(real, this.#wrap(real)) };
+    const { wrapper } = this.#last;
+    if (descriptor.get !== undefined) return replaceProperty(owner, name, { get: wrapper });
+    Reflect.set(owner, name, wrapper);
+    // The handler may have put a function of its own there.
+    return () => Reflect.get(owner, name) === wrapper && Reflect.set(owner, name, real);
+  }
+}
+
+/** Gives a wrapper the name and the properties of the real function. A fake `Date` may inherit its static methods. */
+function standingIn(real: AnyFunction, wrapper: AnyFunction): AnyFunction {
+  for (const key of Reflect.ownKeys(real)) {
+    const descriptor = Reflect.getOwnPropertyDescriptor(real, key) as PropertyDescriptor;
+    if (key !== "now") Reflect.defineProperty(wrapper, key, descriptor);
+  }
+  platformState().wrappers.add(wrapper);
+  return Object.setPrototypeOf(wrapper, Object.getPrototypeOf(real));
+}
+
+function newFunctionTraps(): readonly Trap[] {
+  const formats = () => globalThis.Intl?.DateTimeFormat.prototype;
+  return [
+    new Trap(() => Date, "now", observedNow),
+    new Trap(formats, "formatToParts", observedFormat),
+    new Trap(formats, "format", observedFormatGetter),
+    new Trap(() => globalThis, "fetch", observedFetch),
+    ...randomTraps(Math, "Math", ["random"]),
+    ...randomTraps(Object.getPrototypeOf(nodeCrypto.webcrypto), "crypto", ["randomUUID", "getRandomValues"]),
+    ...randomTraps(nodeCrypto, "crypto", RANDOM_FUNCTIONS),
+  ];
+}
+
+function randomTraps(owner: object, ownerName: string, names: readonly string[]): readonly Trap[] {
+  return names.map((name) => {
+    const what = `${ownerName}.${name}()`;
+    const wrap = (real: AnyFunction): AnyFunction =>
+      function wrapper(...args) {
+        platformState().observer?.usesRandomness(what, wrapper);
+        return real.apply(this, args);
+      };
+    return new Trap(() => owner, name, wrap);
+  });
+}
+
+function observedFetch(real: AnyFunction): AnyFunction {
+  return function wrapper(...args) {
+    platformState().observer?.fetches?.(wrapper);
+    return real.apply(this, args);
+  };
+}
+
+function observedNow(real: AnyFunction): AnyFunction {
+  return function now() {
+    return observedTime("Date.now()", real() as number, now);
+  };
+}
+
+function observedFormat(real: AnyFunction): AnyFunction {
+  return function format(date) {
+    if (date !== undefined || !isObserved()) return real.call(this, date);
+    return real.call(this, observedTime("Intl.DateTimeFormat without a date", unobserved(Date.now), format));
+  };
+}
+
+function observedFormatGetter(real: AnyFunction): AnyFunction {
+  return function getFormat() {
+    const format = real.call(this) as AnyFunction;
+    return isObserved() ? observedFormat(format) : format;
+  };
+}
+
+function observedDate(real: AnyFunction): AnyFunction {
+  const usual = real as unknown as DateConstructor;
+  const read = (what: string, wrapper: Wrapper) => observedTime(what, unobserved(usual.now), wrapper);
+  const now = (): number => (isObserved() ? read("Date.now()", now) : usual.now());
+  function observed(...args: unknown[]): unknown {
+    if (new.target === undefined) return new usual(read("Date()", observed)).toString();
+    const given = args.length === 0 && isObserved() ? [read("new Date()", observed)] : args;
+    return Reflect.construct(usual, given, new.target === observed ? usual : new.target);
+  }
+  platformState().wrappers.add(now);
+  return Object.defineProperty(observed, "now", { value: now, writable: true, configurable: true });
+}
+
+function isObserved(): boolean {
+  return platformState().observer !== undefined;
+}
+
+const RANDOM_FUNCTIONS = [
+  "randomUUID",
+  "randomUUIDv7",
+  "randomBytes",
+  "randomInt",
+  "randomFillSync",
+  "generateKeySync",
+  "generateKeyPairSync",
+  "generatePrimeSync",
+];
+
+const dateTrap = new Trap(() => globalThis, "Date", observedDate);
+let functionTraps: readonly Trap[] | undefined;
