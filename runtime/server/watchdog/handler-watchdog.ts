@@ -2,11 +2,14 @@ import type { CallMarks } from "../../engine/call-marks.ts";
 import type { SkipPlan } from "../../protocol/member/skip-plan.ts";
 import { InterruptionPolicy } from "../../protocol/member/stuck-calls.ts";
 import type { CallSupervisor, SupervisedCall, Supervision } from "../../protocol/replicated/call-watcher.ts";
-import { faultAt, type HandlerFault } from "../../protocol/replicated/handler-fault.ts";
+import { faultAt, HandlerFault } from "../../protocol/replicated/handler-fault.ts";
 import type { Migrator } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { callSafely } from "../../shell/call-safely.ts";
 import { collectGarbage, heapLimitBytes, oldGenerationBytes } from "../../shell/heap-gauge.ts";
+import { placeOf } from "../../telemetry/error-location.ts";
 import type { HeldReports } from "./held-reports.ts";
+import { LeftPromises } from "./left-promises.ts";
 import type { QueryWatchdog } from "./query-watchdog.ts";
 import type { Findings } from "./thread-messages.ts";
 import { type CallOwner, watchdogThread } from "./watchdog-thread.ts";
@@ -32,6 +35,16 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
   readonly #thread = watchdogThread();
   readonly #policy = new InterruptionPolicy();
   readonly #supervision: Supervision;
+  readonly #promises = new LeftPromises((handler, reason) =>
+    // Reading an error runs the program's code, which must not cause another rejection.
+    callSafely(
+      () => this.#rejected(handler, reason),
+      undefined,
+      () => this.#rejected(handler, textOfThrown(reason)),
+    ),
+  );
+  /** The handlers and lines whose rejections were reported. */
+  readonly #rejections = new Set<string>();
   /** The handler of the outermost call. */
   #running: string | undefined;
 
@@ -52,6 +65,7 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
     if (logged === undefined && !isInQuery) this.queries?.expect(handler.path);
     this.#running ??= handler.path;
     member.reports.isHolding = true;
+    if (isStrict) this.#promises.collect();
     const watched = {
       member: member.number,
       handler: handler.number,
@@ -68,6 +82,7 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
   }
 
   callEnded(): void {
+    this.#promises.adopt(this.#running as string);
     this.#running = undefined;
     const findings = this.#thread.takeFindings();
     if (findings !== undefined) this.#withdraw(findings);
@@ -99,6 +114,16 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
     const { reports } = this.#member;
     if (report !== undefined) reports.report(report);
     this.#supervision.outsideHandler(() => reports.release());
+  }
+
+  #rejected(handler: string, error: unknown): void {
+    // The call has failed with this error, and was reported.
+    if (error instanceof HandlerFault) return;
+    const { at } = placeOf(error);
+    if (this.#rejections.has(`${handler} ${at}`)) return;
+    this.#rejections.add(`${handler} ${at}`);
+    const problem = `${handler} has left a promise behind, which was rejected. A handler cannot await, so add a job for such work`;
+    this.#member.reports.report({ type: "handlerLeftover", handler, problem, at, error });
   }
 
   /** Without `strict` a long call may be correct, so its handler must have stopped a server before. */

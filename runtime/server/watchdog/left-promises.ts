@@ -1,0 +1,41 @@
+import v8 from "node:v8";
+
+/**
+ * Gives each promise that is made during a call a `catch`. A handler cannot await, so nothing else may handle the promise, and
+ * its rejection would end the process: on every member, and again in each replay. A listener on the process could not tell
+ * such a rejection from those of the program.
+ */
+export class LeftPromises {
+  readonly #onRejection: (handler: string, reason: unknown) => void;
+  readonly #made: Promise<unknown>[] = [];
+  #stopCollecting: CallableFunction | undefined;
+
+  /** `onRejection` must not throw. It also gets rejections that the handler has caught, because V8 does not tell them apart. */
+  constructor(onRejection: (handler: string, reason: unknown) => void) {
+    this.#onRejection = onRejection;
+  }
+
+  collect(): void {
+    if (HAS_HOOKS) this.#stopCollecting ??= v8.promiseHooks.onInit(this.#add);
+  }
+
+  /** Ends the collection. */
+  adopt(handler: string): void {
+    this.#stopCollecting?.();
+    this.#stopCollecting = undefined;
+    if (this.#made.length === 0) return;
+    const rejected = (reason: unknown) => this.#onRejection(handler, reason);
+    for (const promise of this.#made.splice(0)) {
+      try {
+        // The `then` of a subclass may start its work.
+        void Promise.prototype.then.call(promise, undefined, rejected);
+      } catch {
+        // The subclass cannot be constructed like a promise. An error from here would change the call's outcome.
+      }
+    }
+  }
+
+  readonly #add = (promise: Promise<unknown>): void => void this.#made.push(promise);
+}
+
+const HAS_HOOKS = !("bun" in process.versions || "deno" in process.versions);

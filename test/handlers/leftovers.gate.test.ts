@@ -1,0 +1,31 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { sourceFlags } from "../support/node-flags.ts";
+
+test("promises that a strict handler leaves behind are logged, live and in a replay; the program's own still end it", () => {
+  const directory = mkdtempSync(join(tmpdir(), "hawser-leftovers-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const program = join(import.meta.dirname, "leftovers.child.ts");
+  const flags = ["--unhandled-rejections=strict", ...sourceFlags];
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...flags, program, directory], { encoding: "utf8" });
+  expect(stderr).toContain("Error: the program's own");
+  expect(status).toBe(1);
+
+  const lines = stdout.split("\n").flatMap((line) => (line === "" ? [] : [JSON.parse(line)]));
+  for (const run of ["live", "replay"]) {
+    const leftover = { run, event: "handlerLeftover", handler: "commands.Run" };
+    const at = expect.stringContaining("leftovers.child.ts:");
+    const rejection = (message: string) => ({ ...leftover, error: expect.objectContaining({ message }) });
+    const expected = [
+      { run, text: "answered" },
+      { ...leftover, at, message: expect.stringContaining("commands.Run calls fetch()") },
+      { ...rejection("at once"), at },
+      { ...rejection("after a fetch"), at },
+      rejection("no error"),
+    ];
+    for (const line of expected) expect(lines).toContainEqual(expect.objectContaining(line));
+  }
+});
