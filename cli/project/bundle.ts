@@ -1,18 +1,27 @@
 /**
  * Node takes about a millisecond for each file that it imports, and a server has hundreds of modules. So the build joins the
- * modules of the usual starts into a few files, the *chunks*. chunks.ts chooses them, and Rollup links them and splits the
+ * modules of the usual starts into a few files, the *chunks*. chunks.ts chooses them, and Rolldown links them and splits the
  * remaining modules. A path that package.json names stays, as a file that exports from its chunks.
  */
-import { readdirSync, readFileSync, rmSync } from "node:fs";
-import { posix, relative } from "node:path";
-import { buildSync } from "esbuild";
-import { type AstNode, type Plugin, type ProgramNode, rollup } from "rollup";
+import { readFileSync } from "node:fs";
+import { rolldown } from "rolldown";
+import {
+  fromMemory,
+  hiddenRequire,
+  pathOf,
+  plainRequire,
+  sourceNames,
+  withoutBareImports,
+  withoutFacades,
+} from "./bundle-plugins.ts";
 import { closureOf, type Modules, planChunks } from "./chunks.ts";
+import { type Compiled, compileSources, targetOf } from "./compile.ts";
 
-/** Rewrites `dist/` in the current directory. */
+/** Writes the code of `dist/` in the current directory. */
 export async function bundle(): Promise<void> {
   const manifest: Manifest = JSON.parse(readFileSync("package.json", "utf8"));
-  const modules = readModules(manifest);
+  const compiled = withoutEmpty(await compileSources(), manifest);
+  const modules = describeModules(compiled, manifest);
   const chunks = planChunks(modules, loadsOf(modules, manifest));
   const chunkOf = new Map([...chunks].flatMap(([chunk, members]) => members.map((path) => [path, chunk] as const)));
   const imported = new Set([...modules.values()].flatMap(({ imports, lazyImports }) => [...imports, ...lazyImports]));
@@ -20,24 +29,32 @@ export async function bundle(): Promise<void> {
   const entries = new Set([...modulesIn(manifest), ...[...modules.keys()].filter((path) => !imported.has(path))]);
   for (const [path, { isPinned }] of modules) if (isPinned && !entries.has(path)) chunkOf.set(path, path);
   const forPages = new Set([...chunks.values()].filter((members) => isPortable(modules, members)).flat());
-  await using linked = await rollup({
+  await using linked = await rolldown({
     input: Object.fromEntries([...entries].map((path) => [path, `./${path}`])),
-    external: (specifier, _, isResolved) => !isResolved && !specifier.startsWith("."),
+    // Rolldown brings its own helper for `using`.
+    external: (specifier, _, isResolved) => !isResolved && !/^(\.|@oxc-project\/runtime\/)/.test(specifier),
+    platform: "neutral",
+    tsconfig: false,
+    transform: { target: "node20", define: { require: hiddenRequire } },
+    checks: { ineffectiveDynamicImport: false, pluginTimings: false },
     treeshake: { moduleSideEffects: false },
-    plugins: [pureConstants(forPages), sourceNames(forPages), withoutBareImports],
+    // Sources hide the names of native packages from a user's bundler, so constants must stay where they are.
+    optimization: { inlineConst: false },
+    preserveEntrySignatures: "allow-extension",
+    plugins: [fromMemory(compiled, forPages), sourceNames(forPages), withoutBareImports, plainRequire, withoutFacades],
   });
-  const { output } = await linked.write({
+  await linked.write({
     dir: ".",
     entryFileNames: "[name]",
     chunkFileNames: ({ name }) => (name.endsWith(".js") ? name : "dist/chunks/[name].js"),
-    manualChunks: (id) => chunkOf.get(pathOf(id)),
-    onlyExplicitManualChunks: true,
-    hoistTransitiveImports: false,
+    codeSplitting: {
+      groups: [{ debugName: "planned", name: (id) => chunkOf.get(pathOf(id)), includeDependenciesRecursively: false }],
+    },
+    minify: false,
     minifyInternalExports: false,
-    generatedCode: "es2015",
+    // V8 keeps the text of each module in the heap, so only the comments for bundlers remain.
+    comments: { annotation: true, legal: false, jsdoc: false },
   });
-  const written = new Set(output.map(({ fileName }) => fileName));
-  for (const path of modules.keys()) if (!written.has(path)) rmSync(path);
 }
 
 interface Manifest {
@@ -69,101 +86,31 @@ function modulesIn(part: unknown): readonly string[] {
   return JSON.stringify(part).match(/dist\/[^"]+\.js/g) ?? [];
 }
 
-function readModules(manifest: Manifest): Modules {
-  const names = readdirSync("dist", { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".js"));
-  const entryPoints = names.map((name) => `dist/${name.replaceAll("\\", "/")}`).sort();
-  const { outputs } = buildSync({
-    platform: "node",
-    logLevel: "error",
-    format: "esm",
-    tsconfigRaw: {},
-    entryPoints,
-    outdir: "unwritten",
-    write: false,
-    metafile: true,
-  }).metafile;
-  const modules = Object.values(outputs).map(({ entryPoint = "", imports }) => {
-    const specifiers = (kind: string) => imports.filter((each) => each.kind === kind).map(({ path }) => path);
-    const own = (kind: string) => specifiers(kind).flatMap((path) => (path[0] === "." ? target(entryPoint, path) : []));
-    const declared = specifiers("import-statement");
+/** Leaves out the empty modules that come from sources with only types, unless another module imports them. */
+function withoutEmpty(compiled: Compiled, manifest: Manifest): Compiled {
+  const imported = [...compiled].flatMap(([importer, { declared, lazy }]) =>
+    [...declared, ...lazy].map((path) => targetOf(importer, path)),
+  );
+  const used = new Set([...imported, ...modulesIn(manifest)]);
+  return new Map([...compiled].filter(([path, { isEmpty }]) => !isEmpty || used.has(path)));
+}
+
+function describeModules(compiled: Compiled, manifest: Manifest): Modules {
+  const modules = [...compiled].map(([importer, { code, declared, lazy }]) => {
+    const own = (paths: readonly string[]) =>
+      paths.flatMap((path) => (path[0] === "." ? targetOf(importer, path) : []));
     const module = {
-      imports: own("import-statement"),
-      lazyImports: own("dynamic-import"),
+      imports: own(declared),
+      lazyImports: own(lazy),
       conditionalImports: declared.flatMap((path) => modulesIn(manifest.imports[path] ?? "")),
       hasExternals: declared.some((path) => !/^[.#]/.test(path)),
-      isPinned: /^#!|new URL\(.*import\.meta\.url/.test(readFileSync(entryPoint, "utf8")),
+      isPinned: /^#!|new URL\(.*import\.meta\.url/.test(code),
     };
-    return [entryPoint, module] as const;
+    return [importer, module] as const;
   });
-  return new Map(modules.sort(([a], [b]) => (a < b ? -1 : 1)));
+  return new Map(modules);
 }
 
-/**
- * A page's bundler drops a whole file that the page does not use. Within a chunk, the bundler must keep each constant that
- * a call computes, unless the call is marked as pure. The package has no side effects, so this marks all such constants.
- */
-function pureConstants(paths: ReadonlySet<string>): Plugin {
-  return {
-    name: "pure constants",
-    transform(code, id) {
-      if (!paths.has(pathOf(id))) return undefined;
-      let marked = code;
-      for (const { start, end } of computedConstants(this.parse(code)).toReversed())
-        marked = `${marked.slice(0, start)}/* @__PURE__ */ (() => (${code.slice(start, end)}))()${marked.slice(end)}`;
-      return marked;
-    },
-  };
-}
-
-function computedConstants({ body }: ProgramNode): readonly AstNode[] {
-  return body
-    .map((statement) => (statement.type === "ExportNamedDeclaration" ? statement.declaration : statement))
-    .flatMap((statement) => (statement?.type === "VariableDeclaration" ? statement.declarations : []))
-    .flatMap(({ init }) => (init && !PLAIN_VALUES.has(init.type) ? [init as AstNode] : []));
-}
-
-/** Keeps stack traces readable: a comment names each module of a chunk, and functions keep their names. */
-function sourceNames(forPages: ReadonlySet<string>): Plugin {
-  return {
-    name: "source names",
-    renderChunk(code, { modules }) {
-      const parts = [];
-      let end = 0;
-      for (const [id, rendered] of Object.entries(modules)) {
-        if (!rendered.code) continue;
-        const start = code.indexOf(rendered.code, end);
-        if (start < 0) this.error(`the code of ${id} is not in its chunk`);
-        parts.push(code.slice(end, start), `// ${pathOf(id)}\n`, rendered.code);
-        end = start + rendered.code.length;
-        // A page's bundler would have to keep every function that these statements mention.
-        if (!forPages.has(pathOf(id))) parts.push(...nameStatements(rendered.code));
-      }
-      return parts.join("") + code.slice(end);
-    },
-  };
-}
-
-/** Rollup calls a function `name$1` if its chunk has that name twice. Classes keep their names without help. */
-function nameStatements(code: string): readonly string[] {
-  const renamed = [...code.matchAll(/(?<=^(?:async )?function\*? )(\w+)\$\w+(?=\()/gm)];
-  return renamed.map(([local, name]) => `\nObject.defineProperty(${local}, "name", { value: "${name}" });`);
-}
-
-/** Rollup lets an entry point import some chunks for their side effects. They have none, and a user's bundler would warn. */
-const withoutBareImports: Plugin = {
-  name: "without bare imports",
-  renderChunk: (code) => code.replace(/^import '\.[^']+\.js';\n?/gm, ""),
-};
-
-function pathOf(moduleId: string): string {
-  return relative(".", moduleId).replaceAll("\\", "/");
-}
-
-function target(importer: string, specifier: string): string {
-  return posix.join(posix.dirname(importer), specifier);
-}
-
-const PLAIN_VALUES = new Set(["Literal", "ClassExpression", "FunctionExpression", "ArrowFunctionExpression"]);
 const inRuntime = (...paths: readonly string[]) => paths.map((path) => `dist/runtime/${path}.js`);
 const ALONE = [...inRuntime("react/index", "security/index", "service/index"), "dist/cli/main.js"];
 const BARE_SERVER = inRuntime("server/index", "engine/lmdb/index", "telemetry/prometheus", "http/index", "admin/index");

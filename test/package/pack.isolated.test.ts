@@ -133,7 +133,7 @@ describe("the chunks of the build", () => {
     expect(new Set(joined).size).toBe(joined.length);
     const moved = joined.filter((file) => !texts[scripts.indexOf(file)]?.includes(`// ${file}\n`));
     const rests = moved.flatMap((file) => texts[scripts.indexOf(file)] ?? []);
-    expect(rests.filter((text) => !/^(export \{[^}]*\} from '[^']+';\n)+$/.test(text))).toEqual([]);
+    expect(rests.filter((text) => !/^(import \{[^}]*\} from "[^"]+";\n)+\nexport \{[^}]*\};$/.test(text))).toEqual([]);
     const contents = scripts.map((file) => `import("./${file}");`).join("\n");
     const options = { bundle: true, format: "esm", platform: "node", packages: "external", write: false } as const;
     expect(buildSync({ ...options, stdin: { contents, resolveDir: root }, logLevel: "silent" }).errors).toEqual([]);

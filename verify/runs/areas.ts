@@ -52,7 +52,17 @@ const http = [...services, "runtime/http", "runtime/run", "runtime/telemetry"];
 const admin = [...within("runtime", "admin telemetry run"), ...within("cli", "cluster state store")];
 export const servers: Paths = [...http, ...admin, ...etcd, ...backups];
 const projects = [...http, "runtime/react", "templates", ...within("cli", "init dev project")];
-const product = ["cli", "codegen", "generated", "runtime", "schema", "templates", "examples", "tsconfig.build.json"];
+const product = [
+  "cli",
+  "codegen",
+  "generated",
+  "runtime",
+  "schema",
+  "templates",
+  "examples",
+  "tsconfig.build.json",
+  "tsconfig.declarations.json",
+];
 
 /**
  * The inputs of test files, by the beginning of their paths. The longest match counts, and a test without one has
@@ -95,7 +105,15 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/operations/": [...product, "docs/operating"],
   "test/package/": product,
   "test/package/init-react": [...projects, "docs/services/nextjs.md"],
-  "test/package/install": ["cli/project", "cli/init", "templates", "tsconfig.build.json", ".npmrc", ".gitignore"],
+  "test/package/install": [
+    "cli/project",
+    "cli/init",
+    "templates",
+    "tsconfig.build.json",
+    "tsconfig.declarations.json",
+    ".npmrc",
+    ".gitignore",
+  ],
   "test/package/links": "everything",
   "test/peers/": [...core, ...etcd],
   "test/postgresql-example": ["runtime/wire", "examples/postgresql"],

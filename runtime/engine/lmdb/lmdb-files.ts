@@ -25,14 +25,17 @@ export type LmdbPackage = typeof import("lmdb");
 /** Loads the package `lmdb`. Throws `InvalidArgumentError` if it cannot be loaded, or is missing beside a bundle. */
 export async function loadLmdb(directory: string): Promise<LmdbPackage> {
   try {
-    // The package has native code and must stay in node_modules. Bundlers do not follow a name in a variable.
-    const name = "lmdb";
-    return await import(/* webpackIgnore: true */ /* @vite-ignore */ name);
+    // The package has native code and must stay in node_modules. Bundlers do not follow a name in a parameter.
+    return await importInstalled("lmdb");
   } catch (cause) {
     // Loaders hide a lack of descriptors behind errors such as "no native build was found".
     assertDescriptors(directory, descriptorsOfLoading);
     throw packageError("lmdb", "hawser/server/lmdb", cause);
   }
+}
+
+function importInstalled(name: string): Promise<LmdbPackage> {
+  return import(/* webpackIgnore: true */ /* @vite-ignore */ name);
 }
 
 /**
