@@ -8,30 +8,47 @@ import { adminPageModule, bundleAdminPage } from "./admin-page.ts";
 import { applyChanges, type FileChange } from "./apply-changes.ts";
 import { BuildRecord, type Digests, digestsOf } from "./build-record.ts";
 import { etcdDefinition, etcdDefinitionModule } from "./etcd-definition.ts";
+import { RecordedVectors } from "./recorded-vectors.ts";
 import { type ProjectTask, projectTasks } from "./tasks.ts";
 import { bundleWatchdogProgram, watchdogProgramModule } from "./watchdog-program.ts";
+
+export interface ProjectOptions {
+  /** Compares the files instead of writing them. */
+  readonly check?: boolean;
+  /** Generates only what the package needs. */
+  readonly isPackageOnly?: boolean;
+  /** Is called before each task that must run. */
+  readonly onTask?: (task: ProjectTask) => void;
+}
 
 /**
  * Generates everything in this repository that is derived from a schema, and bundles the admin page and the watchdog's
  * thread. With `check` it only compares them. The working directory is the root of the repository.
  *
  * All files are generated in memory first, so a failure changes none. Tasks whose files are unchanged since their last
- * run are skipped, except by `check`.
+ * run are skipped, and so are the vectors of unchanged versions. `check` skips nothing.
  */
-export async function generateProject(check: boolean, output: CommandOutput): Promise<ExitCode> {
+export async function generateProject(options: ProjectOptions, output: CommandOutput): Promise<ExitCode> {
+  const { check = false, isPackageOnly = false, onTask } = options;
   const record = new BuildRecord("generated/.codegen-record.json");
   const generator = digestsOf(GENERATOR_SOURCES);
+  const vectors = new RecordedVectors(record, generator);
   const changes = await abandonedFiles();
   const inputsByTask = new Map<ProjectTask, Digests>();
-  for (const task of projectTasks) {
+  for (const complete of projectTasks) {
+    const emit = isPackageOnly ? complete.packageEmit : complete.emit;
+    if (emit === undefined) continue;
+    const task = { ...complete, emit, earlierVectors: check ? undefined : vectors.inFolder(complete.out) };
     const knownInputs = { ...generator, ...digestsOf(filesOfSchema(task.schema)) };
-    if (!check && record.isCurrent(nameOf(task), knownInputs)) continue;
+    if (!check && [complete, task].some((one) => record.isCurrent(nameOf(one), knownInputs))) continue;
+    onTask?.(task);
     const plan = await planTask(task, output);
     if (plan === undefined) {
       output.printError("no file was changed");
       return 1;
     }
-    changes.push(...plan.changes);
+    // The files of the outputs that were left out only look like leftovers.
+    changes.push(...plan.changes.filter(({ kind }) => kind !== "leftover" || emit === complete.emit));
     inputsByTask.set(task, { ...plan.inputs, ...knownInputs });
   }
   changes.push(...planModule(adminPageModule, await bundleAdminPage()));
@@ -43,6 +60,7 @@ export async function generateProject(check: boolean, output: CommandOutput): Pr
   await applyChanges(program);
   for (const { kind, path } of [...changes, ...program]) output.print(`${changeVerbs[kind]} ${path}`);
   for (const [task, inputs] of inputsByTask) record.add(nameOf(task), inputs, [task.out]);
+  vectors.addComputed();
   if (inputsByTask.size > 0) await record.save();
   return 0;
 }
@@ -105,8 +123,8 @@ function filesOfSchema(schema: string): readonly string[] {
   return siblings.filter((sibling) => sibling.startsWith(`${name}.`)).map((sibling) => join(dir, sibling));
 }
 
-function nameOf({ schema, out }: ProjectTask): string {
-  return `${schema} to ${out}`;
+function nameOf({ schema, out, emit }: ProjectTask): string {
+  return `${schema} to ${out} as ${emit.join(", ")}`;
 }
 
 const GENERATOR_SOURCES = [

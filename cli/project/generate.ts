@@ -19,7 +19,7 @@ async function run(args: readonly string[]): Promise<ExitCode> {
     processOutput.print(usage);
     return 0;
   }
-  return generateProject(check, processOutput);
+  return generateProject({ check }, processOutput);
 }
 
 function parseOptions(args: readonly string[]): { check: boolean; help: boolean } {

@@ -3,15 +3,20 @@ import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
 import { goldenVectors } from "./golden-vectors.ts";
 import { refusedVectors } from "./refused-vectors.ts";
+import { vectorInputs } from "./vector-inputs.ts";
 
 /** Emits two files for each version: valid messages with their bytes, and invalid frames with their errors. */
 export function emitVectors(model: Model, options: GenerateOptions): readonly GeneratedFile[] {
   return model.versions.flatMap((version) => {
-    const name = `vectors/${model.protocol}-v${version.number}`;
+    const golden = `vectors/${model.protocol}-v${version.number}.json`;
+    const refused = `vectors/${model.protocol}-v${version.number}-refused.json`;
+    const inputs = options.earlierVectors && vectorInputs(model, version);
+    const earlier = inputs === undefined ? undefined : options.earlierVectors?.([golden, refused], inputs);
+    if (earlier !== undefined) return earlier;
     const file = (vectors: readonly object[]) => vectorsFile(model, version, options, vectors);
     return [
-      { name: `${name}.json`, text: file(goldenVectors(model, version, options.functions)) },
-      { name: `${name}-refused.json`, text: file(refusedVectors(model, version, options.functions)) },
+      { name: golden, text: file(goldenVectors(model, version, options.functions)) },
+      { name: refused, text: file(refusedVectors(model, version, options.functions)) },
     ];
   });
 }

@@ -5,7 +5,7 @@ import { hexOf, type ValueRecord } from "../../interpret/value.ts";
 import type { WrittenFrame } from "../../interpret/write-frame.ts";
 import { deciderText } from "../../model/conditions.ts";
 import { baseOf, fixedBits } from "../../model/measure.ts";
-import type { Model, VersionModel } from "../../model/model.ts";
+import type { Model, NumberStep, VersionModel } from "../../model/model.ts";
 import { greatest, refusedTag, unusedTag } from "../../model/unused-tag.ts";
 import { choiceOf } from "../../plan/frame-parts.ts";
 import { refusedValues } from "./broken-values.ts";
@@ -49,6 +49,21 @@ export function refusedVectors(
   const source = vectorSource(model, version, functions);
   const maker = new RefusedVectors(source);
   return version.families.flatMap(({ name }) => maker.ofFamily(name));
+}
+
+/** The version numbers that a decoder must refuse: zero, the retired ones, and the greatest that a frame can have. */
+export function wrongVersionNumbers(model: Model, version: VersionModel, family: string): readonly number[] {
+  const step = versionStep(version, family);
+  if (step === undefined) return [];
+  const oldest = Math.min(...model.versions.map((one) => wireNumber(one, family) ?? one.number));
+  const retired = Array.from({ length: oldest - 1 }, (_, index) => index + 1);
+  return [0, ...retired, greatest(step)];
+}
+
+function versionStep(version: VersionModel, family: string): NumberStep | undefined {
+  const { frame } = version.families.find(({ name }) => name === family) ?? {};
+  const step = frame?.parts.find(({ role }) => role?.kind === "version")?.step;
+  return step?.kind === "number" ? step : undefined;
 }
 
 class RefusedVectors {
@@ -130,12 +145,11 @@ class RefusedVectors {
 
   #wrongVersions(frame: WrittenFrame, part: WrittenPart, family: string): readonly DamagedFrame[] {
     const { model, version } = this.#source;
-    const { frame: sequence } = version.families.find(({ name }) => name === family) ?? {};
-    const step = sequence?.parts.find(({ role }) => role?.kind === "version")?.step;
-    if (step?.kind !== "number") return [];
-    const oldest = Math.min(...model.versions.map((one) => wireNumber(one, family) ?? one.number));
-    const retired = Array.from({ length: oldest - 1 }, (_, index) => index + 1);
-    return [0, ...retired, greatest(step)].map((number) => {
+    const step = versionStep(version, family);
+    if (step === undefined) return [];
+    const numbers = wrongVersionNumbers(model, version, family);
+    const retired = numbers.slice(1, -1);
+    return numbers.map((number) => {
       const note = retired.includes(number) ? "A version that is retired." : "A version that is none.";
       return { id: `/version-${number}`, rule: "version", bytes: withNumber(frame, part, step, number), note };
     });
