@@ -1,4 +1,4 @@
-import { type SpawnSyncReturns, spawn, spawnSync } from "node:child_process";
+import { execFileSync, type SpawnSyncReturns, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
@@ -7,14 +7,23 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ChildServer, freePort } from "./support/child-server.ts";
+import { copyClone } from "./support/copy-clone.ts";
 
 /** Runs the examples through npm, like a user. */
 const root = join(import.meta.dirname, "..");
 const directory = mkdtempSync(join(tmpdir(), "hawser-examples-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
+/** `npm start` brings the build up to date, which would disturb the other tests in this checkout. */
+const clone = join(directory, "hawser");
+beforeAll(() => {
+  copyClone(clone);
+  execFileSync("npm", ["run", "build"], { cwd: clone, stdio: "pipe" });
+});
+
 function npm(script: string, ...args: string[]): SpawnSyncReturns<string> {
-  return spawnSync("npm", ["run", "--silent", script, "--", ...args], { cwd: root, encoding: "utf8" });
+  const cwd = script === "start" ? clone : root;
+  return spawnSync("npm", ["run", "--silent", script, "--", ...args], { cwd, encoding: "utf8" });
 }
 
 test("npm start runs the README's service through a kill, and ends by itself without a terminal", () => {
