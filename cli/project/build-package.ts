@@ -9,12 +9,12 @@ export async function buildPackage(): Promise<void> {
   rmSync("dist", { recursive: true, force: true });
   await Promise.all([writeDeclarations(), bundle()]);
   chmodSync("dist/cli/main.js", 0o755);
-  copyRuntimeSources();
+  copyGeneratorFiles();
 }
 
-/** The generator reads the runtimes of other languages from files beside its modules. */
-function copyRuntimeSources(): void {
-  const extensions = ["lua", "c", "h", ...Object.values(packageLanguages).map(({ extension }) => extension)];
+/** The generator reads its validators, and the runtimes of other languages, from files beside its modules. */
+function copyGeneratorFiles(): void {
+  const extensions = ["cjs", "lua", "c", "h", ...Object.values(packageLanguages).map(({ extension }) => extension)];
   for (const name of readdirSync("codegen", { recursive: true, encoding: "utf8" })) {
     if (extensions.some((one) => name.endsWith(`.${one}`)))
       cpSync(join("codegen", name), join("dist", "codegen", name));

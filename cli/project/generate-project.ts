@@ -25,12 +25,13 @@ export interface ProjectOptions {
  * Generates everything in this repository that is derived from a schema, and bundles the admin page and the watchdog's
  * thread. With `check` it only compares them. The working directory is the root of the repository.
  *
- * All files are generated in memory first, so a failure changes none. Tasks whose files are unchanged since their last
- * run are skipped, and so are the vectors of unchanged versions. `check` skips nothing.
+ * The files of schemas are generated in memory first, so a failure changes none. Tasks whose files are unchanged since their
+ * last run are skipped, and so are the vectors of unchanged versions. `check` skips nothing.
  */
 export async function generateProject(options: ProjectOptions, output: CommandOutput): Promise<ExitCode> {
   const { check = false, isPackageOnly = false, onTask } = options;
   const record = new BuildRecord("generated/.codegen-record.json");
+  if ((await generateValidators(check, record, output)) !== 0) return 1;
   const generator = digestsOf(GENERATOR_SOURCES);
   const vectors = new RecordedVectors(record, generator);
   const changes = await abandonedFiles();
@@ -55,14 +56,30 @@ export async function generateProject(options: ProjectOptions, output: CommandOu
   changes.push(...planModule(etcdDefinitionModule, etcdDefinition()));
   if (check) return reportDifferences(changes.length > 0 ? changes : await planWatchdogProgram(), output);
 
-  await applyChanges(changes);
-  const program = await planWatchdogProgram();
-  await applyChanges(program);
-  for (const { kind, path } of [...changes, ...program]) output.print(`${changeVerbs[kind]} ${path}`);
+  await write(changes, output);
+  await write(await planWatchdogProgram(), output);
   for (const [task, inputs] of inputsByTask) record.add(nameOf(task), inputs, [task.out]);
   vectors.addComputed();
   if (inputsByTask.size > 0) await record.save();
   return 0;
+}
+
+/** Every task loads the validators of schemas, so they are written before the other files are generated. */
+async function generateValidators(check: boolean, record: BuildRecord, output: CommandOutput): Promise<ExitCode> {
+  const inputs = digestsOf(VALIDATOR_SOURCES);
+  if (!check && record.isCurrent(VALIDATORS, inputs)) return 0;
+  const { compileValidators } = await import("./compile-validators.ts");
+  const changes = [...(await compileValidators())].flatMap(([name, text]) => planModule(join(VALIDATORS, name), text));
+  if (check) return reportDifferences(changes, output);
+  await write(changes, output);
+  record.add(VALIDATORS, inputs, [VALIDATORS]);
+  await record.save();
+  return 0;
+}
+
+async function write(changes: readonly FileChange[], output: CommandOutput): Promise<void> {
+  await applyChanges(changes);
+  for (const { kind, path } of changes) output.print(`${changeVerbs[kind]} ${path}`);
 }
 
 interface TaskPlan {
@@ -127,6 +144,13 @@ function nameOf({ schema, out, emit }: ProjectTask): string {
   return `${schema} to ${out} as ${emit.join(", ")}`;
 }
 
+const VALIDATORS = "codegen/generated";
+const VALIDATOR_SOURCES = [
+  "schema/meta-schema.json",
+  "codegen/evolution/lock-shape.ts",
+  "cli/project/compile-validators.ts",
+  "package-lock.json",
+];
 const GENERATOR_SOURCES = [
   "codegen",
   "cli/generate",

@@ -1,5 +1,5 @@
 import { jsonLines } from "../json-lines.ts";
-import { shapeChecker } from "../json-shape.ts";
+import { shapeErrorsOf } from "../json-shape.ts";
 import { withoutUndefined } from "../model/lower-step.ts";
 import type { SchemaDocument } from "../schema/document.ts";
 import { mergeConflictIn } from "../text-file.ts";
@@ -7,7 +7,6 @@ import { type Baseline, versionState } from "./baseline.ts";
 import type { EvolutionRuleId } from "./evolution-rules.ts";
 import type { FirstTags } from "./first-members.ts";
 import { keyOrders } from "./key-orders.ts";
-import { lockShape } from "./lock-shape.ts";
 import { wasMisread } from "./misread-versions.ts";
 import { type ProjectedVersion, resolveProjection } from "./projected-version.ts";
 import type { TagProjection, VersionProjection } from "./projection.ts";
@@ -163,8 +162,6 @@ export function withRetiredVersionsOf(lock: Lock | undefined, baseline: Baseline
   };
 }
 
-const shapeErrors = shapeChecker(lockShape);
-
 function parseShape(text: string): Lock {
   let data: unknown;
   try {
@@ -178,7 +175,7 @@ function parseShape(text: string): Lock {
   const format: unknown = Object(data).lock;
   if (Number.isInteger(format) && Number(format) > 3)
     throw new LockError(`it has format ${format}, which a later hawser wrote; upgrade hawser`);
-  const [error] = shapeErrors(data);
+  const [error] = shapeErrorsOf("lock", data);
   if (error !== undefined) {
     const place = error.instancePath === "" ? "it" : error.instancePath;
     throw new LockError(`${place} ${error.message}; ${recoveryHint("N")}`);

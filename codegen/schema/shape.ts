@@ -1,6 +1,5 @@
-import { createRequire } from "node:module";
 import type { ErrorObject } from "ajv/dist/2020.js";
-import { shapeChecker } from "../json-shape.ts";
+import { shapeErrorsOf } from "../json-shape.ts";
 import { pascalCase } from "../model/naming.ts";
 import type { DiagnosticSink } from "./diagnostics.ts";
 import type { SchemaDocument, SchemaValue } from "./document.ts";
@@ -42,7 +41,7 @@ export function checkShape(source: SchemaSource, sink: DiagnosticSink): ShapeRes
 
 /** Checks a file in the short form, and reports every difference. */
 export function hasShortShape(source: SchemaSource, sink: DiagnosticSink): boolean {
-  const errors = shapeErrors(source.data, "shortForm");
+  const errors = shapeErrors(source.data, "short-form");
   const recordKeys = new Set(errors.filter(isRecordAsTimerKey).map(({ instancePath }) => instancePath));
   for (const pointer of recordKeys) {
     const [, , timer = ""] = pointer.split("/");
@@ -94,19 +93,10 @@ const UNKNOWN_KEY_ADVICE: Readonly<Record<string, string>> = {
 const onlyVersion: SchemaDocument["versions"] = { 1: { status: "draft", packing: "byte", doc: "" } };
 
 /** The actual errors of the validation, without those of surrounding conditions. */
-function shapeErrors(data: SchemaValue, form: Form = "longForm"): ErrorObject[] {
-  const { $defs } = metaSchema() as { readonly $defs: Readonly<Record<Form, object>> };
-  checkers[form] ??= shapeChecker({ ...$defs[form], $defs }, { allErrors: true, verbose: true });
-  return checkers[form](withoutBigints(data)).filter(({ keyword }) => keyword !== "if" && keyword !== "propertyNames");
-}
-
-type Form = "longForm" | "shortForm";
-
-const checkers: Partial<Record<Form, ReturnType<typeof shapeChecker>>> = {};
-
-/** The JSON Schema for schemas, in this module's own package, whether the module is compiled or not. */
-export function metaSchema(): object {
-  return createRequire(import.meta.url)("hawser/meta-schema.json");
+function shapeErrors(data: SchemaValue, form: "long-form" | "short-form" = "long-form"): ErrorObject[] {
+  return shapeErrorsOf(form, withoutBigints(data)).filter(
+    ({ keyword }) => keyword !== "if" && keyword !== "propertyNames",
+  );
 }
 
 /** Replaces bigints by the nearest number, because JSON Schema does not support them. The shape stays the same. */

@@ -114,10 +114,10 @@ describe("hawser", () => {
     expect(hawser(...args, "--check").stderr).toMatch(/^stale out\/codec\.ts\n/);
   });
 
-  test("runs before anything is generated", () => {
+  test("runs before any codec is generated", () => {
     const bare = mkdtempSync(join(tmpdir(), "hawser-bare-"));
     try {
-      // Copies the project without generated files, because the generator must run before they exist.
+      // Copies the project without generated/, because the generator must run before that folder exists.
       for (const part of ["cli", "codegen", "runtime", "schema"])
         cpSync(join(root, part), join(bare, part), { recursive: true });
       cpSync(join(root, "package.json"), join(bare, "package.json"));

@@ -5,26 +5,27 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { lockShape } from "../../codegen/evolution/lock-shape.ts";
-import { shapeChecker, surelyFits } from "../../codegen/json-shape.ts";
-import { metaSchema } from "../../codegen/schema/shape.ts";
+import { shapeErrorsOf } from "../../codegen/json-shape.ts";
+import { metaSchema } from "../support/meta-schema.ts";
 
-const { $defs } = metaSchema() as { readonly $defs: Readonly<Record<string, object>> };
+const { $defs } = metaSchema() as { readonly $defs: Readonly<Record<"shortForm" | "longForm", object>> };
+const forDiagnostics = { allErrors: true, verbose: true };
 
 describe.each([
-  ["templates/typescript/schema.yaml", { ...$defs["shortForm"], $defs }],
-  ["examples/tickets/tickets.yaml", { ...$defs["shortForm"], $defs }],
-  ["examples/key-value/kv.yaml", { ...$defs["longForm"], $defs }],
-  ["schema/protocols/mqtt.yaml", { ...$defs["longForm"], $defs }],
-  ["examples/key-value/kv.lock.json", lockShape],
-])("the quick check of %s", (file, schema) => {
+  ["templates/typescript/schema.yaml", "short-form", { ...$defs.shortForm, $defs }, forDiagnostics],
+  ["examples/tickets/tickets.yaml", "short-form", { ...$defs.shortForm, $defs }, forDiagnostics],
+  ["examples/key-value/kv.yaml", "long-form", { ...$defs.longForm, $defs }, forDiagnostics],
+  ["schema/protocols/mqtt.yaml", "long-form", { ...$defs.longForm, $defs }, forDiagnostics],
+  ["examples/key-value/kv.lock.json", "lock", lockShape, {}],
+] as const)("the compiled validator for %s", (file, name, schema, options) => {
   const data: object = parse(readFileSync(join(import.meta.dirname, "../..", file), "utf8"));
 
-  test("accepts it, so that Ajv is not loaded", () => {
-    expect(surelyFits(schema, data)).toBe(true);
+  test("accepts it", () => {
+    expect(shapeErrorsOf(name, data)).toEqual([]);
   });
 
-  test("accepts no changed copy that Ajv refuses", () => {
-    const validate = new Ajv2020({ strict: true, allowUnionTypes: true }).compile(schema);
+  test("finds the same errors in a changed copy as Ajv does with the present JSON Schema", () => {
+    const validate = new Ajv2020({ strict: true, allowUnionTypes: true, ...options }).compile(schema);
     const places = placesIn(data);
     const key = fc.constantFrom(...new Set(places.map(([, key]) => key)), "", "constructor", "A b");
     const value = fc.oneof(
@@ -35,24 +36,18 @@ describe.each([
       fc.nat(places.length - 1),
       fc.option(key, { freq: 2 }),
       value,
-      (at, other, value): boolean => {
+      (at, other, value): void => {
         const copy = structuredClone(data);
         const [parent, key] = placesIn(copy)[at]!;
         if (value === undefined) Array.isArray(parent) ? parent.pop() : delete parent[key];
         else if (Array.isArray(parent) && other !== null) parent.push(value);
         else parent[other ?? key] = value;
         fc.pre(!validate(copy));
-        return !surelyFits(schema, copy);
+        expect(shapeErrorsOf(name, copy)).toEqual(validate.errors);
       },
     );
-    expect(fc.check(property, { numRuns: 300 })).toMatchObject({ failed: false });
+    expect(fc.check(property, { numRuns: 300 })).toMatchObject({ failed: false, errorInstance: null });
   });
-});
-
-test("Ajv decides where the quick check does not know a keyword", () => {
-  const schema = { not: { type: "integer", multipleOf: 2 } };
-  expect([1, 2, "a"].map((data) => surelyFits(schema, data))).toEqual([false, false, false]);
-  expect([1, 2].map((data) => shapeChecker(schema)(data).length)).toEqual([0, 1]);
 });
 
 function placesIn(value: unknown): (readonly [Record<string, unknown>, string])[] {

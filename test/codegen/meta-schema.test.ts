@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { metaSchema } from "../../codegen/schema/shape.ts";
+import { metaSchema } from "../support/meta-schema.ts";
 import { ownSchemas } from "./project-schemas.ts";
 
 const root = new URL("../../", import.meta.url);

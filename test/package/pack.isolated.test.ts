@@ -177,11 +177,12 @@ describe("the chunks of the build", () => {
     expect(length).toBeLessThanOrEqual(70);
   });
 
-  test("let hawser check run from few files, and without Ajv", () => {
+  test("let hawser check run from few files, with compiled validators and without Ajv's compiler", () => {
     const output = scriptsOfCommand("check", "examples/tickets/tickets.yaml");
     expect(ownScripts(output).length).toBeLessThanOrEqual(40);
     expect(output).toContain("/node_modules/yaml/");
-    expect(output).not.toContain("/node_modules/ajv/");
+    expect(output).toContain("/dist/codegen/generated/short-form.cjs");
+    expect(output).not.toMatch(/\/node_modules\/ajv\/(?!dist\/runtime\/)/);
   });
 
   test.each(entryPoints)("give %s no package that its sources do not import", (entryPoint) => {
