@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
+import { buildSync } from "esbuild";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { projectFiles } from "../../cli/init/project-files.ts";
 import { useRegistry } from "../support/registry.ts";
@@ -30,6 +31,7 @@ const inProjects = [
     .map((line) => findUrl + line),
 ];
 const pack = "npm pack ../hawser";
+const somebody = ["-c", "user.name=somebody", "-c", "user.email=somebody@example.org"];
 
 /** All packages come from a registry. */
 const minutes = 20 * 60_000;
@@ -38,7 +40,6 @@ beforeAll(() => {
   const repository = join(folder, "repository.git");
   execFileSync("git", ["init", "--quiet", "--bare", repository]);
   const files = ["--git-dir", repository, "--work-tree", root, "-c", "core.bare=false"];
-  const somebody = ["-c", "user.name=somebody", "-c", "user.email=somebody@example.org"];
   execFileSync("git", [...files, "add", "--all"], { cwd: root });
   execFileSync("git", [...files, ...somebody, "commit", "--quiet", "--message", "All files"], { cwd: root });
   execFileSync("git", ["clone", "--quiet", repository, clone]);
@@ -66,6 +67,35 @@ test.each(ways)("in a project, by $command", { timeout: minutes }, ({ block, ind
   type(block.replace(pack, `cp ${tools}/hawser-*.tgz .`), project);
   expect(runSmallService(project, ["npx", "--no-install", "hawser"])).toEqual(outputOfSmallService);
 });
+
+// The build relies on variables that package managers do not promise, so a small package asks the real ones.
+test.each(fromGit.trim().split("\n"))(
+  "the build knows that only the package is needed, by %s",
+  { timeout: minutes },
+  (line) => {
+    const probe = mkdtempSync(join(folder, "probe-"));
+    const answers = `${probe}.answers`;
+    const contents = `import { appendFileSync } from "node:fs";
+    import { isForPackage } from "./cli/project/is-for-package.ts";
+    appendFileSync(${JSON.stringify(answers)}, isForPackage(process.env) + "\\n");`;
+    buildSync({
+      stdin: { contents, resolveDir: root },
+      bundle: true,
+      platform: "node",
+      outfile: join(probe, "ask.cjs"),
+    });
+    const manifest = { name: "hawser", version: "0.0.0", scripts: { prepare: "node ask.cjs" } };
+    writeFileSync(join(probe, "package.json"), JSON.stringify(manifest));
+    type("npm install", probe);
+    expect(readFileSync(answers, "utf8")).toBe("false\n");
+    rmSync(answers);
+
+    type(`git init --quiet && git add --all && git ${somebody.join(" ")} commit --quiet --message Probe`, probe);
+    const project = mkdtempSync(join(folder, "asking-"));
+    type(`npm init --yes && URL=git+file://${probe}#$(git -C ${probe} rev-parse HEAD) && ${line}`, project);
+    expect(readFileSync(answers, "utf8")).toMatch(/^(true\n)+$/);
+  },
+);
 
 test("in a project, by a link to the clone", { timeout: minutes }, () => {
   const project = join(folder, "linked");
