@@ -18,6 +18,7 @@ Usage:
 Options:
   --write    if the version is a draft, first change its status to frozen in the schema, and nothing else
 
+A frozen version needs the docs, examples and packing that a draft may leave out. The command lists any that it lacks.
 It also records harmless changes to other locked versions. Until then, check prints notes about them.
 A locked version is never overwritten if check refuses or warns of a change. To allow a change, use:
 hawser check SCHEMA --allow RULE --because TEXT
@@ -59,6 +60,11 @@ async function freezeVersion(number: number, schema: string, write: boolean, out
     output.printError(
       `version ${number} is a draft; write status: frozen in ${schema}, or let hawser freeze ${number} ${schema} --write do it`,
     );
+    return 1;
+  }
+  // This checks the text as it is, so that the diagnostics have the lines of the file.
+  if ((await loadSchemaText(text, schema, output, undefined, { toFreeze: number })) === undefined) {
+    output.printError(`version ${number} stays a draft: only a draft can leave out docs, examples and packing`);
     return 1;
   }
   const frozen = await loadSchemaText(withFrozenVersion(text, number, loaded), schema, output);

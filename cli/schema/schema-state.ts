@@ -6,8 +6,7 @@ import { GitError, readGitFile, readGitFileNow } from "../../codegen/git-file.ts
 import { reasonOf, replaceFile } from "../../codegen/output.ts";
 import { realPath } from "../../codegen/schema/imports/import-paths.ts";
 import type { ImportSource } from "../../codegen/schema/imports/import-source.ts";
-import type { LoadResult } from "../../codegen/schema/load.ts";
-import type { ShortOptions } from "../../codegen/schema/short/lower-short.ts";
+import type { LoadOptions, LoadResult } from "../../codegen/schema/load.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { countText, printDiagnostics, readTextFile } from "./schema-file.ts";
 
@@ -20,7 +19,7 @@ export async function loadSchemaText(
   file: string,
   output: CommandOutput,
   imports?: ImportSource,
-  options?: ShortOptions,
+  options?: LoadOptions,
 ): Promise<LoadedSchema | undefined> {
   const { loadSchema } = await import("../../codegen/schema/load.ts");
   const result = loadSchema(text, file, imports, options);

@@ -128,7 +128,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   S006: { topic: "too large", summary: "The file is at most 1 MiB and at most 32 levels deep." },
   S010: { topic: "shape", summary: "A value has the type and form that its key requires." },
   S011: { topic: "key", summary: "A schema uses only keys that the language has." },
-  S012: { topic: "key", summary: "Required keys are present." },
+  S012: { topic: "key", summary: "Required keys are present. What only drafts have needs no `doc` and no `packing`." },
   S013: { topic: "choice", summary: "A value is one of the allowed ones." },
   S014: {
     topic: "name",
@@ -310,7 +310,10 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   E001: { topic: "example", summary: "An example only names existing fields, values and cases." },
   E002: { topic: "value", summary: "An example or default is a value of its type." },
   E003: { topic: "value", summary: "An example or default satisfies the constraints." },
-  E004: { topic: "example", summary: "Every field has an example, or a type with one." },
+  E004: {
+    topic: "example",
+    summary: "Every field has an example, or a type with one. In a draft, hawser makes one up if it can.",
+  },
   E005: { topic: "value", summary: "An example or default of a struct or union has all required fields." },
   E006: { topic: "example", summary: "A field that the encoder computes has no example or default." },
   E007: {
@@ -406,5 +409,5 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   G002: { topic: "encoder", summary: "The encoders can be generated, and write the vectors. Otherwise `check` warns." },
 
   L001: { topic: "unused", summary: "Every type is used." },
-  L002: { topic: "missing doc", summary: "A field has a doc, unless its type is a named type." },
+  L002: { topic: "missing doc", summary: "A field has a doc, unless its type is a named type or only drafts have it." },
 };

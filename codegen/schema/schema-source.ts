@@ -172,6 +172,12 @@ export function child(pointer: string, key: string | number): string {
   return `${pointer}/${String(key).replaceAll("~", "~0").replaceAll("/", "~1")}`;
 }
 
+/** The keys that a pointer consists of. */
+export function keysOf(pointer: string): readonly string[] {
+  const keys = pointer.split("/").slice(1);
+  return keys.map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~"));
+}
+
 /**
  * Reads YAML into plain data. Integers beyond the safe ones become bigints. A duplicate key is reported, and its first
  * value is kept. Other errors are reported and give `undefined`.

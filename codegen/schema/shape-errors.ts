@@ -128,8 +128,7 @@ function describeMissingKey(error: ErrorObject, source: SchemaSource): ShapeProb
   const where = error.instancePath === "" ? "the schema" : `"${nameOf(error.instancePath)}"`;
   const { description, enum: choices } = error.parentSchema?.["properties"]?.[missing] ?? {};
   let hint: string | undefined;
-  if (missing === "doc") hint = "say what it is, in a sentence";
-  else if (Array.isArray(choices)) hint = `one of ${choices.join(", ")}`;
+  if (Array.isArray(choices)) hint = `one of ${choices.join(", ")}`;
   else if (typeof description === "string") hint = hintFrom(description);
   return { rule: "S012", span, message: `${where} lacks "${missing}"`, hint };
 }

@@ -3,12 +3,15 @@ import { shapeErrorsOf } from "../json-shape.ts";
 import { pascalCase } from "../model/naming.ts";
 import type { DiagnosticSink } from "./diagnostics.ts";
 import type { SchemaDocument, SchemaValue } from "./document.ts";
-import { child, type SchemaSource } from "./schema-source.ts";
+import { child, keysOf, type SchemaSource } from "./schema-source.ts";
 import { describeShapeErrors } from "./shape-errors.ts";
 
 /** The result of the check against the meta-schema. */
 export interface ShapeResult {
-  /** The data in the shape of the meta-schema. Unknown keys were removed from it, and missing docs added. */
+  /**
+   * The data in the shape of the meta-schema. Unknown keys were removed from it, and invalid docs replaced. It still lacks
+   * the docs and the `packing` that were left out: drafts.ts reports them or fills them in.
+   */
   readonly document: SchemaDocument;
   /** Pointers to corrected definitions. Further problems there may be consequences of the correction. */
   readonly damaged: readonly string[];
@@ -17,7 +20,7 @@ export interface ShapeResult {
 /**
  * Checks data against schema/meta-schema.json and reports every difference.
  *
- * After an unknown key or a missing doc the other rules can still be checked, so that one run shows as many problems as
+ * After an unknown key or an invalid doc the other rules can still be checked, so that one run shows as many problems as
  * possible. After other differences the result is `undefined`, because further checks would have to guess.
  */
 export function checkShape(source: SchemaSource, sink: DiagnosticSink): ShapeResult | undefined {
@@ -111,15 +114,12 @@ function isSequence(value: SchemaValue): value is readonly SchemaValue[] {
   return Array.isArray(value);
 }
 
-/** Removes an unknown key, or adds a missing doc. */
+/** Removes an unknown key, or replaces an invalid doc. */
 function repair(data: SchemaValue, error: ErrorObject): void {
-  const path = error.instancePath.split("/").slice(1).map(unescapePointer);
+  const path = keysOf(error.instancePath);
   if (error.keyword === "additionalProperties") {
     const mapping = mappingAt(data, path);
     if (mapping !== undefined) delete mapping[String(error.params["additionalProperty"])];
-  } else if (error.keyword === "required" && error.params["missingProperty"] === "doc") {
-    const mapping = mappingAt(data, path);
-    if (mapping !== undefined) mapping["doc"] = "?";
   } else if (path.at(-1) === "doc") {
     const mapping = mappingAt(data, path.slice(0, -1));
     if (mapping !== undefined) mapping["doc"] = "?";
@@ -136,13 +136,9 @@ function mappingAt(data: SchemaValue, path: readonly string[]): Record<string, S
   return isMapping ? (value as Record<string, SchemaValue>) : undefined;
 }
 
-function unescapePointer(key: string): string {
-  return key.replaceAll("~1", "/").replaceAll("~0", "~");
-}
-
 /** The type, message, flow, version or section that contains an error. */
 function definitionOf(error: ErrorObject): string {
-  const [section = "", ...rest] = error.instancePath.split("/").slice(1);
+  const [section = "", ...rest] = keysOf(error.instancePath);
   const depth = section === "messages" ? 2 : section === "frame" ? 0 : 1;
-  return [section, ...rest.slice(0, depth)].reduce((pointer, key) => child(pointer, unescapePointer(key)), "");
+  return [section, ...rest.slice(0, depth)].reduce((pointer, key) => child(pointer, key), "");
 }

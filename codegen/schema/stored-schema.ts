@@ -93,7 +93,8 @@ function shortened(mapping: Mapping, path: SchemaPath): Mapping {
  * that example.
  */
 function shortenedField({ doc, example, ...field }: Mapping): Mapping {
-  if (!/^[A-Z]\w*\??$/.test(String(field["type"]))) return { ...field, example, doc: doc && "-" };
+  if (!/^[A-Z]\w*\??$/.test(String(field["type"])))
+    return { ...field, example, doc: doc === undefined ? undefined : "-" };
   return Object.keys(field).every((key) => KEYS_WITHOUT_EFFECT.includes(key)) ? field : { ...field, example };
 }
 

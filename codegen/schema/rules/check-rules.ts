@@ -20,6 +20,7 @@ import { checkOuterFields } from "./outer-rules.ts";
 import { checkPadding } from "./padding-rules.ts";
 import { checkRecursion } from "./recursion-rules.ts";
 import { checkReferences } from "./reference-rules.ts";
+import { checkReleased } from "./release-rules.ts";
 import { checkRests } from "./rest-rules.ts";
 import { RuleContext } from "./rule-context.ts";
 import { checkScales } from "./scale-rules.ts";
@@ -30,28 +31,38 @@ import { checkTypes } from "./type-rules.ts";
 import { checkUnlisted } from "./unlisted-rules.ts";
 import { checkVersions } from "./version-rules.ts";
 
-/** Checks all rules of the language, first for the current forms and then for the forms under `before`. */
-export function checkRules({ document, damaged }: ShapeResult, source: SchemaSource, sink: DiagnosticSink): void {
+/**
+ * Checks all rules of the language, first for the current forms and then for the forms under `before`. Definitions that begin
+ * in `firstDraft` or later need no docs and no examples. Returns the context of the current forms.
+ */
+export function checkRules(
+  { document, damaged }: ShapeResult,
+  source: SchemaSource,
+  sink: DiagnosticSink,
+  firstDraft: number,
+): RuleContext {
   const context = new RuleContext(document, source, sink, damaged);
   const changes = checkHistory(context);
-  checkDefinitions(context);
+  checkDefinitions(context, firstDraft);
   for (const changed of changes.toReversed()) {
-    if (sink.diagnostics.length > 0) return;
+    if (sink.diagnostics.length > 0) return context;
     const earlier = documentIn(document, changed - 1, { keepsNames: true });
-    checkDefinitions(new RuleContext(earlier, source, sink, damaged, changed));
+    checkDefinitions(new RuleContext(earlier, source, sink, damaged, changed), firstDraft);
   }
   if (changes.length > 0 && sink.diagnostics.length === 0) checkGrowth(context);
   // These two checks walk through all types and compute bit positions, so they need an otherwise valid schema.
   if (sink.diagnostics.length === 0) checkLaterTypes(context);
   if (sink.diagnostics.length === 0) checkBits(context);
+  return context;
 }
 
 /** Runs all these rules, even if an earlier one has reported problems. */
-function checkDefinitions(context: RuleContext): void {
+function checkDefinitions(context: RuleContext, firstDraft: number): void {
   checkVersions(context);
   checkTags(context);
   checkUnlisted(context);
   checkTypes(context);
+  checkReleased(context, firstDraft);
   checkReferences(context);
   checkOuterFields(context);
   checkPadding(context);
@@ -66,7 +77,7 @@ function checkDefinitions(context: RuleContext): void {
   checkRecursion(context);
   checkLayout(context);
   checkConstraints(context);
-  checkExamples(context);
+  checkExamples(context, firstDraft);
   checkFlows(context);
   checkTables(context);
   checkCallers(context);

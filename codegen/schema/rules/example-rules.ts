@@ -5,35 +5,52 @@ import { child } from "../schema-source.ts";
 import { type Phrase, phrase, terms, typePhrase } from "../vocabulary.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import { parseRange } from "./integer-range.ts";
-import type { Field, FieldGroup, RuleContext } from "./rule-context.ts";
+import type { Alias, Field, FieldGroup, RuleContext } from "./rule-context.ts";
 import { propertiesOf, valueFields } from "./value-fields.ts";
 import { defaultProblems, fieldValueProblems, unknownField, type ValueProblem, valueProblems } from "./value-rules.ts";
 
-/** E001 to E005: examples and defaults belong to their types, and every field has an example. */
-export function checkExamples(context: RuleContext): void {
+/** E001 to E005: examples and defaults belong to their types, and every field from before `firstDraft` has an example. */
+export function checkExamples(context: RuleContext, firstDraft: number): void {
   for (const [name, definition] of Object.entries(context.document.types)) {
     if (definition.example === undefined) continue;
     const pointer = child(child("/types", name), "example");
     report(context, valueProblems(context, { kind: "named", name }, [], definition.example, pointer));
   }
   for (const alias of context.aliases.values()) {
-    if (context.typeNamed(alias.name)?.example !== undefined) continue;
-    const lacking = lackingExample(context, alias.site.type, alias.constraints.count);
-    if (lacking === undefined) continue;
+    const lacking = lackingInAlias(context, alias);
+    if (lacking === undefined || (context.typeNamed(alias.name)?.since ?? 1) >= firstDraft) continue;
     const message = phrase`type ${alias.name} needs an example: ${lacking}`;
     context.reportKey("E004", alias.pointer, message, "add example: and a value");
   }
   for (const group of context.groups) {
-    for (const field of group.fields) checkField(context, group, field);
+    for (const field of group.fields) checkField(context, group, field, firstDraft);
   }
   for (const sequence of fieldSequences(context)) checkMessageExamples(context, sequence);
+}
+
+/** Whether a type needs an example of its own, and has none. */
+export function aliasLacksExample(context: RuleContext, alias: Alias): boolean {
+  return lackingInAlias(context, alias) !== undefined;
+}
+
+/** Whether a field needs an example of its own, and has none. */
+export function fieldLacksExample(context: RuleContext, field: Field): boolean {
+  const { definition, site } = field;
+  if (definition.value !== undefined || definition.example !== undefined || !valueFields(context).has(field))
+    return false;
+  return (lackingExample(context, site.type, definition.count) ?? inheritedProblem(context, field)) !== undefined;
+}
+
+function lackingInAlias(context: RuleContext, { name, site, constraints }: Alias): Phrase | undefined {
+  if (context.typeNamed(name)?.example !== undefined) return undefined;
+  return lackingExample(context, site.type, constraints.count);
 }
 
 /**
  * The problems that count for an example. An example may be rounded to its scale. A default is compared with decoded
  * values, so it must be exact.
  */
-function ofExample(problems: readonly ValueProblem[]): readonly ValueProblem[] {
+export function ofExample(problems: readonly ValueProblem[]): readonly ValueProblem[] {
   return problems.filter(({ isRounded }) => !isRounded);
 }
 
@@ -44,7 +61,7 @@ function report(context: RuleContext, problems: readonly ValueProblem[], isDefau
   }
 }
 
-function checkField(context: RuleContext, group: FieldGroup, field: Field): void {
+function checkField(context: RuleContext, group: FieldGroup, field: Field, firstDraft: number): void {
   const { definition, pointer, site } = field;
   if (definition.value !== undefined) return;
   if (!valueFields(context).has(field)) {
@@ -58,6 +75,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     report(context, fieldValueProblems(context, field, definition.example, child(pointer, "example")));
     return;
   }
+  if (field.lifetime.since >= firstDraft) return;
   checkCases(context, field);
   const lacking = lackingExample(context, site.type, definition.count);
   if (lacking !== undefined) {
@@ -65,7 +83,8 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     context.reportKey("E004", pointer, message, "add example: and a value, or use a type that has one");
     return;
   }
-  checkInherited(context, field);
+  const problem = inheritedProblem(context, field);
+  if (problem !== undefined) context.reportKey("E004", pointer, problem, "add example: and a value that fits");
 }
 
 /** E006. Skips the fields of a struct that no message uses, because that type is already reported as unused. */
@@ -88,23 +107,21 @@ function checkCases(context: RuleContext, { name, cases }: Field): void {
   }
 }
 
-/** Checks the inherited example of a field, because the field's own constraints may refuse it. */
-function checkInherited(context: RuleContext, field: Field): void {
+/** Says why a field's own constraints refuse the example of its type; `undefined` if they do not. */
+function inheritedProblem(context: RuleContext, field: Field): Phrase | undefined {
   const { type } = field.site;
-  if (type.kind !== "named") return;
+  if (type.kind !== "named") return undefined;
   const inherited = context.typeNamed(type.name)?.example;
   if (inherited === undefined || ofExample(valueProblems(context, type, [], inherited, field.pointer)).length > 0)
-    return;
+    return undefined;
   const [problem] = ofExample(valueProblems(context, type, [field.definition], inherited, field.pointer));
-  if (problem === undefined) return;
-  const message = phrase`the example of ${type.name} is not valid for "${field.name}": ${problem.message}`;
-  context.reportKey("E004", field.pointer, message, "add example: and a value that fits");
+  return problem && phrase`the example of ${type.name} is not valid for "${field.name}": ${problem.message}`;
 }
 
 /**
  * Explains why a type has no example; `undefined` if it has one. Named types have an example or are reported
- * separately. Numbers, texts and bytes need an explicit one, because a made-up 1 or "a" would not show what real
- * messages contain.
+ * separately. In a release, numbers, texts and bytes need an explicit one, because a made-up 1 or "a" would not show
+ * what real messages contain.
  */
 function lackingExample(context: RuleContext, type: TypeExpression, count: string | undefined): Phrase | undefined {
   switch (type.kind) {

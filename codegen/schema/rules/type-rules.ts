@@ -11,7 +11,7 @@ import { type RuleContext, sitesOfField, type TypeSite, visitType } from "./rule
 import { timerKeyTypes } from "./table-rules.ts";
 import { valueFields } from "./value-fields.ts";
 
-/** T001 (aliases), T002 to T004, L001 and L002: types exist, are used, and fit their use. */
+/** T001 (aliases), T002 to T004 and L001: types exist, are used, and fit their use. */
 export function checkTypes(context: RuleContext): void {
   for (const alias of context.aliases.values()) {
     if (!alias.site.optional) continue;
@@ -20,7 +20,6 @@ export function checkTypes(context: RuleContext): void {
   }
   for (const site of context.sites) checkSite(context, site);
   checkUse(context);
-  checkDocs(context);
 }
 
 function checkSite(context: RuleContext, site: TypeSite): void {
@@ -138,17 +137,4 @@ export function sitesOfType(context: RuleContext, name: string): TypeSite[] {
     ...(alias === undefined ? [] : [alias.site]),
     ...context.groupsOf(name).flatMap((group) => group.fields.flatMap(sitesOfField)),
   ];
-}
-
-/** L002. Constants, lengths and padding need no doc, because their role explains them. */
-function checkDocs(context: RuleContext): void {
-  for (const group of context.groups) {
-    for (const field of group.fields) {
-      const { name, pointer, definition, site } = field;
-      if (definition.doc !== undefined || definition.inline === true || site.type.kind === "named") continue;
-      if (!valueFields(context).has(field)) continue;
-      const message = `"${name}" has no doc, only the type ${definition.type}`;
-      context.reportKey("L002", pointer, message, "add a doc, or give the type a name that has one");
-    }
-  }
 }

@@ -6,7 +6,7 @@
 protocol: bad
 doc: A protocol.
 versions:
-  1: { status: draft, packing: byte, doc: "First." }
+  1: { status: frozen, packing: byte, doc: "First." }
 frame: { tag: u8 }
 types:
   Id: { type: u32, example: 7, doc: "A number." }

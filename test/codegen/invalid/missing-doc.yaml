@@ -11,7 +11,7 @@
 protocol: bad
 doc: A protocol.
 versions:
-  1: { status: draft, packing: byte, doc: "First." }
+  1: { status: frozen, packing: byte, doc: "First." }
 frame: { tag: u8 }
 types: {}
 messages:

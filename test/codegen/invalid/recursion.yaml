@@ -1,26 +1,21 @@
-# recursion.yaml:32:27 A002 recursion: Tree contains itself
+# recursion.yaml:27:27 A002 recursion: Tree contains itself
 #    |
-# 32 |   Tree: { struct: { left: Tree?, right: "list<u8, Tree>" }, doc: "A tree." }
+# 27 |   Tree: { struct: { left: Tree?, right: "list<u8, Tree>" }, doc: "A tree." }
 #    |                           ^^^^ say how deep it may nest: add depth: 16 to Tree
 #
-# recursion.yaml:32:34 L002 missing doc: "right" has no doc, only the type list<u8, Tree>
+# recursion.yaml:29:27 A002 recursion: Loop contains itself: Loop → Pool → Loop
 #    |
-# 32 |   Tree: { struct: { left: Tree?, right: "list<u8, Tree>" }, doc: "A tree." }
-#    |                                  ^^^^^ add a doc, or give the type a name that has one
-#
-# recursion.yaml:34:27 A002 recursion: Loop contains itself: Loop → Pool → Loop
-#    |
-# 34 |   Pool: { struct: { loop: Loop }, doc: "A pool." }
+# 29 |   Pool: { struct: { loop: Loop }, doc: "A pool." }
 #    |                           ^^^^ say how deep it may nest: add depth: 16 to Loop
 #
-# recursion.yaml:35:17 A002 recursion: Self contains itself
+# recursion.yaml:30:17 A002 recursion: Self contains itself
 #    |
-# 35 |   Self: { type: Self, example: 1, doc: "Itself." }
+# 30 |   Self: { type: Self, example: 1, doc: "Itself." }
 #    |                 ^^^^ say how deep it may nest: add depth: 16 to Self
 #
-# recursion.yaml:36:27 A002 recursion: Box contains itself
+# recursion.yaml:31:27 A002 recursion: Box contains itself
 #    |
-# 36 |   Box: { type: "sized<u8, Box>", example: 1, doc: "Itself in a length." }
+# 31 |   Box: { type: "sized<u8, Box>", example: 1, doc: "Itself in a length." }
 #    |                           ^^^ say how deep it may nest: add depth: 16 to Box
 
 protocol: bad
