@@ -78,7 +78,7 @@ export class InterruptionPolicy {
 /** When a call is named although it hardly uses the processor. */
 export const NAMED_AFTER_MS = 5_000;
 const BLAMED_AFTER_CPU_MS = 2_000;
-export const BLAMED_HEAP_SHARE = 0.25;
+const BLAMED_HEAP_SHARE = 0.25;
 /** Garbage does not reach this, because V8 collects it before half of the free heap is taken. */
 const INTERRUPTED_HEAP_SHARE = 0.6;
 /** The last heartbeat may have been sent a fifth of the timeout before the call began. */

@@ -14,7 +14,9 @@ test("a strict command that waits beside a busy thread is only named, and runs a
   const { msg, cpuMs } = await member.logged("handlerStuck");
   expect(msg).toContain("It may be waiting for the disk");
   expect(cpuMs).toBeLessThan(300);
-  expect(member.hasEnded).toBe(false);
+  // The search for the line has used more than that on the handler's thread.
+  await delay(1_000);
+  expect([member.hasEnded, member.events("handlerStuck").length]).toEqual([false, 1]);
   await member.launch();
   await member.logged("handlerStuck");
   stage.setFault(undefined);

@@ -15,7 +15,10 @@ export class CallGauge {
   readonly #data: ThreadData;
   readonly #main: MainThread;
   readonly #firstResidentBytes = residentBytes();
-  #firstCpuMs: number | undefined;
+  /** The thread's time at the last measurement. */
+  #totalCpuMs: number | undefined;
+  #askedAtCpuMs: number | undefined;
+  #pauses = 0;
   #leastHeapBytes = Number.POSITIVE_INFINITY;
   #isAsking = false;
 
@@ -35,7 +38,19 @@ export class CallGauge {
     this.awakeMs += passedMs;
     this.#readStatFile();
     if (this.#isAsking) this.silentMs += passedMs;
-    else void this.#ask();
+    // Each question takes a little of the handler's time, and a call that has only waited has not changed the heap.
+    else if (this.#data.statFile === undefined || this.cpuMs !== this.#askedAtCpuMs) void this.#ask();
+  }
+
+  /** Leaves out the processor time until `work` is done, because the inspector does it on the handler's thread. */
+  async uncounted<Value>(work: Promise<Value>): Promise<Value> {
+    this.#pauses += 1;
+    try {
+      return await work;
+    } finally {
+      this.#pauses -= 1;
+      this.#totalCpuMs = undefined;
+    }
   }
 
   #readStatFile(): void {
@@ -45,6 +60,7 @@ export class CallGauge {
 
   async #ask(): Promise<void> {
     this.#isAsking = true;
+    this.#askedAtCpuMs = this.cpuMs;
     this.#setHeapSize(await this.#main.heapBytes());
     if (this.#data.statFile === undefined) this.#setCpuTime((await this.#main.probe())?.cpuMs);
     this.#isAsking = false;
@@ -53,8 +69,9 @@ export class CallGauge {
 
   #setCpuTime(totalMs: number | undefined): void {
     if (totalMs === undefined) return;
-    this.#firstCpuMs ??= totalMs;
-    this.cpuMs = totalMs - this.#firstCpuMs;
+    const spentMs = totalMs - (this.#totalCpuMs ?? totalMs);
+    this.#totalCpuMs = totalMs;
+    if (this.#pauses === 0 && spentMs > PROBE_CPU_MS_MAX) this.cpuMs += spentMs;
   }
 
   #setHeapSize(usedBytes: number | undefined): void {
@@ -86,3 +103,5 @@ function residentBytes(): number {
 
 /** Linux's `USER_HZ` is 100 on all processors that Node runs on. */
 const CLOCK_TICK_MS = 10;
+/** Less than this between two measurements may be the time of the probe itself. */
+const PROBE_CPU_MS_MAX = 5;

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { CallPosition } from "../../../../generated/log/messages.ts";
 import { CallMarks } from "../../../engine/call-marks.ts";
 import { marksWith } from "../../../protocol/member/skip-plan.ts";
-import { BLAMED_HEAP_SHARE, verdictOn } from "../../../protocol/member/stuck-calls.ts";
+import { verdictOn } from "../../../protocol/member/stuck-calls.ts";
 import { formatLine, type StuckReport, stuckLine } from "../../../telemetry/log-lines.ts";
 import { callName } from "../call-names.ts";
 import type { SharedCall, WatchedCall } from "../shared-call.ts";
@@ -124,11 +124,11 @@ export class CallWatch {
   }
 
   async #findLine(): Promise<string | undefined> {
-    const { silentMs, heapShare } = this.#gauge;
-    // Reading source maps would delay the interruption until the heap is full. The call's error will have the line.
-    const isUrgent = this.#call.isInterruptible && heapShare >= BLAMED_HEAP_SHARE;
-    if (isUrgent || silentMs >= ANSWER_TIMEOUT_MS) return undefined;
-    return within(ANSWER_TIMEOUT_MS, findHandlerLine(this.#parts.main, this.#parts.data.ownFolder));
+    const { main, data } = this.#parts;
+    // Reading source maps would delay an interruption, whose error has the line anyway.
+    const isUrgent = this.#call.isInterruptible && this.#isBlamed;
+    if (isUrgent || this.#gauge.silentMs >= ANSWER_TIMEOUT_MS) return undefined;
+    return this.#gauge.uncounted(within(ANSWER_TIMEOUT_MS, findHandlerLine(main, data.ownFolder)));
   }
 
   #log(report: StuckReport): void {
