@@ -31,41 +31,36 @@ import { rowsCommand } from "./state/rows.ts";
 import { compactCommand } from "./store/compact.ts";
 import { logCommand } from "./store/log.ts";
 
-/** Every command, in the order of `hawser --help`. */
-export const allCommands: readonly Command[] = [
-  initCommand,
-  devCommand,
-  generateCommand,
-  watchCommand,
-  checkCommand,
-  releaseCommand,
-  expandCommand,
-  adoptCommand,
-  recoverCommand,
-  freezeCommand,
-  diffCommand,
-  lintCommand,
-  fmtCommand,
-  explainCommand,
-  tryCommand,
-  decodeCommand,
-  encodeCommand,
-  conformCommand,
-  keygenCommand,
-  doctorCommand,
-  statusCommand,
-  rowsCommand,
-  jobsCommand,
-  timersCommand,
-  logCommand,
-  upgradeCommand,
-  leaderCommand,
-  clockCommand,
-  skippedCommand,
-  backupCommand,
-  restoreCommand,
-  compactCommand,
-];
+/** Every command, under its heading and in its order in `hawser --help`. */
+export const commandGroups: Readonly<Record<string, readonly Command[]>> = {
+  "Projects and schemas": [
+    initCommand,
+    devCommand,
+    generateCommand,
+    watchCommand,
+    checkCommand,
+    diffCommand,
+    lintCommand,
+    fmtCommand,
+  ],
+  Releases: [releaseCommand, freezeCommand, expandCommand, adoptCommand, recoverCommand],
+  "Bytes and codecs": [explainCommand, tryCommand, decodeCommand, encodeCommand, conformCommand],
+  "Running services": [
+    statusCommand,
+    doctorCommand,
+    rowsCommand,
+    jobsCommand,
+    timersCommand,
+    skippedCommand,
+    upgradeCommand,
+    leaderCommand,
+    clockCommand,
+    keygenCommand,
+  ],
+  "Stored data": [backupCommand, restoreCommand, logCommand, compactCommand],
+};
+
+export const allCommands: readonly Command[] = Object.values(commandGroups).flat();
 
 /** `work` is the former name of `jobs`. */
 export function commandNamed(name: string | undefined): Command | undefined {

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 import { createRequire } from "node:module";
 import { nearestName } from "../codegen/nearest-name.ts";
-import { allCommands, commandNamed } from "./all-commands.ts";
-import { CommandError, type CommandOutput, type ExitCode, runCommand } from "./command.ts";
+import { allCommands, commandGroups, commandNamed } from "./all-commands.ts";
+import { type Command, CommandError, type CommandOutput, type ExitCode, runCommand } from "./command.ts";
 import { processOutput } from "./process-output.ts";
 
 process.exitCode = await runCommand("hawser", () => run(process.argv.slice(2), processOutput), processOutput);
@@ -15,9 +15,10 @@ async function run(args: readonly string[], output: CommandOutput): Promise<Exit
     case "--help":
     case "-h":
     case "help":
-      output.print(usage());
+      output.print(commandNamed(rest[0])?.usage ?? usage());
       return 0;
     case "--version":
+    case "-v":
       output.print(packageVersion());
       return 0;
   }
@@ -33,6 +34,8 @@ async function run(args: readonly string[], output: CommandOutput): Promise<Exit
 
 function usage(): string {
   const width = Math.max(...allCommands.map((command) => command.name.length));
+  const lineOf = ({ name, summary }: Command) => `  ${name.padEnd(width)}  ${summary}`;
+  const groups = Object.entries(commandGroups).map(([title, group]) => [`${title}:`, ...group.map(lineOf)].join("\n"));
   return `hawser: types and codecs from a YAML schema, and tools for hawser's servers
 
 Usage:
@@ -40,8 +43,7 @@ Usage:
   hawser COMMAND --help
   hawser --version
 
-Commands:
-${allCommands.map((command) => `  ${command.name.padEnd(width)}  ${command.summary}`).join("\n")}
+${groups.join("\n\n")}
 
 Exit codes: 0 success; 1 a schema has errors, files are not up to date, or clients cannot connect to a server; 2 the
 command could not run.

@@ -17,6 +17,17 @@ test("the README is short", () => {
   expect(read("README.md").split("\n").length).toBeLessThan(150);
 });
 
+test("no line of its code is cut off at GitHub's width", () => {
+  const lines = (read("README.md").match(/^```[\s\S]*?^```/gm) ?? []).flatMap((block) => block.split("\n"));
+  expect(lines.length).toBeGreaterThan(50);
+  expect(lines.filter((line) => line.length > 100)).toEqual([]);
+});
+
+test("it shows the files that it runs as they are", () => {
+  for (const name of ["ping/ping.yaml", "ping/ping.ts", "echo/echo.ts"])
+    expect(read("README.md")).toContain(`\n${read(`examples/${name}`)}\`\`\``);
+});
+
 test("it shows the whole service that npm start runs and kills, in at most 25 lines", () => {
   const files = ["seats.yaml", "seats.ts"].map((name) => read(`examples/seats/${name}`));
   for (const file of files) expect(read("README.md")).toContain(`\n${file}\`\`\``);
@@ -34,7 +45,7 @@ test("its commands change the protocol, call a server, test a codec, and begin a
     // The examples have tests of their own, and of `npm ci` this copy lacks only the build.
     replace: {
       "npm ci && npm start": "npm run build",
-      "npm ci && npm test": "true",
+      "npm test": "true",
       "  6: {": `  ${newestVersion + 1}: {`,
       "since: 6": `since: ${newestVersion + 1}`,
     },

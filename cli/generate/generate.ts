@@ -4,6 +4,7 @@ import { isPackageName } from "../../codegen/emit/java/names.ts";
 import { namedOnly, type OutputName, outputNames, outputSummaries } from "../../codegen/emit/output-names.ts";
 import type { PackageLanguageName } from "../../codegen/emit/package-languages.ts";
 import { Unsupported } from "../../codegen/emit/unsupported.ts";
+import { didYouMean } from "../../codegen/nearest-name.ts";
 import { compareOutput, isHandWritten, type OutputChange, writeOutput } from "../../codegen/output.ts";
 import type { ProvenSchema } from "../../codegen/proof/failures.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
@@ -269,9 +270,10 @@ function parseEmit(text: string): readonly OutputName[] {
   const names = text.split(",").flatMap((word) => {
     if (word.trim() === "all") return outputNames.filter((name) => !namedOnly.includes(name));
     const name = outputNames.find((candidate) => candidate === word.trim());
-    if (name === undefined)
-      throw new CommandError(`--emit takes ${outputNames.join(", ")} or all, not "${word.trim()}"`);
-    return name;
+    if (name !== undefined) return name;
+    const suggestion = didYouMean(word.trim(), outputNames);
+    const problem = `--emit takes ${outputNames.join(", ")} or all, not "${word.trim()}"`;
+    throw new CommandError(suggestion === undefined ? problem : `${problem}; ${suggestion}`);
   });
   return [...new Set(names)];
 }

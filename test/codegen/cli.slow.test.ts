@@ -41,6 +41,14 @@ describe("hawser", () => {
     );
   });
 
+  test("understands the usual ways to ask for help and for its version, and a misspelt output", () => {
+    expect(hawser("help", "generate").stdout).toBe(hawser("generate", "--help").stdout);
+    expect(hawser("-v").stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect(hawser("generate", "small.yaml", "--out", "out", "--emit", "pyhton").stderr).toContain(
+      'did you mean "python"?',
+    );
+  });
+
   test("ends in silence when nobody reads what it says", async () => {
     const program = `exec ${process.execPath} ${sourceFlags.join(" ")} ${join(root, "cli/main.ts")} --help`;
     const child = spawn("sh", ["-c", program], { cwd: root, stdio: ["ignore", "pipe", "pipe"] });
