@@ -22,6 +22,46 @@ export function damagedFrames(frame: WrittenFrame, part: WrittenPart, version: V
   return [...cut(frame, part), ...overwritten(frame, part, version), ...overlong(frame, part, version)];
 }
 
+/** Frames that are valid for a decoder that drops the high bits of a number. */
+export function tooWideFrames(frame: WrittenFrame, part: WrittenPart, version: VersionModel): readonly DamagedFrame[] {
+  const isSize = part.kind === "length" || part.kind === "count";
+  const step = part.step && (part.kind === "count" ? contentOf(part.step, version) : part.step);
+  const number = step && (isSize || part.kind === "scalar") ? firstNumber(step, version) : undefined;
+  if (number === undefined) return [];
+  if (number.coding !== "fixed") return withOverflow(frame, part, number);
+  if (!isSize || !isPlain(number)) return [];
+  const kind = part.kind === "length" ? "length" : "count";
+  const zeros = { ...frame, bytes: new Uint8Array(frame.bytes.length) };
+  return [16, 32]
+    .filter((bit) => bit < number.bits)
+    .map((bit) => {
+      const bytes = withNumber(zeros, part, number, 2 ** bit).map((byte, at) => byte | (frame.bytes[at] ?? 0));
+      const note = `The ${kind} is too large by 2^${bit}.`;
+      return { id: `${part.id}/${kind}-bit-${bit}`, rule: `${kind}-beyond` as const, bytes, note };
+    });
+}
+
+/** The same varint with the first bit beyond its type. */
+function withOverflow({ bytes }: WrittenFrame, part: WrittenPart, { bits }: NumberStep): readonly DamagedFrame[] {
+  const [start, end] = [part.bit / 8, (part.bit + part.bitCount) / 8];
+  const last = Math.floor(bits / 7);
+  const form = Array.from({ length: last + 1 }, (_, index) => {
+    const group = start + index < end ? (bytes[start + index] ?? 0) & 0x7f : 0;
+    return group | (index === last ? 1 << (bits % 7) : 0x80);
+  });
+  const all = Uint8Array.from([...bytes.subarray(0, start), ...form, ...bytes.subarray(end)]);
+  return [{ id: `${part.id}/overflow`, rule: "range", bytes: all, note: `The number is too large by 2^${bits}.` }];
+}
+
+/** Takes a frame with an empty list. A decoder that reads the count as signed finds no elements, and the rest is valid. */
+export function withSignBit(frame: WrittenFrame, part: WrittenPart, version: VersionModel): readonly DamagedFrame[] {
+  const number = part.step && firstNumber(contentOf(part.step, version), version);
+  if (number === undefined || !isPlain(number) || number.isSigned) return [];
+  const bytes = withNumber(frame, part, number, 2 ** (number.bits - 1));
+  const note = "The count has only its highest bit, and no element follows.";
+  return [{ id: `${part.id}/count-sign`, rule: "count-beyond", bytes, note }];
+}
+
 /** The frame without the part's last byte and everything after it. */
 function cut({ bytes }: WrittenFrame, part: WrittenPart): readonly DamagedFrame[] {
   if (part.kind === "padding") return [];

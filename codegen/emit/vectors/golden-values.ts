@@ -1,17 +1,20 @@
 import { isList, isRecord, type Value } from "../../interpret/value.ts";
 import { type AcceptedValues, acceptedValues, isAcceptedText } from "../../model/accepted-values.ts";
 import { usesOfField } from "../../model/field-uses.ts";
-import { baseOf, leastBits } from "../../model/measure.ts";
+import { baseOf, fixedBits, leastBits } from "../../model/measure.ts";
 import type { BytesStep, ChoiceStep, Extent, ListStep, NumberStep, Step } from "../../model/model.ts";
 import { physicalOf } from "../../model/scaling.ts";
 import { unusedTag } from "../../model/unused-tag.ts";
+import { distinctEntries } from "./distinct-values.ts";
 import {
+  addressSamples,
   bytesOfSize,
   bytesSamples,
   floatSamples,
   integerSamples,
   longestSampleSize,
   sampleSizeMax,
+  signBitCount,
   sizeSamples,
   textOfSize,
   textSamples,
@@ -48,7 +51,7 @@ type Golden = Variation<"golden">;
 class GoldenValues {
   readonly #source: VectorSource;
   /** The types for which the longest value of a two-byte prefix was already used. */
-  readonly #longest = new Set<"string" | "bytes">();
+  readonly #longest = new Set<"string" | "bytes" | "list">();
 
   constructor(source: VectorSource) {
     this.#source = source;
@@ -86,7 +89,12 @@ class GoldenValues {
       case "choice":
         return this.#cases(base, site);
       case "list":
-        return base.key === undefined ? this.#lists(base, site) : this.#maps(base.key, site);
+        return [
+          ...(base.key === undefined ? this.#lists(base, site) : this.#maps(base.key, site)),
+          ...distinctEntries(this.#source, base, site, this.#accepted(site)).map((value) =>
+            golden("distinct", value, "The entries differ, and are not sorted."),
+          ),
+        ];
       case "padding":
         return [golden("kept", Uint8Array.of(0xff), "Padding that is not zero is kept.")];
       case "held":
@@ -105,7 +113,7 @@ class GoldenValues {
 
   #bytes(base: BytesStep, site: ValueSite): readonly Golden[] {
     const { form, extent, fill } = base;
-    if (form !== "bytes" && form !== "utf8") return addresses[form];
+    if (form !== "bytes" && form !== "utf8") return addresses(addressSamples[form]);
     if (form === "bytes" && extent.kind === "fixed" && fill === undefined) {
       return [
         golden("zeros", new Uint8Array(extent.count), "Zeros."),
@@ -173,7 +181,20 @@ class GoldenValues {
     return [
       ...counts.map((sample) => golden(sample.name, ofCount(sample.value), sample.note)),
       ...(isSeveral && elements.length > 0 ? [golden("several", ofCount(several), `${several} elements.`)] : []),
+      ...(elements.length > 0 && this.#takesSignBit(end, item, extent)
+        ? [golden(String(signBitCount), ofCount(signBitCount), "The sign bit of the count is set.")]
+        : []),
     ];
+  }
+
+  /** Whether this is the one list of the version that is so long. Only small numbers keep the files small enough. */
+  #takesSignBit(end: Extent, item: Step, { min, max }: NonNullable<AcceptedValues["extent"]>): boolean {
+    const content = contentOf(item, this.#source.version);
+    const isSmall = content.kind === "number" && content.value === "number" && (fixedBits(content) ?? 64) <= 16;
+    if (prefixSize(end) !== 2 || !isSmall || min > signBitCount || max < signBitCount) return false;
+    if (this.#longest.has("list")) return false;
+    this.#longest.add("list");
+    return true;
   }
 
   /** Different elements for a list. The first one is that of the example. */
@@ -201,13 +222,15 @@ class GoldenValues {
     const one = extent.min <= 1n ? [golden("one", Object.fromEntries([first]), "One entry.")] : [];
     const { version } = this.#source;
     const keyType = acceptedValues(keyStep, version, () => undefined);
+    const special = isAcceptedText(PROTO, keyType) ? [Object.fromEntries([[PROTO, item], ...entries.slice(1)])] : [];
+    const few = [...empty, ...one, ...special.map((map) => golden("proto", map, "A key like any other."))];
     const keys = ["b", "a", "C", key + key].filter(
       (candidate) => candidate !== key && isAcceptedText(candidate, keyType),
     );
     const several = Object.fromEntries([first, ...keys.map((other) => [other, item] as const)]);
     const count = Object.keys(several).length;
-    if (count < 2 || count < extent.min || count > extent.max) return [...empty, ...one];
-    return [...empty, ...one, golden("several", several, "Several entries, written in this order.")];
+    if (count < 2 || count < extent.min || count > extent.max) return few;
+    return [...few, golden("several", several, "Several entries, written in this order.")];
   }
 }
 
@@ -246,7 +269,7 @@ function prefixSize(extent: Extent): number {
   return extent.kind === "prefix" ? extent.number.bits / 8 : 0;
 }
 
-function written(zeros: string, ones: string, order: string): readonly Golden[] {
+function addresses({ zeros, ones, order }: Readonly<Record<"zeros" | "ones" | "order", string>>): readonly Golden[] {
   return [
     golden("zeros", zeros, "Every bit is clear."),
     golden("ones", ones, "Every bit is set."),
@@ -254,12 +277,5 @@ function written(zeros: string, ones: string, order: string): readonly Golden[] 
   ];
 }
 
-const addresses = {
-  uuid: written(
-    "00000000-0000-0000-0000-000000000000",
-    "ffffffff-ffff-ffff-ffff-ffffffffffff",
-    "00010203-0405-0607-0809-0a0b0c0d0e0f",
-  ),
-  ipv4: written("0.0.0.0", "255.255.255.255", "1.2.3.4"),
-  ipv6: written("::", "ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff", "1:203:405:607:809:a0b:c0d:e0f"),
-};
+/** In JavaScript, an assignment to this key sets the prototype. */
+const PROTO = "__proto__";

@@ -13,7 +13,7 @@ import { exampleFrame } from "./example-frame.ts";
 import { decidingValues, goldenValues } from "./golden-values.ts";
 import { lineBytes } from "./line-bytes.ts";
 import { NestedMessages } from "./nested-messages.ts";
-import { longestSampleSize, sampleSizeMax } from "./sample-values.ts";
+import { longestSampleSize, sampleSizeMax, signBitCount } from "./sample-values.ts";
 import { TypeHomes } from "./type-homes.ts";
 import { type ValueSite, Variations } from "./variations.ts";
 import { contentOf, encoded, isField, type VectorMessage, type VectorSource, vectorSource } from "./vector-source.ts";
@@ -116,7 +116,7 @@ class GoldenVectors {
     const vectors = [...candidates, ...deciding].flatMap((candidate) => {
       if (taken.has(candidate.id)) return [];
       const bytes = encoded(this.#source, family, candidate.value)?.bytes;
-      const growthMax = candidate.id.endsWith("/longest") ? longestSampleSize : sampleSizeMax;
+      const growthMax = LONG_SAMPLES.some((end) => candidate.id.endsWith(end)) ? longestSampleSize + 1 : sampleSizeMax;
       if (bytes === undefined || bytes.length > frame.bytes.length + growthMax) return [];
       // A variation can read back differently because of the other fields, for example as another case or as absent.
       const vector = this.#vector(family, candidate, bytes);
@@ -213,3 +213,5 @@ function notANumber({ step, checks }: ValueSite, { version }: VectorSource): Ret
   if (contentOf(step, version).kind !== "float" || checks.some(({ finite }) => finite)) return [];
   return [{ id: "/nan", value: Number.NaN, note: "No number, with the usual bits.", kind: "range" }];
 }
+
+const LONG_SAMPLES = ["/longest", `/${signBitCount}`];

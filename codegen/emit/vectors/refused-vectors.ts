@@ -9,7 +9,14 @@ import type { Model, NumberStep, VersionModel } from "../../model/model.ts";
 import { greatest, refusedTag, unusedTag } from "../../model/unused-tag.ts";
 import { choiceOf } from "../../plan/frame-parts.ts";
 import { refusedValues } from "./broken-values.ts";
-import { type DamagedFrame, damagedFrames, withLastBit, withNumber } from "./damaged-frames.ts";
+import {
+  type DamagedFrame,
+  damagedFrames,
+  tooWideFrames,
+  withLastBit,
+  withNumber,
+  withSignBit,
+} from "./damaged-frames.ts";
 import { deepMessages } from "./deep-messages.ts";
 import { NestedMessages, tagBytes } from "./nested-messages.ts";
 import { type RefusalRule, refusalRules } from "./refusal-rules.ts";
@@ -70,6 +77,7 @@ class RefusedVectors {
   readonly #source: VectorSource;
   readonly #homes: TypeHomes;
   readonly #broken: Variations<RefusalRule>;
+  readonly #emptied: Variations<"empty">;
   readonly #cases: Variations<"case">;
 
   constructor(source: VectorSource) {
@@ -80,6 +88,10 @@ class RefusedVectors {
       ...refusedValues(site, source),
       ...held.refused(site),
     ]);
+    this.#emptied = new Variations<"empty">(source, this.#homes, ({ step }) => {
+      const base = contentOf(step, source.version);
+      return base.kind === "list" ? [{ id: "", value: base.key ? {} : [], note: "", kind: "empty" }] : [];
+    });
     this.#cases = new Variations<"case">(source, this.#homes, ({ step, message, outer }) => {
       const base = contentOf(step, source.version);
       if (base.kind !== "choice" || base.by.kind === "part") return [];
@@ -163,14 +175,19 @@ class RefusedVectors {
     const cases = this.#cases.ofMessage(message, example.value);
     const frames = [frame, ...cases.flatMap(({ value }) => encoded(this.#source, family, value) ?? [])];
     const seen = new Set<string>();
-    const damaged = frames.flatMap((one) => {
+    const parts = frames.flatMap((one) => {
       return one.parts.slice(headerLength(one)).flatMap((part) => {
         const key = `${part.kind} ${part.id}`;
         if (seen.has(key) || !this.#homes.isHome(message, part.owner)) return [];
         seen.add(key);
-        return damagedFrames(one, part, version);
+        return [{ whole: one, part }];
       });
     });
+    const damaged = parts.flatMap(({ whole, part }) => damagedFrames(whole, part, version));
+    const misread = [
+      ...parts.flatMap(({ whole, part }) => tooWideFrames(whole, part, version)),
+      ...this.#signedCounts(message, example.value),
+    ];
     const values = [
       ...this.#broken.ofMessage(message, example.value),
       ...deepMessages(this.#source, this.#homes, message, 1),
@@ -188,10 +205,18 @@ class RefusedVectors {
       note: "A byte after the last field.",
     };
     const dependent = [...this.#unused(message, example.value), ...this.#withoutCase(message, frame)];
-    return [...damaged.filter(isFirst()), ...broken, ...dependent, trailing].map((one) => ({
+    return [...damaged.filter(isFirst()), ...broken, ...dependent, trailing, ...misread].map((one) => ({
       ...one,
       id: `.${message.name}${one.id}`,
     }));
+  }
+
+  #signedCounts(message: VectorMessage, example: ValueRecord): readonly DamagedFrame[] {
+    return this.#emptied.ofMessage(message, example).flatMap(({ id, value }) => {
+      const frame = encoded(this.#source, message.family, value);
+      const part = frame?.parts.find((one) => one.kind === "count" && one.id === id);
+      return frame && part ? withSignBit(frame, part, this.#source.version) : [];
+    });
   }
 
   /** Frames in which a length, count or flag is set although nothing uses it. */

@@ -14,6 +14,19 @@ export const sampleSizeMax = 4096;
 /** The greatest length that two bytes can announce. Only one text and one sequence of bytes are this long. */
 export const longestSampleSize = 0xffff;
 
+/** The smallest count that sets the sign bit of two bytes. Only one list is this long. */
+export const signBitCount = 0x8000;
+
+export const addressSamples = {
+  uuid: {
+    zeros: "00000000-0000-0000-0000-000000000000",
+    ones: "ffffffff-ffff-ffff-ffff-ffffffffffff",
+    order: "00010203-0405-0607-0809-0a0b0c0d0e0f",
+  },
+  ipv4: { zeros: "0.0.0.0", ones: "255.255.255.255", order: "1.2.3.4" },
+  ipv6: { zeros: "::", ones: "ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff", order: "1:203:405:607:809:a0b:c0d:e0f" },
+} as const;
+
 /** Accepted integers that implementations often get wrong. */
 export function integerSamples(
   isBig: boolean,
@@ -80,6 +93,7 @@ export function textSamples(
     ...upperHalf(accepted.encoding),
     { name: "nul", value: "a\0b", note: "A zero byte is a character like any other." },
     { name: "bom", value: "\ufeffa", note: "A byte order mark is a character like any other." },
+    { name: "unnormalized", value: "e\u0301\u212b", note: "Every form of Unicode normalization would change it." },
   ];
   const most = accepted.characters?.max;
   if (most !== undefined && most <= sampleSizeMax)

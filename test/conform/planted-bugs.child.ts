@@ -1,0 +1,93 @@
+/** An adapter for the schema of planted-bugs.gate.test.ts, with a decoder by hand. The argument names the bug that it has. */
+import { createInterface } from "node:readline";
+
+const has = (bug: string) => process.argv[2] === bug;
+
+class Reader {
+  #rest: Buffer;
+
+  constructor(frame: Buffer) {
+    this.#rest = frame;
+  }
+
+  take(length: number): Buffer {
+    if (length > this.#rest.length) throw new Error("the frame ends early");
+    const taken = this.#rest.subarray(0, length);
+    this.#rest = this.#rest.subarray(length);
+    return taken;
+  }
+
+  unsigned(size: number): number {
+    return this.take(size).readUIntBE(0, size);
+  }
+
+  varint(): number {
+    let value = 0;
+    for (let shift = 0; shift < 35; shift += 7) {
+      const byte = this.unsigned(1);
+      value += (byte & 0x7f) * 2 ** shift;
+      if (byte < 0x80 && (value < 2 ** 32 || has("wraps a varint"))) return value % 2 ** 32;
+    }
+    throw new Error("the varint is too large");
+  }
+
+  text(): string {
+    const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(this.take(this.unsigned(1)));
+    return has("normalizes texts") ? text.normalize() : text;
+  }
+
+  list<Item>(countSize: number, read: () => Item): Item[] {
+    const count = this.unsigned(countSize);
+    const isNegative = countSize === 2 && count >= 0x8000;
+    if (isNegative && has("refuses a count with a sign bit")) throw new Error("the count is negative");
+    const items: Item[] = [];
+    while (items.length < count && !(isNegative && has("reads a count as signed"))) items.push(read());
+    return items;
+  }
+
+  end(): void {
+    if (this.#rest.length > 0) throw new Error("bytes are left");
+  }
+}
+
+const fieldsByTag: Record<number, (reader: Reader) => object> = {
+  1(reader) {
+    const shared = { x: 0, name: "" };
+    const newPoint = () => (has("shares one object") ? shared : {});
+    const points = reader.list(2, () => Object.assign(newPoint(), { x: reader.unsigned(1), name: reader.text() }));
+    return { type: "Path", points: has("reverses a list") ? points.reverse() : points };
+  },
+  2(reader) {
+    const numbers = reader.list(2, () => reader.unsigned(1));
+    return { type: "Samples", numbers: has("sorts a list") ? numbers.sort((a, b) => a - b) : numbers };
+  },
+  3(reader) {
+    const entries = reader.list(1, () => [reader.text(), reader.unsigned(1)] as const);
+    const values = entries.map(([, value]) => value);
+    if (has("mixes up the values of a map")) values.reverse();
+    const counts: Record<string, unknown> = has("assigns to __proto__") ? {} : Object.create(null);
+    for (const [position, [key]] of entries.entries()) counts[key] = values[position];
+    return { type: "Tally", counts };
+  },
+  4(reader) {
+    const id = reader.varint();
+    const length = reader.unsigned(4) % (has("cuts a length to 16 bits") ? 2 ** 16 : 2 ** 32);
+    return { type: "Blob", id, data: reader.take(length).toString("hex") };
+  },
+};
+
+function decode(hex: string): object {
+  try {
+    const reader = new Reader(Buffer.from(hex, "hex"));
+    const message = (fieldsByTag[reader.unsigned(1)] as (reader: Reader) => object)(reader);
+    reader.end();
+    return { message };
+  } catch (error) {
+    return { error: String(error) };
+  }
+}
+
+for await (const line of createInterface(process.stdin)) {
+  const { id, action, hex } = JSON.parse(line);
+  console.log(JSON.stringify({ id, ...(action === "encode" ? { skip: "only a decoder" } : decode(hex)) }));
+}

@@ -1,0 +1,49 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { transformSync } from "esbuild";
+import { afterAll, expect, test } from "vitest";
+import { runHawser } from "../support/run-hawser.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "hawser-planted-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const [schema, adapter] = [join(folder, "shapes.yaml"), join(folder, "adapter.mjs")];
+writeFileSync(
+  schema,
+  `protocol: shapes
+frame: { tag: u8, byteOrder: big, trailing: reject }
+types:
+  Point: { struct: { x: u8, name: string<u8> } }
+messages:
+  all:
+    Path: { tag: 1, fields: { points: "list<u16, Point>" } }
+    Samples: { tag: 2, fields: { numbers: "list<u16, u8>" } }
+    Tally: { tag: 3, fields: { counts: "map<u8, string<u8>, u8>" } }
+    Blob: { tag: 4, fields: { id: v32, data: bytes<u32> } }
+`,
+);
+const source = readFileSync(join(import.meta.dirname, "planted-bugs.child.ts"), "utf8");
+writeFileSync(adapter, transformSync(source, { loader: "ts" }).code);
+
+const conform = (bug: string) =>
+  runHawser(["conform", "--schema", schema, "--timeout", "600", "--", process.execPath, adapter, bug]);
+
+test("the decoder passes without a bug", async () => {
+  const { exitCode, printed } = await conform("none");
+  expect(exitCode, printed).toBe(0);
+});
+
+test.each([
+  ["reverses a list", "decode/all.Path.points/distinct"],
+  ["shares one object", "decode/all.Path.points/distinct"],
+  ["sorts a list", "decode/all.Samples.numbers/distinct"],
+  ["mixes up the values of a map", "decode/all.Tally.counts/distinct"],
+  ["assigns to __proto__", "decode/all.Tally.counts/proto"],
+  ["normalizes texts", "decode/all.Path.points[0].name/unnormalized"],
+  ["wraps a varint", "refuse/all.Blob.id/overflow"],
+  ["reads a count as signed", "refuse/all.Path.points/count-sign"],
+  ["refuses a count with a sign bit", "decode/all.Samples.numbers/32768"],
+  ["cuts a length to 16 bits", "refuse/all.Blob.data/length-bit-16"],
+])("conform finds a decoder that %s", async (bug, vector) => {
+  expect(await conform(bug)).toMatchObject({ exitCode: 1, printed: expect.stringContaining(`FAIL v1/${vector}:`) });
+});
