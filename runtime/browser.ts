@@ -11,6 +11,7 @@ export {
   type CommandOf,
   type ConnectOptions,
   connect,
+  createClient,
   extendAttempt,
   InvalidArgumentError,
   isRequestError,

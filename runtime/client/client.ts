@@ -19,6 +19,7 @@ import { ClientSession } from "../protocol/client/client-session.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import type { VersionedParts } from "../protocol/client/schema-fit.ts";
 import { InvalidArgumentError, RequestError, SessionError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
 import { unhandled } from "../protocol/shared/unhandled.ts";
 import { hasWatchGroups } from "../protocol/shared/versions.ts";
@@ -81,6 +82,33 @@ export async function connect<Codec extends ClientCodec = BytesCodec>(
 }
 
 /**
+ * Creates a client in the state `idle`, without any I/O. Its calls wait until `client.connect()` has brought a session, or
+ * until they time out. So a program can start before its cluster, and can observe the first handshake.
+ *
+ * Throws `InvalidArgumentError` for a wrong option. Only `connect` can continue the session of an earlier client.
+ *
+ * @example
+ * ```ts
+ * const client = createClient({ members: { "node-1": "tcp://127.0.0.1:7000" }, codec: clientCodec() });
+ * const added = client.submit({ type: "Add", item: "apples", count: 5 });
+ * await client.connect();
+ * await added;
+ * ```
+ */
+export function createClient<Codec extends ClientCodec = BytesCodec>(
+  options: Omit<ConnectOptions<Codec>, "session" | "signal"> & WorkerOptions<Codec>,
+): Client<Codec> {
+  const checked = checkConnectOptions(options);
+  if (checked.signal !== undefined)
+    throw wrongOption("signal", "is no option of createClient: give it to client.connect()");
+  // A waiting command has its request id already. A continued session tells only at the handshake which ids are free.
+  const hasKeeper = checked.saveSession !== undefined && sessionKeepers.has(checked.saveSession);
+  if (checked.resumed !== undefined || hasKeeper)
+    throw wrongOption("session", "is no option of createClient, and neither is tabSession(): use connect");
+  return new Client<Codec>(checked);
+}
+
+/**
  * One session with a cluster. It stays usable across lost connections and new leaders until you close it or the cluster
  * ends the session. `Codec` gives the types of the payloads: `Client<typeof codec>`.
  */
@@ -113,6 +141,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   static async open<Codec extends ClientCodec>(options: CheckedConnectOptions): Promise<Client<Codec>> {
     options.signal?.throwIfAborted();
     const client = new Client<Codec>(options);
+    const openWorker = client.#worker.hold();
     try {
       await client.connect({ signal: options.signal });
     } catch (error) {
@@ -122,11 +151,12 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       else await client.close();
       throw error;
     }
-    if (options.workMax !== undefined) inNextTurn(client.#worker.open);
+    // Handlers may use the result of `connect`, so they wait for it.
+    if (options.workMax !== undefined) inNextTurn(openWorker);
     return client;
   }
 
-  /** Use `connect` instead of this constructor. */
+  /** Use `connect` or `createClient` instead of this constructor. */
   constructor(options: CheckedConnectOptions) {
     this.#options = options;
     this.#session = new ClientSession({
@@ -158,7 +188,10 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     this.#worker = new Worker(options.handlers, options.codec, options.workMax ?? 0, step);
   }
 
-  /** The session's name in the cluster. It changes only with `renewSession`, when the client has its new session. */
+  /**
+   * The session's name in the cluster; empty before the first connection. Later it changes only with `renewSession`, when
+   * the client has its new session.
+   */
   get sessionId(): SessionId {
     return this.#sessionId;
   }
@@ -336,8 +369,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   /**
-   * Connects again after `disconnect()`. Resolves when the session has a connection, at once if it already has one.
-   * Rejects with `ERR_CONNECT_TIMEOUT` after `connectTimeoutMs`, or with the reason of `signal`; the client still keeps
+   * Connects after `createClient` or `disconnect()`. Resolves when the session has a connection, at once if it already has
+   * one. Rejects with `ERR_CONNECT_TIMEOUT` after `connectTimeoutMs`, or with the reason of `signal`; the client still keeps
    * trying after that. Rejects with `ERR_DISCONNECTED` if you call `disconnect()` meanwhile.
    */
   async connect({ signal }: Pick<CallOptions, "signal"> = {}): Promise<void> {
@@ -346,8 +379,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     let problem: (() => unknown) | undefined;
     try {
       problem = await new Promise((resolve) => {
-        const look = (status: ClientStatus | undefined): void => {
-          if (status !== undefined && isLastStatus(status)) resolve(() => endOf(status));
+        const look = (status: ClientStatus): void => {
+          if (isLastStatus(status)) resolve(() => endOf(status));
           else if (this.#session.state === "idle")
             resolve(() => new RequestError("ERR_DISCONNECTED", "not-applied", "the client was disconnected"));
           else if (this.#session.state === "connected" && this.#isSaved) resolve(undefined);

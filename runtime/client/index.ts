@@ -34,7 +34,7 @@ export type {
 } from "../telemetry/telemetry.ts";
 export type { TransportName } from "../transport/named.ts";
 export type { ClientConnection, ConnectionHandlers, LongFrame, MemberLink, Transport } from "../transport/transport.ts";
-export { type Client, connect } from "./client.ts";
+export { type Client, connect, createClient } from "./client.ts";
 export type {
   AnswerOf,
   Asking,

@@ -1,5 +1,6 @@
 import { type ClientStatus, isLastStatus } from "../protocol/client/client-events.ts";
 import type { ClientObservation } from "../protocol/client/client-observation.ts";
+import { notConnectedYet } from "../protocol/client/client-state.ts";
 import { limits } from "./limits.ts";
 import { Stream } from "./stream.ts";
 
@@ -8,15 +9,15 @@ export class Observers {
   readonly #statuses = new Set<Stream<ClientStatus>>();
   readonly #events = new Set<Stream<ClientObservation>>();
   readonly #watchers = new Set<(status: ClientStatus) => void>();
-  #lastStatus: ClientStatus | undefined;
+  #lastStatus: ClientStatus = { type: "disconnected", reason: notConnectedYet };
   #lastMembers: ClientStatus | undefined;
   /** The status `watchesPostponed`, while it holds. */
   #postponed: ClientStatus | undefined;
   #problem: string | undefined;
   #isOver = false;
 
-  /** The present status; `undefined` before the first attempt. */
-  get lastStatus(): ClientStatus | undefined {
+  /** The present status. */
+  get lastStatus(): ClientStatus {
     return this.#lastStatus;
   }
 

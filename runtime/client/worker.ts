@@ -168,11 +168,7 @@ export class Worker {
    * version of the result.
    */
   readonly #results = new Map<number, { readonly attempt: number; readonly result: Uint8Array }>();
-  /** Lets handlers run. They wait until `connect` has resolved, because they may use its result. */
-  open!: () => void;
-  readonly #opened = new Promise<void>((resolve) => {
-    this.open = resolve;
-  });
+  #released: Promise<void> | undefined;
 
   constructor(handlers: CheckedHandlers, codec: ClientCodec, workMax: number, step: (event: ClientEvent) => void) {
     this.#workMax = workMax;
@@ -181,10 +177,19 @@ export class Worker {
     this.#step = step;
   }
 
+  /** Keeps handlers from starting until the returned function is called. */
+  hold(): () => void {
+    let release!: () => void;
+    this.#released = new Promise((resolve) => {
+      release = resolve;
+    });
+    return release;
+  }
+
   async start(request: WorkRequest, storeId: string | undefined): Promise<void> {
     const abort = new AbortController();
     this.#running.set(request, abort);
-    await this.#opened;
+    await this.#released;
     if (!this.#running.has(request)) return;
     const kept = this.#results.get(request.workId);
     const isAgain = kept?.attempt === request.attempt;

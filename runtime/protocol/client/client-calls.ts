@@ -15,7 +15,7 @@ import { hasServices } from "../shared/versions.ts";
 import { type Call, outcomeOf, ownCallId } from "./call.ts";
 import { tooLargeError, tooOldText } from "./call-errors.ts";
 import type { ClientOutput } from "./client-output.ts";
-import { earliest } from "./client-state.ts";
+import { earliest, notConnectedYet } from "./client-state.ts";
 import { CommandOrder } from "./command-order.ts";
 import type { HeldResults } from "./held-results.ts";
 import type { ClientSessionLimits } from "./limits.ts";
@@ -46,7 +46,7 @@ export class ClientCalls {
   readonly #reserve: RequestIdReserve;
   #isConnected = false;
   /** Why there is no connection. */
-  #problem: string | undefined;
+  #problem: string | undefined = notConnectedYet;
   /** The error for every later call, set when the client or its session has ended. */
   #end: { readonly code: SessionErrorCode | "ERR_CLOSED"; readonly message: string } | undefined;
   #commitIndex = 0;

@@ -279,7 +279,7 @@ export type ClientStatus =
   | { readonly type: "members"; readonly members: readonly Member[] }
   /**
    * The client has no connection. The session continues, and the next attempt comes after `retryInMs`. If `retryInMs`
-   * is missing, the application has disconnected, and only `connect` starts the next attempt.
+   * is missing, the client is `idle`, and only `connect` starts the next attempt.
    */
   | { readonly type: "disconnected"; readonly reason: string; readonly retryInMs?: number }
   /**

@@ -9,7 +9,7 @@ import type { ClientEvent } from "./client-events.ts";
  * - `connecting`: the client has asked a member for its session.
  * - `connected`: the session has a connection.
  * - `waiting`: the client pauses before its next attempt.
- * - `idle`: the application has called `disconnect()`.
+ * - `idle`: the client waits for the application to call `connect()`.
  * - `closing`: the client waits until the cluster confirms `close()`.
  * - `over`: the client is closed, or its session has expired or was refused. This state is final.
  */

@@ -74,6 +74,9 @@ export function earliest(
   return first;
 }
 
+/** Why a new client has no connection. */
+export const notConnectedYet = "the client has not connected yet";
+
 /** Why the client connects again after a server has ended the connection's session. */
 export const retryReasons: Readonly<
   Record<Exclude<SessionCloseReason, "NotLeaderAnymore" | "SessionExpired">, string>

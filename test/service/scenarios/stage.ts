@@ -1,4 +1,4 @@
-import { type Client, type ClientStatus, type ConnectOptions, connect } from "hawser/client";
+import { type Client, type ClientStatus, type ConnectOptions, connect, createClient } from "hawser/client";
 import { type Server, type ServerOptions, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { onTestFinished } from "vitest";
@@ -28,6 +28,13 @@ export async function relayTo(server: Server): Promise<ProtocolRelay> {
 /** A client, closed after the test. */
 export async function open(address: string, options: Partial<ConnectOptions> = {}): Promise<Client> {
   const client = await connect({ members: { a: address }, ...options });
+  cleanUp(() => client.close());
+  return client;
+}
+
+/** A client that has not connected, closed after the test. */
+export function create(address: string, options: Partial<ConnectOptions> = {}): Client {
+  const client = createClient({ members: { a: address }, ...options });
   cleanUp(() => client.close());
   return client;
 }
