@@ -22,6 +22,7 @@ export {
   RequestError,
   type RequestErrorCode,
   type ResultOf,
+  retryPolicy,
   SessionError,
   type SessionErrorCode,
   type SubmitOptions,

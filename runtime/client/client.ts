@@ -64,7 +64,7 @@ import { Worker, type WorkerOptions } from "./worker.ts";
  * Rejects with `InvalidArgumentError` for a wrong option. Rejects with `SessionError` otherwise: `ERR_SESSION_REJECTED`
  * when the cluster refused the session, `ERR_SESSION_EXPIRED` when the session to continue has ended,
  * `ERR_CONNECT_TIMEOUT` when no leader answered within `connectTimeoutMs`, `ERR_UNSUPPORTED` when the server is too old
- * for the option `work`.
+ * for the option `work`. With `attemptsMax` in `retry`, it rejects with the `RequestError` `ERR_DISCONNECTED` after the last attempt.
  *
  * @example
  * ```ts
@@ -371,7 +371,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   /**
    * Connects after `createClient` or `disconnect()`. Resolves when the session has a connection, at once if it already has
    * one. Rejects with `ERR_CONNECT_TIMEOUT` after `connectTimeoutMs`, or with the reason of `signal`; the client still keeps
-   * trying after that. Rejects with `ERR_DISCONNECTED` if you call `disconnect()` meanwhile.
+   * trying after that. Rejects with `ERR_DISCONNECTED` if you call `disconnect()` meanwhile, or after `attemptsMax`
+   * attempts.
    */
   async connect({ signal }: Pick<CallOptions, "signal"> = {}): Promise<void> {
     signal?.throwIfAborted();
@@ -381,8 +382,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       problem = await new Promise((resolve) => {
         const look = (status: ClientStatus): void => {
           if (isLastStatus(status)) resolve(() => endOf(status));
-          else if (this.#session.state === "idle")
-            resolve(() => new RequestError("ERR_DISCONNECTED", "not-applied", "the client was disconnected"));
+          else if (this.#session.state === "idle" && status.type === "disconnected")
+            resolve(() => new RequestError("ERR_DISCONNECTED", "not-applied", status.reason));
           else if (this.#session.state === "connected" && this.#isSaved) resolve(undefined);
         };
         const giveUp = (): void => resolve(() => this.#connectTimeout());

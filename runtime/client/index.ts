@@ -7,6 +7,7 @@ export { type Limits, limits } from "../limits.ts";
 export type { CircuitState } from "../protocol/client/circuit-breaker.ts";
 export type { ClientStatus, Staleness } from "../protocol/client/client-events.ts";
 export type { ClientObservation, ClientStateName, ObservedEvent } from "../protocol/client/client-observation.ts";
+export type { RetryOptions, RetryPolicy } from "../protocol/client/retry-policy.ts";
 export {
   InvalidArgumentError,
   isRequestError,
@@ -51,6 +52,7 @@ export type {
 } from "./codec.ts";
 export type { CallOptions, ConnectOptions, SubmitOptions, WatchOptions } from "./options.ts";
 export { type LiveList, type PagesState, type RowOf, subscribePages } from "./pages.ts";
+export { retryPolicy } from "./retry.ts";
 export type { ReceivedServerRequest } from "./server-request.ts";
 export {
   connectService,

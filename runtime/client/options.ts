@@ -4,6 +4,7 @@ import type { Member } from "../../generated/protocol/messages.ts";
 import type { ClientEffect, ClientSessionOptions, Staleness } from "../protocol/client/client-events.ts";
 import { limits as clientSessionLimits } from "../protocol/client/limits.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
+import type { RetryPolicy } from "../protocol/client/retry-policy.ts";
 import { capabilityProblem } from "../protocol/server/admission.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
@@ -96,6 +97,11 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
   /** Time limit for `connect` as a whole. Default: 30 s. */
   readonly connectTimeoutMs?: number | undefined;
   /**
+   * This client's own delays between attempts to connect, circuit breakers and greatest number of attempts:
+   * `retryPolicy({ attemptsMax: 5 })`. Default: the delays of `limits`, and no greatest number.
+   */
+  readonly retry?: RetryPolicy | undefined;
+  /**
    * The newest protocol version that the client may speak. Both sides use the highest version that both speak, so this
    * option serves to postpone a new one. Default: the newest.
    */
@@ -182,6 +188,7 @@ export interface CheckedConnectOptions extends CheckedObservation {
   readonly resendAfterMs: number;
   readonly requestTimeoutMs: number;
   readonly connectTimeoutMs: number;
+  readonly retry?: RetryPolicy | undefined;
   readonly protocolVersionMax: ProtocolVersion;
   readonly signal: AbortSignal | undefined;
   readonly transport: Transport;
@@ -211,6 +218,9 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
   const { onOutdated = () => {} } = options;
   if (typeof onOutdated !== "function")
     throw wrongOption("onOutdated", `is ${describe(onOutdated)}, it must be a function`);
+  const { retry } = options;
+  if (retry !== undefined && !retry?.applyTo)
+    throw wrongOption("retry", `is ${describe(retry)}, it must come from retryPolicy()`);
   const codec = checkCodec(options.codec);
   const workVersions = workMax === undefined ? undefined : codec.work?.versions;
   const jobTypes = [...handlers.keys()].map((name) => [codec.work?.storedAs?.[name] ?? name, 1]);
@@ -237,6 +247,7 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
     resendAfterMs: duration("resendAfterMs", options.resendAfterMs, sharedLimits.resendAfterMs),
     requestTimeoutMs: duration("requestTimeoutMs", options.requestTimeoutMs, limits.requestTimeoutMs),
     connectTimeoutMs: duration("connectTimeoutMs", options.connectTimeoutMs, limits.connectTimeoutMs),
+    retry,
     protocolVersionMax,
     signal: options.signal,
     transport,
@@ -336,6 +347,7 @@ const KEYS: readonly (keyof ConnectOptions | keyof WorkerOptions)[] = [
   "resendAfterMs",
   "requestTimeoutMs",
   "connectTimeoutMs",
+  "retry",
   "protocolVersionMax",
   "signal",
   "transport",

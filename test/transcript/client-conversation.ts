@@ -1,5 +1,6 @@
 import { encodeServerMessage } from "../../generated/protocol/codec.ts";
 import type { WorkRequest } from "../../generated/protocol/messages.ts";
+import { retryPolicy } from "../../runtime/client/retry.ts";
 import { limits } from "../../runtime/limits.ts";
 import { Call } from "../../runtime/protocol/client/call.ts";
 import type {
@@ -23,6 +24,7 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *     with OPTION=NUMBER            comes first: an option that is not the usual one, such as protocolVersionMax=1;
  *                                   members=1 is a client that knows only the first of them, and 1 switches
  *                                   on asksForLeader, renewSession and consistentWatches
+ *     retry OPTION=NUMBER           comes first: options of retryPolicy
  *     saving                        comes first: the session is stored for another process
  *     resumed FIRST-ID              comes first: the same, and it is session s1 of a former process
  *     observe                       from now on the events that drive the client are shown, with the state that they meet
@@ -117,6 +119,15 @@ export function clientConversation(): (command: string) => readonly string[] {
         const names = ["asksForLeader", "renewSession", "consistentWatches"];
         const switches = Object.fromEntries(names.map((name) => [name, changes[name] === 1]));
         options = { ...options, ...changes, ...switches, members };
+        session = new ClientSession(options);
+        return [];
+      }
+      case "retry": {
+        const settings = words(command)
+          .slice(1)
+          .map((word) => word.split("="));
+        const retry = retryPolicy(Object.fromEntries(settings.map(([name, value]) => [name, Number(value)])));
+        options = { ...options, retry };
         session = new ClientSession(options);
         return [];
       }

@@ -309,9 +309,9 @@ export class ClientCalls {
     if (this.#pending.has(call)) this.#fail(call, "ERR_ABORTED", `the ${call.kind} was aborted`, { cause });
   }
 
-  /** Fails every call because the application disconnects the client. */
-  disconnect(): void {
-    this.#failAll("ERR_DISCONNECTED", "the client was disconnected");
+  /** Fails every call because the client is disconnected: by the application, or else for this `reason`. */
+  disconnect(reason = "the client was disconnected"): void {
+    this.#failAll("ERR_DISCONNECTED", reason);
   }
 
   /** Fails every call, now and later, because the client is closed: by the application, or else for this `reason`. */

@@ -22,6 +22,7 @@ import type { Extension } from "./extension-calls.ts";
 import type { Arrival, GatewayJobs } from "./gateway-jobs.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
+import type { RetryPolicy } from "./retry-policy.ts";
 import type { VersionedParts } from "./schema-fit.ts";
 
 /** Options of `ClientSession`. All durations are milliseconds. */
@@ -50,6 +51,8 @@ export interface ClientSessionOptions {
   readonly connectionTimeoutMs: number;
   /** Time after which a request without an answer is sent again. */
   readonly resendAfterMs: number;
+  /** @internal The client's own delays, circuit breakers and number of attempts. */
+  readonly retry?: RetryPolicy | undefined;
   /** Offset from monotonic time to Unix time, in milliseconds. */
   readonly epochOffsetMs: number;
   /** Returns random numbers from 0 up to 1. */

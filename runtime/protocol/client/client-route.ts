@@ -4,6 +4,7 @@ import { CircuitBreaker, type CircuitState } from "./circuit-breaker.ts";
 import type { ClientOutput } from "./client-output.ts";
 import { KnownMembers } from "./known-members.ts";
 import type { ClientSessionLimits } from "./limits.ts";
+import type { RetryPolicy } from "./retry-policy.ts";
 
 /** Options of `ClientRoute`. */
 export interface ClientRouteOptions {
@@ -14,6 +15,7 @@ export interface ClientRouteOptions {
   /** Whether the transport accepts an address. */
   readonly isAddress: (address: string) => boolean;
   readonly limits: ClientSessionLimits;
+  readonly retry?: RetryPolicy | undefined;
 }
 
 /**
@@ -31,6 +33,8 @@ export interface ClientRouteOptions {
 export class ClientRoute {
   readonly #output: ClientOutput;
   readonly #limits: ClientSessionLimits;
+  /** The longest delay that a server can ask for. The client's own `retry` does not shorten it. */
+  readonly #askedMaxMs: number;
   readonly #members: KnownMembers;
   /** Delays between attempts while members answer but none of them leads. */
   readonly #elections: Backoff;
@@ -47,13 +51,20 @@ export class ClientRoute {
   /** Number of failed attempts since the last round. */
   #failuresInRound = 0;
 
-  constructor({ members, isAddress, random, limits }: ClientRouteOptions, output: ClientOutput) {
+  constructor({ members, isAddress, random, limits, retry }: ClientRouteOptions, output: ClientOutput) {
     this.#output = output;
-    this.#limits = limits;
+    this.#limits = retry?.applyTo(limits) ?? limits;
+    this.#askedMaxMs = limits.backoffMaxMs;
     this.#members = new KnownMembers(members, isAddress);
-    const minMs = limits.backoffMinMs;
-    this.#elections = new Backoff({ minMs, maxMs: limits.electionBackoffMaxMs, repeats: ELECTION_REPEATS, random });
-    this.#rounds = new Backoff({ minMs, maxMs: limits.backoffMaxMs, repeats: 1, random });
+    const { backoffMinMs, backoffMaxMs, electionBackoffMaxMs } = this.#limits;
+    const growth = {
+      minMs: backoffMinMs,
+      factor: retry?.options.backoffFactor,
+      jitter: retry?.options.backoffJitter,
+      random,
+    };
+    this.#elections = new Backoff({ ...growth, maxMs: electionBackoffMaxMs, repeats: ELECTION_REPEATS });
+    this.#rounds = new Backoff({ ...growth, maxMs: backoffMaxMs, repeats: 1 });
   }
 
   /** Number of members in each state of their circuit breakers. */
@@ -108,6 +119,12 @@ export class ClientRoute {
     this.#elections.reset();
     this.#rounds.reset();
     this.#failuresInRound = 0;
+  }
+
+  /** Forgets the delays and redirects of a client that has given up, so that its next `connect` starts afresh. */
+  restart(): void {
+    this.served();
+    this.#redirects = 0;
   }
 
   /**
@@ -168,8 +185,8 @@ export class ClientRoute {
    */
   delays(retryAfterMs: number, ownMaxMs: number, waitedMs: number): { delayMs: number; shortenedMs: number } {
     this.#redirects = 0;
-    const { backoffMaxMs, callBackoffMaxMs } = this.#limits;
-    const askedMs = Math.min(retryAfterMs, backoffMaxMs);
+    const { callBackoffMaxMs } = this.#limits;
+    const askedMs = Math.min(retryAfterMs, this.#askedMaxMs);
     const ownMs = Math.min(this.#ownDelayMs(), ownMaxMs);
     const shortMs = ownMs > callBackoffMaxMs ? this.#rounds.jittered(callBackoffMaxMs) : ownMs;
     return {

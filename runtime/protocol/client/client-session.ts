@@ -101,6 +101,8 @@ export class ClientSession {
   #owesConfirmation = false;
   /** Whether the cluster has granted the present session to this client. */
   #isGranted = false;
+  /** Number of attempts in a row that have brought no session. */
+  #failedAttempts = 0;
   /** When the application made its newest call. */
   #calledAt = 0;
   #now = 0;
@@ -315,15 +317,17 @@ export class ClientSession {
     this.#save();
   }
 
-  #disconnect(): void {
+  /** `reason`: why the client gives up by itself. */
+  #disconnect(reason?: string): void {
     const { name } = this.#state;
     if (name === "idle" || name === "closing" || name === "over") return;
-    this.#calls.disconnect();
-    this.#hangUp();
+    this.#failedAttempts = 0;
+    this.#calls.disconnect(reason);
+    this.#hangUp(reason);
     // The watches cannot catch up without a connection, so results no longer wait for them.
     this.#watches.results.release();
     this.#state = { name: "idle" };
-    this.#output.report({ type: "disconnected", reason: "the application disconnected" });
+    this.#output.report({ type: "disconnected", reason: reason ?? "the application disconnected" });
   }
 
   #close(): void {
@@ -561,6 +565,7 @@ export class ClientSession {
     if (continued && !this.#isGranted) this.#calls.skipTo(this.#options.firstFreeId?.(sessionId) ?? 0);
     if (!continued) this.#gatewayWork?.renewed();
     this.#isGranted = true;
+    this.#failedAttempts = 0;
     this.#welcome = { index: answer.history?.index ?? 0, hasNotices: false };
     if (hasHistory(version) && answer.history !== undefined) this.#seen = positionOf(answer.history);
     this.#search.stop();
@@ -704,17 +709,28 @@ export class ClientSession {
 
   /**
    * Closes the connection and tries again after a delay, which is at least as long as the server asks. `isLeader`: the member
-   * has answered as the leader, so the client stays with it.
+   * has answered as the leader, so the client stays with it. Gives up if this was the last attempt that `retry` allows.
    */
   #retry(reason: string, retryAfterMs = 0, isLeader = false): void {
-    this.#hangUp(reason);
     // After a lost connection the client tries the same member first, because it is usually back at once.
-    if (this.#state.name === "connecting" && !isLeader) this.#route.advance();
+    if (this.#state.name === "connecting" && !isLeader) {
+      this.#route.advance();
+      this.#failedAttempts += 1;
+    }
+    if (this.#failedAttempts === this.#options.retry?.options.attemptsMax) {
+      this.#route.restart();
+      this.#disconnect(`attemptsMax is reached; last: ${reason}`);
+      return;
+    }
+    this.#hangUp(reason);
     const calledMs = this.#calls.size > 0 ? this.#now - this.#calledAt : Number.POSITIVE_INFINITY;
     // A worker retries quickly, because after an outage the cluster waits only briefly for the worker, and assigns new jobs
     // to it meanwhile.
     const waitedMs = this.#work === undefined ? calledMs : 0;
-    const { delayMs, shortenedMs } = this.#route.delays(retryAfterMs, signOfLifeMs(this.#sessionTimeoutMs), waitedMs);
+    // Without a session nothing can expire, so a client's own `backoffMaxMs` may be as long as it likes.
+    const isUnbounded = this.#options.retry !== undefined && this.#sessionId === undefined;
+    const ownMaxMs = isUnbounded ? Number.POSITIVE_INFINITY : signOfLifeMs(this.#sessionTimeoutMs);
+    const { delayMs, shortenedMs } = this.#route.delays(retryAfterMs, ownMaxMs, waitedMs);
     this.#state = { name: "waiting", at: this.#now + delayMs, soonestAt: this.#now + shortenedMs };
     this.#output.report({ type: "disconnected", reason, retryInMs: delayMs });
   }
