@@ -1,5 +1,6 @@
 import {
   answerHeadOf,
+  connectHelpOf,
   decodeServerMessage,
   encodeClientMessage,
   logOf,
@@ -25,11 +26,10 @@ import { unhandled } from "../protocol/shared/unhandled.ts";
 import { hasWatchGroups } from "../protocol/shared/versions.ts";
 import { Alarm, afterAwake } from "../shell/alarm.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
-import { Traffic } from "../shell/traffic.ts";
 import type { ClientConnection, LongFrame, Transport } from "../transport/transport.ts";
 import { Calls } from "./calls.ts";
 import { Capacity } from "./capacity.ts";
-import type { ClientTelemetry, MeasuredClient } from "./client-telemetry.ts";
+import type { ClientTelemetry } from "./client-telemetry.ts";
 import type {
   AnswerOf,
   Asking,
@@ -122,8 +122,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   readonly #watches: Watches;
   readonly #worker: Worker;
   readonly #observers = new Observers();
-  readonly #traffic = new Traffic();
-  readonly #receivedFrames = (): number => this.#traffic.receivedFrames;
+  readonly #receivedFrames = (): number => this.#receivedCount;
   readonly #telemetry: ClientTelemetry | undefined;
   readonly #log: (status: ClientStatus) => void;
   readonly #hangUps = new Set<Promise<void>>();
@@ -132,6 +131,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   #question: ClientConnection | undefined;
   #claim: SessionClaim | undefined;
   #sessionId: SessionId = "";
+  #receivedCount = 0;
   #isSaved = false;
   #isOutdated = false;
   #hasGroups = false;
@@ -172,7 +172,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       newNonce,
       isAddress: (address) => isAddress(options.transport, address),
     });
-    this.#telemetry = telemetryOf(options, this.#measured());
+    this.#telemetry = telemetryOf(options, this.#session, () => this.#calls.madeCount, () => this.#connection);
     this.#log = logOf(options);
     this.#alarm = new Alarm((asOf) => this.#deadline(asOf), this.#receivedFrames);
     this.#calls = new Calls(options, {
@@ -436,25 +436,12 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     await Promise.all(this.#hangUps);
   }
 
-  /** The metrics that telemetry reads from this client. */
-  #measured(): MeasuredClient {
-    return {
-      state: () => this.#session.state,
-      figures: () => this.#session.figures,
-      traffic: () => this.#traffic,
-      pendingCount: () => this.#session.figures.pendingCount + this.#calls.madeCount,
-      waitingBytes: () => this.#connection?.waitingBytes,
-    };
-  }
-
   #connectTimeout(): SessionError {
     const { connectTimeoutMs, members } = this.#options;
     const where = members.map(({ memberId, address }) => `${memberId} at ${address}`).join(", ");
     const { problem } = this.#observers;
     const last = problem === undefined ? "" : `; last: ${problem}`;
-    const [first] = members.filter(({ address }) => address.startsWith("tcp://"));
-    const isLost = this.#session.sessionId === undefined && first !== undefined;
-    const help = isLost ? `; "npx hawser doctor ${first.address}" finds out why` : "";
+    const help = this.#session.sessionId === undefined ? connectHelpOf(members) : "";
     const text = `no session within ${connectTimeoutMs} ms from ${where}${last}${help}`;
     return new SessionError("ERR_CONNECT_TIMEOUT", "not-applied", text);
   }
@@ -511,7 +498,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
         return;
       case "send": {
         const frame = encodeClientMessage(effect.message, effect.version);
-        this.#traffic.sent(frame);
+        this.#telemetry?.traffic.sent(frame);
         this.#connection?.send(frame);
         return;
       }
@@ -599,7 +586,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   #received(frame: Uint8Array): void {
-    this.#traffic.received(frame);
+    this.#receivedCount += 1;
+    this.#telemetry?.traffic.received(frame);
     let event: ClientEvent;
     try {
       const { version, message } = decodeServerMessage(frame);
@@ -617,7 +605,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
    * transport then closes the connection.
    */
   #tooLong(frame: LongFrame): boolean {
-    this.#traffic.received({ length: frame.byteLength });
+    this.#receivedCount += 1;
+    this.#telemetry?.traffic.received({ length: frame.byteLength });
     const answer = answerHeadOf(frame.head);
     if (answer !== undefined) this.#step({ type: "tooLong", answer, frame });
     return answer !== undefined;

@@ -1,12 +1,14 @@
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
+import type { Member } from "../../generated/protocol/messages.ts";
 import type { ClientStatus } from "../protocol/client/client-events.ts";
+import type { ClientSession } from "../protocol/client/client-session.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { checkCurveOptions } from "../security/curve-options.ts";
 import { clientLog } from "../telemetry/logging.ts";
 import { type CheckedObservation, checkObservation, type ObservationOptions } from "../telemetry/options.ts";
 import { resolveTransport } from "../transport/named.ts";
-import type { Transport } from "../transport/transport.ts";
-import { ClientTelemetry, type MeasuredClient } from "./client-telemetry.ts";
+import type { ClientConnection, Transport } from "../transport/transport.ts";
+import { ClientTelemetry } from "./client-telemetry.ts";
 import type { ConnectOptions } from "./options.ts";
 
 /**
@@ -39,8 +41,26 @@ export function observationOf(options: ObservationOptions): CheckedObservation {
   return checkObservation(options, {});
 }
 
-export function telemetryOf({ telemetry }: CheckedObservation, client: MeasuredClient): ClientTelemetry | undefined {
-  return telemetry && new ClientTelemetry(telemetry, client);
+/** `madeCount`: the number of calls that the session has not been told of. */
+export function telemetryOf(
+  { telemetry }: CheckedObservation,
+  session: ClientSession,
+  madeCount: () => number,
+  connection: () => ClientConnection | undefined,
+): ClientTelemetry | undefined {
+  if (telemetry === undefined) return undefined;
+  return new ClientTelemetry(telemetry, {
+    state: () => session.state,
+    figures: () => session.figures,
+    pendingCount: () => session.figures.pendingCount + madeCount(),
+    waitingBytes: () => connection()?.waitingBytes,
+  });
+}
+
+/** The end of the message for a client that has never reached its cluster. */
+export function connectHelpOf(members: readonly Member[]): string {
+  const member = members.find(({ address }) => address.startsWith("tcp://"));
+  return member === undefined ? "" : `; "npx hawser doctor ${member.address}" finds out why`;
 }
 
 /** The function that logs a client's statuses. */

@@ -32,6 +32,9 @@ export const observationOf: WithNode["observationOf"] = ({ telemetry, logger }) 
 
 export const telemetryOf: WithNode["telemetryOf"] = () => undefined;
 
+/** The doctor checks addresses of TCP, which a page does not have. */
+export const connectHelpOf: WithNode["connectHelpOf"] = () => "";
+
 export const logOf: WithNode["logOf"] = () => () => {};
 
 /** Servers that browsers can reach send no answer that is too long. */
