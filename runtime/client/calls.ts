@@ -3,11 +3,11 @@ import { RequestError, type SessionError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
 import { duration } from "../shell/check-options.ts";
-import { atEndOfTurn, inNextTurn } from "../shell/next-turn.ts";
+import { atEndOfTurn, inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import { rejectedFor } from "./caller-stack.ts";
 import type { CallOutcome, WatchedCall } from "./client-telemetry.ts";
 import { decodedAnswer, encoded, nameOf } from "./codec.ts";
-import { type CheckedConnectOptions, type SubmitOptions, shortText } from "./options.ts";
+import { type CheckedConnectOptions, callback, type SubmitOptions, shortText } from "./options.ts";
 import { onAbort } from "./signals.ts";
 
 /** Callbacks through which `Calls` reports to its client. */
@@ -82,7 +82,8 @@ export class Calls {
       call.extras = extras;
       call.name = nameOf(value);
       call.trace = extras?.trace;
-      if ((options?.signal ?? options?.onShown ?? this.#handlers.watch) !== undefined) this.#attach(call, options);
+      const needsAttachment = options?.signal ?? options?.onShown ?? options?.onCommitted ?? this.#handlers.watch;
+      if (needsAttachment !== undefined) this.#attach(call, options);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -118,6 +119,9 @@ export class Calls {
     }
     this.#pendingCount -= 1;
     detach(call, outcome);
+    const onCommitted = (call.attachment as Attachment | undefined)?.onCommitted;
+    // The application must not interrupt the effects of this step.
+    if (onCommitted !== undefined && call.type === "submit") inMicrotask(() => onCommitted(call.commitIndex));
     call.settle(answer);
   }
 
@@ -141,7 +145,8 @@ export class Calls {
    * Begins to time the call if telemetry is on, and aborts the call when its caller's signal fires. Throws if the signal
    * has already fired.
    */
-  #attach(call: Call, { signal, onShown }: SubmitOptions = {}): void {
+  #attach(call: Call, { signal, onShown, onCommitted }: SubmitOptions = {}): void {
+    callback("onCommitted", onCommitted);
     if (signal?.aborted) {
       const text = "the signal was aborted before the call";
       throw new RequestError("ERR_ABORTED", "not-applied", text, { cause: signal.reason });
@@ -149,7 +154,7 @@ export class Calls {
     const release = signal && onAbort(signal, () => this.#handlers.aborted(call, signal.reason));
     const watched = this.#handlers.watch?.(call.kind);
     call.trace = watched?.trace;
-    call.attachment = new Attachment(release, watched, onShown);
+    call.attachment = { release, watched, onShown, onCommitted } satisfies Attachment;
   }
 }
 
@@ -161,24 +166,19 @@ function extrasOf(type: Call["type"], options: SubmitOptions, ofGateway?: CallEx
   return Object.assign({}, ofGateway, { idempotencyKey, caller });
 }
 
-/** The parts that only a few calls have: the caller's abort signal, and a measurement. */
-class Attachment {
+/** The parts that only a few calls have: the caller's abort signal and callbacks, and a measurement. */
+interface Attachment {
   /** Stops listening to the signal. */
   readonly release: (() => void) | undefined;
   readonly watched: WatchedCall | undefined;
-  readonly onShown: (() => void) | undefined;
-
-  constructor(release: (() => void) | undefined, watched: WatchedCall | undefined, onShown: (() => void) | undefined) {
-    this.release = release;
-    this.watched = watched;
-    this.onShown = onShown;
-  }
+  readonly onShown: SubmitOptions["onShown"];
+  readonly onCommitted: SubmitOptions["onCommitted"];
 }
 
-function detach({ attachment }: Call, outcome: CallOutcome): void {
-  if (!(attachment instanceof Attachment)) return;
-  attachment.release?.();
-  attachment.watched?.settled(outcome);
+function detach(call: Call, outcome: CallOutcome): void {
+  const attachment = call.attachment as Attachment | undefined;
+  attachment?.release?.();
+  attachment?.watched?.settled(outcome);
 }
 
 let settleNewest: (answer: unknown) => void;

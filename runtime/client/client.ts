@@ -172,7 +172,12 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       newNonce,
       isAddress: (address) => isAddress(options.transport, address),
     });
-    this.#telemetry = telemetryOf(options, this.#session, () => this.#calls.madeCount, () => this.#connection);
+    this.#telemetry = telemetryOf(
+      options,
+      this.#session,
+      () => this.#calls.madeCount,
+      () => this.#connection,
+    );
     this.#log = logOf(options);
     this.#alarm = new Alarm((asOf) => this.#deadline(asOf), this.#receivedFrames);
     this.#calls = new Calls(options, {
@@ -212,7 +217,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   /**
    * Index of the newest entry in the replicated log that is known to hold a command of this session. The state as of
    * this entry includes every command answered so far. 0 before the first answer, and with servers that speak only
-   * version 1.
+   * version 1. The option `onCommitted` of `submit` gives the index of one command.
    */
   get commitIndex(): number {
     return this.#session.commitIndex;

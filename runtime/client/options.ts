@@ -142,6 +142,11 @@ export interface SubmitOptions extends CallOptions {
    */
   readonly idempotencyKey?: string | undefined;
   /**
+   * Called with the index of the log entry that holds the command, when its result arrives and before the caller gets it.
+   * The index is 0 if the server speaks only version 1 of the protocol, which does not report it.
+   */
+  readonly onCommitted?: ((commitIndex: number) => void) | undefined;
+  /**
    * @internal If the command's result was held until watches show its effect, this is called together with their
    * listeners.
    */
@@ -215,9 +220,7 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
   if (workMax !== undefined && !hasServices(protocolVersionMax)) {
     throw wrongOption("protocolVersionMax", `is ${protocolVersionMax}, but the option work needs 3`);
   }
-  const { onOutdated = () => {} } = options;
-  if (typeof onOutdated !== "function")
-    throw wrongOption("onOutdated", `is ${describe(onOutdated)}, it must be a function`);
+  const onOutdated = callback("onOutdated", options.onOutdated);
   const { retry } = options;
   if (retry !== undefined && !retry?.applyTo)
     throw wrongOption("retry", `is ${describe(retry)}, it must come from retryPolicy()`);
@@ -253,6 +256,12 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
     transport,
     ...observationOf(options),
   };
+}
+
+/** Checks an optional function. */
+export function callback<Callback>(name: string, value: Callback): Callback {
+  if (value === undefined || typeof value === "function") return value;
+  throw wrongOption(name, `is ${describe(value)}, it must be a function`);
 }
 
 /** Checks an optional text that travels with a length of one byte. */
@@ -296,9 +305,7 @@ function savedSession(
   { session, saveSession }: ConnectOptions<ClientCodec>,
   protocolVersionMax: ProtocolVersion,
 ): Pick<CheckedConnectOptions, "resumed" | "saveSession"> {
-  if (saveSession !== undefined && typeof saveSession !== "function") {
-    throw wrongOption("saveSession", `is ${describe(saveSession)}, it must be a function`);
-  }
+  callback("saveSession", saveSession);
   if (session === undefined) return { resumed: undefined, saveSession };
   if (saveSession === undefined) {
     throw wrongOption("session", "is given without saveSession, which must store its successor: give both");

@@ -54,6 +54,11 @@ export class ProtocolRelay {
     this.#proxy.set("blackhole");
   }
 
+  /** Holds back only the server's bytes. */
+  holdAnswers(): void {
+    this.#proxy.set("hold responses");
+  }
+
   /** Delivers the traffic that was held back. */
   heal(): void {
     this.#proxy.set("pass");

@@ -64,6 +64,8 @@ export class Call {
   refusals = 0;
   /** Whether the call was carried over from an ended session into a renewed one. */
   isCarriedOver = false;
+  /** @internal The log entry that applied the command; 0 until a server has named it. */
+  commitIndex = 0;
 
   constructor(
     type: Call["type"],

@@ -240,7 +240,8 @@ export class ClientCalls {
     this.#progressedAt = now;
     if (call.createdAt > this.#answeredUpTo) this.#answeredUpTo = call.createdAt;
     this.#settle(call);
-    const { result, firstIndex } = message as ClientResponse;
+    const { result, firstIndex, commitIndex = 0 } = message as ClientResponse;
+    call.commitIndex = commitIndex;
     if (held === undefined || call.callId === ownCallId) this.#output.resolve(call, result, firstIndex);
     else held.add({ call, result, ...(firstIndex && { firstIndex }) });
   }
