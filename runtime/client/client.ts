@@ -325,6 +325,17 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     return this.#watches.subscribe(query, listener) as Subscription<never>;
   }
 
+  /**
+   * Sends a keep-alive now, and resolves with the milliseconds until its answer. Unlike a call it does not wait for a
+   * connection: it rejects with `ERR_DISCONNECTED` if there is none, or if the connection ends first. The client ends a
+   * connection that stays silent for `connectionTimeoutMs` after a ping.
+   */
+  async ping(): Promise<number> {
+    const roundTripMs = await new Promise<number | undefined>((settle) => this.#step({ type: "ping", settle }));
+    if (roundTripMs !== undefined) return roundTripMs;
+    throw new RequestError("ERR_DISCONNECTED", "not-applied", "there is no connection");
+  }
+
   /** For hawser's own use. Submits a command of a gateway, or its request about a job. */
   request(payload: Uint8Array, options: SubmitOptions, extras: CallExtras): Promise<Uint8Array> {
     return this.#calls.make("submit", payload, options, extras) as Promise<Uint8Array>;

@@ -41,6 +41,7 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *     done WORK RESULT              the handler of a job returns; workMax=N makes the client a worker
  *     throw WORK PROBLEM            it throws
  *     extend WORK 10s               it asks for more time
+ *     ping                          the application asks for a keep-alive
  *     drain                         the application wants no more work
  *     abort CALL                    it gives a call up
  *     take                          it takes a server request, to make room
@@ -85,7 +86,7 @@ export function clientConversation(): (command: string) => readonly string[] {
   const delivered = new Map<number, ClientEffect & { type: "deliver" }>();
   /** The newest attempt at each job whose handler was started. */
   const started = new Map<number, WorkRequest>();
-  /** The answers that handlers have got in the present step. */
+  /** The answers that handlers and pings have got in the present step. */
   const told: string[] = [];
 
   function step(event: ClientEvent): string[] {
@@ -197,6 +198,11 @@ export function clientConversation(): (command: string) => readonly string[] {
           settle,
         });
       }
+      case "ping":
+        return step({
+          type: "ping",
+          settle: (ms) => told.push(ms === undefined ? "ping fails" : `ping took ${ms} ms`),
+        });
       case "abort": {
         const call = calls[Number(argument) - 1];
         if (call === undefined) throw new Error(`"${command}": there were ${calls.length} calls`);

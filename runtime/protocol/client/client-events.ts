@@ -174,6 +174,11 @@ interface InternalClientEvents {
     readonly extension: Extension;
     readonly settle: (answer: number | Error) => void;
   };
+  /**
+   * @internal The application wants a keep-alive now. `settle` gets the milliseconds until its answer, or nothing if there is
+   * no connection or that ends first. It must not call the session.
+   */
+  readonly ping: { readonly type: "ping"; readonly settle: (roundTripMs?: number) => void };
 }
 
 /** An action that a client must perform. Actions are performed in order. */

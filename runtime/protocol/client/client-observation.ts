@@ -46,12 +46,14 @@ export type ObservedEvent =
     };
 
 /** An event that gives one observation. */
-type SingleEvent = Exclude<ClientEvent, { readonly type: "calls" }>;
+type SingleEvent = Exclude<ClientEvent, { readonly type: "calls" | "ping" }>;
 
 /**
  * The observations of an event that comes at `now`. An event with several calls gives one observation for each call.
  */
 export function observations(event: ClientEvent, state: ClientStateName, now: number): readonly ClientObservation[] {
+  // Programs may switch over all types of `ObservedEvent`, so a ping gets none. Its answer is observed.
+  if (event.type === "ping") return [];
   const events = event.type === "calls" ? event.calls : [event];
   return events.map((each) => ({ atMs: now, state, source: sourceOf(each), event: observed(each) }));
 }

@@ -179,12 +179,14 @@ export class ClientSession {
 
   /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
   step(event: ClientEvent, now: number): readonly ClientEffect[] {
+    const before = this.#state;
     this.#now = now;
     this.#handle(event);
     if (this.#work !== undefined) this.#proceed(this.#work);
     // The event may have unblocked waiting commands.
     this.#calls.sendCommands(now);
     const state = this.#state;
+    if (before.name === "connected" && state !== before) before.keepAlives.end();
     const hasConnection = state.name === "connected" || state.name === "connecting";
     // A call that gets no answer is the first sign that the leader may have changed.
     if (hasConnection && this.#calls.size > 0) this.#search.waiting(now);
@@ -235,6 +237,9 @@ export class ClientSession {
         if (this.#work === undefined) this.#close();
         else this.#work.drain();
         return;
+      case "ping":
+        this.#ping(event.settle);
+        return;
       case "saved":
       case "saveFailed":
         this.#saved(event);
@@ -282,6 +287,12 @@ export class ClientSession {
     for (const call of calls) this.#calls.add(call, this.#now);
     this.#shortenBackoff();
     this.#save();
+  }
+
+  #ping(settle: (roundTripMs?: number) => void): void {
+    const state = this.#state;
+    if (state.name !== "connected") settle();
+    else this.#output.send({ type: "KeepAlive", timestamp: state.keepAlives.ping(this.#now, settle) });
   }
 
   /** Lets a worker start jobs and report outcomes. Its reports need request ids, like commands. */
@@ -388,7 +399,7 @@ export class ClientSession {
       this.#broken(`the server sent version ${version} over a connection of version ${state.version}`);
       return false;
     }
-    state.keepAlives.heard();
+    state.keepAlives.heard(this.#now);
     this.#search.stop();
     this.#route.served();
     return true;
@@ -457,6 +468,7 @@ export class ClientSession {
         this.#closed(message);
         return;
       case "KeepAliveResponse":
+        state.keepAlives.answerPings(message.timestamp, this.#now);
         this.#output.tally.keptAlive(state.keepAlives.roundTripMs(message.timestamp, this.#now));
         this.#gatewayWork?.confirmed(state.keepAlives.answered(), this.#now);
         return;

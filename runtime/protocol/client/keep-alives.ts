@@ -25,6 +25,8 @@ export class KeepAlives {
   #unanswered: { readonly timestamp: Timestamp; readonly sentAt: number } | undefined;
   #sentCount = 0;
   #answeredCount = 0;
+  /** The application's pings that have no answer yet. */
+  readonly #pings = new Set<Ping>();
 
   constructor(options: KeepAlivesOptions, now: number) {
     this.#options = options;
@@ -52,9 +54,32 @@ export class KeepAlives {
     return this.#answerDueAt !== undefined && this.#answerDueAt <= now;
   }
 
-  /** Notes that the server has sent something. */
-  heard(): void {
-    this.#answerDueAt = undefined;
+  /** Notes that the server has sent something. While a ping waits, the server must keep doing so. */
+  heard(now: number): void {
+    this.#answerDueAt = this.#pings.size > 0 ? now + this.#options.timeoutMs : undefined;
+  }
+
+  /** @internal Returns the timestamp for a keep-alive that the application has asked for. It has the time limit of a periodic one. */
+  ping(now: number, settle: Ping["settle"]): Timestamp {
+    const timestamp = this.probe(now);
+    this.#answerDueAt ??= now + this.#options.timeoutMs;
+    this.#pings.add({ timestamp, sentAt: now, settle });
+    return timestamp;
+  }
+
+  /** @internal Settles the pings that an answer with this timestamp covers. */
+  answerPings(timestamp: Timestamp, now: number): void {
+    for (const ping of this.#pings) {
+      if (ping.timestamp > timestamp) break;
+      this.#pings.delete(ping);
+      ping.settle(now - ping.sentAt);
+    }
+    this.heard(now);
+  }
+
+  /** @internal Fails the pings, because the connection has ended. */
+  end(): void {
+    for (const { settle } of this.#pings) settle();
   }
 
   /** Brings the next keep-alive forward to `at`, if it is due later. */
@@ -85,4 +110,10 @@ export class KeepAlives {
     this.#unanswered = undefined;
     return now - sentAt;
   }
+}
+
+interface Ping {
+  readonly timestamp: Timestamp;
+  readonly sentAt: number;
+  readonly settle: (roundTripMs?: number) => void;
 }

@@ -13,7 +13,7 @@ test("one goes out each interval, and something must come back in time", () => {
   expect(signs.nextDeadline).toBe(1_300);
   expect(signs.isSilent(1_299)).toBe(false);
   expect(signs.isSilent(1_300)).toBe(true);
-  signs.heard();
+  signs.heard(1_100);
   expect(signs.isSilent(1_300)).toBe(false);
   expect(signs.nextDeadline).toBe(2_000);
 });
