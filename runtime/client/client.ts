@@ -485,10 +485,12 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       this.#claim = undefined;
       this.#stepAlone({ type: "leave", reason: "another client of this program has continued the session" }, now);
     }
-    if (this.#observers.wantEvents) {
-      for (const each of observations(event, this.#session.state, now)) this.#observers.observe(each);
+    const observedState = this.#observers.wantEvents ? this.#session.state : undefined;
+    const effects = this.#session.step(event, now);
+    if (observedState !== undefined) {
+      for (const each of observations(event, observedState, now, effects)) this.#observers.observe(each);
     }
-    for (const effect of this.#session.step(event, now)) this.#perform(effect);
+    for (const effect of effects) this.#perform(effect);
     const { nextDeadline } = this.#session;
     // A timer that nothing needs would keep the process alive.
     if (nextDeadline === undefined) this.#alarm.clear();

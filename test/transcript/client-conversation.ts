@@ -90,8 +90,9 @@ export function clientConversation(): (command: string) => readonly string[] {
   const told: string[] = [];
 
   function step(event: ClientEvent): string[] {
-    const observed = isObserved ? observations(event, session.state, now).map(formatObservation) : [];
+    const { state } = session;
     const effects = session.step(event, now);
+    const observed = isObserved ? observations(event, state, now, effects).map(formatObservation) : [];
     for (const effect of effects) if (effect.type === "deliver") delivered.set(effect.request.requestId, effect);
     for (const effect of effects) if (effect.type === "startWork") started.set(effect.request.workId, effect.request);
     return [...observed, ...told.splice(0), ...effects.map(formatEffect)].map(
@@ -292,9 +293,9 @@ function formatEffect(effect: ClientEffect): string {
   }
 }
 
-function formatObservation({ source, state, event: { type, ...details } }: ClientObservation): string {
+function formatObservation({ source, state, timer, event: { type, ...details } }: ClientObservation): string {
   const said = Object.entries(details).map(([name, value]) => ` ${name}=${JSON.stringify(value)}`);
-  return `event of the ${source} while ${state}: ${type}${said.join("")}`;
+  return `event of the ${source} while ${state}: ${type}${said.join("")}${timer === undefined ? "" : ` (${timer})`}`;
 }
 
 function formatStatus({ type, ...rest }: ClientStatus): string {

@@ -1,7 +1,7 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
-import type { RequestId, ServerMessage } from "../../../generated/protocol/messages.ts";
+import type { ClientMessage, RequestId, ServerMessage } from "../../../generated/protocol/messages.ts";
 import type { CallId } from "./call.ts";
-import type { ClientEvent } from "./client-events.ts";
+import type { ClientEffect, ClientEvent } from "./client-events.ts";
 
 /**
  * The state of a client's connection.
@@ -26,6 +26,11 @@ export interface ClientObservation {
   readonly state: ClientStateName;
   readonly source: "application" | "network" | "timer";
   readonly event: ObservedEvent;
+  /**
+   * What the client did at a timer. `keepAlive`: it sent a keep-alive. `timeoutCheck`: it only checked its other deadlines,
+   * such as those of calls and of attempts to connect.
+   */
+  readonly timer?: "keepAlive" | "timeoutCheck";
 }
 
 /** The event itself. */
@@ -49,17 +54,28 @@ export type ObservedEvent =
 type SingleEvent = Exclude<ClientEvent, { readonly type: "calls" | "ping" }>;
 
 /**
- * The observations of an event that comes at `now`. An event with several calls gives one observation for each call.
+ * The observations of an event that came at `now` in this `state`, and had these `effects`. An event with several calls gives
+ * one observation for each call.
  */
-export function observations(event: ClientEvent, state: ClientStateName, now: number): readonly ClientObservation[] {
+export function observations(
+  event: ClientEvent,
+  state: ClientStateName,
+  now: number,
+  effects: readonly ClientEffect[],
+): readonly ClientObservation[] {
   // Programs may switch over all types of `ObservedEvent`, so a ping gets none. Its answer is observed.
   if (event.type === "ping") return [];
+  if (event.type === "deadline") {
+    const sendsKeepAlive = effects.some(
+      (effect) => effect.type === "send" && typesIn(effect.message).includes("KeepAlive"),
+    );
+    return [{ atMs: now, state, source: "timer", event, timer: sendsKeepAlive ? "keepAlive" : "timeoutCheck" }];
+  }
   const events = event.type === "calls" ? event.calls : [event];
   return events.map((each) => ({ atMs: now, state, source: sourceOf(each), event: observed(each) }));
 }
 
 function sourceOf({ type }: SingleEvent): ClientObservation["source"] {
-  if (type === "deadline") return "timer";
   return /^(received|tooLong|progressed|asked|connection)/.test(type) ? "network" : "application";
 }
 
@@ -77,11 +93,8 @@ function observed(event: SingleEvent): ObservedEvent {
       return { type: "abort", callId: event.call.callId };
     case "giveBack":
       return { type: "giveBack", requestId: event.request.requestId };
-    case "received": {
-      const { version, message } = event;
-      const messages = message.type === "Batch" ? message.items.map(({ type }) => type) : [message.type];
-      return { type: "received", version, messages };
-    }
+    case "received":
+      return { type: "received", version: event.version, messages: typesIn(event.message) };
     case "asked":
       return { type: "asked" };
     case "tooLong":
@@ -89,4 +102,10 @@ function observed(event: SingleEvent): ObservedEvent {
     default:
       return event;
   }
+}
+
+/** The type of a message, or the types of the messages in a batch. */
+function typesIn<Message extends ClientMessage | ServerMessage>(message: Message): readonly Message["type"][] {
+  const messages: readonly (ClientMessage | ServerMessage)[] = message.type === "Batch" ? message.items : [message];
+  return messages.map(({ type }) => type);
 }
