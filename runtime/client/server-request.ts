@@ -1,3 +1,4 @@
+import { showPayloadOf } from "#needs-node";
 import type { ServerRequest } from "../../generated/protocol/messages.ts";
 import type { ClientEvent } from "../protocol/client/client-events.ts";
 import { HandledRequests } from "../protocol/client/handled-requests.ts";
@@ -156,6 +157,8 @@ class IncomingServerRequest implements ReceivedServerRequest<unknown> {
     settle?.(verdict);
   }
 }
+
+showPayloadOf(IncomingServerRequest.prototype);
 
 /** How long a loop may take waiting requests without a turn of the event loop. */
 const BUSY_MAX_MS = 50;

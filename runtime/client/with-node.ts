@@ -63,6 +63,19 @@ export function connectHelpOf(members: readonly Member[]): string {
   return member === undefined ? "" : `; "npx hawser doctor ${member.address}" finds out why`;
 }
 
+/** Makes `console.log` show the `payload` of objects with this prototype. Node leaves it out, because it is a getter. */
+export function showPayloadOf(prototype: { readonly payload: unknown }): void {
+  Object.defineProperty(prototype, Symbol.for("nodejs.util.inspect.custom"), {
+    value(this: typeof prototype): object {
+      try {
+        return { ...this, payload: this.payload };
+      } catch (payloadError) {
+        return { ...this, payloadError };
+      }
+    },
+  });
+}
+
 /** The function that logs a client's statuses. */
 export function logOf({ logging }: CheckedObservation): (status: ClientStatus) => void {
   return logging === undefined ? () => {} : clientLog(logging);

@@ -35,6 +35,9 @@ export const telemetryOf: WithNode["telemetryOf"] = () => undefined;
 /** The doctor checks addresses of TCP, which a page does not have. */
 export const connectHelpOf: WithNode["connectHelpOf"] = () => "";
 
+/** The consoles of browsers offer the values of getters by themselves. */
+export const showPayloadOf: WithNode["showPayloadOf"] = () => {};
+
 export const logOf: WithNode["logOf"] = () => () => {};
 
 /** Servers that browsers can reach send no answer that is too long. */
