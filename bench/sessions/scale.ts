@@ -32,6 +32,7 @@ export async function measureScale(sessions: number, turnMs: number): Promise<Sc
     const crowd = await Peer.start<CrowdRequest, CrowdAnswers>("../sessions/crowd.child.ts", port);
     progress(`${sessions} sessions are created, and ${connected} of them connected`);
     const growth = await measureGrowth(server, crowd, sessions, connected);
+    const heapBytesPerSocket = await measureSocket(connected);
     const observer = await Peer.start<ObserverRequest, ObserverAnswers>("../sessions/observer.child.ts", port);
     progress("they do nothing but stay alive");
     const steady = await measureSteady({ server, crowd, observer }, connected, turnMs);
@@ -46,7 +47,7 @@ export async function measureScale(sessions: number, turnMs: number): Promise<Sc
     server = await startServerPeer(directory, port, EXPIRY_LEASE_MS);
     const expiry = await measureExpiry({ server, crowd, observer }, sessions);
     for (const peer of [observer, crowd, server]) await peer.stop();
-    return { sessions, connected, ...growth, ...steady, ...comeback, ...expiry };
+    return { sessions, connected, ...growth, heapBytesPerSocket, ...steady, ...comeback, ...expiry };
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -82,6 +83,20 @@ async function measureGrowth(server: ServerPeer, crowd: CrowdPeer, sessions: num
     heapBytesPerConnected: detached.heapBytes + attached.heapBytes,
     residentBytesPerConnected: detached.residentBytes + attached.residentBytes,
   };
+}
+
+/** The heap that Node needs for an accepted socket. Each has carried a message in both directions, like that of a session. */
+async function measureSocket(connections: number): Promise<number> {
+  const server: ServerPeer = await Peer.start("../sessions/sockets.child.ts");
+  const crowd: CrowdPeer = await Peer.start("../sessions/crowd.child.ts", server.port);
+  const empty = await server.ask({ kind: "memory" });
+  await crowd.ask({ kind: "connectBare", connections });
+  await crowd.ask({ kind: "keepAlives", perSecond: MANY_KEEP_ALIVES });
+  while ((await crowd.ask({ kind: "keepAlivesAnswered" })) < connections) await delay(100);
+  await crowd.ask({ kind: "keepAlives", perSecond: 0 });
+  const { heapBytes } = grownBy(empty, await server.ask({ kind: "memory" }), connections);
+  for (const peer of [crowd, server]) await peer.stop();
+  return heapBytes;
 }
 
 async function fillWriteAheadFiles(port: number): Promise<void> {

@@ -1,10 +1,10 @@
 /** Runs the server with many sessions in its own process: `server.child.ts DIRECTORY PORT SESSION-TIMEOUT-MS`. */
-import { readFileSync } from "node:fs";
 import { type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { echo } from "../echo.ts";
 import { answerRequests } from "../transport/requests.ts";
-import type { MemoryMeasurements, RequestToServer } from "./requests.ts";
+import { memory } from "./memory.ts";
+import type { RequestToServer } from "./requests.ts";
 
 const [, , directory = "", port = "0", sessionTimeoutMs = "0"] = process.argv;
 let expired = 0;
@@ -34,25 +34,4 @@ function report(what: ServerReport): void {
 function cpuUs(): number {
   const { user, system } = process.cpuUsage();
   return user + system;
-}
-
-async function memory(): Promise<MemoryMeasurements> {
-  // Objects that the first collection frees can keep others alive until the next one, such as buffers and objects with
-  // finalizers.
-  for (let round = 0; round < 3; round++) {
-    globalThis.gc?.();
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-  const { heapUsed, external, rss } = process.memoryUsage();
-  return { heapBytes: heapUsed + external, residentBytes: ownResidentBytes() ?? rss };
-}
-
-/** Only Linux separates a process's own pages from those of mapped files. */
-function ownResidentBytes(): number | undefined {
-  try {
-    const kibibytes = /^RssAnon:\s+(\d+) kB$/m.exec(readFileSync("/proc/self/status", "utf8"))?.[1];
-    return kibibytes === undefined ? undefined : Number(kibibytes) * 1_024;
-  } catch {
-    return undefined;
-  }
 }

@@ -13,6 +13,8 @@ export interface ScaleMeasurements {
   readonly createdPerSecond: number;
   readonly heapBytesPerDetached: number;
   readonly heapBytesPerConnected: number;
+  /** The part of that which a bare socket of Node takes too. It is missing in figures that were recorded without it. */
+  readonly heapBytesPerSocket?: number;
   readonly residentBytesPerConnected: number;
   /** One keep-alive from each client every 30 s, which is the default, and 10,000 a second in total. */
   readonly idle: KeepAliveMeasurements;
@@ -49,7 +51,7 @@ const lines: readonly (readonly [what: string, cellOf: (row: ScaleMeasurements) 
   ["connected", (row) => count(row.connected)],
   ["created, a second", (row) => count(row.createdPerSecond)],
   ["heap of a detached session", (row) => kibibytes(row.heapBytesPerDetached)],
-  ["heap of a connected session", (row) => kibibytes(row.heapBytesPerConnected)],
+  ["heap of a connected session", connectedHeap],
   ["resident memory of a connected session", (row) => kibibytes(row.residentBytesPerConnected)],
   ["CPU with a keep-alive from each client every 30 s (bare `node:net`)", (row) => load(row.idle)],
   ["CPU with 10,000 keep-alives a second (bare `node:net`)", (row) => load(row.many)],
@@ -59,6 +61,11 @@ const lines: readonly (readonly [what: string, cellOf: (row: ScaleMeasurements) 
   ["… while all come back", (row) => milliseconds(row.returnP99Ms)],
   ["… while all expire", (row) => milliseconds(row.expiryP99Ms)],
 ];
+
+function connectedHeap({ heapBytesPerConnected, heapBytesPerSocket }: ScaleMeasurements): string {
+  const whole = kibibytes(heapBytesPerConnected);
+  return heapBytesPerSocket === undefined ? whole : `${whole}, of which Node's socket ${kibibytes(heapBytesPerSocket)}`;
+}
 
 function load({ cpuPercent, bareCpuPercent }: KeepAliveMeasurements): string {
   return `${tenths(cpuPercent)} % (${tenths(bareCpuPercent)} %)`;
