@@ -14,6 +14,7 @@ import { type RunLimits, limits as runLimits } from "./run/limits.ts";
 import { type ServerLimits, limits as serverLimits } from "./server/limits.ts";
 import { type TelemetryLimits, limits as telemetryLimits } from "./telemetry/limits.ts";
 import { type TransportLimits, limits as transportLimits } from "./transport/limits.ts";
+import { type ZmtpLimits, limits as zmtpLimits } from "./transport/zmtp/limits.ts";
 
 /**
  * Every bound and default of the package in one object. Values that a deployment may want to change are options of the
@@ -35,7 +36,8 @@ export interface Limits
     RunLimits,
     SharedLimits,
     TelemetryLimits,
-    TransportLimits {}
+    TransportLimits,
+    ZmtpLimits {}
 
 /**
  * Each number is stored in the `limits.ts` of the part that uses it. The properties of this object read and write those
@@ -60,6 +62,7 @@ export const limits: Limits = Object.create(Object.prototype, {
       sharedLimits,
       telemetryLimits,
       transportLimits,
+      zmtpLimits,
     ].flatMap((part) => Object.keys(part).map((name) => [name, numberOf(part, name)])),
   ),
   // `console.log` shows numbers, as it does for an object without accessors.

@@ -3,12 +3,7 @@ export class TransportLimits {
   /** Longest frame that a transport accepts from a peer: a payload of the greatest length, plus all other fields. */
   readonly frameBytesMax: number = 1 * MiB + 256 * KiB;
   /**
-   * Longest frame that a server skips after reading its beginning, so that a client of version 1, which knows no limit,
-   * keeps its connection. This is the longest request of that version, whose payload has up to 2 GiB.
-   */
-  readonly cutFrameBytesMax: number = 2_049 * MiB;
-  /**
-   * Number of bytes at the beginning of such a frame that the server keeps. They are enough to identify the request.
+   * Number of bytes that a server keeps of a frame that is too long. They are enough to identify the request.
    */
   readonly frameHeadBytes: number = 64;
   /**
@@ -26,13 +21,6 @@ export class TransportLimits {
    * Bytes that each waiting frame counts in addition to its length, so that the number of empty frames is limited too.
    */
   readonly waitingFrameOverheadBytes: number = 64;
-  /**
-   * Number of bytes for one peer that are sent before the turn of the event loop ends, so that the peer can begin while
-   * this process continues. A smaller number would cost more in system calls than it gains.
-   */
-  readonly sendEarlyBytes: number = 72 * KiB;
-  /** Number of bytes given to the kernel at once. This gives other peers their turn if one peer has a long queue. */
-  readonly sendBurstBytes: number = 256 * KiB;
   /** How long frames of one peer are processed before other peers, timers and disks get their turn. */
   readonly receiveBurstMs: number = 0.01;
   /** `receiveBurstMs` when only one peer is active, which means that no other peer has sent anything for 10 s. */
@@ -55,16 +43,6 @@ export class TransportLimits {
   readonly handshakesMax: number = 32_768;
   /** Time limit for the handshake of the transport. */
   readonly handshakeTimeoutMs: number = 5_000;
-  /**
-   * How long a CURVE server keeps a key for its cookies. A cookie is valid for half of that time, which is longer than
-   * a handshake takes.
-   */
-  readonly cookieKeyLifetimeMs: number = 60_000;
-  /**
-   * Longest command of the transport itself, which holds some properties of a peer. Messages are frames and may be
-   * longer.
-   */
-  readonly commandBytesMax: number = 8 * KiB;
   /**
    * After this time of silence in either direction, an end of a connection sends a ping. It is well below the 60 s after
    * which nginx and many load balancers close an idle connection.

@@ -26,7 +26,7 @@ const replacement = "\ufffd";
 const measuredStringMin = 4_096;
 
 /** Throws for invalid UTF-8. Keeps a byte order mark, which is an ordinary character here. */
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const decoder = /* @__PURE__ */ new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
  * Reads the string in `bytes` from `start` to `end`. `at`: offset of the whole value, which begins with its length, for
@@ -175,8 +175,8 @@ const nothing = /* @__PURE__ */ (() => {
  * The frame that was read last, and its memory. Looking these up costs as much as creating a view, and a batch needs
  * hundreds of views. The frame stays in memory until another one is read.
  */
-let recentBytes: Uint8Array = new Uint8Array(0);
-let recentMemory: ArrayBufferLike = recentBytes.buffer;
+let recentBytes: Uint8Array = /* @__PURE__ */ new Uint8Array(0);
+let recentMemory: ArrayBufferLike = /* @__PURE__ */ new ArrayBuffer(0);
 let recentOffset = 0;
 
 /** Copies `value` to `start` and returns the offset of its end. */

@@ -1,4 +1,5 @@
 import { limits } from "../limits.ts";
+import { limits as zmtpLimits } from "./limits.ts";
 import type { Seal } from "./mechanism.ts";
 import { ZmtpError } from "./zmtp-error.ts";
 
@@ -225,7 +226,7 @@ export class FrameReader {
   #keptBytes(bytes: Buffer, start: number): number {
     const length = bodyLength(bytes, start);
     const isCommand = ((bytes[start] ?? 0) & flag.command) !== 0;
-    const lengthMax = isCommand ? limits.commandBytesMax : this.bodyBytesMax;
+    const lengthMax = isCommand ? zmtpLimits.commandBytesMax : this.bodyBytesMax;
     if (length <= lengthMax) return length;
     if (isCommand || length > this.cutBodyBytesMax) throw tooLong(length, lengthMax);
     return Math.min(limits.frameHeadBytes, lengthMax);

@@ -1,6 +1,7 @@
 import { Fifo } from "../../protocol/collections/fifo.ts";
 import { limits } from "../limits.ts";
 import { flag, headerBytesMax, sealedFrameOf, writeHeader } from "./framing.ts";
+import { limits as zmtpLimits } from "./limits.ts";
 import type { Seal } from "./mechanism.ts";
 
 /**
@@ -80,7 +81,7 @@ export class Outbox {
     let start = slab.start;
     let end = start;
     let taken = 0;
-    while (messages.size > 0 && taken < limits.sendBurstBytes) {
+    while (messages.size > 0 && taken < zmtpLimits.sendBurstBytes) {
       const message = messages.first as Uint8Array;
       const length = message.byteLength;
       const isLong = length > copiedMessageBytesMax;

@@ -7,6 +7,7 @@ import { decodeCommand, isFailure } from "./command.ts";
 import { DealerEnvelope } from "./envelope.ts";
 import { FrameReader, flag, frameOf, sealedFrameOf, tooLong } from "./framing.ts";
 import { encodeGreeting, GreetingReader, signatureBytes } from "./greeting.ts";
+import { limits as zmtpLimits } from "./limits.ts";
 import type { Mechanism, MechanismStep, Properties, ReplyingMechanismMaker, Seal } from "./mechanism.ts";
 import { printable, ZmtpError } from "./zmtp-error.ts";
 
@@ -48,7 +49,7 @@ export class Peer {
   readonly #effects: PeerEffects;
   /** Reads the peer's greeting; `undefined` afterwards, to save memory. */
   #greeting: GreetingReader | undefined = new GreetingReader();
-  readonly #reader = new FrameReader(limits.commandBytesMax);
+  readonly #reader = new FrameReader(zmtpLimits.commandBytesMax);
   readonly #mechanism: Mechanism;
   #isReady = false;
   #seal: Seal | undefined;
@@ -234,7 +235,7 @@ export class Peer {
     this.#reader.bodyBytesMax = this.#settings.frameBytesMax + (step.seal?.overheadBytes ?? 0);
     // A sealed frame can be checked and read only as a whole.
     const canCut = step.seal === undefined && this.#effects.tooLong !== undefined;
-    this.#reader.cutBodyBytesMax = canCut ? limits.cutFrameBytesMax : 0;
+    this.#reader.cutBodyBytesMax = canCut ? zmtpLimits.cutFrameBytesMax : 0;
     this.#dueAt = now + this.#settings.heartbeatIntervalMs;
     if (this.#knowsPing) this.#heartbeat = new Heartbeat(this.#settings.heartbeatIntervalMs, now);
     if (this.#knowsPing && this.#settings.socketType === "SERVER") this.#receipts = new Receipts();

@@ -6,6 +6,7 @@ import { ReadingTurns } from "../reading-turns.ts";
 import { takenBytes } from "../taken-bytes.ts";
 import type { LongFrame } from "../transport.ts";
 import { readBytesMax, writeDirectly } from "./direct-io.ts";
+import { limits as zmtpLimits } from "./limits.ts";
 import { Outbox, SendSlab } from "./outbox.ts";
 import { Peer, type PeerEffects, type PeerSettings } from "./peer.ts";
 import { ZmtpError } from "./zmtp-error.ts";
@@ -126,7 +127,7 @@ export class ZmtpSocket {
       this.#break(`a frame of ${message.byteLength} bytes was to be sent, at most ${frameBytesMax} are allowed`);
     } else if (!this.#outbox.add(message)) {
       this.#overflow();
-    } else if (this.#outbox.bytes < limits.sendEarlyBytes) {
+    } else if (this.#outbox.bytes < zmtpLimits.sendEarlyBytes) {
       if (!this.#isFlushDue) this.#flushSoon();
     } else {
       if (!this.#isBurstDue) this.#flush();

@@ -1,5 +1,5 @@
 import type { Cookie } from "../../../../generated/zmtp-curve/messages.ts";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { keyBytesLength, longNonce, longNonceBytes, randomBytes } from "./boxes.ts";
 import { openContent, sealContent } from "./contents.ts";
 import type { Sodium } from "./sodium.ts";
