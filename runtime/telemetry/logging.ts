@@ -508,8 +508,8 @@ const serverLines: Lines<ServerReport> = {
     isFrequent: true,
   },
   protocolViolation: {
-    level: "warn",
-    message: "a client sent a message that the protocol does not allow",
+    level: ({ isUnsent }) => (isUnsent ? "error" : "warn"),
+    message: "a message from or to a client breaks the protocol",
     fields: ({ problem }) => ({ problem }),
     isFrequent: true,
   },

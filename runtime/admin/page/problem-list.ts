@@ -99,5 +99,5 @@ const SIGNS: readonly Sign[] = [
   { series: "rateLimits", above: 0, text: "One client, or all clients together, exceeded their rate." },
   { series: "unauthorized", above: 0, text: "A client was refused a session." },
   { series: "malformedFrames", above: 0, text: "A peer sent a frame that is not a message." },
-  { series: "protocolViolations", above: 0, text: "A client sent a message that the protocol does not allow." },
+  { series: "protocolViolations", above: 0, text: "A message from or to a client breaks the protocol." },
 ];

@@ -28,7 +28,8 @@ export function deliverReports(
   };
   if (takers.length === 0) {
     takers.push((report) => {
-      const problem = problemOf(report);
+      // Other violations are problems of a client, not of this server.
+      const problem = report.type === "protocolViolation" && report.isUnsent ? report.problem : problemOf(report);
       if (problem === undefined) return;
       const hasKinds = ["engineProblem", "handlerWarning", "handlerLeftover"].includes(report.type);
       const kind = hasKinds ? problem.replaceAll(/\d+/g, "") : report.type;
