@@ -38,7 +38,7 @@ export class MemberConnections {
   readonly #shell: Stepper;
   readonly #gated: GatedConnections;
   readonly #sendBacklogs: SendBacklogs;
-  readonly #encoder = new FrameEncoder();
+  readonly #encoder = new FrameEncoder((report) => this.#parts.options.onReport(report));
   /** The connections of members that have not sent a frame yet. Only these may introduce an app. */
   readonly #newMemberConnections = new Set<RoutingId>();
   /** Resolves when the start no longer waits for its listeners. */
@@ -71,6 +71,7 @@ export class MemberConnections {
 
   send({ connectionId, message, version }: MemberEffect & { readonly type: "send" }): void {
     const frame = this.#encoder.encode(message, version);
+    if (frame === undefined) return;
     this.traffic.sent(frame);
     this.listener?.send(connectionId, frame);
     this.#sendBacklogs.sent(frame.length);
