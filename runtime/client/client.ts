@@ -7,7 +7,8 @@ import {
   openingVersion,
   telemetryOf,
 } from "#needs-node";
-import type { Member, ServerMessage, SessionId } from "../../generated/protocol/messages.ts";
+import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
+import type { ClientMessage, Member, ServerMessage, SessionId } from "../../generated/protocol/messages.ts";
 import type { CallExtras } from "../protocol/client/call.ts";
 import {
   type ClientEffect,
@@ -25,7 +26,7 @@ import { copyOut } from "../protocol/shared/own-bytes.ts";
 import { unhandled } from "../protocol/shared/unhandled.ts";
 import { hasWatchGroups } from "../protocol/shared/versions.ts";
 import { Alarm, afterAwake } from "../shell/alarm.ts";
-import { inNextTurn } from "../shell/next-turn.ts";
+import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import type { ClientConnection, LongFrame, Transport } from "../transport/transport.ts";
 import { Calls } from "./calls.ts";
 import { Capacity } from "./capacity.ts";
@@ -514,12 +515,9 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
         this.#hangUp(this.#question);
         this.#question = undefined;
         return;
-      case "send": {
-        const frame = encodeClientMessage(effect.message, effect.version);
-        this.#telemetry?.traffic.sent(frame);
-        this.#connection?.send(frame);
+      case "send":
+        this.#send(this.#connection, effect.message, effect.version);
         return;
-      }
       case "resolve":
         if (effect.firstIndex !== undefined) effect.call.extras?.repeated?.();
         if (effect.wasHeld) this.#watches.later(() => this.#calls.resolveShown(effect.call, effect.result));
@@ -594,7 +592,22 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     };
     const question = this.#options.transport.connect(member.address, { received: asked, lost: () => asked() });
     this.#question = question;
-    question.send(encodeClientMessage(message, version));
+    this.#send(question, message, version);
+  }
+
+  #send(connection: ClientConnection | undefined, message: ClientMessage, version: ProtocolVersion): void {
+    let frame: Uint8Array;
+    try {
+      frame = encodeClientMessage(message, version);
+    } catch (error) {
+      // The other messages of a batch must not fail with the one that is wrong.
+      if (message.type === "Batch") for (const item of message.items) this.#send(connection, item, version);
+      // The session must not be interrupted in the effects of this step.
+      else inMicrotask(() => this.#step({ type: "unsent", message, problem: (error as Error).message }));
+      return;
+    }
+    if (connection === this.#connection) this.#telemetry?.traffic.sent(frame);
+    connection?.send(frame);
   }
 
   #hangUp(connection: ClientConnection | undefined): void {

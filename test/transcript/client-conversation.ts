@@ -1,5 +1,5 @@
 import { encodeServerMessage } from "../../generated/protocol/codec.ts";
-import type { WorkRequest } from "../../generated/protocol/messages.ts";
+import type { ClientMessage, WorkRequest } from "../../generated/protocol/messages.ts";
 import { retryPolicy } from "../../runtime/client/retry.ts";
 import { limits } from "../../runtime/limits.ts";
 import { Call } from "../../runtime/protocol/client/call.ts";
@@ -42,6 +42,7 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *     throw WORK PROBLEM            it throws
  *     extend WORK 10s               it asks for more time
  *     ping                          the application asks for a keep-alive
+ *     unsent                        the codec has refused the last message
  *     drain                         the application wants no more work
  *     abort CALL                    it gives a call up
  *     take                          it takes a server request, to make room
@@ -82,6 +83,7 @@ export function clientConversation(): (command: string) => readonly string[] {
   };
   let session = new ClientSession(options);
   let isObserved = false;
+  let lastSent: ClientMessage | undefined;
   /** The newest version of each server request that the application got. */
   const delivered = new Map<number, ClientEffect & { type: "deliver" }>();
   /** The newest attempt at each job whose handler was started. */
@@ -93,6 +95,7 @@ export function clientConversation(): (command: string) => readonly string[] {
     const { state } = session;
     const effects = session.step(event, now);
     const observed = isObserved ? observations(event, state, now, effects).map(formatObservation) : [];
+    for (const effect of effects) if (effect.type === "send") lastSent = effect.message;
     for (const effect of effects) if (effect.type === "deliver") delivered.set(effect.request.requestId, effect);
     for (const effect of effects) if (effect.type === "startWork") started.set(effect.request.workId, effect.request);
     return [...observed, ...told.splice(0), ...effects.map(formatEffect)].map(
@@ -204,6 +207,9 @@ export function clientConversation(): (command: string) => readonly string[] {
           type: "ping",
           settle: (ms) => told.push(ms === undefined ? "ping fails" : `ping took ${ms} ms`),
         });
+      case "unsent":
+        if (lastSent === undefined) throw new Error(`"${command}": nothing was sent`);
+        return step({ type: "unsent", message: lastSent, problem: "the version has no place for it" });
       case "abort": {
         const call = calls[Number(argument) - 1];
         if (call === undefined) throw new Error(`"${command}": there were ${calls.length} calls`);

@@ -1,12 +1,15 @@
 import type {
+  ClientRequest,
   ClientResponse,
   FinishWork,
   Position,
+  Query,
   QueryError,
   QueryResponse,
   RequestError as RequestErrorMessage,
   RequestId,
   SessionId,
+  TakeWork,
 } from "../../../generated/protocol/messages.ts";
 import { RequestError, type RequestErrorCode, SessionError, type SessionErrorCode } from "../shared/errors.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
@@ -303,6 +306,15 @@ export class ClientCalls {
       this.#pending.refused(call);
       this.#order.refused(this.#pending.lowestPendingRequestId, at);
     }
+  }
+
+  /** Fails a call whose message could not be encoded. Only a copy on an earlier connection can have been applied. */
+  unsent(message: ClientRequest | FinishWork | TakeWork | Query, problem: string): void {
+    const call =
+      message.type === "Query" ? this.#pending.query(message.correlationId) : this.#pending.command(message.requestId);
+    if (call === undefined) return;
+    this.#pending.refused(call);
+    this.#fail(call, "ERR_UNSUPPORTED", problem);
   }
 
   /** Fails a call because the application aborted it. */

@@ -179,6 +179,8 @@ interface InternalClientEvents {
    * no connection or that ends first. It must not call the session.
    */
   readonly ping: { readonly type: "ping"; readonly settle: (roundTripMs?: number) => void };
+  /** @internal The codec has refused a message of the effect `send`, usually because its version lacks something in it. */
+  readonly unsent: { readonly type: "unsent"; readonly message: ClientMessage; readonly problem: string };
 }
 
 /** An action that a client must perform. Actions are performed in order. */

@@ -1,5 +1,6 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type {
+  ClientMessage,
   ClientResponse,
   History,
   Identity,
@@ -271,6 +272,9 @@ export class ClientSession {
         return;
       case "asked":
         this.#asked(event.answer);
+        return;
+      case "unsent":
+        this.#unsent(event.message, event.problem);
         return;
       case "connectionLost":
         this.#lost(event.reason);
@@ -703,6 +707,26 @@ export class ClientSession {
     this.#dial();
   }
 
+  /**
+   * Fails the call or the watch of a message that could not be encoded. Any other message has no caller to tell, and the
+   * server would miss it, so the connection ends with the reason.
+   */
+  #unsent(message: ClientMessage, problem: string): void {
+    switch (message.type) {
+      case "ClientRequest":
+      case "FinishWork":
+      case "TakeWork":
+      case "Query":
+        this.#calls.unsent(message, problem);
+        return;
+      case "Watch":
+        this.#watches.unsent(message.watchId, problem);
+        return;
+      default:
+        this.#lost(problem);
+    }
+  }
+
   #lost(reason: string): void {
     if (this.#state.name === "closing") this.#finish({ type: "closed" });
     else if (this.#state.name === "connecting" || this.#state.name === "connected") this.#broken(reason);
@@ -817,7 +841,7 @@ export class ClientSession {
 
 type NetworkEvent = Extract<
   ClientEvent,
-  { readonly type: "received" | "tooLong" | "progressed" | "asked" | "connectionLost" | "connectionRefused" }
+  { readonly type: "received" | "unsent" | "tooLong" | "progressed" | "asked" | "connectionLost" | "connectionRefused" }
 >;
 
 const RESTORED = "its store was restored from an older copy or replaced, and may lack commands that were answered";

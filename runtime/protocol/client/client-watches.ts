@@ -168,6 +168,14 @@ export class ClientWatches {
     this.#release();
   }
 
+  /** Fails a watch whose message could not be encoded. */
+  unsent(watchId: WatchId, problem: string): void {
+    const watch = this.#open.get(watchId);
+    if (watch === undefined) return;
+    this.#refuse(watch, new RequestError("ERR_UNSUPPORTED", "not-applied", problem));
+    this.#release();
+  }
+
   deadline(now: number): void {
     if (now >= this.#retryAt) for (const watch of this.#refused) this.#begin(watch);
     if (now >= (this.results.nextDeadline ?? Infinity)) this.results.release((call) => call.timeoutAt <= now);
