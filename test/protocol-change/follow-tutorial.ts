@@ -9,7 +9,7 @@ import { followPage } from "../support/follow-page.ts";
 /** Follows the tutorial in a copy of the checkout. `replace` exchanges some of its commands. */
 export async function followTutorial(folder: string, replace: Readonly<Record<string, string>> = {}): Promise<void> {
   // The tutorial's version stands for the next one, so that a change of the protocol need not change this test.
-  const withVersion = ["  6: {", "since: 6", ">= 6", "Max=6", "1..6", "->6", "<-6"];
+  const withVersion = ["  6: {", "since: 6", "sendSince(6", "Max=6", "1..6", "->6", "<-6"];
   const versions = withVersion.map((text) => [text, text.replace("6", String(newestVersion + 1))]);
   await followPage("docs/tutorials/changing-the-protocol.md", {
     folder,

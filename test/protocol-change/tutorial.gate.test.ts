@@ -6,12 +6,15 @@ import { build } from "esbuild";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { digestsOf } from "../../cli/project/build-record.ts";
 import { projectTasks } from "../../cli/project/tasks.ts";
+import { newestVersion } from "../../generated/protocol/versions.ts";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { copyWorkingTree } from "../support/copy-clone.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { addLogFormat, followTutorial, runIn } from "./follow-tutorial.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "hawser-change-"));
+// The product's types take half the time of all. all-checks.slow.test.ts runs the real commands.
+const TSC = "npx tsc -p tsconfig.build.json --noCheck false --noEmit --checkers 1";
 const node = (...args: string[]) => runIn(folder, process.execPath, ...sourceFlags, ...args);
 
 beforeAll(() => {
@@ -22,9 +25,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 // The later tests use the changed copy.
 test("only the schemas and the files with real behaviour change", async () => {
-  // The product's types take half the time of all. all-checks.slow.test.ts runs the real commands.
-  const tsc = "npx tsc -p tsconfig.build.json --noCheck false --noEmit --checkers 1";
-  await followTutorial(folder, { "npx tsc": tsc, "npm run api:report": "true", "npm run check": tsc });
+  await followTutorial(folder, { "npx tsc": TSC, "npm run api:report": "true", "npm run check": TSC });
   expect(runIn(folder, "git", "diff", "--name-only", "--", ":!generated").printed.trim().split("\n")).toEqual([
     "runtime/client/client.ts",
     "runtime/protocol/client/client-events.ts",
@@ -68,6 +69,16 @@ test("stores use the new format of the log only after an upgrade, and can go bac
   });
 });
 
+test("the compiler refuses to send a new message without its version", () => {
+  edit("runtime/protocol/server/session-requests.ts", (text) => text.replace(/sendSince\(\d+, /, "send("));
+  edit("runtime/protocol/client/client-session.ts", (text) =>
+    text.replace(/!this\.#output\.sendSince\(\d+, (.*)\)\)/, "[this.#output.send($1)].length === 0)"),
+  );
+  const { printed } = runIn(folder, "npx", ...TSC.split(" ").slice(1));
+  expect(printed).toMatch(/session-requests\.ts.*"Info"/);
+  expect(printed).toMatch(/client-session\.ts.*"GetInfo"/);
+});
+
 test("an error in the last schema keeps npm run codegen from writing the files of an earlier one", () => {
   const outputs = projectTasks.map(({ out }) => join(folder, out));
   const before = digestsOf(outputs);
@@ -86,6 +97,31 @@ test("an error in the last schema keeps npm run codegen from writing the files o
 test("npm run codegen refuses a new field without since", () => {
   edit("schema/messages.yaml", (text) => text.replace(/appliedIndex: \{.*/, "appliedIndex: Timestamp?"));
   expect(node("cli/project/generate.ts")).toEqual({ status: 1, printed: expect.stringContaining("C001") });
+});
+
+// This test comes last, because it leaves other generated code behind.
+test("a field that the peer's version lacks fails its message, and ends neither side", () => {
+  const field = `hint: { type: u32?, since: ${newestVersion + 1}, example: 1, doc: "A hint." }`;
+  edit("schema/messages.yaml", (text) =>
+    text
+      .replace(/(appliedIndex: \{.*)ignorable: true, /, "$1")
+      .replace(/(\n {4}Query:\n(?:.+\n)+)/, `$1        ${field}\n`),
+  );
+  edit("runtime/protocol/client/pending-calls.ts", (text) => text.replace('{ type: "Query",', "$& hint: 7,"));
+  const generated = node("cli/project/generate.ts");
+  expect(generated.status, generated.printed).toBe(0);
+  const { status, printed } = node("--no-warnings", "test/protocol-change/lacking.child.ts");
+  expect(status, printed).toBe(0);
+  const warning =
+    "KeepAliveResponse was not sent to a client of version 4: ERR_WIRE_NOT_IN_VERSION at KeepAliveResponse.appliedIndex";
+  expect(JSON.parse(printed)).toEqual([
+    "1",
+    "ERR_UNSUPPORTED, not-applied: Query.hint is 7, version 4 has no place for it",
+    "2",
+    warning,
+    "3",
+  ]);
+  expect(readFileSync("docs/tutorials/changing-the-protocol.md", "utf8").replaceAll("\n", " ")).toContain(warning);
 });
 
 function edit(path: string, change: (text: string) => string): () => void {

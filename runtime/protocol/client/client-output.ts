@@ -8,6 +8,7 @@ import type {
 } from "../../../generated/protocol/messages.ts";
 import type { RequestError, SessionError } from "../shared/errors.ts";
 import { clientBytesInBatch, FrameDraft } from "../shared/frame-draft.ts";
+import type { KnownClientMessage } from "../shared/known-messages.ts";
 import type { TraceContext } from "../shared/trace-context.ts";
 import { hasBatches } from "../shared/versions.ts";
 import { type Call, ownCallId } from "./call.ts";
@@ -72,7 +73,7 @@ export class ClientOutput {
     this.#version = version;
   }
 
-  send(message: ClientMessage): void {
+  send(message: KnownClientMessage): void {
     const version = this.#version;
     const byteLength = hasBatches(version) ? clientBytesInBatch(message) : undefined;
     const draft = this.#draft;
@@ -86,6 +87,13 @@ export class ClientOutput {
     }
     this.#draft = byteLength === undefined ? undefined : new FrameDraft(this.#effects.length, message, byteLength);
     this.#effects.push({ type: "send", version, message });
+  }
+
+  /** Sends a message that exists from the version `since` on. Returns false, and sends nothing, if the server is older. */
+  sendSince(since: ProtocolVersion, message: ClientMessage): boolean {
+    if (this.#version < since) return false;
+    this.send(message as KnownClientMessage);
+    return true;
   }
 
   /** Tells the server the trace of the command that is sent next. Version 1 has no message for this. */

@@ -1,5 +1,6 @@
-import type { ClientMessage, RequestId } from "../../../generated/protocol/messages.ts";
+import type { RequestId } from "../../../generated/protocol/messages.ts";
 import { IdRing } from "../collections/id-ring.ts";
+import type { KnownClientMessage } from "../shared/known-messages.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import type { Call } from "./call.ts";
 import type { ClientSessionLimits } from "./limits.ts";
@@ -104,7 +105,7 @@ export class PendingCalls {
    * time doubles with each repetition over the same connection, so that a slow server does not receive everything again
    * and again.
    */
-  send(call: Call, now: number, resendAfterMs: number, payload: Uint8Array = call.payload): ClientMessage {
+  send(call: Call, now: number, resendAfterMs: number, payload: Uint8Array = call.payload): KnownClientMessage {
     call.inDoubt += 1;
     const isFirst = call.sent === 0; // Most calls are sent once, and a power takes long to compute.
     this.#scheduleCheck(call, now + (isFirst ? resendAfterMs : resendAfterMs * 2 ** call.sent));

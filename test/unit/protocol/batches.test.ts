@@ -4,21 +4,22 @@ import type { ClientMessage, ServerMessage } from "../../../generated/protocol/m
 import { limits } from "../../../runtime/limits.ts";
 import { ClientOutput } from "../../../runtime/protocol/client/client-output.ts";
 import { ServerOutput } from "../../../runtime/protocol/server/server-output.ts";
+import type { KnownClientMessage } from "../../../runtime/protocol/shared/known-messages.ts";
 
 /** The frames that a client sends in one step, with their sizes. */
-function sent(messages: readonly ClientMessage[], version: 1 | 2 = 2): readonly ClientMessage[] {
+function sent(messages: readonly KnownClientMessage[], version: 1 | 2 = 2): readonly ClientMessage[] {
   const output = new ClientOutput();
   output.speak(version);
   for (const message of messages) output.send(message);
   return output.take().flatMap((effect) => (effect.type === "send" ? [effect.message] : []));
 }
 
-function request(requestId: number, byteLength: number): ClientMessage {
+function request(requestId: number, byteLength: number): KnownClientMessage {
   const payload = new Uint8Array(byteLength);
   return { type: "ClientRequest", requestId, lowestPendingRequestId: 1, payload, createdAt: 5 };
 }
 
-function requests(count: number, byteLength: number): readonly ClientMessage[] {
+function requests(count: number, byteLength: number): readonly KnownClientMessage[] {
   return Array.from({ length: count }, (_, index) => request(index + 1, byteLength));
 }
 
