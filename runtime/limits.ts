@@ -14,6 +14,7 @@ import { type RunLimits, limits as runLimits } from "./run/limits.ts";
 import { type ServerLimits, limits as serverLimits } from "./server/limits.ts";
 import { type TelemetryLimits, limits as telemetryLimits } from "./telemetry/limits.ts";
 import { type TransportLimits, limits as transportLimits } from "./transport/limits.ts";
+import { type SocketLimits, limits as socketLimits } from "./transport/sockets/limits.ts";
 import { type ZmtpLimits, limits as zmtpLimits } from "./transport/zmtp/limits.ts";
 
 /**
@@ -35,6 +36,7 @@ export interface Limits
     ReplicatedLimits,
     RunLimits,
     SharedLimits,
+    SocketLimits,
     TelemetryLimits,
     TransportLimits,
     ZmtpLimits {}
@@ -60,6 +62,7 @@ export const limits: Limits = Object.create(Object.prototype, {
       replicatedLimits,
       runLimits,
       sharedLimits,
+      socketLimits,
       telemetryLimits,
       transportLimits,
       zmtpLimits,

@@ -21,10 +21,6 @@ export class TransportLimits {
    * Bytes that each waiting frame counts in addition to its length, so that the number of empty frames is limited too.
    */
   readonly waitingFrameOverheadBytes: number = 64;
-  /** How long frames of one peer are processed before other peers, timers and disks get their turn. */
-  readonly receiveBurstMs: number = 0.01;
-  /** `receiveBurstMs` when only one peer is active, which means that no other peer has sent anything for 10 s. */
-  readonly loneReceiveBurstMs: number = 0.25;
   /** How long a closing connection may take to send its waiting frames. */
   readonly closeLingerMs: number = 1_000;
 
@@ -36,11 +32,6 @@ export class TransportLimits {
    * Number of connections of one listener. This equals the number of sessions, and each connection costs about 7 KB.
    */
   readonly connectionsMax: number = 100_000;
-  /**
-   * Number of connections whose handshake is in progress. For a new one beyond this number, the oldest is closed.
-   * Honest peers need only milliseconds, but all clients may return at the same time, and all of them must fit.
-   */
-  readonly handshakesMax: number = 32_768;
   /** Time limit for the handshake of the transport. */
   readonly handshakeTimeoutMs: number = 5_000;
   /**
@@ -48,23 +39,6 @@ export class TransportLimits {
    * which nginx and many load balancers close an idle connection.
    */
   readonly heartbeatIntervalMs: number = 30_000;
-  /**
-   * Number of silent intervals after which a peer counts as lost. Together they are shorter than the session timeout:
-   * 60 s of 90 s.
-   */
-  readonly silentHeartbeatsMax: number = 2;
-  /** How often the receiver of a long frame reports that more of it has arrived. */
-  readonly progressIntervalMs: number = 500;
-  /**
-   * Length from which a server asks whether a frame has arrived, so that it does not send it twice. A shorter frame
-   * arrives before a client repeats its request, even at 60 kbit/s.
-   */
-  readonly longFrameBytes: number = 64 * KiB;
-  /**
-   * How long a server waits for the receipt of a long frame, which some peers never give. The longest frame needs this
-   * time at 90 kbit/s.
-   */
-  readonly receiptTimeoutMs: number = 120_000;
 
   /**
    * How long a client that had a connection over WebSocket asks its function `token` for a new token, after the server has

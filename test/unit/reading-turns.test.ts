@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { ReadingTurns } from "../../runtime/transport/reading-turns.ts";
+import { ReadingTurns } from "../../runtime/transport/sockets/reading-turns.ts";
 
 const one = {};
 const other = {};

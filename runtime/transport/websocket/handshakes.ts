@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import { Alarm } from "../../shell/alarm.ts";
 import { limits } from "../limits.ts";
+import { limits as socketLimits } from "../sockets/limits.ts";
 
 interface Handshake {
   socket: Socket;
@@ -42,7 +43,7 @@ export class Handshakes {
     const known = this.#handshakes.get(name);
     if (known?.socket === socket) return;
     if (known === undefined) {
-      if (this.#handshakes.size >= limits.handshakesMax) this.#endOldest();
+      if (this.#handshakes.size >= socketLimits.handshakesMax) this.#endOldest();
       const deadline = performance.now() + limits.handshakeTimeoutMs;
       this.#handshakes.set(name, { socket, deadline });
       this.#alarm.set(deadline);

@@ -2,9 +2,10 @@ import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
 import { atEndOfTurn, inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
-import { FrameProgress, Heartbeat, Receipts } from "../liveness.ts";
-import { ReadingTurns } from "../reading-turns.ts";
-import { takenBytes } from "../taken-bytes.ts";
+import { limits as socketLimits } from "../sockets/limits.ts";
+import { FrameProgress, Heartbeat, Receipts } from "../sockets/liveness.ts";
+import { ReadingTurns } from "../sockets/reading-turns.ts";
+import { takenBytes } from "../sockets/taken-bytes.ts";
 import { closeCodes, pieceBytes, piecesProtocol } from "./subprotocol.ts";
 
 /** Callbacks of a peer. None is called after `lost` or `finish`. */
@@ -84,7 +85,7 @@ export class Peer {
 
   /** Like `Listener.isSending`. */
   get isSending(): boolean {
-    return this.#receipts.isPending(performance.now()) || this.#socket.bufferedAmount >= limits.longFrameBytes;
+    return this.#receipts.isPending(performance.now()) || this.#socket.bufferedAmount >= socketLimits.longFrameBytes;
   }
 
   get isThrottled(): boolean {

@@ -5,6 +5,7 @@ import type { ClientKeys } from "../../security/client-keys.ts";
 import { inMicrotask } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
 import { loadOf } from "../listener-load.ts";
+import { limits as socketLimits } from "../sockets/limits.ts";
 import type { Listener, ListenerHandlers, ListenerLoad, RoutingId, SendQueue } from "../transport.ts";
 import { socketOptions } from "./connection.ts";
 import { acceptDirectly } from "./direct-io.ts";
@@ -142,7 +143,7 @@ class ZmtpListener implements Listener {
   }
 
   #freeCapacity(): void {
-    if (this.#handshaking.size < limits.handshakesMax) return;
+    if (this.#handshaking.size < socketLimits.handshakesMax) return;
     for (const oldest of this.#handshaking) {
       oldest.destroy();
       this.#handshaking.delete(oldest);

@@ -1,7 +1,7 @@
 import { encodeCommandMessage } from "../../../generated/zmtp-command/codec.ts";
 import type { CommandMessage } from "../../../generated/zmtp-command/messages.ts";
-import { limits } from "../limits.ts";
-import { FrameProgress, Heartbeat, heartbeatStepMs, Receipts } from "../liveness.ts";
+import { limits as socketLimits } from "../sockets/limits.ts";
+import { FrameProgress, Heartbeat, heartbeatStepMs, Receipts } from "../sockets/liveness.ts";
 import type { LongFrame } from "../transport.ts";
 import { decodeCommand, isFailure } from "./command.ts";
 import { DealerEnvelope } from "./envelope.ts";
@@ -276,7 +276,7 @@ export class Peer {
     const due = this.#heartbeat?.take(now);
     if (due === undefined) return;
     if (due === "lost") {
-      throw new ZmtpError(`the peer was silent for ${limits.silentHeartbeatsMax * heartbeatIntervalMs} ms`);
+      throw new ZmtpError(`the peer was silent for ${socketLimits.silentHeartbeatsMax * heartbeatIntervalMs} ms`);
     }
     const ttl = lifetimeTicks(heartbeatIntervalMs);
     this.#sendCommands([encodeCommandMessage({ type: "Ping", ttl, context: new Uint8Array(0) })]);
@@ -342,7 +342,7 @@ function ownProperties(socketType: SocketType | "ROUTER"): Properties {
  */
 function lifetimeTicks(heartbeatIntervalMs: number): number {
   const intervalTicks = heartbeatIntervalMs / millisecondsPerTick;
-  const silenceTicks = limits.silentHeartbeatsMax * intervalTicks;
+  const silenceTicks = socketLimits.silentHeartbeatsMax * intervalTicks;
   if (silenceTicks + lateTicksMax > ticksMax) return 0;
   return Math.min(ticksMax, Math.ceil(silenceTicks + intervalTicks));
 }

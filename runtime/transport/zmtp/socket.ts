@@ -2,8 +2,9 @@ import type { Socket } from "node:net";
 import { Alarm } from "../../shell/alarm.ts";
 import { atEndOfTurn, inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
-import { ReadingTurns } from "../reading-turns.ts";
-import { takenBytes } from "../taken-bytes.ts";
+import { limits as socketLimits } from "../sockets/limits.ts";
+import { ReadingTurns } from "../sockets/reading-turns.ts";
+import { takenBytes } from "../sockets/taken-bytes.ts";
 import type { LongFrame } from "../transport.ts";
 import { readBytesMax, writeDirectly } from "./direct-io.ts";
 import { limits as zmtpLimits } from "./limits.ts";
@@ -105,7 +106,7 @@ export class ZmtpSocket {
   /** Like `Listener.isSending`. */
   get isSending(): boolean {
     const waitingBytes = this.#outbox.bytes + this.#socket.writableLength;
-    return this.#peer.awaitsReceipt(performance.now()) || waitingBytes >= limits.longFrameBytes;
+    return this.#peer.awaitsReceipt(performance.now()) || waitingBytes >= socketLimits.longFrameBytes;
   }
 
   /** Whether reading is paused until the peer has read some of its waiting bytes. */
