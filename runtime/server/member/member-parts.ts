@@ -68,7 +68,7 @@ export class MemberParts {
     this.telemetry = telemetry;
     this.members = given.members;
     this.#shell = shell;
-    this.supervision = new Supervision(given, { members, isReplaying: () => this.core.phase === "starting" });
+    this.supervision = new Supervision(given, members);
     const onReport = this.supervision.reports.report;
     const options = { ...given, onReport };
     this.options = options;

@@ -57,7 +57,7 @@ export class CallMeter implements CallWatcher {
 
   /** Most of the other handlers are optional, so only those that were called are listed. */
   get ofOthers(): readonly CallMeasurements[] {
-    const called = this.#meters.filter(({ handler, tally }) => !isRequest(handler) && tally.answered + tally.threw > 0);
+    const called = this.#meters.filter(({ isRequest, tally }) => !isRequest && tally.answered + tally.threw > 0);
     return called.map(({ tally }) => ({ ...tally }));
   }
 
@@ -71,7 +71,7 @@ export class CallMeter implements CallWatcher {
     const meter = this.#meters[handler.number] as Meter;
     meter.rowsRead = rowsRead;
     meter.rowsWritten = rowsWritten;
-    if (!isRequest(handler)) this.settled(handler, hasThrown ? "threw" : "answered");
+    if (!meter.isRequest) this.settled(handler, hasThrown ? "threw" : "answered");
   }
 
   settled({ number, path }: HandlerName, outcome: CallOutcome): void {
@@ -103,6 +103,8 @@ export class CallMeter implements CallWatcher {
 /** The sums of a handler, and its latest call. */
 interface Meter {
   readonly handler: HandlerName;
+  /** Whether the handler is that of a command or query. */
+  readonly isRequest: boolean;
   readonly tally: { -readonly [Name in keyof CallMeasurements]: CallMeasurements[Name] };
   beganAt: number;
   index: number | undefined;
@@ -123,9 +125,6 @@ function newMeter(handler: HandlerName): Meter {
     rowsWritten: 0,
     rowsReadMax: 0,
   };
-  return { handler, tally, beganAt: 0, index: undefined, rowsRead: 0, rowsWritten: 0 };
-}
-
-function isRequest({ kind }: HandlerName): boolean {
-  return kind === "command" || kind === "query";
+  const isRequest = handler.kind === "command" || handler.kind === "query";
+  return { handler, isRequest, tally, beganAt: 0, index: undefined, rowsRead: 0, rowsWritten: 0 };
 }

@@ -25,7 +25,7 @@ export interface WatchedMember {
   /** The epoch of the entry that is being applied. Format 1 of the log has none. */
   readonly epoch: number | undefined;
   readonly plan: SkipPlan;
-  isReplaying(): boolean;
+  readonly isReplaying: boolean;
 }
 
 /** Shows the thread each call of a server's handlers. After a call it reports what the thread has found, and withdraws its marks. */
@@ -59,13 +59,17 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
   }
 
   run(call: SupervisedCall): unknown {
-    const { handler, logged, isStrict, isDryRun, run, holder, args } = call;
+    const { handler, logged, isStrict, isDryRun } = call;
     const member = this.#member;
     const isInQuery = this.queries?.isInQuery === true;
     if (logged === undefined && !isInQuery) this.queries?.expect(handler.path);
     this.#running ??= handler.path;
     member.reports.isHolding = true;
     if (isStrict) this.#promises.collect();
+    // Without `strict` a long call may be correct, so its handler must have stopped a server before.
+    const hasStopped = logged === undefined && !isDryRun && this.queries?.stuckHandlers.includes(handler.path) === true;
+    const isCovered =
+      logged === undefined && isStrict && (isDryRun || this.#policy.covers(handler.path, this.#thread.awakeMs));
     const watched = {
       member: member.number,
       handler: handler.number,
@@ -74,19 +78,20 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
       epoch: member.epoch ?? 0,
       isStrict,
       isDryRun,
-      isReplaying: member.isReplaying(),
-      isInterruptible: logged === undefined && this.#mayInterrupt(call),
+      isReplaying: member.isReplaying,
+      isInterruptible: hasStopped || isCovered,
       isInQuery,
     };
-    return this.#thread.watch(watched, this, () => Reflect.apply(run, holder, args));
+    return this.#thread.watch(watched, this, call);
   }
 
   callEnded(): void {
-    this.#promises.adopt(this.#running as string);
+    const { reports } = this.#member;
+    if (this.#promises.isCollecting) this.#promises.adopt(this.#running as string);
     this.#running = undefined;
-    const findings = this.#thread.takeFindings();
-    if (findings !== undefined) this.#withdraw(findings);
-    this.#member.reports.release();
+    if (this.#thread.findings !== undefined) this.#withdraw(this.#thread.findings);
+    reports.isHolding = false;
+    if (reports.held.length > 0) reports.release();
   }
 
   completeIndex(name: string, build: () => void): void {
@@ -94,8 +99,7 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
     warnAtOnce(`an entry needs the index ${name}, so this member answers nothing until it is built`);
     this.#supervision.outsideHandler(() =>
       this.#thread.unwatched(() => {
-        const findings = this.#thread.takeFindings();
-        if (findings !== undefined) this.#withdraw(findings);
+        if (this.#thread.findings !== undefined) this.#withdraw(this.#thread.findings);
         build();
       }),
     );
@@ -126,17 +130,10 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
     this.#member.reports.report({ type: "handlerLeftover", handler, problem, at, error });
   }
 
-  /** Without `strict` a long call may be correct, so its handler must have stopped a server before. */
-  #mayInterrupt({ handler, isStrict, isDryRun }: SupervisedCall): boolean {
-    if (!this.#thread.canInterrupt) return false;
-    if (isDryRun) return isStrict;
-    if (this.queries?.stuckHandlers.includes(handler.path)) return true;
-    return isStrict && this.#policy.covers(handler.path, this.#thread.awakeMs);
-  }
-
   /** The call has ended after all, and is about to be answered. No later process may skip it. */
   #withdraw({ mark, report, problem }: Findings): void {
     const member = this.#member;
+    this.#thread.findings = undefined;
     this.queries?.withdrawStuck();
     try {
       if (mark !== undefined) member.marks?.store(member.plan.marks);

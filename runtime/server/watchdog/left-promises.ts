@@ -6,6 +6,7 @@ import v8 from "node:v8";
  * such a rejection from those of the program.
  */
 export class LeftPromises {
+  isCollecting = false;
   readonly #onRejection: (handler: string, reason: unknown) => void;
   readonly #made: Promise<unknown>[] = [];
   #stopCollecting: CallableFunction | undefined;
@@ -16,11 +17,13 @@ export class LeftPromises {
   }
 
   collect(): void {
+    this.isCollecting = true;
     if (HAS_HOOKS) this.#stopCollecting ??= v8.promiseHooks.onInit(this.#add);
   }
 
   /** Ends the collection. */
   adopt(handler: string): void {
+    this.isCollecting = false;
     this.#stopCollecting?.();
     this.#stopCollecting = undefined;
     if (this.#made.length === 0) return;

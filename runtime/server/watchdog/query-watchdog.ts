@@ -79,12 +79,12 @@ export class QueryWatchdog implements QuerySupervisor {
     const verdict = this.evidence.isActive ? this.#judge(query, name) : "run";
     this.isInQuery = true;
     // The thread must not replace the note of a trial by a weaker one.
-    if (verdict === "run") this.#thread.beginQuery(this.#member.number, query);
+    if (verdict === "run") this.#thread.query.begin(this.#member.number, query);
   }
 
   end(isComplete: boolean): void {
     this.isInQuery = false;
-    if (this.#thread.endQuery()) void this.#post();
+    if (this.#thread.query.end()) void this.#post();
     if (this.#judged === undefined) return;
     const { digest, verdict } = this.#judged;
     this.#judged = undefined;

@@ -4,9 +4,15 @@ export class SharedQuery {
   /** Holds a copy of the query. That is cheaper than a digest, which only a query that lasts needs. */
   bytes: Uint8Array = new Uint8Array(0);
   readonly #cells: Int32Array;
+  readonly #onNewBytes: (bytes: Uint8Array) => void;
   #number = 0;
 
-  constructor(memory: SharedArrayBuffer = new SharedArrayBuffer(4 * CELL_COUNT)) {
+  /** `onNewBytes` must pass the memory for a longer query to the watching thread. */
+  constructor(
+    onNewBytes: (bytes: Uint8Array) => void,
+    memory: SharedArrayBuffer = new SharedArrayBuffer(4 * CELL_COUNT),
+  ) {
+    this.#onNewBytes = onNewBytes;
     this.memory = memory;
     this.#cells = new Int32Array(memory);
   }
@@ -14,6 +20,10 @@ export class SharedQuery {
   // ---------------------------------------------------------------- for the main thread
 
   begin(member: number, query: Uint8Array): void {
+    if (query.length > this.bytes.length) {
+      this.bytes = new Uint8Array(new SharedArrayBuffer(2 * query.length));
+      this.#onNewBytes(this.bytes);
+    }
     this.bytes.set(query);
     this.#cells[BYTE_LENGTH] = query.length;
     this.#cells[MEMBER] = member;

@@ -14,11 +14,6 @@ import { QueryWatchdog } from "./query-watchdog.ts";
 import type { WatchdogHost } from "./thread-messages.ts";
 import { watchdogThread } from "./watchdog-thread.ts";
 
-export interface SupervisedMember {
-  members(): readonly Member[];
-  isReplaying(): boolean;
-}
-
 /** All that one member does about calls that do not end: it watches them, and skips those that have stopped a process. */
 export class Supervision implements WatchedMember {
   readonly number: number = 0;
@@ -26,7 +21,8 @@ export class Supervision implements WatchedMember {
   readonly marks: CallMarks | undefined;
   readonly queries: QueryWatchdog | undefined;
   epoch: number | undefined;
-  readonly isReplaying: () => boolean;
+  /** Whether the member has yet to serve. */
+  isReplaying = true;
   /** Whether the notes of the other members, with the calls that they have skipped, have yet to be read. */
   lacksSkips = false;
   readonly #options: CheckedServerOptions;
@@ -37,10 +33,9 @@ export class Supervision implements WatchedMember {
   /** The marks that the thread knows. */
   #sharedMarks: Marks | undefined;
 
-  constructor(options: CheckedServerOptions, { members, isReplaying }: SupervisedMember) {
+  constructor(options: CheckedServerOptions, members: () => readonly Member[]) {
     const { engine, memberId } = options;
     this.#options = options;
-    this.isReplaying = isReplaying;
     this.reports = new HeldReports(options.onReport);
     const service = migratorOf(options.stateMachine);
     if (service === undefined) return;

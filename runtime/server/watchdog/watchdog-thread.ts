@@ -5,6 +5,7 @@ import { createRequire } from "node:module";
 import { runInThisContext } from "node:vm";
 import { isMainThread, MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import type { PreparedWrite } from "../../engine/query-notes.ts";
+import type { SupervisedCall } from "../../protocol/replicated/call-watcher.ts";
 import { faultAt } from "../../protocol/replicated/handler-fault.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { warn } from "../../shell/call-safely.ts";
@@ -30,6 +31,8 @@ export interface CallOwner {
   beforeExit(findings: Findings): void;
 }
 
+type Invocation = Pick<SupervisedCall, "run" | "holder" | "args">;
+
 /** The one thread of this process, which the first server of a service starts. */
 export function watchdogThread(): WatchdogThread {
   // Some test runners give a module another global object than the one that the inspector uses.
@@ -42,10 +45,12 @@ export function watchdogThread(): WatchdogThread {
 
 /** The main thread's side of the thread that watches calls. It uses V8's inspector within the process, and opens no port. */
 export class WatchdogThread implements InspectorEntries {
+  /** What the thread has done about the call that has just ended. Usually that is nothing. The caller resets it. */
+  findings: Findings | undefined;
+  readonly query: SharedQuery = new SharedQuery((bytes) => this.post({ type: "queryBytes", bytes }));
   readonly #inspector = loadInspector();
   readonly probe: InspectorEntries["probe"] = this.#inspector === undefined ? () => undefined : newProbe();
   readonly #shared = new SharedCall();
-  readonly #query = new SharedQuery();
   #worker: Worker | undefined;
   #findingsPort: MessagePort | undefined;
   #session: Session | undefined;
@@ -53,10 +58,9 @@ export class WatchdogThread implements InspectorEntries {
   #call: WatchedCall | undefined;
   #owner: CallOwner | undefined;
   /** The interruptible call, and its outcome. */
-  #run: (() => unknown) | undefined;
+  #invocation: Invocation | undefined;
   #outcome: { readonly value: unknown } | { readonly error: unknown } | undefined;
   #postponements = 0;
-  #findings: Findings | undefined;
 
   constructor() {
     const failed = (error: unknown) => {
@@ -76,7 +80,7 @@ export class WatchdogThread implements InspectorEntries {
     this.#findingsPort = port1;
     const workerData: ThreadData = {
       callMemory: this.#shared.memory,
-      queryMemory: this.#query.memory,
+      queryMemory: this.query.memory,
       findingsPort: port2,
       entries: this.#inspector && ENTRIES,
       statFile: openStatFile(),
@@ -97,10 +101,6 @@ export class WatchdogThread implements InspectorEntries {
     return this.#inspector?.url() !== undefined;
   }
 
-  get canInterrupt(): boolean {
-    return this.#inspector !== undefined && this.#worker !== undefined;
-  }
-
   /** The number by which the thread knows a new server. */
   newMember(): number {
     this.#memberCount += 1;
@@ -114,13 +114,16 @@ export class WatchdogThread implements InspectorEntries {
   // ---------------------------------------------------------------- calls
 
   /** Makes a call under the thread's watch. A call within another one counts as part of it. */
-  watch(call: WatchedCall, owner: CallOwner, run: () => unknown): unknown {
-    if (this.#call !== undefined || this.#inspector?.url() !== undefined) return run();
+  watch(call: WatchedCall, owner: CallOwner, { run, holder, args }: Invocation): unknown {
+    if (this.#call !== undefined || this.#inspector?.url() !== undefined) return Reflect.apply(run, holder, args);
     this.#call = call;
     this.#owner = owner;
+    if (call.isInterruptible && this.#inspector !== undefined) return this.#interruptibly({ run, holder, args });
+    this.#shared.begin(call);
     try {
-      return call.isInterruptible ? this.#interruptibly(run) : this.#show(run);
+      return Reflect.apply(run, holder, args);
     } finally {
+      if (this.#shared.end()) this.#receiveFindings();
       this.#call = this.#owner = undefined;
     }
   }
@@ -136,27 +139,11 @@ export class WatchdogThread implements InspectorEntries {
     }
   }
 
-  /** What the thread has done about the call that has just ended. Usually that is nothing. */
-  takeFindings(): Findings | undefined {
-    const findings = this.#findings;
-    this.#findings = undefined;
-    return findings;
-  }
-
-  #show(run: () => unknown): unknown {
-    this.#shared.begin(this.#call as WatchedCall);
-    try {
-      return run();
-    } finally {
-      if (this.#shared.end()) this.#receiveFindings();
-    }
-  }
-
   #receiveFindings(): Findings {
     for (;;) {
       const received = receiveMessageOnPort(this.#findingsPort as MessagePort);
-      if (received === undefined) return this.#findings as Findings;
-      this.#findings = received.message;
+      if (received === undefined) return this.findings as Findings;
+      this.findings = received.message;
     }
   }
 
@@ -164,13 +151,13 @@ export class WatchdogThread implements InspectorEntries {
    * V8 terminates only up to the nearest evaluation of the inspector, so the call is made inside of one. No `catch` or
    * `finally` within an interrupted call runs.
    */
-  #interruptibly(run: () => unknown): unknown {
+  #interruptibly(invocation: Invocation): unknown {
     this.#session ??= connected(this.#inspector as Inspector);
-    this.#run = run;
+    this.#invocation = invocation;
     this.#session.post("Runtime.evaluate", ENTER);
     const outcome = this.#outcome;
-    const wasInterrupted = this.#run !== undefined;
-    this.#run = this.#outcome = undefined;
+    const wasInterrupted = this.#invocation !== undefined;
+    this.#call = this.#owner = this.#invocation = this.#outcome = undefined;
     if (wasInterrupted) this.#shared.endInterrupted();
     if (outcome !== undefined && "value" in outcome) return outcome.value;
     throw outcome?.error;
@@ -179,12 +166,15 @@ export class WatchdogThread implements InspectorEntries {
   // ---------------------------------------------------------------- called through the inspector
 
   enter(): void {
+    const { run, holder, args } = this.#invocation as Invocation;
+    this.#shared.begin(this.#call as WatchedCall);
     try {
-      this.#outcome = { value: this.#show(this.#run as () => unknown) };
+      this.#outcome = { value: Reflect.apply(run, holder, args) };
     } catch (error) {
       this.#outcome = { error };
     }
-    this.#run = undefined;
+    if (this.#shared.end()) this.#receiveFindings();
+    this.#invocation = undefined;
   }
 
   interrupt(): boolean {
@@ -205,20 +195,7 @@ export class WatchdogThread implements InspectorEntries {
     this.#owner?.beforeExit(this.#receiveFindings());
   }
 
-  // ---------------------------------------------------------------- queries and their notes
-
-  beginQuery(member: number, query: Uint8Array): void {
-    if (query.length > this.#query.bytes.length) {
-      this.#query.bytes = new Uint8Array(new SharedArrayBuffer(2 * query.length));
-      this.post({ type: "queryBytes", bytes: this.#query.bytes });
-    }
-    this.#query.begin(member, query);
-  }
-
-  /** Returns whether the thread has noted the query. */
-  endQuery(): boolean {
-    return this.#query.end();
-  }
+  // ---------------------------------------------------------------- notes
 
   /** Resolves when the write is done, has failed, or takes too long. A member's writes are done in order. */
   async write(member: number, write: PreparedWrite): Promise<void> {

@@ -54,7 +54,7 @@ export class HandlerRunner {
     this.#table.isCalling = true;
     let hasThrown = true;
     database.meter = call;
-    const removeTraps = isStrict ? setTraps("all") : setTrapsForWarnings(handler);
+    const removeTraps = isStrict || handler.trappedCallsLeft > 0 ? setTrapsFor(handler, isStrict) : undefined;
     call.outer = observePlatform(call);
     try {
       const skipped = (logged as Partial<WithSystemCalls> | undefined)?.system?.skipped;
@@ -117,8 +117,8 @@ function refuseInRollback({ kind }: Handler, { system }: ApplyContext & Partial<
   throw awaitsUpgradeError("the service is being rolled back: start the code of the active release");
 }
 
-function setTrapsForWarnings(handler: Handler): (() => void) | undefined {
-  if (handler.trappedCallsLeft === 0) return undefined;
+function setTrapsFor(handler: Handler, isStrict: boolean): (() => void) | undefined {
+  if (isStrict) return setTraps("all");
   handler.trappedCallsLeft -= 1;
   return setTraps("functions");
 }

@@ -51,7 +51,7 @@ describe("the processes of a single server", () => {
     return marks && marksWith(marks, stuck, isStrict);
   }
 
-  function afterStuckCall(stuck: typeof call, isStrict = true): SkipPlan {
+  function planAfterStop(stuck: typeof call, isStrict = true): SkipPlan {
     const first = new SkipPlan(NONE);
     first.settle();
     return new SkipPlan(NONE, marked(first, stuck, isStrict));
@@ -59,7 +59,7 @@ describe("the processes of a single server", () => {
 
   test("may mark a call in a replay only behind one that is known to be unanswered", () => {
     const later = { ...call, index: 6 };
-    const second = afterStuckCall(call);
+    const second = planAfterStop(call);
     expect(skipsOf(second, 4)).toBeUndefined();
     expect(second.extensibleMarks).toBeUndefined();
     expect(skipsOf(second, 5)).toEqual([call]);
@@ -75,7 +75,7 @@ describe("the processes of a single server", () => {
   });
 
   test("skip a call without strict only after a second stop in it", () => {
-    const second = afterStuckCall(call, false);
+    const second = planAfterStop(call, false);
     expect(second.extensibleMarks).toBeUndefined();
     expect(skipsOf(second, 5)).toBeUndefined();
     const after = (stuck: typeof call) => skipsOf(new SkipPlan(NONE, marked(second, stuck, false)), 5);
@@ -85,14 +85,14 @@ describe("the processes of a single server", () => {
   });
 
   test("drop a mark of another history", () => {
-    const second = afterStuckCall({ ...call, epoch: 78 });
+    const second = planAfterStop({ ...call, epoch: 78 });
     expect(skipsOf(second, 5)).toBeUndefined();
     second.settle();
     expect(second.marks).toEqual({ stuck: [], skipped: [] });
   });
 
   test("drop a mark that the log contradicts", () => {
-    const second = afterStuckCall(call);
+    const second = planAfterStop(call);
     skipsOf(second, 5);
     second.diverged(5);
     expect(skipsOf(new SkipPlan(NONE, second.marks), 5)).toBeUndefined();

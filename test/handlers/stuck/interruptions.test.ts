@@ -16,9 +16,9 @@ function call(cpuMsMax: number, run: () => unknown, onInterruption = () => {}): 
     beforeExit() {},
   };
   try {
-    return thread.watch({ ...place, ...flags }, owner, run);
+    return thread.watch({ ...place, ...flags }, owner, { run, holder: undefined, args: [] });
   } finally {
-    thread.takeFindings();
+    thread.findings = undefined;
   }
 }
 

@@ -12,7 +12,7 @@ const TICK_MS = 50;
 
 const data: ThreadData = workerData;
 const shared = new SharedCall(data.callMemory);
-const sharedQuery = new SharedQuery(data.queryMemory);
+const sharedQuery = new SharedQuery(() => {}, data.queryMemory);
 const main = new MainThread(data.entries);
 const members = new Map<number, { facts: MemberFacts; readonly notes: NoteWriter }>();
 const queries = new QueryWatch(sharedQuery, (member) => members.get(member)?.notes);
@@ -30,7 +30,8 @@ function tick(): void {
 }
 
 function newWatch(number: number): CallWatch | undefined {
-  const call = shared.read();
+  const asked = shared.read();
+  const call = { ...asked, isInterruptible: asked.isInterruptible && data.entries !== undefined };
   const member = members.get(call.member);
   return member && new CallWatch(number, call, member, { data, shared, main, queries });
 }
