@@ -8,7 +8,8 @@ import type { Session } from "./test-session.ts";
 /** Gives a session of a test the methods of a generated client. */
 export function testClient(session: Session, calls: ServiceCalls<ClientCodec>): object {
   const verbs = {
-    async submit(command: unknown, { idempotencyKey, signal }: SubmitOptions = {}) {
+    async submit(command: unknown, { idempotencyKey, signal, onCommitted }: SubmitOptions = {}) {
+      if (onCommitted !== undefined) needsServer("onCommitted")();
       checkSignal(signal);
       return session.submit(command, { idempotencyKey });
     },
