@@ -162,9 +162,12 @@ function checkMatch(
     if (field === undefined) {
       const hint = `${flow.ask} asks with "${match}": add it to ${message.owner.name}, or match on another field`;
       if (message.isComplete) context.reportValue("F002", at, `${message.owner.name} has no field "${match}"`, hint);
-    } else if (typeText(field.site.type) !== typeText(asked.site.type) || field.site.optional) {
-      const text = `"${match}" is ${typeText(asked.site.type)} in ${ask.owner.name} and ${field.definition.type} in ${message.owner.name}`;
+    } else if (typeText(field.site.type) !== typeText(asked.site.type)) {
+      const text = `"${match}" is ${asked.definition.type} in ${ask.owner.name} and ${field.definition.type} in ${message.owner.name}`;
       context.reportValue("F003", at, text, "give both the same type");
+    } else if (field.site.optional) {
+      const text = `"${match}" of ${message.owner.name} can be absent, and then the answer matches no call`;
+      context.reportValue("F003", at, text, "match on a field that is not optional");
     }
   }
 }

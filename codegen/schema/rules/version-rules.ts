@@ -220,7 +220,7 @@ function checkDefault(context: RuleContext, group: FieldGroup, field: Field): vo
     const [problem, hint] = valueFields(context).has(field)
       ? [
           "needs a default, or an optional type",
-          `choose what decoders return for a version without it: default: ..., or ${absent}`,
+          `choose what decoders return for a version without it: default: ..., or ${absent}. Add ignorable: true if encoders may leave its value out there`,
         ]
       : [
           phrase`is computed from other fields, so it cannot have a ${terms.default}`,

@@ -1,12 +1,12 @@
 # default-missing.yaml:35:9 V005 default: "gone" is removed in version 2 and needs a default, or an optional type
 #    |
 # 35 |         gone: { type: Id, removed: 2 }
-#    |         ^^^^ choose what decoders return for a version without it: default: ..., or type: Id?
+#    |         ^^^^ choose what decoders return for a version without it: default: ..., or type: Id?. Add ignorable: true if encoders may leave its value out there
 #
 # default-missing.yaml:36:9 V005 default: "fresh" is new in version 2 and needs a default, or an optional type
 #    |
 # 36 |         fresh: { type: Id, since: 2 }
-#    |         ^^^^^ choose what decoders return for a version without it: default: ..., or type: Id?
+#    |         ^^^^^ choose what decoders return for a version without it: default: ..., or type: Id?. Add ignorable: true if encoders may leave its value out there
 #
 # default-missing.yaml:37:9 V005 default: "hasMore" is new in version 2 and is computed from other fields, so it cannot have a default
 #    |
@@ -16,7 +16,7 @@
 # default-missing.yaml:38:9 V005 default: "more" is new in version 2 and needs a default, or an optional type
 #    |
 # 38 |         more: { type: Id, when: hasMore, since: 2 }
-#    |         ^^^^ choose what decoders return for a version without it: default: ..., or default: null for absent
+#    |         ^^^^ choose what decoders return for a version without it: default: ..., or default: null for absent. Add ignorable: true if encoders may leave its value out there
 
 protocol: bad
 doc: A protocol.

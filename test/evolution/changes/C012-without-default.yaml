@@ -1,7 +1,7 @@
 # C012-without-default.yaml:34:9 V005 default: "count" is new in version 2 and needs a default, or an optional type
 #    |
 # 34 |         count: { type: u8, since: 2, example: 2, doc: "How many." }
-#    |         ^^^^^ choose what decoders return for a version without it: default: ..., or type: u8?
+#    |         ^^^^^ choose what decoders return for a version without it: default: ..., or type: u8?. Add ignorable: true if encoders may leave its value out there
 protocol: shop
 doc: A shop.
 versions:
