@@ -1,4 +1,10 @@
-import { isCalledByLibrary, observePlatform, QUERY_CLOCK_PROBLEM, type Wrapper } from "../shell/platform.ts";
+import {
+  isCalledByLibrary,
+  observePlatform,
+  platformState,
+  QUERY_CLOCK_PROBLEM,
+  type Wrapper,
+} from "../shell/platform.ts";
 import { replaceProperty, setTraps } from "../shell/traps.ts";
 import { StateMachineFault } from "./fault.ts";
 
@@ -39,12 +45,15 @@ export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQ
       if (what === "Math.random()") note(what, RANDOM_PROBLEM, wrapper);
     },
   });
+  const { isInTest } = platformState();
+  platformState().isInTest = true;
   let result: Result;
   try {
     result = run();
   } catch (error) {
     throw findFault() ?? error;
   } finally {
+    platformState().isInTest = isInTest;
     observePlatform(outer);
     removeTraps?.();
     restoreMonotonic();

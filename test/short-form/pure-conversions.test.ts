@@ -1,5 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { pure } from "../../runtime/service/conversions/purity.ts";
+import { withoutRandomness } from "../../runtime/testing/randomness-traps.ts";
 
 const DUE = Date.UTC(2030, 0, 2);
 const convert = (up: (value: { due: string; tags: string[] }) => unknown) =>
@@ -18,14 +19,20 @@ test("a conversion that does not read the clock runs once", () => {
   expect([convert(up), up.mock.calls.length]).toEqual([7, 1]);
 });
 
-test.each<() => unknown>([
+test.each<(value: { due: string }) => unknown>([
+  ({ due }) => Math.abs(Date.parse(due) - Date.now()) < 86_400_000,
   () => Date.now(),
   () => DUE < Date.now(),
   () => new Date(Date.now()).getUTCDay(),
   () => new Intl.DateTimeFormat("en", { month: "long" }).format(),
   () => (Date.now() > DUE ? JSON.parse("{") : 1),
 ])("%s depends on the clock", (up) => {
-  expect(() => convert(up)).toThrow(/conversions.toTime.up calls .* and depends on its result/);
+  expect(() => convert(up)).toThrow(/conversions.toTime.up calls .* and gives another result/);
+});
+
+test("in a test, new Date() counts too", () => {
+  const age = () => convert(() => new Date().getUTCFullYear() - 1990);
+  expect(() => withoutRandomness(age, 0)).toThrow("calls new Date() and gives another result");
 });
 
 test("an error that does not depend on the clock is the conversion's own", () => {

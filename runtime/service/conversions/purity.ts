@@ -1,29 +1,55 @@
 import { isDeepStrictEqual } from "node:util";
 import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
-import { observePlatform, type PlatformObserver } from "../../shell/platform.ts";
-import { setTraps } from "../../shell/traps.ts";
+import { observePlatform, type PlatformObserver, platformState } from "../../shell/platform.ts";
+import { setTraps, type Traps } from "../../shell/traps.ts";
 import { Obstacle } from "./obstacle.ts";
 
-/** Takes a function that makes the argument, because a conversion may change its argument and may run twice. */
+/** Takes a function that makes the argument, because a conversion may change its argument and may run several times. */
 export type PureConvert = (input: () => unknown) => unknown;
+
+type Convert = (value: unknown) => unknown;
 
 /**
  * Makes a conversion fail with `Obstacle` unless its result depends on its argument alone. A row is converted at each read
  * until it is rewritten, so not even the time of a log entry would give it one value.
  *
  * Libraries for dates read the clock even if they do not need it. So a conversion gets a fixed time, and if it has read that,
- * it runs again with another one and must give the same result.
+ * it must give the same result at other times. None of them is the real time, so all members and replays agree.
  */
-export function pure(path: string, convert: (value: unknown) => unknown): PureConvert {
+export function pure(path: string, convert: Convert): PureConvert {
   return (input) => {
-    const first = new Run(EARLY_UNIX_MS, convert, input());
-    const second = first.clock === undefined ? first : new Run(LATE_UNIX_MS, convert, input());
-    const randomness = first.randomness ?? second.randomness;
-    if (randomness !== undefined) throw new Obstacle(`${path} calls ${randomness}, which only a migration may do`);
-    if (first.hasThrown && second.hasThrown) throw new Obstacle(`${path} throws`, { cause: first.outcome });
-    if (first === second || isDeepStrictEqual(first.outcome, second.outcome)) return first.outcome;
-    throw new Obstacle(`${path} calls ${first.clock} and depends on its result, which only a migration may do`);
+    // A server without `strict` cannot see `new Date()`, but a test can.
+    if (platformState().isInTest) checkedRun(path, convert, input, "all");
+    const { hasThrown, outcome } = checkedRun(path, convert, input, "functions");
+    if (hasThrown) throw new Obstacle(`${path} throws`, { cause: outcome });
+    return outcome;
   };
+}
+
+function checkedRun(path: string, convert: Convert, input: () => unknown, traps: Traps): Run {
+  const runAt = (unixMs: number) => {
+    const run = new Run(unixMs, convert, input(), traps);
+    if (run.randomness === undefined) return run;
+    throw new Obstacle(`${path} calls ${run.randomness}, which only a migration may do`);
+  };
+  const first = runAt(USUAL_UNIX_MS);
+  if (first.clock === undefined) return first;
+  // A test such as "is it today?" shows only at a time that the value itself names.
+  for (const unixMs of [LATE_UNIX_MS, ...timesIn(input()).slice(0, OWN_TIMES_MAX)]) {
+    const other = runAt(unixMs);
+    if (other.hasThrown === first.hasThrown && (first.hasThrown || isDeepStrictEqual(first.outcome, other.outcome)))
+      continue;
+    throw new Obstacle(`${path} calls ${first.clock} and gives another result at another time. ${CLOCK_ADVICE}`);
+  }
+  return first;
+}
+
+/** What may be a time in a value: milliseconds or seconds since 1970, and texts that `Date` can read. */
+function timesIn(value: unknown): number[] {
+  if (typeof value === "object")
+    return value === null || value instanceof Uint8Array ? [] : Object.values(value).flatMap(timesIn);
+  const candidates = typeof value === "string" ? [Date.parse(value)] : [Number(value), Number(value) * 1_000];
+  return candidates.map(Math.floor).filter((unixMs) => unixMs >= EARLIEST_UNIX_MS && unixMs < LATE_UNIX_MS);
 }
 
 /** One call of a conversion. */
@@ -36,9 +62,9 @@ class Run implements PlatformObserver {
   randomness: string | undefined;
   readonly #unixMs: number;
 
-  constructor(unixMs: number, convert: (value: unknown) => unknown, value: unknown) {
+  constructor(unixMs: number, convert: Convert, value: unknown, traps: Traps) {
     this.#unixMs = unixMs;
-    const removeTraps = setTraps("functions");
+    const removeTraps = setTraps(traps);
     const outer = observePlatform(this);
     try {
       this.outcome = convert(value);
@@ -62,6 +88,14 @@ class Run implements PlatformObserver {
   }
 }
 
-/** These differ in every field, the weekday and the season, and most stored times lie between them. Logs depend on them. */
-const EARLY_UNIX_MS = Date.UTC(1971, 1, 3, 4, 5, 6, 7);
+/**
+ * These two differ in every field, the weekday and the season. Logs depend on them. The first is recent, because Luxon keeps
+ * the first time that it sees, and guesses the offsets of zones by it.
+ */
+const USUAL_UNIX_MS = Date.UTC(2026, 1, 3, 4, 5, 6, 7);
 const LATE_UNIX_MS = Date.UTC(2199, 7, 19, 17, 38, 49, 876);
+const EARLIEST_UNIX_MS = Date.UTC(2000, 0);
+/** Each costs a run. */
+const OWN_TIMES_MAX = 4;
+const CLOCK_ADVICE =
+  "Only a migration may depend on the clock. Libraries also use it to choose between local times that occur twice";
