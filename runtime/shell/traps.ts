@@ -11,6 +11,12 @@ import { syncBuiltinESMExports } from "node:module";
 import { observedTime, platformState, unobserved, type Wrapper } from "./platform.ts";
 
 /**
+ * `functions` leaves the constructor `Date` alone, so `new Date()` is not seen. Code that has stored the constructor would
+ * not recognize dates by another one: a deep clone then turns a date into `{}`.
+ */
+export type Traps = "functions" | "all";
+
+/**
  * For generated code. Replaces the global `Date`, the random functions and `fetch`, so that the rules of `strict` apply
  * within handlers. Outside of them they behave as before.
  */
@@ -21,18 +27,30 @@ export function installStrictDate(): void {
 /**
  * Sets the traps, unless they are set already; a test's fake timers may have removed installed ones. Returns a function that
  * removes them again.
- *
- * `functions` leaves the constructor `Date` alone, so `new Date()` is not seen. Code that has stored the constructor would
- * not recognize dates by another one: a deep clone then turns a date into `{}`.
  */
-export function setTraps(which: "functions" | "all"): (() => void) | undefined {
+export function setTraps(which: Traps): (() => void) | undefined {
   const { wrappers } = platformState();
   if (wrappers.has(Date) || (which === "functions" && wrappers.has(Date.now))) return undefined;
   functionTraps ??= newFunctionTraps();
   const removals = functionTraps.map((trap) => trap.set());
-  if (which === "all") removals.push(dateTrap.set(), replaceProperty(Date.prototype, "constructor", { value: Date }));
+  if (which === "all") removals.push(replaceDate(() => dateTrap.set()));
   return () => {
     for (const remove of removals) remove?.();
+  };
+}
+
+/**
+ * Runs `replace`, which changes the global `Date`, and makes the new one the `constructor` of dates. A fake `Date` that is not
+ * their constructor stays so. Returns a function that undoes both.
+ */
+export function replaceDate(replace: () => (() => void) | undefined): () => void {
+  const { prototype } = Date;
+  const isConstructor = prototype.constructor === Date;
+  const restoreDate = replace();
+  const restoreConstructor = isConstructor ? replaceProperty(prototype, "constructor", { value: Date }) : undefined;
+  return () => {
+    restoreConstructor?.();
+    restoreDate?.();
   };
 }
 

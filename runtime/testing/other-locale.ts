@@ -1,5 +1,5 @@
 import { runInNewContext } from "node:vm";
-import { replaceProperty, setTraps } from "../shell/traps.ts";
+import { replaceDate, replaceProperty, setTraps } from "../shell/traps.ts";
 
 /**
  * Runs a function with an imitation of `Date`, which shows `new Date()` to the platform's observer. With `isAbroad`, it also has
@@ -9,18 +9,15 @@ import { replaceProperty, setTraps } from "../shell/traps.ts";
  * Only dates that are made in such a call are in the other zone. A constant like `new Date(2030, 0, 1)` was made in the zone of the
  * process, and its `getFullYear()` gives the same on every machine.
  *
- * Code can tell the imitation from Node's `Date` by a date's `constructor`, or by a subclass that bypasses it. `noticed` is
- * called then.
+ * A subclass that was loaded earlier bypasses the imitation, so its dates are in the zone of the process too. `metSubclass` is
+ * called if that may matter.
  */
-export function withImitatedDate<Result>(run: () => Result, isAbroad: boolean, noticed: () => void): Result {
-  const readConstructor = () => {
-    noticed();
-    return Date;
-  };
+export function withImitatedDate<Result>(run: () => Result, isAbroad: boolean, metSubclass?: () => void): Result {
   const undo = isAbroad ? [...imitateZone(), ...replaceFormats()] : [];
+  const imitation = isAbroad ? dateClassOf(otherPlace(), Date) : new Proxy(Date, {});
+  undo.push(replaceDate(() => replaceProperty(globalThis, "Date", { value: imitation })));
   undo.push(setTraps("all") ?? (() => {}));
-  undo.push(replaceProperty(DATE_PROTOTYPE, "constructor", { get: readConstructor, set: setOwnConstructor }));
-  onSubclass = noticed;
+  onSubclass = metSubclass;
   return undoingAfter(run, undo);
 }
 
@@ -41,20 +38,9 @@ function undoingAfter<Result>(run: () => Result, undo: readonly (() => void)[]):
   }
 }
 
-/** What an assignment would do without the getter. Subclasses in the style of ES5 need it. */
-function setOwnConstructor(this: object, value: unknown): void {
-  Reflect.defineProperty(this, "constructor", { value, writable: true, enumerable: true, configurable: true });
-}
-
 function imitateZone(): (() => void)[] {
-  const { Date: HomeDate } = globalThis;
-  const place = otherPlace();
-  dateReplacements ??= dateReplacementsFor(place);
-  return replaceAll([
-    ...dateReplacements,
-    [HomeDate, "parse", parserOf(place, HomeDate.parse)],
-    [globalThis, "Date", dateClassOf(place, HomeDate)],
-  ]);
+  dateReplacements ??= dateReplacementsFor(otherPlace());
+  return replaceAll([...dateReplacements, [Date, "parse", parserOf(otherPlace(), Date.parse)]]);
 }
 
 function replaceFormats(): (() => void)[] {

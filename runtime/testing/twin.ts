@@ -22,8 +22,8 @@ export class Twin {
   readonly #straggler: TestMember;
   #twin: TestMember;
   #snapshot: TestSnapshot | undefined;
-  /** Whether the last call of the twin could tell its `Date` from Node's. */
-  #hasNoticed = false;
+  /** Whether the last call of the twin has used a subclass of `Date`. */
+  #hasMetSubclass = false;
 
   constructor(first: TestMember, make: () => StateMachine, codec: ClientCodec, isAbroad: boolean) {
     this.#first = first;
@@ -89,20 +89,31 @@ export class Twin {
     );
   }
 
-  /** The imitation of `Date` may itself cause a difference, if the code has noticed it. Then a member with Node's own decides. */
+  /**
+   * The twin's imitation of `Date` may itself cause a difference: by a subclass, or for code that has stored the constructor.
+   * The latter also differs with the first member's zone and clock. In both cases a member with Node's own `Date` decides.
+   */
   async #compare<Result>(
     run: (twin: TestMember) => Result,
     expectAgreement: (result: Result, twin: TestMember) => void | Promise<void>,
   ): Promise<void> {
-    this.#hasNoticed = false;
+    const agrees = async (skewMs: number, surround: Surround) => {
+      try {
+        const member = this.#newMember(skewMs, surround);
+        if (this.#snapshot !== undefined) await member.restore(this.#snapshot);
+        await expectAgreement(run(member), member);
+        return true;
+      } catch {
+        return false;
+      }
+    };
+    this.#hasMetSubclass = false;
     const result = run(this.#twin);
     try {
       await expectAgreement(result, this.#twin);
     } catch (fault) {
-      if (!this.#hasNoticed) throw fault;
-      const member = this.#newMember(this.#usesOtherLocale ? inOtherZone : (call) => call());
-      if (this.#snapshot !== undefined) await member.restore(this.#snapshot);
-      await expectAgreement(run(member), member);
+      const isInDoubt = this.#hasMetSubclass || !(await agrees(0, (call) => withImitatedDate(call, false)));
+      if (!isInDoubt || !(await agrees(SKEW_MS, this.#usesOtherLocale ? inOtherZone : (call) => call()))) throw fault;
     }
   }
 
@@ -133,12 +144,12 @@ export class Twin {
 
   readonly #imitating: Surround = (run) =>
     withImitatedDate(run, this.#usesOtherLocale, () => {
-      this.#hasNoticed = true;
+      this.#hasMetSubclass = true;
     });
 
-  #newMember(surround: Surround = this.#imitating): TestMember {
+  #newMember(skewMs = SKEW_MS, surround: Surround = this.#imitating): TestMember {
     const machine = this.#make();
-    if (machine !== this.#first.stateMachine) return new TestMember(machine, this.#first.limits, SKEW_MS, surround);
+    if (machine !== this.#first.stateMachine) return new TestMember(machine, this.#first.limits, skewMs, surround);
     throw new InvalidArgumentError(
       "the function must make a new state machine at each call, and returned the same one",
     );

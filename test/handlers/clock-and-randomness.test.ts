@@ -62,6 +62,13 @@ test("fake timers do not change the entry's time", async () => {
   expect(Date.now()).toBe(1_000);
 });
 
+test("a fake Date that shares Node's prototype leaves the constructor of dates alone", async () => {
+  const StoredDate = Date;
+  vi.stubGlobal("Date", new Proxy(Date, {}));
+  onTestFinished(() => void vi.unstubAllGlobals());
+  expect(await run(() => new Date(5).constructor === StoredDate)).toBe("true");
+});
+
 test("a logger works in a command and in a query, without a warning", async () => {
   const lines: { time: number }[] = [];
   const logger = pino({}, { write: (line) => void lines.push(JSON.parse(line)) });

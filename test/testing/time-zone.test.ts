@@ -1,3 +1,4 @@
+import { format, inspect } from "node:util";
 import { type TestMachineOptions, testMachine } from "hawser/testing";
 import { afterEach, describe, expect, test, vi } from "vitest";
 
@@ -69,6 +70,10 @@ describe.each([false, true])("with fake timers: %s", (isFake) => {
     if (isFake) vi.useFakeTimers();
     await expect(submit(compute)).resolves.toBeInstanceOf(Uint8Array);
   });
+});
+
+test("the twin agrees on dates that node:util has formatted", async () => {
+  await expect(submit((at) => inspect(new Date(at)) + format("%s", new Date(at)))).resolves.toBeInstanceOf(Uint8Array);
 });
 
 test("a logger may show the local time, and the process keeps its own Date and Intl", async () => {
