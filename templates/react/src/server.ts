@@ -1,4 +1,6 @@
 /** `npm start` runs the server until Ctrl+C or SIGTERM. `npm start -- --help` lists its settings. */
+// The generated code must load before libraries that store `Date` or a random function.
+import "./generated/server.ts";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import sirv from "sirv";

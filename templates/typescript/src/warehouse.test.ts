@@ -1,4 +1,6 @@
 /** `npm test` runs the service without sockets and disks, and with a clock that the test moves. */
+// The generated code must load before libraries that store `Date` or a random function.
+import "./generated/server.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testApp, testService } from "hawser/testing";
