@@ -26,7 +26,9 @@ function isIn(folder: string | undefined, frame: string): boolean {
 }
 
 function isOfProgram(frame: string): boolean {
-  return /:\d+:\d+\)?$/.test(frame) && !/(?:^|\()node:|[/\\](?:node_modules|generated)[/\\]/.test(frame);
+  return (
+    /:\d+:\d+\)?$/.test(frame) && !/(?:^|\()(?:node:|<anonymous>)|[/\\](?:node_modules|generated)[/\\]/.test(frame)
+  );
 }
 
 /** The folder of hawser's sources or package as stacks show it; `undefined` in a program's own bundle, whose frames all have one file. */

@@ -16,7 +16,14 @@ async function fail(text: string, before?: Promise<unknown>): Promise<never> {
   throw new Error(text);
 }
 
+class Task extends Promise<never> {
+  constructor(text: string) {
+    super((_, reject) => reject(new Error(text.trim())));
+  }
+}
+
 function action(): string {
+  void new Task("in a subclass");
   void fail("at once");
   void Promise.resolve().then(() => Promise.reject("no error"));
   void (async () => {

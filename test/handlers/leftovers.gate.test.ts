@@ -25,6 +25,7 @@ test("promises that a strict handler leaves behind are logged, live and in a rep
       { ...rejection("at once"), at },
       { ...rejection("after a fetch"), at },
       rejection("no error"),
+      rejection("in a subclass"),
     ];
     for (const line of expected) expect(lines).toContainEqual(expect.objectContaining(line));
   }

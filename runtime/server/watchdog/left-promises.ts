@@ -1,4 +1,6 @@
 import v8 from "node:v8";
+import { callSafely } from "../../shell/call-safely.ts";
+import { replaceProperty } from "../../shell/traps.ts";
 
 /**
  * Gives each promise that is made during a call a `catch`. A handler cannot await, so nothing else may handle the promise, and
@@ -29,12 +31,12 @@ export class LeftPromises {
     if (this.#made.length === 0) return;
     const rejected = (reason: unknown) => this.#onRejection(handler, reason);
     for (const promise of this.#made.splice(0)) {
-      try {
-        // The `then` of a subclass may start its work.
-        void Promise.prototype.then.call(promise, undefined, rejected);
-      } catch {
-        // The subclass cannot be constructed like a promise. An error from here would change the call's outcome.
-      }
+      // The constructor and the `then` of a subclass may throw, or start its work. So it counts as a plain promise meanwhile.
+      const isSubclass = Object.getPrototypeOf(promise) !== Promise.prototype;
+      const restore = isSubclass ? replaceProperty(promise, "constructor", { value: undefined }) : undefined;
+      // Only a frozen one can still throw, and an error from here would change the call's outcome.
+      callSafely(() => void Promise.prototype.then.call(promise, undefined, rejected), undefined, rejected);
+      restore?.();
     }
   }
 

@@ -1,3 +1,4 @@
+import { getHeapSpaceStatistics } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { InspectorEntries } from "./thread-messages.ts";
 
@@ -9,7 +10,7 @@ import type { InspectorEntries } from "./thread-messages.ts";
 export function newProbe(): InspectorEntries["probe"] {
   // Node has this function since 22.19.
   const threadCpuUsage: unknown = Reflect.get(process, "threadCpuUsage");
-  return runInNewContext(SOURCE, { threadCpuUsage });
+  return runInNewContext(SOURCE, { threadCpuUsage, getHeapSpaceStatistics });
 }
 
 const SOURCE = `
@@ -21,5 +22,10 @@ Error.prepareStackTrace = (_, sites) =>
   // V8 returns a text if the handler is formatting a stack itself. The first frames are this one and the inspector's.
   const sites = Array.isArray(stack) ? stack.slice(2) : [];
   const usage = threadCpuUsage?.();
-  return JSON.stringify({ sites, cpuMs: usage && (usage.user + usage.system) / 1000 });
+  let oldBytes = 0;
+  const spaces = getHeapSpaceStatistics();
+  // This runs no method of the program's context, which the program could have replaced.
+  for (let position = 0; position < spaces.length; position++)
+    if (!spaces[position].space_name.startsWith("new_")) oldBytes += spaces[position].space_used_size;
+  return JSON.stringify({ sites, oldBytes, cpuMs: usage && (usage.user + usage.system) / 1000 });
 }`;

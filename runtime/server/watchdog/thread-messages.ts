@@ -32,6 +32,8 @@ export interface InspectorEntries {
 
 export interface ProbeResult {
   readonly sites: readonly CallSite[];
+  /** The size of the heap without its young generation. */
+  readonly oldBytes: number;
   /** The processor time of the thread so far, if Node tells it. */
   readonly cpuMs?: number;
 }

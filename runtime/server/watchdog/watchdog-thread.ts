@@ -60,6 +60,8 @@ export class WatchdogThread implements InspectorEntries {
   /** The interruptible call, and its outcome. */
   #invocation: Invocation | undefined;
   #outcome: { readonly value: unknown } | { readonly error: unknown } | undefined;
+  /** The error of an interrupted call. The handler may still return, just before the termination. */
+  #fault: unknown;
   #postponements = 0;
 
   constructor() {
@@ -155,9 +157,9 @@ export class WatchdogThread implements InspectorEntries {
     this.#session ??= connected(this.#inspector as Inspector);
     this.#invocation = invocation;
     this.#session.post("Runtime.evaluate", ENTER);
-    const outcome = this.#outcome;
     const wasInterrupted = this.#invocation !== undefined;
-    this.#call = this.#owner = this.#invocation = this.#outcome = undefined;
+    const outcome = wasInterrupted ? { error: this.#fault } : this.#outcome;
+    this.#call = this.#owner = this.#invocation = this.#outcome = this.#fault = undefined;
     if (wasInterrupted) this.#shared.endInterrupted();
     if (outcome !== undefined && "value" in outcome) return outcome.value;
     throw outcome?.error;
@@ -182,7 +184,7 @@ export class WatchdogThread implements InspectorEntries {
     this.#postponements += 1;
     if (this.#postponements < POSTPONEMENTS_MAX && isWithinNode()) return false;
     this.#postponements = 0;
-    this.#outcome = { error: this.#owner?.interrupted(this.#receiveFindings(), this.interrupt) };
+    this.#fault = this.#owner?.interrupted(this.#receiveFindings(), this.interrupt);
     // The handler must not move on before the thread has asked for its termination.
     const isPosted = new Int32Array(new SharedArrayBuffer(4));
     this.post({ type: "terminate", isPosted });

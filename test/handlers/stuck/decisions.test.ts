@@ -78,8 +78,8 @@ describe("the processes of a single server", () => {
     const second = planAfterStop(call, false);
     expect(second.extensibleMarks).toBeUndefined();
     expect(skipsOf(second, 5)).toBeUndefined();
-    const after = (stuck: typeof call) => skipsOf(new SkipPlan(NONE, marked(second, stuck, false)), 5);
-    expect([after({ ...call }), after({ ...call, id: 10 })]).toEqual([[call], undefined]);
+    const skipped = (stuck: typeof call) => skipsOf(new SkipPlan(NONE, marked(second, stuck, false)), 5);
+    expect([skipped({ ...call }), skipped({ ...call, id: 10 })]).toEqual([[call], undefined]);
     second.settle();
     expect(second.marks).toEqual({ stuck: [], skipped: [] });
   });

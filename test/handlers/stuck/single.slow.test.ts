@@ -95,7 +95,7 @@ test("new code that loops in an answered command cannot skip it", async () => {
   stage.setFault(COMMAND);
   await member.launch();
   const { msg, skipCalls } = await member.logged("handlerStuck");
-  expect(msg).toContain("If other code has answered this call, start that code");
+  expect(msg).toContain("so let a slow one finish. If other code has answered this call, start that code");
   await expect(member.start({ skipCalls })).rejects.toThrow("diverges");
   expect(marksIn(stage)).toEqual([]);
   stage.setFault(undefined);
@@ -179,6 +179,14 @@ test.each(["loops", "backtracks", "allocates"] as const)("a query or watch that 
   expect(await client.query({ type: "Count" })).toMatchObject({ items: 1 });
   await member.stop();
   expect(member.child.errors).toBe("");
+});
+
+test("a query that fills a heap which is hardly larger than its young generation fails alone", async () => {
+  const stage = new Stage();
+  await stage.startSingle({ isStrict: true, heapMiB: 192, settings: { handlerCpuMsMax: 60_000 } });
+  const client = await stage.connect();
+  stage.setFault({ ...QUERY, behaviour: "allocates" });
+  await expect(client.query({ type: "Ask" })).rejects.toThrow("most of the free heap");
 });
 
 test("the garbage of an interrupted query does not hide the growth of the next one", async () => {

@@ -61,8 +61,14 @@ export class CallGauge {
   async #ask(): Promise<void> {
     this.#isAsking = true;
     this.#askedAtCpuMs = this.cpuMs;
-    this.#setHeapSize(await this.#main.heapBytes());
-    if (this.#data.statFile === undefined) this.#setCpuTime((await this.#main.probe())?.cpuMs);
+    const { statFile, heapLimitBytes, youngBytesMax } = this.#data;
+    const usedBytes = await this.#main.heapBytes();
+    // Near the limit, the unknown size of the young generation would hide too much of the call's growth.
+    const isNearLimit = usedBytes !== undefined && usedBytes + 3 * youngBytesMax > heapLimitBytes;
+    const probed = isNearLimit || statFile === undefined ? await this.#main.probe() : undefined;
+    if (statFile === undefined) this.#setCpuTime(probed?.cpuMs);
+    if (probed !== undefined) this.#setHeapSize(probed.oldBytes, 0);
+    else if (usedBytes !== undefined) this.#setHeapSize(usedBytes, youngBytesMax);
     this.#isAsking = false;
     this.silentMs = 0;
   }
@@ -74,9 +80,9 @@ export class CallGauge {
     if (this.#pauses === 0 && spentMs > PROBE_CPU_MS_MAX) this.cpuMs += spentMs;
   }
 
-  #setHeapSize(usedBytes: number | undefined): void {
-    if (usedBytes === undefined) return;
-    const { heapLimitBytes, youngBytesMax } = this.#data;
+  /** `youngBytesMax`: how much of `usedBytes` may be in the young generation, which does not count against the limit. */
+  #setHeapSize(usedBytes: number, youngBytesMax: number): void {
+    const { heapLimitBytes } = this.#data;
     // The first measurement may include garbage that is collected later.
     this.#leastHeapBytes = Math.min(this.#leastHeapBytes, usedBytes);
     const takenBytes = usedBytes - youngBytesMax - this.#leastHeapBytes;

@@ -170,8 +170,9 @@ export class CallWatch {
     const setting = skipCalls === undefined ? `REFUSE_ENTRIES=${this.#call.index}` : `SKIP_CALLS=${skipCalls}`;
     if (mark === "suspect")
       return `The next start runs this call again, and skips it after a second stop in it. To skip it at once, start with ${setting}`;
+    const caution = this.#call.isReplaying ? "A skip loses a call that was answered, so let a slow one finish. " : "";
     return this.#member.facts.isSingleMember
-      ? `If other code has answered this call, start that code. Otherwise start once with ${setting}`
+      ? `${caution}If other code has answered this call, start that code. Otherwise start once with ${setting}`
       : `To go on without this call, kill all members that log it, and then start them with ${setting}`;
   }
 
