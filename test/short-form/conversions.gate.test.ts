@@ -143,6 +143,20 @@ test.each([
   expect((await shop.http("/queries/Total", { id: 0 }))[1].euros).toBe(19.99);
 });
 
+test("the dry run refuses an up whose result is another today", async () => {
+  const shop = await Shop.open();
+  const today = Date.now();
+  const up = (euros: number) => toCents.up(euros) + Number(Math.abs(Date.now() - today) < 86_400_000);
+  await expect(shop.run(2, { toCents: { up } })).rejects.toThrow("calls Date.now() and gives another result");
+});
+
+test("up may read the clock if its result does not depend on it", async () => {
+  const shop = await Shop.open();
+  await shop.run(2, { toCents: { ...toCents, up: (euros: number) => toCents.up(euros) + 0 * Date.now() } });
+  await (await shop.client(1)).tip({ id: 1, euros: 1 });
+  expect((await shop.http("/queries/v2/Total", { id: 0 }))[1].cents).toBe(2099);
+});
+
 test("service() checks the functions", async () => {
   const { service } = await shopBuild(2);
   expect(() => service(shopHandlers(2, { toCents: toCents.up }))).toThrow("conversions.toCents.up is missing");

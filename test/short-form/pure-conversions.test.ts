@@ -4,7 +4,7 @@ import { withoutRandomness } from "../../runtime/testing/randomness-traps.ts";
 
 const DUE = Date.UTC(2030, 0, 2);
 const convert = (up: (value: { due: string; tags: string[] }) => unknown) =>
-  pure("conversions.toTime.up", up as never)(() => ({ due: "2030-01-02", tags: ["a"] }));
+  pure("conversions.toTime.up", up as never)({ make: () => ({ due: "2030-01-02", tags: ["a"] }), isDryRun: false });
 
 test("a conversion may read the clock if its result does not depend on it", () => {
   const result = convert(({ due, tags }) => {

@@ -85,7 +85,7 @@ export class HandlerRunner {
     }
   }
 
-  convert(name: string, way: "up" | "down", input: () => unknown): unknown {
+  convert(name: string, way: "up" | "down", input: unknown): unknown {
     return this.call(this.#table.conversions.get(name)?.get(way), this.applying, [input]);
   }
 

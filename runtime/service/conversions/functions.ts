@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import { Obstacle } from "./obstacle.ts";
-import { type PureConvert, pure } from "./purity.ts";
+import { type ConversionInput, type PureConvert, pure } from "./purity.ts";
 
 export type Way = "up" | "down";
 
@@ -13,7 +13,7 @@ export class ConversionFunctions {
   /** The functions by conversion and direction. They throw only `Obstacle`. */
   readonly handlers: Record<string, { readonly [Name in Way]?: PureConvert }> = {};
   /** Returns the service's runner, unless a handler is running, whose call the conversion is a part of. */
-  runner: (() => { convert(name: string, way: Way, input: () => unknown): unknown } | undefined) | undefined;
+  runner: (() => { convert(name: string, way: Way, input: ConversionInput): unknown } | undefined) | undefined;
   readonly #pairs: Readonly<Record<string, Pair | undefined>>;
 
   /** Throws `InvalidArgumentError` unless there is exactly one `up` for each conversion. */
@@ -50,8 +50,8 @@ export class ConversionFunctions {
     return this.#pairs[name]?.rounds === true;
   }
 
-  /** Throws `Obstacle` if the function is missing or throws. `input` returns a new copy of the argument. */
-  call(name: string, way: Way, input: () => unknown): unknown {
+  /** Throws `Obstacle` if the function is missing or throws. */
+  call(name: string, way: Way, input: ConversionInput): unknown {
     const run = this.handlers[name]?.[way];
     if (run === undefined) throw new Obstacle(`conversions.${name} has no ${way}`);
     const runner = this.runner?.();

@@ -1,11 +1,16 @@
 import { isDeepStrictEqual } from "node:util";
 import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
-import { observePlatform, type PlatformObserver, platformState } from "../../shell/platform.ts";
+import { observePlatform, type PlatformObserver, platformState, unobserved } from "../../shell/platform.ts";
 import { setTraps, type Traps } from "../../shell/traps.ts";
 import { Obstacle } from "./obstacle.ts";
 
-/** Takes a function that makes the argument, because a conversion may change its argument and may run several times. */
-export type PureConvert = (input: () => unknown) => unknown;
+export interface ConversionInput {
+  /** Returns a new copy of the argument, because a conversion may change it and may run several times. */
+  make(): unknown;
+  readonly isDryRun: boolean;
+}
+
+export type PureConvert = (input: ConversionInput) => unknown;
 
 type Convert = (value: unknown) => unknown;
 
@@ -14,7 +19,7 @@ type Convert = (value: unknown) => unknown;
  * until it is rewritten, so not even the time of a log entry would give it one value.
  *
  * Libraries for dates read the clock even if they do not need it. So a conversion gets a fixed time, and if it has read that,
- * it must give the same result at other times. None of them is the real time, so all members and replays agree.
+ * it must give the same result at other times. Only a dry run also tries the real time, so all members and replays agree.
  */
 export function pure(path: string, convert: Convert): PureConvert {
   return (input) => {
@@ -26,16 +31,17 @@ export function pure(path: string, convert: Convert): PureConvert {
   };
 }
 
-function checkedRun(path: string, convert: Convert, input: () => unknown, traps: Traps): Run {
+function checkedRun(path: string, convert: Convert, input: ConversionInput, traps: Traps): Run {
   const runAt = (unixMs: number) => {
-    const run = new Run(unixMs, convert, input(), traps);
+    const run = new Run(unixMs, convert, input.make(), traps);
     if (run.randomness === undefined) return run;
     throw new Obstacle(`${path} calls ${run.randomness}, which only a migration may do`);
   };
   const first = runAt(USUAL_UNIX_MS);
   if (first.clock === undefined) return first;
-  // A test such as "is it today?" shows only at a time that the value itself names.
-  for (const unixMs of [LATE_UNIX_MS, ...timesIn(input()).slice(0, OWN_TIMES_MAX)]) {
+  // A test such as "is it today?" shows only today, or at a time that the value itself names.
+  const ownTimes = timesIn(input.make()).slice(0, OWN_TIMES_MAX);
+  for (const unixMs of [LATE_UNIX_MS, ...ownTimes, ...(input.isDryRun ? [unobserved(Date.now)] : [])]) {
     const other = runAt(unixMs);
     if (other.hasThrown === first.hasThrown && (first.hasThrown || isDeepStrictEqual(first.outcome, other.outcome)))
       continue;

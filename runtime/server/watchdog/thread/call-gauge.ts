@@ -14,6 +14,7 @@ export class CallGauge {
   silentMs = 0;
   readonly #data: ThreadData;
   readonly #main: MainThread;
+  readonly #onAnswer: () => void;
   readonly #firstResidentBytes = residentBytes();
   /** The thread's time at the last measurement. */
   #totalCpuMs: number | undefined;
@@ -22,7 +23,9 @@ export class CallGauge {
   #leastHeapBytes = Number.POSITIVE_INFINITY;
   #isAsking = false;
 
-  constructor(data: ThreadData, main: MainThread) {
+  /** `onAnswer` is called after each measurement of the heap, which can be full by the next tick. */
+  constructor(data: ThreadData, main: MainThread, onAnswer: () => void) {
+    this.#onAnswer = onAnswer;
     this.#data = data;
     this.#main = main;
     this.#readStatFile();
@@ -71,6 +74,7 @@ export class CallGauge {
     else if (usedBytes !== undefined) this.#setHeapSize(usedBytes, youngBytesMax);
     this.#isAsking = false;
     this.silentMs = 0;
+    this.#onAnswer();
   }
 
   #setCpuTime(totalMs: number | undefined): void {

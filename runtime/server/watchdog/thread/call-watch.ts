@@ -44,15 +44,19 @@ export class CallWatch {
     this.#call = call;
     this.#member = member;
     this.#parts = parts;
-    this.#gauge = new CallGauge(parts.data, parts.main);
+    this.#gauge = new CallGauge(parts.data, parts.main, () => this.#decide());
   }
 
   tick(passedMs: number): void {
-    const { isStrict, isDryRun, isInterruptible, isInQuery } = this.#call;
+    this.#gauge.tick(passedMs);
+    if (this.#call.isInQuery && this.#gauge.fillsMemoryNatively) this.#noteQuery();
+    this.#decide();
+  }
+
+  #decide(): void {
+    const { isStrict, isDryRun, isInterruptible } = this.#call;
     const { cpuMsMax, electionTimeoutMs } = this.#member.facts;
     const gauge = this.#gauge;
-    gauge.tick(passedMs);
-    if (isInQuery && gauge.fillsMemoryNatively) this.#noteQuery();
     // Without strict, a member of a cluster interrupts only what would cost it the leadership.
     const hasCpuLimit = isStrict || electionTimeoutMs === undefined;
     const verdict = verdictOn({
