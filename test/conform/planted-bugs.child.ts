@@ -33,6 +33,7 @@ class Reader {
 
   text(): string {
     const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(this.take(this.unsigned(1)));
+    if (has("trims texts")) return text.trim();
     return has("normalizes texts") ? text.normalize() : text;
   }
 
@@ -73,6 +74,29 @@ const fieldsByTag: Record<number, (reader: Reader) => object> = {
     const id = reader.varint();
     const length = reader.unsigned(4) % (has("cuts a length to 16 bits") ? 2 ** 16 : 2 ** 32);
     return { type: "Blob", id, data: reader.take(length).toString("hex") };
+  },
+  5(reader) {
+    const rows = reader.list(1, () => reader.list(1, () => reader.unsigned(1)));
+    const [first = []] = rows;
+    if (has("repeats a list for an empty one"))
+      return { type: "Grid", rows: rows.map((row) => (row.length ? row : first)) };
+    return { type: "Grid", rows: has("cuts inner lists") ? rows.map((row) => row.slice(0, first.length)) : rows };
+  },
+  6(reader) {
+    let note: string | undefined;
+    const stops = reader.list(1, () => {
+      const flag = reader.unsigned(1);
+      if (flag > 1) throw new Error("the flag is neither 0 nor 1");
+      if (flag === 1) note = reader.text();
+      else if (!has("keeps an absent field")) note = undefined;
+      return { note };
+    });
+    return { type: "Route", stops };
+  },
+  7(reader) {
+    const point = () => ({ x: reader.unsigned(1), name: reader.text() });
+    const [from, to] = has("swaps two fields") ? [point(), point()].reverse() : [point(), point()];
+    return { type: "Span", from, to };
   },
 };
 

@@ -14,12 +14,16 @@ writeFileSync(
 frame: { tag: u8, byteOrder: big, trailing: reject }
 types:
   Point: { struct: { x: u8, name: string<u8> } }
+  Stop: { struct: { note: string<u8>? } }
 messages:
   all:
     Path: { tag: 1, fields: { points: "list<u16, Point>" } }
     Samples: { tag: 2, fields: { numbers: "list<u16, u8>" } }
     Tally: { tag: 3, fields: { counts: "map<u8, string<u8>, u8>" } }
     Blob: { tag: 4, fields: { id: v32, data: bytes<u32> } }
+    Grid: { tag: 5, fields: { rows: "list<u8, list<u8, u8>>" } }
+    Route: { tag: 6, fields: { stops: "list<u8, Stop>" } }
+    Span: { tag: 7, fields: { from: Point, to: Point } }
 `,
 );
 const source = readFileSync(join(import.meta.dirname, "planted-bugs.child.ts"), "utf8");
@@ -40,6 +44,11 @@ test.each([
   ["mixes up the values of a map", "decode/all.Tally.counts/distinct"],
   ["assigns to __proto__", "decode/all.Tally.counts/proto"],
   ["normalizes texts", "decode/all.Path.points[0].name/unnormalized"],
+  ["trims texts", "decode/all.Path.points[0].name/spaces"],
+  ["repeats a list for an empty one", "decode/all.Grid.rows/mixed"],
+  ["cuts inner lists", "decode/all.Grid.rows/mixed"],
+  ["keeps an absent field", "decode/all.Route.stops/mixed"],
+  ["swaps two fields", "decode/all.Span/distinct"],
   ["wraps a varint", "refuse/all.Blob.id/overflow"],
   ["reads a count as signed", "refuse/all.Path.points/count-sign"],
   ["refuses a count with a sign bit", "decode/all.Samples.numbers/32768"],

@@ -2,12 +2,47 @@
 import { isDeepStrictEqual } from "node:util";
 import { isList, isRecord, type Value, type ValueRecord } from "../../interpret/value.ts";
 import { type AcceptedValues, acceptedValues, isAcceptedText } from "../../model/accepted-values.ts";
-import { checksOf } from "../../model/measure.ts";
+import { baseOf, checksOf } from "../../model/measure.ts";
 import type { BytesStep, ListStep, NumberStep, Part, Step } from "../../model/model.ts";
 import { physicalOf } from "../../model/scaling.ts";
 import { addressSamples, sampleSizeMax } from "./sample-values.ts";
 import type { ValueSite } from "./variations.ts";
 import { contentOf, isField, type VectorSource } from "./vector-source.ts";
+
+/** Entries of different shapes: a full one, one with absent, null or empty parts, and one with longer lists. */
+export function mixedEntries(source: VectorSource, list: ListStep, distinct: readonly Value[]): Value[] {
+  const variants = new Variants(source);
+  return distinct.slice(0, 1).flatMap((entries) => {
+    const pairs = Object.entries(entries as ValueRecord) as [string, Value][];
+    const mixed = pairs.map(([key, item], position): [string, Value] => {
+      if (position === 1) return [key, variants.emptied(list.item, item)];
+      return [key, position === 2 && isList(item) ? [...item, ...item] : item];
+    });
+    if (isDeepStrictEqual(mixed, pairs)) return [];
+    return [isList(entries) ? mixed.map(([, item]) => item) : Object.fromEntries(mixed)];
+  });
+}
+
+/** Messages in which neighbouring fields of one type differ, so that a codec cannot swap them unnoticed. */
+export function distinctFields(source: VectorSource, parts: readonly Part[], example: ValueRecord): ValueRecord[] {
+  const variants = new Variants(source);
+  const fields = parts.filter(isField);
+  const hasEqual = ({ name = "" }: Part) =>
+    fields.some((other) => other.name !== name && isDeepStrictEqual(example[other.name ?? ""], example[name]));
+  const changed = fields
+    .filter(hasEqual)
+    .reduce((value, field, position) => variants.ofFields([field], value, position % 3), example);
+  return isDeepStrictEqual(changed, example) ? [] : [changed];
+}
+
+/** Whether the number before a value can stand for null. */
+export function canBeNull(step: Step, source: VectorSource): boolean {
+  const base = baseOf(step, source.version);
+  if (base.kind === "optional") return canBeNull(base.step, source);
+  if (base.kind === "number") return base.null !== undefined;
+  if (base.kind !== "bytes" && base.kind !== "list" && base.kind !== "scope") return false;
+  return base.extent.kind === "prefix" && base.extent.null !== undefined;
+}
 
 /**
  * Candidates for a list or map, the best first. A changed field can make an entry invalid, if other fields depend on it. So the
@@ -63,6 +98,24 @@ class Variants {
     const accepted = acceptedValues(content, version, () => undefined, checksOf(step, version));
     const [low, middle = low, high = middle] = ascending(content, example, accepted);
     return [middle, high, low][rank] ?? example;
+  }
+
+  /** The example without all that its type lets it lack. */
+  emptied(step: Step, example: Value): Value {
+    const { version } = this.#source;
+    const content = contentOf(step, version);
+    if (canBeNull(step, this.#source)) return null;
+    if (content.kind === "list") {
+      const mayBeEmpty = acceptedValues(content, version, () => undefined, checksOf(step, version)).extent?.min === 0n;
+      return mayBeEmpty ? (content.key === undefined ? [] : {}) : example;
+    }
+    if (content.kind !== "sequence" || !isRecord(example)) return example;
+    const changed = content.parts.filter(isField).map(({ name = "", step: field }) => {
+      const value = example[name];
+      const isAbsent = value === undefined || baseOf(field, version).kind === "optional";
+      return [name, isAbsent ? undefined : this.emptied(field, value)] as const;
+    });
+    return { ...example, ...Object.fromEntries(changed) };
   }
 
   ofFields(parts: readonly Part[], example: ValueRecord, rank: number): ValueRecord {

@@ -1,11 +1,11 @@
 import { isList, isRecord, type Value } from "../../interpret/value.ts";
 import { type AcceptedValues, acceptedValues, isAcceptedText } from "../../model/accepted-values.ts";
 import { usesOfField } from "../../model/field-uses.ts";
-import { baseOf, fixedBits, leastBits } from "../../model/measure.ts";
+import { fixedBits, leastBits } from "../../model/measure.ts";
 import type { BytesStep, ChoiceStep, Extent, ListStep, NumberStep, Step } from "../../model/model.ts";
 import { physicalOf } from "../../model/scaling.ts";
 import { unusedTag } from "../../model/unused-tag.ts";
-import { distinctEntries } from "./distinct-values.ts";
+import { canBeNull, distinctEntries, mixedEntries } from "./distinct-values.ts";
 import {
   addressSamples,
   bytesOfSize,
@@ -91,9 +91,7 @@ class GoldenValues {
       case "list":
         return [
           ...(base.key === undefined ? this.#lists(base, site) : this.#maps(base.key, site)),
-          ...distinctEntries(this.#source, base, site, this.#accepted(site)).map((value) =>
-            golden("distinct", value, "The entries differ, and are not sorted."),
-          ),
+          ...this.#unequalEntries(base, site),
         ];
       case "padding":
         return [golden("kept", Uint8Array.of(0xff), "Padding that is not zero is kept.")];
@@ -163,6 +161,16 @@ class GoldenValues {
     if (unknown === undefined) return cases;
     const value = { unknown, bytes: Uint8Array.of(1, 2, 3) };
     return [...cases, golden("unknown", value, "A case that is not listed is kept.")];
+  }
+
+  #unequalEntries(list: ListStep, site: ValueSite): readonly Golden[] {
+    const distinct = distinctEntries(this.#source, list, site, this.#accepted(site));
+    return [
+      ...distinct.map((value) => golden("distinct", value, "The entries differ, and are not sorted.")),
+      ...mixedEntries(this.#source, list, distinct).map((value) =>
+        golden("mixed", value, "The entries differ in shape."),
+      ),
+    ];
   }
 
   #lists({ extent: end, item }: ListStep, site: ValueSite): readonly Golden[] {
@@ -254,14 +262,6 @@ function ofSample({ name, value, note }: { name: string; value: Value; note: str
 
 function golden(name: string, value: Value | undefined, note: string): Golden {
   return { id: `/${name}`, value, note, kind: "golden" };
-}
-
-/** Whether the number before a value can stand for null. */
-function canBeNull(step: Step, source: VectorSource): boolean {
-  const base = baseOf(step, source.version);
-  if (base.kind === "optional") return canBeNull(base.step, source);
-  if (base.kind !== "bytes" && base.kind !== "list" && base.kind !== "scope") return false;
-  return base.extent.kind === "prefix" && base.extent.null !== undefined;
 }
 
 /** The size of the number before a text, bytes or a list; 0 if there is none. */

@@ -9,6 +9,7 @@ import type { Model, VersionModel } from "../../model/model.ts";
 import { leniencies } from "./broken-values.ts";
 import { withPadding } from "./damaged-frames.ts";
 import { deepMessages } from "./deep-messages.ts";
+import { distinctFields } from "./distinct-values.ts";
 import { exampleFrame } from "./example-frame.ts";
 import { decidingValues, goldenValues } from "./golden-values.ts";
 import { lineBytes } from "./line-bytes.ts";
@@ -102,6 +103,9 @@ class GoldenVectors {
       ...examples.map((example) => ofExample(name, example)),
       ...this.#otherTags(name, message, usual.value),
       ...this.#presences(name, message, usual.value),
+      ...distinctFields(this.#source, message.parts, usual.value).map((value) => {
+        return { id: `${name}/distinct`, value, note: "Fields with equal examples differ.", decodeOnly: false };
+      }),
       ...[...this.#golden.ofMessage(message, usual.value), ...deepMessages(this.#source, this.#homes, message, 0)].map(
         ({ id, value, note }) => ({ id: name + id, value, note, decodeOnly: false }),
       ),

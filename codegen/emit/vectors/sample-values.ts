@@ -93,6 +93,7 @@ export function textSamples(
     ...upperHalf(accepted.encoding),
     { name: "nul", value: "a\0b", note: "A zero byte is a character like any other." },
     { name: "bom", value: "\ufeffa", note: "A byte order mark is a character like any other." },
+    { name: "spaces", value: " a ", note: "Spaces at the ends are characters like any other." },
     { name: "unnormalized", value: "e\u0301\u212b", note: "Every form of Unicode normalization would change it." },
   ];
   const most = accepted.characters?.max;
