@@ -602,6 +602,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     } catch (error) {
       // The other messages of a batch must not fail with the one that is wrong.
       if (message.type === "Batch") for (const item of message.items) this.#send(connection, item, version);
+      // A closing client has no status left that could tell the problem.
+      else if (message.type === "CloseSession") console.warn(error);
       // The session must not be interrupted in the effects of this step.
       else inMicrotask(() => this.#step({ type: "unsent", message, problem: (error as Error).message }));
       return;

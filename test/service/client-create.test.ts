@@ -93,3 +93,10 @@ test("the options that only connect has are refused", async () => {
   for (const [options, option] of wrong)
     expect(() => create(address, options)).toThrow(expect.objectContaining({ code: "ERR_INVALID_ARGUMENT", option }));
 });
+
+test("disconnect rejects the calls that wait for the first connection", async () => {
+  const client = create((await serve()).address);
+  const waiting = client.submit(Buffer.from("add one")).catch((error) => error);
+  await client.disconnect();
+  expect(await waiting).toMatchObject({ code: "ERR_DISCONNECTED", outcome: "not-applied" });
+});

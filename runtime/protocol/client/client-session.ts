@@ -335,9 +335,10 @@ export class ClientSession {
   /** `reason`: why the client gives up by itself. */
   #disconnect(reason?: string): void {
     const { name } = this.#state;
-    if (name === "idle" || name === "closing" || name === "over") return;
+    if (name === "closing" || name === "over") return;
     this.#failedAttempts = 0;
     this.#calls.disconnect(reason);
+    if (name === "idle") return;
     this.#hangUp(reason);
     // The watches cannot catch up without a connection, so results no longer wait for them.
     this.#watches.results.release();
