@@ -14,9 +14,10 @@ async function run(args: readonly string[], output: CommandOutput): Promise<Exit
       throw new CommandError(`expected a command: ${commandNames()} (see hawser --help)`);
     case "--help":
     case "-h":
-    case "help":
-      output.print(commandNamed(rest[0])?.usage ?? usage());
+      output.print(usage());
       return 0;
+    case "help":
+      return run([...rest.slice(0, 1), "--help"], output);
     case "--version":
     case "-v":
       output.print(packageVersion());

@@ -1,5 +1,5 @@
 protocol: ping
-frame: { tag: u8 }
+frame: { version: u8, tag: u8 }
 messages:
   client:
     Ping: { tag: 1, fields: { id: u32, text: string<u8> } }
