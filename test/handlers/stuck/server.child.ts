@@ -58,7 +58,7 @@ if (isDebugged) open(0, "127.0.0.1");
 if (hasBusyThread) new Worker("for (;;);", { eval: true, execArgv: [] }).unref();
 if (lacksProc) {
   const { openSync } = fs;
-  fs.openSync = (path, ...rest) => openSync(String(path).replace("/proc/thread-self/", "/no-proc/"), ...rest);
+  fs.openSync = (path, ...rest) => openSync(path === "/proc/thread-self/stat" ? "/no-proc" : path, ...rest);
   syncBuiltinESMExports();
 }
 const program = { stateMachine, api: built.api };
