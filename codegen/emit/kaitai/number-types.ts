@@ -53,6 +53,7 @@ function varintType(file: KsyFile, step: NumberStep): string {
     ...(bytesMax === undefined ? [] : [`groups.size > ${bytesMax}`]),
     ...(isShortest ? ["(groups.size > 1 and groups[groups.size - 1] == 0)"] : []),
   ];
+  const tooLarge = `(groups.size == ${count} ? groups[${count - 1}] : 0) >= ${2 ** (bits - 7 * (count - 1))}`;
   const isZigzag = coding === "zigzag";
   return file.type(
     `${coding} ${bits}${formSuffix(step)}`,
@@ -63,6 +64,7 @@ function varintType(file: KsyFile, step: NumberStep): string {
         seq: [
           { id: "groups", type: "u1", repeat: "until", "repeat-until": `_ < 128 or groups.size == ${count}` },
           ...overlongRefusal(overlong),
+          refusal("too_large", `A number with more than ${bits} bits is refused.`, tooLarge),
         ],
         instances: varintInstances(step, count),
       };
