@@ -270,7 +270,7 @@ export class ClientCalls {
       case "ResponseEvicted": {
         this.#settle(call);
         const text =
-          "the command was applied, but its result is missing: either the server no longer keeps it, or the state machine returned one that cannot be sent, which the server reports";
+          "the command was applied, but its result is missing: the server no longer keeps it, or reports that it cannot be sent";
         this.#output.reject(call, new RequestError("ERR_RESPONSE_EVICTED", "applied", text));
         return;
       }
