@@ -169,6 +169,10 @@ function installBoth(built: string, folder: string): Packages {
   const today = install(root, join(folder, "today"));
   cpSync(join(built, "dist"), join(released, "node_modules/hawser/dist"), { recursive: true });
   compilePackage(root, join(today, "node_modules/hawser/dist"));
+  // Ajv has compiled these validators, so the compiler does not copy them.
+  cpSync(join(root, "codegen/generated"), join(today, "node_modules/hawser/dist/codegen/generated"), {
+    recursive: true,
+  });
   return { sources, released, today };
 }
 
