@@ -181,6 +181,15 @@ test.each(["loops", "backtracks", "allocates"] as const)("a query or watch that 
   expect(member.child.errors).toBe("");
 });
 
+test("no interruption is lost while the heap is so small that the probe measures it", async () => {
+  const stage = new Stage();
+  await stage.startSingle({ isStrict: true, heapMiB: 192, settings: { handlerCpuMsMax: 10 } });
+  const client = await stage.connect();
+  stage.setFault({ ...QUERY, behaviour: "loops" });
+  for (let count = 0; count < 200; count++)
+    await expect(client.query({ type: "Ask" })).rejects.toThrow("queries.Ask did not end");
+});
+
 test("a query that fills a heap which is hardly larger than its young generation fails alone", async () => {
   const stage = new Stage();
   await stage.startSingle({ isStrict: true, heapMiB: 192, settings: { handlerCpuMsMax: 60_000 } });

@@ -23,6 +23,8 @@ export class MainThread {
   }
 
   async probe(): Promise<ProbeResult | undefined> {
+    // A termination ends the next expression that runs. That must be the call's, or the call would go on for ever.
+    if (this.#interrupting !== undefined) return undefined;
     const text = await this.#inSession((session) => this.#call(session, "probe"));
     return typeof text === "string" ? JSON.parse(text) : undefined;
   }
