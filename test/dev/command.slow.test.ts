@@ -198,7 +198,8 @@ test("answered commands survive a crash, an endless loop and a kill of the comma
   await first.prints("commands.Add does not end");
   // The new handler would give the old commands other results.
   project.edit(HANDLERS, faults, `${faults} count *= 10;`);
-  expect(await first.prints(READY)).toContain("a call was skipped because its handler did not end");
+  // This service is not strict, so the call gets a second run before it is skipped.
+  expect(await first.prints(READY)).toMatch(/The next start skips this call.*Entry \d+ of the log .* is skipped/s);
   expect(await add(project, "apples", 1)).toEqual({ type: "Done", count: 16 });
 
   first.child.kill("SIGKILL");
