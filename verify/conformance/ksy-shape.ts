@@ -55,7 +55,7 @@ export function upperCamel(id: string): string {
 
 /** Hides the attributes that exist only in refused frames. */
 function isShown({ id }: Attribute): boolean {
-  return id !== "surplus" && id !== "overlong";
+  return id !== "surplus" && id !== "overlong" && id !== "too_large";
 }
 
 function memberOf({ id, type, enum: enumName, if: condition, repeat }: Attribute): KsyMember {
