@@ -73,7 +73,8 @@ test("a new field in a draft of hawser's protocol leaves the inputs of all its o
   const after = modelOf(
     text
       .replace("\n\nframe:", `\n  ${next}: { status: draft, packing: byte, doc: "Adds the load." }$&`)
-      .replace(/^( *).*The timestamp of the KeepAlive.*$/m, `$&\n$1${field}`),
+      // The field goes last, also after fields that a user has added.
+      .replace(/^( +)\S.*The timestamp of the KeepAlive.*(?:\n\1.*)*$/m, `$&\n$1${field}`),
   );
   const inputsOf = (model: Model) => model.versions.map((version) => vectorInputs(model, version));
   expect(inputsOf(after)).toEqual([...inputsOf(before), expect.stringContaining('"load"')]);
