@@ -1,4 +1,5 @@
 /** A strict command leaves promises behind. The server then starts again from its log, and the program rejects one of its own. */
+import assert from "node:assert";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { connect } from "hawser/client";
@@ -22,7 +23,11 @@ class Task extends Promise<never> {
   }
 }
 
+const [directory, lateFailure] = process.argv.slice(2) as [string, string?];
+
 function action(): string {
+  if (lateFailure === "a second promise") void Promise.resolve().then(() => void fail("too late"));
+  if (lateFailure === "a timer") setTimeout(() => assert.fail("too late"));
   void new Task("in a subclass");
   void fail("at once");
   void Promise.resolve().then(() => Promise.reject("no error"));
@@ -39,7 +44,7 @@ for (const run of ["live", "replay"]) {
   const server = await startServer({
     memberId: "a",
     address: "tcp://127.0.0.1:0",
-    engine: lmdbEngine({ directory: process.argv[2] as string }),
+    engine: lmdbEngine({ directory }),
     stateMachine: Object.assign(new Probe(1), { path: "commands.Run", action }).service(),
     snapshotAtStop: false,
     logger: { debug() {}, info() {}, warn: log, error: log },

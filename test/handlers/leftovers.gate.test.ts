@@ -6,11 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
 
 test("promises that a strict handler leaves behind are logged, live and in a replay; the program's own still end it", () => {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-leftovers-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const program = join(import.meta.dirname, "leftovers.child.ts");
-  const flags = ["--unhandled-rejections=strict", ...sourceFlags];
-  const { status, stdout, stderr } = spawnSync(process.execPath, [...flags, program, directory], { encoding: "utf8" });
+  const { status, stdout, stderr } = runChild();
   expect(stderr).toContain("Error: the program's own");
   expect(status).toBe(1);
 
@@ -30,3 +26,16 @@ test("promises that a strict handler leaves behind are logged, live and in a rep
     for (const line of expected) expect(lines).toContainEqual(expect.objectContaining(line));
   }
 });
+
+// The first row of docs/reference/known-bugs.md.
+test.fails.each(["a second promise", "a timer"])("%s that fails after the call does not end the server", (failure) => {
+  expect(runChild(failure).stderr).not.toContain("too late");
+});
+
+function runChild(...args: string[]) {
+  const directory = mkdtempSync(join(tmpdir(), "hawser-leftovers-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const program = join(import.meta.dirname, "leftovers.child.ts");
+  const flags = ["--unhandled-rejections=strict", ...sourceFlags];
+  return spawnSync(process.execPath, [...flags, program, directory, ...args], { encoding: "utf8" });
+}
