@@ -198,7 +198,7 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   },
   C078: {
     topic: "strict",
-    summary: "`strict` is added in a version that is not frozen yet, and is never moved or removed.",
+    summary: "`strict` or an edition is added in a version that is not frozen yet, and is never moved or removed.",
     verdict: "refuses, unless allowed",
     allowedBy: "--allow",
   },

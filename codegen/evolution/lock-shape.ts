@@ -78,6 +78,7 @@ export const lockShape: object = {
         timers: mapOf({ type: "string" }),
         systemTablesSince: { type: "integer", minimum: 1 },
         strictSince: { type: "integer", minimum: 1 },
+        edition: { type: "integer", minimum: 2 },
         hasCaller: { const: true },
         statuses: mapOf({ type: "integer" }),
       },

@@ -1,6 +1,8 @@
 /** Writes the release notes of a short-form service: what changes for stored data and for old clients. */
 
+import { ruleTable } from "../../runtime/release/rules.ts";
 import { type FieldDefinition, indexesOf, type SchemaDocument } from "../schema/document.ts";
+import { rulesIn } from "../schema/editions.ts";
 import { whyExclusive } from "../schema/short/exclusive.ts";
 import { valueText } from "../schema/short/merge-types.ts";
 import { type Matched, type Member, matchMembers, outlineOf } from "../schema/short/outline.ts";
@@ -151,7 +153,7 @@ class Notes {
     }
     if (this.#hasOtherNamedType(was, is)) {
       // Scripts for hawser 0.3.0 have released this without --yes. Their services are not strict.
-      const effect = this.#after.strict === undefined ? "not converted" : "NOT CONVERTED";
+      const effect = rulesIn(this.#after).has("fixedUnits") ? "NOT CONVERTED" : "not converted";
       this.#add(
         `~ ${label(name)} was ${from} and is ${to}`,
         `Its values are ${effect}. If they mean something else now, give the field a new name, with from and via.`,
@@ -282,6 +284,11 @@ class Notes {
         "New fields of the type number refuse NaN and infinities. Released fields stay as they are.",
         "Later releases cannot turn strict off.",
       );
+    for (const edition of Object.keys(after.editions ?? {}).filter((one) => !own(before.editions, one))) {
+      const added = Object.values(ruleTable).filter((rule) => rule.edition === Number(edition));
+      const texts = added.map(({ text }) => text.replaceAll("`", ""));
+      this.#add(`+ edition ${edition}`, ...texts, "Later releases cannot go back to an earlier edition.");
+    }
     if (after.caller !== undefined && before.caller === undefined)
       this.#add(
         "+ caller",

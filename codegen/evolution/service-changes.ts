@@ -23,6 +23,7 @@ export function compareServices(comparison: Comparison): void {
   }
   compareSwitch(comparison, "systemTables");
   compareSwitch(comparison, "strict");
+  compareEdition(comparison);
 }
 
 /** C077. Cluster members with different `olderAs` would give an old client's command different outcomes. */
@@ -69,6 +70,15 @@ function compareSwitch(comparison: Comparison, key: keyof typeof SWITCHES): void
     const hint = phrase`${ifRemoved}; write ${key}: { since: ${was} }`;
     comparison.findings.report(rule, "refused", place, phrase`had since: ${was} and ${now}`, hint);
   }
+}
+
+function compareEdition(comparison: Comparison): void {
+  const [was = 1, is = 1] = [comparison.before, comparison.after].map(({ projection }) => projection.edition);
+  if (was === is) return;
+  const cure = was < is ? inNewVersion(comparison, "since") : "put it back";
+  const hint = phrase`a replay would give calls other outcomes; ${cure}`;
+  const place = { label: "the edition", pointer: comparison.isDeclared("/editions") ? "/editions" : "" };
+  comparison.findings.report("C078", "refused", place, `was ${was} and is ${is}`, hint);
 }
 
 /** Only the set of fields determines which rows collide, so a unique index may be renamed or reordered. */

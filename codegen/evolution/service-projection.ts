@@ -1,8 +1,10 @@
+import { editionOf } from "../../runtime/release/rules.ts";
 import { lifetimeOf } from "../model/lower-parts.ts";
 import type { VersionModel } from "../model/model.ts";
 import { type KeyType, timerKeyOf, usualRefusalStatus } from "../model/service-model.ts";
 import { claimsFamily } from "../schema/caller-claims.ts";
 import { type FlowDefinition, indexesOf, type SchemaDocument } from "../schema/document.ts";
+import { editionsIn } from "../schema/editions.ts";
 import { rowFamily, rowMessageOf } from "../schema/table-rows.ts";
 
 /**
@@ -17,6 +19,8 @@ export interface ServiceProjection {
   readonly systemTablesSince?: number;
   /** Present only in that version and later ones. */
   readonly strictSince?: number;
+  /** Present from edition 2 on. */
+  readonly edition?: number;
   /** Only a marker, because the layout of the claims is among the messages. */
   readonly hasCaller?: true;
   /** The refusals of this version that do not have the usual status. */
@@ -40,11 +44,12 @@ interface VersionParts {
 
 /** `all` has the types of all versions. `messages` and `flows` are those of the projected version. */
 export function projectService(
-  { tables, timers, systemTables, strict, caller, statuses }: SchemaDocument,
+  document: SchemaDocument,
   number: number,
   { messages, flows }: VersionParts,
   all: () => VersionModel,
 ): ServiceProjection {
+  const { tables, timers, systemTables, strict, caller, statuses } = document;
   const present = sorted(tables).filter(([name]) => Object.hasOwn(messages[rowFamily] ?? {}, rowMessageOf(name)));
   const projected = present.map(([name, table]) => {
     const { tag, row, key } = table;
@@ -63,11 +68,13 @@ export function projectService(
   });
   const refusals = Object.values(flows).flatMap(({ refusal = [] }) => refusal);
   const unusual = sorted(statuses).filter(([name, status]) => refusals.includes(name) && status !== usualRefusalStatus);
+  const edition = editionOf(editionsIn(document), number);
   return {
     ...(projected.length === 0 ? {} : { tables: Object.fromEntries(projected) }),
     ...(keys.length === 0 ? {} : { timers: Object.fromEntries(keys) }),
     ...(systemTables === undefined || systemTables.since > number ? {} : { systemTablesSince: systemTables.since }),
     ...(strict === undefined || strict.since > number ? {} : { strictSince: strict.since }),
+    ...(edition > 1 && { edition }),
     ...(caller !== undefined && Object.hasOwn(messages, claimsFamily) ? { hasCaller: true } : {}),
     ...(unusual.length === 0 ? {} : { statuses: Object.fromEntries(unusual) }),
   };

@@ -165,6 +165,7 @@ function sourceView(from: ProjectedVersion): JsonValue {
     ...(projection.timers && { timers: projection.timers }),
     ...(projection.systemTablesSince && { systemTablesSince: projection.systemTablesSince }),
     ...(projection.strictSince && { strictSince: projection.strictSince }),
+    ...(projection.edition && { edition: projection.edition }),
     ...(projection.hasCaller && { hasCaller: true }),
     ...(projection.statuses && { statuses: projection.statuses }),
   };

@@ -367,7 +367,10 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     topic: "old clients",
     summary: "Each frozen version can represent the answers that are built from stored rows. Otherwise `check` warns.",
   },
-  D013: { topic: "strict", summary: "`strict` needs `systemTables`, and does not start before them." },
+  D013: {
+    topic: "strict",
+    summary: "`strict` needs `systemTables`, and `editions` need `strict`. None starts before what it needs.",
+  },
 
   H001: {
     topic: "short form",

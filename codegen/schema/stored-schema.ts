@@ -18,9 +18,9 @@ export function storedSchemaText({ imports: _, functions, ...document }: SchemaD
   const module = functions === undefined ? {} : { functions: `./${posix.basename(functions)}` };
   // Earlier releases cannot read a schema with this key.
   const shortForm = document.shortForm && { ...document.shortForm, presentation: undefined };
-  // Their tools cannot read this key either. Only `hawser recover` needs it, and only for the short form.
-  const strict = shortForm && document.strict;
-  const whole = { ...document, shortForm, strict, messages: Object.fromEntries(families), ...module };
+  // Their tools cannot read these keys either. Only `hawser recover` needs them, and only for the short form.
+  const [strict, editions] = shortForm ? [document.strict, document.editions] : [];
+  const whole = { ...document, shortForm, strict, editions, messages: Object.fromEntries(families), ...module };
   // `hawser recover` rebuilds the history from a short-form service's text, so that text keeps everything except docs.
   return valueText(whole, [], document.shortForm === undefined ? shortened : withoutDoc);
 }

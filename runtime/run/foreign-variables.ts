@@ -11,7 +11,7 @@ export function ignoreForeignVariables(settings: Settings, stateMachine: StateMa
   for (const [name, form] of LATER_VARIABLES) {
     const { variable } = settingOf(name);
     if (settings.nameOf(name) !== variable || form.test(settings.text(name) ?? "")) continue;
-    if (migratorOf(stateMachine)?.strictSince !== undefined) return;
+    if (migratorOf(stateMachine)?.rules.has("ownVariables")) return;
     settings.ignore(name);
     // The value is not shown, because it may be a URL with a password.
     settings.warnings.push(`${variable} is ignored, because its value does not fit that setting; --help describes it`);

@@ -6,8 +6,8 @@
 ## A small warehouse.
 service: stock
 
-# A handler that reads too much, or uses randomness that a replay cannot repeat, fails only its own call.
-strict: true
+# The rules that catch mistakes. For example, a handler that reads too much fails only its own call.
+edition: 2
 
 # Each caller has these claims, and src/warehouse.ts has a rule for each call.
 caller: { role: Role }

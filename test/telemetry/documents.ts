@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { jsonLines } from "../../codegen/json-lines.ts";
+import { ruleTable } from "../../runtime/release/rules.ts";
 import { DEFAULTS } from "../../runtime/run/options.ts";
 import { headings, settingNames, settingOf } from "../../runtime/run/setting-table.ts";
 import { type MetricName, metrics } from "../../runtime/telemetry/metrics.ts";
@@ -15,9 +16,9 @@ export interface MadeDocument {
   readonly text: string;
 }
 
-/** The documents that are generated from the catalogues of metrics and settings: the tables of two pages, and whole files. */
+/** The documents that are generated from the catalogues of metrics, settings and rules: the tables of three pages, and whole files. */
 export function madeDocuments(): readonly MadeDocument[] {
-  const pages = ["metrics", "settings"].map((name) => join(docs, `reference/${name}.md`));
+  const pages = ["metrics", "settings", "editions"].map((name) => join(docs, `reference/${name}.md`));
   return [
     ...pages.map((path) => ({ path, text: withTables(readFileSync(path, "utf8")) })),
     { path: join(docs, "grafana-dashboard.json"), text: dashboardFile() },
@@ -47,9 +48,10 @@ function dashboardFile(): string {
 /** Puts each table between its marks, `<!-- metrics hawser.server. -->` and `<!-- end -->`. */
 function withTables(page: string): string {
   return page.replace(
-    /(<!-- (metrics|settings) ?(\S*) -->\n)[\s\S]*?(<!-- end -->)/g,
+    /(<!-- (metrics|settings|rules) ?(\S*) -->\n)[\s\S]*?(<!-- end -->)/g,
     (_all, begin, what, prefix, end) => {
-      const table = what === "metrics" ? metricTable(prefix) : settingTable();
+      const table =
+        what === "metrics" ? metricTable(prefix) : what === "rules" ? rulesOfEdition(Number(prefix)) : settingTable();
       return `${begin}\n${table}\n\n${end}`;
     },
   );
@@ -68,6 +70,14 @@ function metricTable(prefix: string): string {
     return [`\`${name}\``, `${kind}${UNITS[unit] ?? ""}`, [description, ...told].join("<br>")];
   });
   return table(["Metric", "Kind", "Meaning"], rows);
+}
+
+function rulesOfEdition(edition: number): string {
+  const rules = Object.entries(ruleTable).filter(([, rule]) => rule.edition === edition);
+  return table(
+    ["Name", "From", "Rule"],
+    rules.map(([name, { from, text }]) => [`\`${name}\``, from, text]),
+  );
 }
 
 function settingTable(): string {

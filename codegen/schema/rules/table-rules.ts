@@ -25,6 +25,7 @@ export function checkTables(context: RuleContext): void {
   }
   checkSystemTables(context);
   checkStrict(context);
+  checkEditions(context);
 }
 
 /** The names of the types that timers have as keys. */
@@ -62,6 +63,16 @@ function checkStrict(context: RuleContext): void {
   } else if (strict.since < systemTables.since) {
     const message = `strict starts in version ${strict.since}, before the system tables`;
     context.reportKey("D013", "/strict", message, `write strict: { since: ${systemTables.since} }`);
+  }
+}
+
+/** An edition has the rules of all earlier ones. */
+function checkEditions(context: RuleContext): void {
+  const { strict, editions = {} } = context.document;
+  for (const [edition, { since }] of Object.entries(editions)) {
+    if (strict !== undefined && strict.since <= since) continue;
+    const message = `edition ${edition} starts in version ${since}, which is not strict`;
+    context.reportKey("D013", child("/editions", edition), message, `write strict: { since: ${since} }`);
   }
 }
 

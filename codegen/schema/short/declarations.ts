@@ -10,6 +10,7 @@ import { parseFieldType, TypeSyntaxError } from "../../model/type-expression.ts"
 import { nearestName } from "../../nearest-name.ts";
 import type { DiagnosticSink } from "../diagnostics.ts";
 import type { SchemaValue, TypeDefinition } from "../document.ts";
+import { statedRules } from "../editions.ts";
 import { holdsFloats } from "../rules/constraint-rules.ts";
 import { visitType } from "../rules/rule-context.ts";
 import { child, type SchemaSource } from "../schema-source.ts";
@@ -196,8 +197,8 @@ export class Declarations {
     const hasFloats = holdsFloats(parseFieldType(form.type).type);
     if (finite === false && !hasFloats)
       this.#report(`${at}/finite`, `finite: false has no effect on ${written.type}`, "write it beside the type number");
-    const { strict = false } = this.#file.document;
-    const isFiniteByDefault = strict && finite === undefined && hasFloats && /\bnumber\b/.test(written.type);
+    const isPlainNumber = finite === undefined && hasFloats && /\bnumber\b/.test(written.type);
+    const isFiniteByDefault = isPlainNumber && statedRules(this.#file.document).has("finiteNumbers");
     return { form: finite || isFiniteByDefault ? { ...form, finite: true } : form, isFiniteByDefault };
   }
 

@@ -5,8 +5,10 @@
  * like any other schema.
  */
 
+import { editionOf } from "../../../runtime/release/rules.ts";
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
 import type { SchemaDocument, SchemaValue, ShortFormRecord, TypeDefinition, VersionDefinition } from "../document.ts";
+import { editionsIn, statedEdition, statedRules, withEdition } from "../editions.ts";
 import { Declarations, type Declared, type Field, type ShortFile } from "./declarations.ts";
 import { DeclaredConversions } from "./declared-conversions.ts";
 import { withReplacingMigrations } from "./exclusive.ts";
@@ -17,7 +19,7 @@ import { TypeMerger } from "./merge-types.ts";
 import { byName, NextRelease, type Question } from "./next-release.ts";
 import { declaredPresentation } from "./presentation.ts";
 import { oldestServed, withoutRetired } from "./retire.ts";
-import { noDoc, own, picked } from "./short-document.ts";
+import { noDoc, own, picked, type ShortDocument } from "./short-document.ts";
 
 export interface Lowered {
   /** The long form as plain data; `undefined` if problems were reported to the file's sink. */
@@ -37,7 +39,8 @@ export interface ShortOptions {
 export function lowerShort(file: ShortFile, released: SchemaDocument | undefined, options: ShortOptions = {}): Lowered {
   const { needsVersion = false, release } = options;
   // Scripts for hawser 0.3.0 have released with `--yes` what it did not ask about. Their services are not strict.
-  const asksAll = release === "asking" || (release === "accepting" && file.document.strict === true);
+  const asksAll =
+    release === "asking" || (release === "accepting" && statedRules(file.document).has("answeredQuestions"));
   const today = new Declarations(file);
   const next = new NextRelease(file, released ?? NO_HISTORY, asksAll);
   const hasFailed = () => file.sink.diagnostics.length > 0;
@@ -72,8 +75,9 @@ function merged(
   const doc = docs.get("/service") ?? noDoc;
   next.origins.set("", "/service").set("/versions", "/oldest").set("/statuses", "/statuses").set("/caller", "/caller");
   if (next.number === 1 && today.calls.length + today.tables.length + today.timers.length === 0) {
-    if (document.strict)
-      next.refuse("/strict", "strict has no effect in a file without calls", "write it in the service's file", "H001");
+    const key = editionKey(document);
+    if (statedEdition(document) > 0)
+      next.refuse(`/${key}`, `${key} has no effect in a file without calls`, "write it in the service's file", "H001");
     return { doc, types: merger.types() } as SchemaDocument;
   }
   if (today.calls.length === 0) next.refuse("/service", "the service has no calls", "add commands or queries", "H001");
@@ -90,30 +94,38 @@ function merged(
     ...record,
     presentation: declaredPresentation(today),
   };
-  const strict = strictOf(history, next);
+  const editions = editionsOf(history, next);
   const long = {
     protocol: document.service,
     doc,
     versions: versionsOf(history, next, oldest),
     ...picked(history, "frame", "systemTables", "reserved"),
-    strict,
+    ...editions,
     ...picked(today, "caller"),
     ...{ types, tables, timers, messages, flows, statuses: statusesOf(history, next, flows, today), shortForm },
   };
   return withoutRetired(long as SchemaDocument, oldest, imported);
 }
 
-/** Strict handlers have other outcomes, so they start with a new release, and old logs replay as they did. */
-function strictOf({ strict }: SchemaDocument, next: NextRelease): SchemaDocument["strict"] {
-  const isWanted = next.file.document.strict;
-  const pointer = isWanted === undefined ? "/service" : "/strict";
-  next.origins.set("/strict", pointer);
-  if (strict === undefined) return isWanted ? { since: next.since().since ?? 1 } : undefined;
-  if (!isWanted) {
+/** An edition can give calls other outcomes, so it starts with a new release, and old logs replay as they did. */
+function editionsOf(history: SchemaDocument, next: NextRelease): Pick<SchemaDocument, "strict" | "editions"> {
+  const { document } = next.file;
+  const [released, stated, key] = [editionOf(editionsIn(history)), statedEdition(document), editionKey(document)];
+  const pointer = document[key] === undefined ? "/service" : `/${key}`;
+  next.origins.set("/strict", pointer).set("/editions", pointer);
+  if (document.strict === false && stated > 0)
+    next.refuse("/strict", `edition ${stated} is strict`, "remove strict", "H001");
+  if (stated < released && released === 1) {
     const hint = "write strict: true. A handler that needs more rows can be given a larger budget";
-    next.refuse(pointer, `the service has been strict since release ${strict.since}, and must stay so`, hint);
-  }
-  return strict;
+    next.refuse(pointer, `the service has been strict since release ${history.strict?.since}, and must stay so`, hint);
+  } else if (stated < released)
+    next.refuse(pointer, `the service was released in edition ${released}`, `write edition: ${released}`);
+  if (stated > released) next.since();
+  return withEdition(history, stated, next.number);
+}
+
+function editionKey({ edition }: ShortDocument): "edition" | "strict" {
+  return edition === undefined ? "strict" : "edition";
 }
 
 function withCaller(

@@ -17,6 +17,7 @@ import {
   type UnionDefinition,
 } from "../document.ts";
 import { formIn } from "../earlier-forms.ts";
+import { rulesIn } from "../editions.ts";
 import { child } from "../schema-source.ts";
 import type { Declarations, DeclaredType, Field, Fields, Value } from "./declarations.ts";
 import type { DeclaredConversions } from "./declared-conversions.ts";
@@ -184,8 +185,9 @@ export class TypeMerger {
    * empty value. But that would be wrong if the release moves the real one into a new field.
    */
   #needsDropped(owner: string, name: string, added: readonly Field[]): boolean {
-    const { strict, dropped, migrations = {} } = this.#next.file.document;
-    if (strict || !this.#conversions.isEmpty || own(dropped, labelOf(owner, name)) !== undefined) return true;
+    const { dropped, migrations = {} } = this.#next.file.document;
+    if (this.#next.rules.has("droppedFields")) return true;
+    if (!this.#conversions.isEmpty || own(dropped, labelOf(owner, name)) !== undefined) return true;
     // Calls and jobs have no migrations, so a fallback would take the place of what was sent.
     if (this.#ownerUse(owner).sent.size > 0 && added.some(({ fallback }) => fallback !== undefined)) return true;
     const released = this.#history.shortForm?.migrations;
@@ -275,14 +277,14 @@ export class TypeMerger {
   /** Whether the history keeps a field's released type. A strict service needs the current one, so a former name is no reason. */
   #keepsType({ before = {} }: History): boolean {
     const keys = Object.values(before).flatMap((form) => Object.keys(form));
-    return keys.some((key) => key !== "name" || !this.#next.file.document.strict);
+    return keys.some((key) => key !== "name" || !this.#next.rules.has("fixedUnits"));
   }
 
   /** Without units, only the names of `Euros` and `Cents` show that their numbers differ. */
   #checkNamedType(label: string, { at, form }: Field, old: Form & History, resolvedForm: Form): void {
     // A kept type would differ after the release too, so the release that adds `strict` must refuse it already.
-    const { strict } = this.#keepsType(old) ? this.#next.file.document : this.#history;
-    if (!strict) return;
+    const rules = this.#keepsType(old) ? this.#next.rules : rulesIn(this.#history);
+    if (!rules.has("fixedUnits")) return;
     const [before, after] = [bare(old.type), bare(form.type)];
     const isNumber = /^[uivzf]\d/.test(resolvedForm.type);
     if (!isNumber || !/^[A-Z]/.test(before) || !/^[A-Z]/.test(after)) return;
@@ -295,7 +297,7 @@ export class TypeMerger {
 
   /** A field with earlier forms keeps its released type. It takes the current unit, which the next release is checked against. */
   #keptForm(old: Form & History, was: Form, is: Form): Form {
-    if (!this.#next.file.document.strict || was.unit === is.unit) return old;
+    if (!this.#next.rules.has("fixedUnits") || was.unit === is.unit) return old;
     // A named type would bring its unit back, so it stays only if an earlier form needs it.
     const needsType = Object.values(old.before ?? {}).some(({ type }) => type !== undefined);
     const { unit: _, ...form } = needsType ? old : was;
@@ -304,7 +306,8 @@ export class TypeMerger {
 
   /** A service without `strict` gets only the warning C045, because hawser 0.3.0 has released such a change. */
   #checkUnit(label: string, { at }: Field, released: string | undefined, unit: string | undefined): void {
-    if (!this.#next.file.document.strict || released === undefined || unit === undefined || released === unit) return;
+    if (!this.#next.rules.has("fixedUnits") || released === undefined || unit === undefined || released === unit)
+      return;
     this.#next.refuse(
       at,
       `${label} was released with the unit ${released}, so its old values would be misread as ${unit}`,

@@ -1,5 +1,7 @@
+import type { Rules } from "../../../runtime/release/rules.ts";
 import type { Diagnostic } from "../diagnostics.ts";
 import type { Lifetime, SchemaDocument, SchemaValue } from "../document.ts";
+import { statedRules } from "../editions.ts";
 import type { Declared, ShortFile } from "./declarations.ts";
 import { own } from "./short-document.ts";
 
@@ -27,6 +29,7 @@ export interface Choice {
 export class NextRelease {
   readonly number: number;
   readonly file: ShortFile;
+  readonly rules: Pick<Rules, "has">;
   readonly questions: Question[] = [];
   /** Maps pointers into the long form to pointers into the short file. */
   readonly origins: Map<string, string> = new Map();
@@ -40,6 +43,7 @@ export class NextRelease {
   constructor(file: ShortFile, history: SchemaDocument, asksAll: boolean) {
     this.asksAll = asksAll;
     this.file = file;
+    this.rules = statedRules(file.document);
     this.number = Object.keys(history.versions).length + 1;
     this.isChanged = this.number === 1;
   }

@@ -7,7 +7,9 @@ export interface ShortDocument {
   readonly release?: number;
   /** The oldest release that is still served. */
   readonly oldest?: number;
-  /** The history records the first release that has it. */
+  /** The history records the first release of each edition. */
+  readonly edition?: number;
+  /** The same as `edition: 1`. */
   readonly strict?: boolean;
   readonly imports?: Readonly<Record<string, readonly string[]>>;
   readonly caller?: string | ShortFields;

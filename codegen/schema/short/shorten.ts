@@ -1,4 +1,6 @@
 /** Writes a service of the long form in the short form, for `hawser adopt`. */
+
+import { editionOf } from "../../../runtime/release/rules.ts";
 import { answeringFamilies, type CallKind, callKinds } from "../../model/service-model.ts";
 import {
   type FieldDefinitions,
@@ -9,6 +11,7 @@ import {
   type SchemaDocument,
   type TypeDefinition,
 } from "../document.ts";
+import { editionsIn } from "../editions.ts";
 import { rowNameOf } from "./declarations.ts";
 import { yamlText } from "./history.ts";
 import { oldestServed } from "./retire.ts";
@@ -17,7 +20,7 @@ import { usesIn } from "./uses.ts";
 
 /** Lists the features of a schema that the short form cannot express. `document` must be the result of `asWritten`. */
 export function obstaclesIn(document: SchemaDocument): readonly string[] {
-  const { messages, types, frame, systemTables, strict, versions, functions } = document;
+  const { messages, types, frame, systemTables, strict, editions = {}, versions, functions } = document;
   const families = [...callKinds, ...Object.values(answeringFamilies)] as readonly string[];
   const records = [
     ...Object.entries(types).flatMap(([name, type]) => {
@@ -50,6 +53,11 @@ export function obstaclesIn(document: SchemaDocument): readonly string[] {
     ...(strict !== undefined && strict.since > Object.keys(versions).length
       ? [`strict starts in version ${strict.since}, which the schema lacks: add that version first`]
       : []),
+    ...Object.entries(editions)
+      .filter(([, { since }]) => since > Object.keys(versions).length)
+      .map(
+        ([edition, { since }]) => `edition ${edition} starts in version ${since}, which the schema lacks: add it first`,
+      ),
     ...(frame.version === undefined || !/^[ui]/.test(frame.tag ?? "")
       ? ["its frame lacks a version or a numeric tag"]
       : []),
@@ -81,14 +89,16 @@ class Shortening {
   }
 
   text(): string {
-    const { protocol, doc, versions, strict, caller, statuses, timers = {} } = this.#long;
+    const { protocol, doc, versions, caller, statuses, timers = {} } = this.#long;
     const oldest = oldestServed(this.#long);
+    const edition = editionOf(editionsIn(this.#long));
     this.#describe("service", doc);
     const sections = {
       service: protocol,
       release: Object.keys(versions).length,
       oldest: oldest > 1 ? oldest : undefined,
-      strict: strict && true,
+      ...(edition === 1 && { strict: true }),
+      ...(edition > 1 && { edition }),
       caller,
       types: this.#types(),
       tables: this.#tables(),

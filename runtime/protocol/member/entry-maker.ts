@@ -28,7 +28,8 @@ export class EntryMaker {
   readonly #clock: EntryClock;
   readonly #endpoint: ServerEndpoint | undefined;
   readonly #reportReserve: ReportReserve;
-  readonly #strictSince: number | undefined;
+  /** The first version of the service whose calls need a seed. */
+  readonly #seedSince: number;
   /** Marks the entries of the present leadership, so that clients can tell them from those of a restored store. */
   #epoch: number;
   /** The inputs of the limit rules at the last entry, if it had only commands and needed no `Limits` record. */
@@ -44,7 +45,7 @@ export class EntryMaker {
     this.#clock = clock;
     this.#endpoint = endpoint;
     this.#reportReserve = new ReportReserve(replicated, migrator);
-    this.#strictSince = migrator?.strictSince;
+    this.#seedSince = migrator?.rules.since("contextRandom") ?? Number.POSITIVE_INFINITY;
     this.#aheadCode = migrator?.ahead;
     this.#indexes = migrator?.indexes;
     this.#epoch = newEpoch();
@@ -128,7 +129,7 @@ export class EntryMaker {
     const limitsOf = () => this.#nextLimits(records, own);
     const { format, check, service } = entryHead(replicated, versions, firstFormat, own, limitsOf);
     const epoch = format === 1 ? undefined : this.#epoch;
-    const seed = format > 1 && this.#isStrict(service) ? this.#member.options.newSeed() : undefined;
+    const seed = format > 1 && this.#needsSeed(service) ? this.#member.options.newSeed() : undefined;
     const ahead =
       this.#aheadCode && aheadOfEntry(this.#member, this.#aheadCode, { records, service, decisions }, this.#notes);
     const entry = { type: "LogEntry", proposedAt, records, check, service, epoch, decisions, seed, ahead } as const;
@@ -137,11 +138,11 @@ export class EntryMaker {
     return { type: "append", entry: { ...entry, unbuiltIndexes }, format };
   }
 
-  /** Whether the calls of an entry with these records belong to a strict version of a service. */
-  #isStrict(service: readonly ServiceRecord[] | undefined): boolean {
-    if (this.#strictSince === undefined) return false;
+  /** Whether the calls of an entry with these records have `context.random`. */
+  #needsSeed(service: readonly ServiceRecord[] | undefined): boolean {
+    if (this.#seedSince === Number.POSITIVE_INFINITY) return false;
     const change = service?.findLast((record) => record.type === "Version");
-    return (change ?? this.#member.replicated.service).version >= this.#strictSince;
+    return (change ?? this.#member.replicated.service).version >= this.#seedSince;
   }
 
   /**

@@ -44,7 +44,7 @@ export class MemberNotes {
 
   /** Programs for hawser 0.3.0 upgrade without notes, and are not strict. Their operators must deploy to all members first. */
   get blocksUpgrades(): boolean {
-    return this.areMissing && migratorOf(this.#member.options.stateMachine)?.strictSince !== undefined;
+    return this.areMissing && migratorOf(this.#member.options.stateMachine)?.rules.has("checkedMembers") === true;
   }
 
   /** Whether the log may have other members. */

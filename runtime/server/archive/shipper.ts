@@ -35,7 +35,7 @@ import {
 /** What the shipper needs of its member. */
 export interface ShippingMember extends Pick<KeepingMember, "dataDirectory" | "time"> {
   readonly replicated: ReplicatedState;
-  readonly migrator: Pick<Migrator, "strictSince" | "ahead"> | undefined;
+  readonly migrator: Pick<Migrator, "rules" | "ahead"> | undefined;
   /** The newest version that the code has. */
   readonly codeVersion: number;
   readonly refusesEntries: boolean;
@@ -77,7 +77,7 @@ export class Shipper {
     this.#options = options;
     this.#member = member;
     this.#hasSkipped = member.refusesEntries;
-    const reusesSnapshot = options.reuseSnapshot ?? member.migrator?.strictSince !== undefined;
+    const reusesSnapshot = options.reuseSnapshot ?? member.migrator?.rules.has("reusedSnapshots");
     this.#program = reusesSnapshot ? programDigest(options.key) : undefined;
   }
 

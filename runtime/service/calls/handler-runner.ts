@@ -27,7 +27,7 @@ export class HandlerRunner {
     this.#table = table;
     this.#canRollBack = database.definition.migrationPlans?.runsPrevious === true;
     this.#database = database;
-    this.#strictSince = database.definition.strictSince ?? Number.POSITIVE_INFINITY;
+    this.#strictSince = database.rules.since("strictHandlers");
   }
 
   /**

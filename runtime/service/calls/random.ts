@@ -20,13 +20,13 @@ export interface Random {
 
 /**
  * Creates `context.random`. `contextOf` returns the context of the running transaction. Logs depend on how each function turns
- * the key stream into its value, so that can never change.
+ * the key stream into its value, so that can never change. `since` is the first version that has it.
  */
-export function randomOf(contextOf: () => ApplyContext, strictSince: number | undefined): Random {
+export function randomOf(contextOf: () => ApplyContext, since: number): Random {
   const streams = new WeakMap<ApplyContext, Cipher>();
   const take = (length: number): Buffer => {
     const context = contextOf();
-    const stream = streams.get(context) ?? keyStream(context, strictSince);
+    const stream = streams.get(context) ?? keyStream(context, since);
     streams.set(context, stream);
     return stream.update(new Uint8Array(length));
   };
@@ -61,10 +61,10 @@ export function randomOf(contextOf: () => ApplyContext, strictSince: number | un
 }
 
 /** AES-128 in counter mode. The call's id is the upper half of the counter, so the calls of an entry share no block. */
-function keyStream(context: ApplyContext, strictSince: number | undefined): Cipher {
-  if (strictSince === undefined) throw ownError(new TypeError("random needs strict in the schema"));
-  if (context.version < strictSince) {
-    const problem = `random needs version ${strictSince}, and version ${context.version} is active`;
+function keyStream(context: ApplyContext, since: number): Cipher {
+  if (since === Number.POSITIVE_INFINITY) throw ownError(new TypeError("random needs strict in the schema"));
+  if (context.version < since) {
+    const problem = `random needs version ${since}, and version ${context.version} is active`;
     throw ownError(new TypeError(`${problem}: run hawser upgrade`));
   }
   const seed = systemCallsOf(context).seed();

@@ -12,7 +12,7 @@ export function unreleasedRemovals(
   database: Database,
   { from, version, acceptsLoss }: RowTarget,
 ): readonly string[] {
-  if (definition.strictSince === undefined) return [];
+  if (!database.rules.has("releasedRemovals")) return [];
   const released = definition.versions.at(-2);
   if (acceptsLoss || released === undefined || from > released || version <= released) return [];
   const removed = database.stored.flatMap(({ definition: table, bytes }) => {

@@ -7,6 +7,7 @@ import {
   VERSION_PROPERTY,
 } from "../../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { rulesOf } from "../../release/rules.ts";
 import { isBytes, type JsonCodec, jsonCodec, WireError } from "../../wire/index.ts";
 import { converted } from "../../wire/json/converted-values.ts";
 import { JsonReader } from "../../wire/json/json-reader.ts";
@@ -52,7 +53,7 @@ class CatalogJson implements StateJson {
       return jsonCodec<Message>(shapes, typeName, () => checks);
     };
     this.schema = catalog.schema;
-    this.isStrict = definition.strictSince !== undefined;
+    this.isStrict = rulesOf(definition).has("explicitImports");
     this.shapes = shapes;
     this.#definition = definition;
     this.#rows = codecOf("row", "RowMessage");

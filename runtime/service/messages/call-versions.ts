@@ -2,6 +2,7 @@ import type { ServiceSchema } from "../../../generated/protocol/messages.ts";
 import type { CallVersions } from "../../protocol/replicated/migrator.ts";
 import { limits } from "../../protocol/shared/limits.ts";
 import { lacksFieldOf } from "../../protocol/shared/removed-fields.ts";
+import { rulesOf } from "../../release/rules.ts";
 import type { ServiceCode } from "../service-code.ts";
 
 /** Lets a service serve clients that have another version of its schema. */
@@ -12,8 +13,9 @@ export class ServiceCallVersions implements CallVersions {
   constructor(code: ServiceCode) {
     this.#code = code;
     // Two branches can give one number to different releases. Clients from before `strict` may have other digests.
-    const { shortForm, strictSince = Number.POSITIVE_INFINITY, versions } = code.definition;
-    if (shortForm !== undefined && strictSince <= (versions[0] ?? 1)) this.announceLayouts();
+    const { shortForm, versions } = code.definition;
+    const since = rulesOf(code.definition).since("announcedLayouts");
+    if (shortForm !== undefined && since <= (versions[0] ?? 1)) this.announceLayouts();
   }
 
   schemaIn(version: number): ServiceSchema {

@@ -52,9 +52,9 @@ export function checkQueued(calls: Transactor, tables: SystemTables, jobType: st
  * Only a strict service has quotas, because others have always been able to fill their tables with one job type. A migration
  * has none: it would stall with its tables locked, although its dry run has shown that the jobs fit.
  */
-function exceedsQuota({ code, context, database }: Transactor, usedBytes: number, addedBytes = 0): boolean {
-  const { strictSince = Number.POSITIVE_INFINITY } = code.definition;
-  if (context.version < strictSince || database.opensAll || !systemCallsOf(context).hasFormat4()) return false;
+function exceedsQuota({ context, database }: Transactor, usedBytes: number, addedBytes = 0): boolean {
+  const since = database.rules.since("jobQuotas");
+  if (context.version < since || database.opensAll || !systemCallsOf(context).hasFormat4()) return false;
   const capacityBytes = systemCallsOf(context).tablesCapacityBytes() ?? limitsOf(context).tablesBytesMax;
   const freeBytes = capacityBytes - database.sums.bytes - addedBytes;
   return usedBytes + addedBytes > QUOTA_PER_FREE_BYTE * freeBytes;

@@ -8,6 +8,7 @@ import type { TableSizes } from "../../protocol/server/heap-budget.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { lockedTableError, unbuiltIndexError } from "../../protocol/shared/locked-tables.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
+import { type Rules, rulesOf } from "../../release/rules.ts";
 import type { StateStore } from "../../state/state-store.ts";
 import { checkStackReserve, WRITES_PER_STACK_CHECK } from "../calls/stack-reserve.ts";
 import type { FamilyCodec, ServiceDefinition } from "../definition.ts";
@@ -80,6 +81,8 @@ export type ReplacedRows = ReadonlyMap<StoredTable, ReadonlyMap<TreeKey, RowText
 /** The tables of a service as handlers see them. They are accessible during one call, whose changes can be undone. */
 export class Database {
   readonly definition: ServiceDefinition;
+  readonly rules: Rules;
+  readonly #hasJobQuotas: boolean;
   /** The service's own tables, in the order of their tags. */
   readonly stored: readonly StoredTable[];
   /** The service's own tables, followed by the system tables. */
@@ -143,6 +146,8 @@ export class Database {
     this.store = store;
     const { tables, codecs } = definition;
     this.definition = definition;
+    this.rules = rulesOf(definition);
+    this.#hasJobQuotas = Number.isFinite(this.rules.since("jobQuotas")) && definition.codecs.work !== undefined;
     this.stored = tables
       .toSorted((a, b) => a.tag - b.tag)
       // A schema with tables has the family `row`.
@@ -179,7 +184,7 @@ export class Database {
     }
     const { bytes, heapBytes } = this.sums;
     const failureHeapBytes = this.system?.failureHeapBytes;
-    const hasJobQuotas = this.definition.strictSince !== undefined && this.definition.codecs.work !== undefined;
+    const hasJobQuotas = this.#hasJobQuotas;
     return usualRatio === 0 ? undefined : { bytes, heapBytes, failureHeapBytes, usualRatio, worstRatio, hasJobQuotas };
   }
 

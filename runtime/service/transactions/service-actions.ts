@@ -2,6 +2,7 @@ import { jobsOf } from "../../protocol/replicated/jobs/jobs-of.ts";
 import type { WorkId, WorkOptions } from "../../protocol/replicated/state-machine.ts";
 import { type SystemCalls, systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
+import { rulesOf } from "../../release/rules.ts";
 import { checkKeys, flag } from "../../shell/check-options.ts";
 import { type Random, randomOf } from "../calls/random.ts";
 import { existsIn, type Message, type TimerDefinition } from "../definition.ts";
@@ -28,7 +29,7 @@ export class ServiceActions implements Actions {
     const { definition, messages } = calls.code;
     this.#calls = calls;
     this.#rules = rules;
-    this.random = randomOf(() => calls.context, definition.strictSince);
+    this.random = randomOf(() => calls.context, rulesOf(definition).since("contextRandom"));
     this.timers = Object.fromEntries(definition.timers.map((timer) => [timer.name, this.#timer(timer)]));
     const work: Actions["work"] = {
       add: (job: Message, options?: WorkOptions & JobKeyOption) => this.#addWork(job, options),

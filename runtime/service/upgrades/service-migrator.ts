@@ -11,6 +11,7 @@ import {
 } from "../../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "../../protocol/replicated/system-port.ts";
+import { type Rules, rulesOf } from "../../release/rules.ts";
 import { observePlatform } from "../../shell/platform.ts";
 import type { StoredState, TableStorage } from "../../state/stored-state.ts";
 import type { FamilyCodec } from "../definition.ts";
@@ -48,7 +49,7 @@ export interface CurrentState {
 export class ServiceMigrator implements Migrator {
   readonly system: SystemPort | undefined;
   readonly guard: Migrator["guard"];
-  readonly strictSince: number | undefined;
+  readonly rules: Rules;
   readonly ahead: Migrator["ahead"];
   readonly callVersions: Migrator["callVersions"];
   readonly indexes: ServiceIndexes;
@@ -83,7 +84,7 @@ export class ServiceMigrator implements Migrator {
     const { code, system } = present.calls;
     this.#code = code;
     this.guard = code.guard;
-    this.strictSince = code.definition.strictSince;
+    this.rules = rulesOf(code.definition);
     this.ahead = code.definition.migrationPlans?.ahead;
     this.callVersions = new ServiceCallVersions(code);
     this.indexes = new ServiceIndexes(present);

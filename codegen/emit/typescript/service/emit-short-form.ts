@@ -1,5 +1,6 @@
 /** Emits the API of a short-form service: the current types, the server, the client and the hooks. */
 
+import { rulesOf } from "../../../../runtime/release/rules.ts";
 import type { Model, Part, SequenceType, Table } from "../../../model/model.ts";
 import { camelCase } from "../../../model/naming.ts";
 import { answeringFamilies, type Call, type CallKind, callsOf } from "../../../model/service-model.ts";
@@ -147,7 +148,7 @@ class ShortService {
   }
 
   #typesText(): string {
-    const { tables = {}, timers = {}, caller, strictSince } = this.#model;
+    const { tables = {}, timers = {}, caller } = this.#model;
     const isPartial = (call: Call) =>
       call.kind === "command" && this.#fieldsOf(call).some(({ shape }) => shape.kind === "option");
     const mark = (call: Call) => (isPartial(call) ? " & hawser.PartialRow" : "");
@@ -177,7 +178,7 @@ class ShortService {
       ...(olderRows.length > 0 ? [`olderRows?: ${block(olderRows)};`] : []),
       "serverRequest: never;",
       "systemTables: true;",
-      ...(strictSince === undefined ? [] : ["strict: true;"]),
+      ...(rulesOf(this.#model).has("strictTypes") ? ["strict: true;"] : []),
       ...(caller ? [`caller: types.${caller.type};`] : []),
       "codec: Codec;",
     ]);

@@ -1,0 +1,129 @@
+/**
+ * The rules that a service's edition turns on. A released edition never gets another rule, unless that rule only corrects a
+ * loss or a wrong access, so a correct program keeps working. `npm run docs` prints this table in
+ * docs/reference/editions.md, where the texts are Markdown.
+ */
+
+/** `strict` is edition 1. */
+export const NEWEST_EDITION = 2;
+
+/**
+ * When a rule begins:
+ * - `schema`: as soon as the schema states the edition, because only the tools apply it
+ * - `deploy`: when the code starts. The rule must not change the outcome of a call in the log
+ * - `active`: from the log entry that activates the edition's first release, so older entries replay as they did
+ * - `served`: once `oldest` has reached that release
+ */
+export type Moment = "schema" | "deploy" | "active" | "served";
+
+export interface Rule {
+  readonly edition: number;
+  readonly from: Moment;
+  readonly text: string;
+}
+
+export const ruleTable = {
+  strictHandlers: {
+    edition: 1,
+    from: "active",
+    text: "A call fails if it exceeds its budget, or changes state and uses the platform's randomness. `Date` gives the time of the log entry, and an endless call is stopped the first time.",
+  },
+  contextRandom: { edition: 1, from: "active", text: "Handlers that change state have `context.random`." },
+  jobQuotas: {
+    edition: 1,
+    from: "active",
+    text: "One job type cannot fill the tables with its ordered queues, or the heap with its failed jobs.",
+  },
+  strictTypes: {
+    edition: 1,
+    from: "schema",
+    text: "The generated types have `random`, `iterate` and `budgets`, and refuse to write a field that its table lacks.",
+  },
+  finiteNumbers: { edition: 1, from: "schema", text: "A new field of the type `number` refuses NaN and infinities." },
+  fixedUnits: {
+    edition: 1,
+    from: "schema",
+    text: "A released number cannot get another unit, or another named type, without a conversion or `sameAs`.",
+  },
+  droppedFields: {
+    edition: 1,
+    from: "schema",
+    text: "Old callers that use a removed field fail, unless `dropped` gives its value.",
+  },
+  answeredQuestions: {
+    edition: 1,
+    from: "schema",
+    text: "`hawser release --yes` answers no question, such as whether a new field replaces a removed one.",
+  },
+  releasedRemovals: {
+    edition: 1,
+    from: "deploy",
+    text: "Outside `hawser dev`, an unreleased upgrade cannot remove a table with rows, or one of its fields.",
+  },
+  storedUnits: { edition: 1, from: "deploy", text: "A server refuses data that its store has in another unit." },
+  explicitImports: {
+    edition: 1,
+    from: "deploy",
+    text: "Imports refuse doubtful times and backslashes, even in a file that looks like an export.",
+  },
+  versionedPuts: {
+    edition: 1,
+    from: "deploy",
+    text: "In a test, `operator.put` needs the row's version while its table is half migrated.",
+  },
+  ownVariables: {
+    edition: 1,
+    from: "deploy",
+    text: "A server refuses an invalid `STATE_STORAGE` or `SKIP_CALLS`, instead of ignoring it.",
+  },
+  checkedMembers: {
+    edition: 1,
+    from: "deploy",
+    text: "A cluster refuses an upgrade if its engine cannot say which code the members run.",
+  },
+  reusedSnapshots: {
+    edition: 1,
+    from: "deploy",
+    text: "After a restart with the same code, the continuous backup uploads no new snapshot.",
+  },
+  announcedLayouts: {
+    edition: 1,
+    from: "served",
+    text: "A client refuses a server whose release has the same number but other calls.",
+  },
+} as const satisfies Readonly<Record<string, Rule>>;
+
+export type RuleName = keyof typeof ruleTable;
+
+type RuleFrom<Moments extends Moment> = {
+  [Name in RuleName]: (typeof ruleTable)[Name]["from"] extends Moments ? Name : never;
+}[RuleName];
+
+/** The first version of a service in each edition, as its model and its generated definition have them. */
+export interface Editions {
+  readonly strictSince?: number | undefined;
+  /** By edition, from 2 on. */
+  readonly editionsSince?: Readonly<Record<number, number>> | undefined;
+}
+
+export interface Rules {
+  /** Whether this schema or code has a rule that does not depend on the log. */
+  has(name: RuleFrom<"schema" | "deploy">): boolean;
+  /** The first version of the service with a rule; infinite if no version has it. */
+  since(name: RuleName): number;
+}
+
+/** The rules of a service. A state machine without a schema has none. */
+export function rulesOf({ strictSince, editionsSince }: Editions = {}): Rules {
+  const since = (name: RuleName) => {
+    const edition: number = ruleTable[name].edition;
+    return (edition === 1 ? strictSince : editionsSince?.[edition]) ?? Number.POSITIVE_INFINITY;
+  };
+  return { since, has: (name) => Number.isFinite(since(name)) };
+}
+
+/** The edition of a version, by default of the newest. It is 0 without `strict`. */
+export function editionOf({ strictSince, editionsSince }: Editions, version: number = Number.MAX_VALUE): number {
+  const firstVersions = [strictSince, ...Object.values(editionsSince ?? {})];
+  return firstVersions.filter((first) => first !== undefined && first <= version).length;
+}
