@@ -1,6 +1,7 @@
+import { compareRecords } from "../../runtime/release/compare-records.ts";
 import type { KeyField, KeyType, Message, ServiceDefinition, ServiceFamily } from "../../runtime/service/definition.ts";
 import { timerName, timerNamed } from "../../runtime/service/transactions/timer-names.ts";
-import { type Layout, misreading } from "../../runtime/service/upgrades/layouts.ts";
+import type { Layout } from "../../runtime/service/upgrades/layouts.ts";
 import { type JsonShape, type JsonShapes, type JsonUnionShape, jsonCodec } from "../../runtime/wire/index.ts";
 import { JsonReader } from "../../runtime/wire/json/json-reader.ts";
 import type { CarriedFrame, DraftFields } from "./draft-fields.ts";
@@ -131,7 +132,7 @@ export class FrameCarrier {
   #renamesBetween(stored: Layout | undefined, own: Layout | undefined): readonly string[] | undefined {
     if (stored === undefined || own === undefined) return undefined;
     if (!this.#renames.has(stored)) {
-      const isSame = stored.id === own.id && misreading(stored, own) === undefined;
+      const isSame = compareRecords({ layouts: [stored] }, { layouts: [own] }).length === 0;
       this.#renames.set(stored, isSame ? renamesOf(stored, own) : undefined);
     }
     return this.#renames.get(stored);

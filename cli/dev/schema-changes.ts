@@ -1,17 +1,18 @@
 import { type ConversionSite, sitesOf } from "../../codegen/emit/typescript/service/conversion-sites.ts";
-import { frameLayoutsOf } from "../../codegen/emit/typescript/service/layouts.ts";
 import { ExampleValues } from "../../codegen/interpret/example-values.ts";
 import { annotatedShapes } from "../../codegen/json/annotated-shapes.ts";
 import { valueText } from "../../codegen/json/defaults.ts";
 import { type JsonRecord, recordsOf } from "../../codegen/json/records.ts";
+import { releaseLayouts } from "../../codegen/layouts/release-layouts.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model, Part } from "../../codegen/model/model.ts";
 import { propertiesOf } from "../../codegen/plan/fields.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadStoredSchema } from "../../codegen/schema/stored-schema.ts";
+import { compareRecords, replacesUnit } from "../../runtime/release/compare-records.ts";
+import { type RecordedLayout, readRecords } from "../../runtime/release/record.ts";
 import type { ServiceDefinition } from "../../runtime/service/definition.ts";
-import { misreading } from "../../runtime/service/upgrades/layouts.ts";
 import type { JsonShapes } from "../../runtime/wire/index.ts";
 import type { FitField } from "./fit-json.ts";
 import { ShortFormWords } from "./short-form-words.ts";
@@ -25,22 +26,34 @@ export interface ChangedMessage {
 
 /** Compares the messages of clients and workers. A new name alone changes no bytes, and old clients send no new message. */
 export function changedMessages(from: ServiceDefinition, to: ServiceDefinition): readonly ChangedMessage[] {
-  return [...SENT, ...RECEIVED].flatMap((family) => {
-    const [before, after] = [frameLayoutsOf(modelOf(from), [family]), frameLayoutsOf(modelOf(to), [family])];
-    const changed = before.filter((old) => {
-      const own = after.find(({ id, version }) => id === old.id && version === old.version);
-      if (own === undefined) return true;
-      const hasMoved = before.some(({ name }) => name === own.name) || after.some(({ name }) => name === old.name);
-      if (own.name !== old.name && hasMoved) return true;
-      // Both layouts get the same kind, so that only their values are compared.
-      const [was, is] = [
-        { ...old, kind: "work" },
-        { ...own, kind: "work" },
-      ] as const;
-      return (SENT.some((one) => one === family) ? misreading(was, is) : misreading(is, was)) !== undefined;
-    });
-    return [...new Set(changed.map(({ name }) => name))].map((name) => ({ family, name }));
-  });
+  const changed = new Map<string, ChangedMessage>();
+  for (const version of from.versions) {
+    const [before, after] = [layoutsIn(from, version), layoutsIn(to, version)];
+    for (const old of before) {
+      const family = [...SENT, ...RECEIVED].find((family) => family === old.kind);
+      if (family !== undefined && disagrees(old, before, after))
+        changed.set(`${family} ${old.name}`, { family, name: old.name });
+    }
+  }
+  return [...changed.values()];
+}
+
+/** The side that reads a message must understand all that the other can write. */
+function disagrees(old: RecordedLayout, before: readonly RecordedLayout[], after: readonly RecordedLayout[]): boolean {
+  const [formerly, now] = [before, after].map((layouts) => layouts.filter(({ kind }) => kind === old.kind));
+  const own = now?.find(({ id }) => id === old.id);
+  if (own === undefined) return true;
+  const hasMoved = formerly?.some(({ name }) => name === own.name) || now?.some(({ name }) => name === old.name);
+  if (own.name !== old.name && hasMoved) return true;
+  const [written, read] = SENT.some((family) => family === old.kind) ? [old, own] : [own, old];
+  const differences = compareRecords({ layouts: [written] }, { layouts: [read] });
+  return differences.some((difference) => difference.kind === "bytes" || replacesUnit(difference));
+}
+
+function layoutsIn(definition: ServiceDefinition, version: number): readonly RecordedLayout[] {
+  const document = documentOf(definition);
+  const recorded = readRecords(document.shortForm?.records).get(version);
+  return recorded?.layouts ?? releaseLayouts(document, modelOf(definition), version);
 }
 
 /** The shapes of what the new schema stores, in which each field is a `FitField`. */

@@ -21,6 +21,7 @@ import { ownFunctions } from "../schema/own-functions.ts";
 import { loadSchemaFile, printDiagnostics, readTextFile } from "../schema/schema-file.ts";
 import { loadSchemaText } from "../schema/schema-state.ts";
 import { BuildInputs } from "./build-inputs.ts";
+import { lockAllows } from "./lock-check.ts";
 
 const outputList = outputNames.map((name) => `  ${name.padEnd(30)}${outputSummaries[name]}`).join("\n");
 
@@ -51,7 +52,8 @@ Outputs:
 ${outputList}
 
 The command only writes files that differ, each atomically. In DIR it only replaces files that hawser has generated, and
-only removes files that hawser has generated from a schema of this name.
+only removes files that hawser has generated from a schema of this name. It warns if the schema's lock refuses a change,
+and from edition 2 on it then generates nothing.
 
 Example:
   hawser generate schema/orders.yaml --out src/generated
@@ -75,6 +77,7 @@ Editors check and complete a schema that begins with
     if (depfile === "") throw usageError("generate", "--depfile needs the name of a file");
     if (check && depfile !== undefined)
       throw usageError("generate", "--check writes nothing, so it takes no --depfile");
+    if (!(await lockAllows(schema, output))) return 1;
     return generateFiles({ schema, ...target, check, depfile, isForCargo }, output);
   },
 };

@@ -79,12 +79,32 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
 /** Prints only the changes that the lock refuses. Unlike `checkSchema`, it does not spend seconds on running the codec. */
 export async function checkLock(schema: string, output: CommandOutput): Promise<ExitCode> {
   const loaded = await loadSchemaText(await readTextFile(schema), schema, output);
-  if (loaded === undefined) return 1;
+  return loaded === undefined ? 1 : checkLockOf(loaded, output);
+}
+
+export async function checkLockOf(loaded: LoadedSchema, output: CommandOutput): Promise<ExitCode> {
   const state = await readLockOf(loaded, output);
   if (state.kind === "unusable") return 1;
+  const { forShortForm } = await import("../../codegen/evolution/short-form-findings.ts");
   const findings = await findingsAgainstLock(loaded, state.lock, false);
-  const refused = findings.filter(({ verdict }) => verdict === "refused");
+  const refused = (loaded.short ? forShortForm(findings) : findings).filter(({ verdict }) => verdict === "refused");
+  if (await printsMergedHistory(loaded, state.lock, refused, output)) return 1;
   return printFindings(refused, loaded, output);
+}
+
+/** A mixture of two branches' histories explains the findings, so it is printed in their place. */
+async function printsMergedHistory(
+  { file, short }: LoadedSchema,
+  lock: Lock | undefined,
+  findings: readonly Finding[],
+  output: CommandOutput,
+): Promise<boolean> {
+  if (short?.history === undefined || lock === undefined) return false;
+  const { mergedHistoryProblem } = await import("./merged-history.ts");
+  const comparesBytes = findings.some(({ verdict }) => verdict === "refused");
+  const problem = mergedHistoryProblem(file, short.history, lock, { comparesBytes });
+  if (problem !== undefined) output.printError(problem);
+  return problem !== undefined;
 }
 
 export async function checkLoaded(
@@ -111,24 +131,20 @@ export async function checkLoaded(
   const { settle } = await import("../../codegen/evolution/permissions.ts");
   const { forShortForm } = await import("../../codegen/evolution/short-form-findings.ts");
   const settled = settle(
-    loaded.short ? forShortForm([...locked, ...others]) : [...locked, ...others],
+    loaded.short ? forShortForm([...locked, ...others], loaded.short) : [...locked, ...others],
     permissions,
     lock,
   );
-  if (loaded.short?.history !== undefined && lock !== undefined) {
-    const { mergedHistoryProblem } = await import("./merged-history.ts");
-    const comparesBytes = settled.some(({ verdict }) => verdict === "refused");
-    const problem = mergedHistoryProblem(schema, loaded.short.history, lock, { comparesBytes });
-    if (problem !== undefined) {
-      output.printError(problem);
-      return 1;
-    }
-  }
+  if (await printsMergedHistory(loaded, lock, settled, output)) return 1;
   const { schemaWarnings } = await import("../../codegen/schema-warnings.ts");
   const { rowWarnings } = await import("../../codegen/evolution/release-report.ts");
   // A short file gets no row warnings: `hawser release` has listed the rows that old clients cannot read, and the author
   // has accepted them.
-  const further = [...schemaWarnings(loaded), ...(loaded.short ? [] : rowWarnings(loaded)), ...(await prove(loaded))];
+  const further = [
+    ...schemaWarnings(loaded),
+    ...(loaded.short?.warnings ?? rowWarnings(loaded)),
+    ...(await prove(loaded)),
+  ];
   const exitCode = await printFindings(settled, loaded, output, further);
   if (exitCode !== 0) return exitCode;
   const report = task.isBrief ? undefined : await unreleasedReport(loaded);

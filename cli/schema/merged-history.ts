@@ -1,10 +1,10 @@
 import { compareSchemas } from "../../codegen/evolution/compare-schemas.ts";
 import { type Lock, lockBaseline, lockPathOf } from "../../codegen/evolution/lock.ts";
+import { recordDifferences } from "../../codegen/evolution/locked-records.ts";
 import { forShortForm } from "../../codegen/evolution/short-form-findings.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { asWritten, historyPathOf, historyText } from "../../codegen/schema/short/history.ts";
-import { changeDifferences, releaseChanges } from "../../runtime/service/short-form/release-changes.ts";
 
 /**
  * Explains how the history of a short file differs from its lock; `undefined` if they agree. `hawser release` writes the two
@@ -19,7 +19,7 @@ export function mergedHistoryProblem(
   // Other rules report a release that only one of the files has.
   if (Object.keys(lock.versions).at(-1) !== Object.keys(history.versions).at(-1)) return undefined;
   const differences = [
-    ...changeDifferences(lock.changes ?? {}, releaseChanges(asWritten(history))),
+    ...recordDifferences(lock, asWritten(history)),
     ...(comparesBytes ? byteDifferences(file, history, lock) : []),
   ];
   if (differences.length === 0) return undefined;

@@ -143,12 +143,10 @@ export async function writeRelease(
     (all, [number]) => withVersion(all, loaded.document, Number(number), []),
     undefined,
   );
-  const { releaseChanges } = await import("../../runtime/service/short-form/release-changes.ts");
-  const changes = releaseChanges(released);
-  const ofFormat3 = Object.keys(changes).length > 0 && ({ lock: 3, changes } as const);
+  const { withRecords } = await import("../../codegen/evolution/locked-records.ts");
   // A kill between these writes leaves files that do not fit together. `check` then says how to continue.
   await writeTextFile(historyPath, history);
-  if (lock !== undefined && !keepsLock) await writeTextFile(lockPath, lockText({ ...lock, ...ofFormat3 }));
+  if (lock !== undefined && !keepsLock) await writeTextFile(lockPath, lockText(withRecords(lock, released)));
   await writeTextFile(file, withReleaseLine(text, Object.keys(released.versions).length));
   return `${file}, ${historyPath} and ${lockPath}`;
 }

@@ -1,5 +1,14 @@
 const fields: object = { type: "array", items: { $ref: "#/$defs/field" } };
 const names: object = listOf({ type: "string" });
+const change: object = objectOf(
+  { kind: { enum: ["migration", "conversion", "dropped field"] }, name: { type: "string" } },
+  {
+    table: { type: "integer" },
+    fills: { ...names, type: ["array", "string"] },
+    fields: names,
+    value: { type: "string" },
+  },
+);
 const bytes: object = listOf({ type: "integer", minimum: 0, maximum: 255 });
 const depth: object = { type: "integer", minimum: 1 };
 const tagType: object = { type: "string", pattern: "^[ui][1-9][0-9]?(le|be)?$" };
@@ -9,12 +18,12 @@ export const lockShape: object = {
   $schema: "https://json-schema.org/draft/2020-12/schema",
   ...objectOf(
     {
-      lock: { enum: [1, 2, 3] },
+      lock: { enum: [1, 2, 3, 4] },
       protocol: { type: "string" },
       versions: { ...mapOf({ $ref: "#/$defs/version" }), propertyNames: { pattern: "^[1-9][0-9]*$" } },
       taken: objectOf({ messages: mapOf({ $ref: "#/$defs/taken" }), types: mapOf({ $ref: "#/$defs/taken" }) }),
     },
-    { changes: mapOf(names) },
+    { changes: mapOf(names), records: mapOf(objectOf({ changes: listOf(change) })) },
   ),
   $defs: {
     digest: { type: "string", pattern: "^sha256:[0-9a-f]{64}$" },

@@ -1,3 +1,4 @@
+import type { ReleaseRecord } from "../../runtime/release/record.ts";
 import { jsonLines } from "../json-lines.ts";
 import { shapeErrorsOf } from "../json-shape.ts";
 import { withoutUndefined } from "../model/lower-step.ts";
@@ -20,13 +21,15 @@ import { digestsOf, type VersionDigests } from "./views.ts";
  */
 export interface Lock {
   /** Format of the file. It is 1 where that suffices, so that earlier releases can read it. */
-  readonly lock: 1 | 2 | 3;
+  readonly lock: 1 | 2 | 3 | 4;
   readonly protocol: string;
   readonly versions: Readonly<Record<string, LockedVersion>>;
   /** Used tags and names. They stay even if their versions and definitions are removed. */
   readonly taken: Taken;
-  /** Format 3, for the short form: the migrations, conversions and dropped fields of each release but the first. */
+  /** Format 3, for the short form: the kinds and names of the changes of each release but the first. */
   readonly changes?: Readonly<Record<string, readonly string[]>>;
+  /** Format 4 has the releases' records instead, without the layouts, because `versions` has their bytes. */
+  readonly records?: Readonly<Record<string, Pick<ReleaseRecord, "changes">>>;
 }
 
 /** The digests show whether a version has changed. The projection explains how. */
@@ -99,12 +102,12 @@ function checkedVersion(
 }
 
 /** The text of the lock file. Equal locks give the same text. */
-export function lockText({ lock, protocol, versions, taken, changes }: Lock): string {
+export function lockText({ lock, protocol, versions, taken, changes, records }: Lock): string {
   const entries = Object.entries(versions).map(([number, locked]) => {
     const { wire, accept, source, allowed, examples, units, firstTags, projection } = locked;
     return [number, withoutUndefined({ wire, accept, source, allowed, examples, units, firstTags, projection })];
   });
-  return `${jsonLines({ lock, protocol, versions: Object.fromEntries(entries), taken, ...(changes && { changes }) }, 160)}\n`;
+  return `${jsonLines({ lock, protocol, versions: Object.fromEntries(entries), taken, ...withoutUndefined({ changes, records }) }, 160)}\n`;
 }
 
 /** Adds a version of the schema to the lock, or replaces its entry. */
@@ -173,7 +176,7 @@ function parseShape(text: string): Lock {
     throw new LockError(`it is not valid JSON (${reason}); ${recoveryHint("N")}`, { cause: error });
   }
   const format: unknown = Object(data).lock;
-  if (Number.isInteger(format) && Number(format) > 3)
+  if (Number.isInteger(format) && Number(format) > 4)
     throw new LockError(`it has format ${format}, which a later hawser wrote; upgrade hawser`);
   const [error] = shapeErrorsOf("lock", data);
   if (error !== undefined) {

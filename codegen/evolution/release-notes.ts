@@ -1,18 +1,18 @@
 /** Writes the release notes of a short-form service: what changes for stored data and for old clients. */
 
-import { ruleTable } from "../../runtime/release/rules.ts";
+import { oldestServed } from "../../runtime/release/history.ts";
+import { rulesIn, ruleTable } from "../../runtime/release/rules.ts";
 import { type FieldDefinition, indexesOf, type SchemaDocument } from "../schema/document.ts";
-import { rulesIn } from "../schema/editions.ts";
 import { whyExclusive } from "../schema/short/exclusive.ts";
 import { valueText } from "../schema/short/merge-types.ts";
 import { type Matched, type Member, matchMembers, outlineOf } from "../schema/short/outline.ts";
 import { definedRecords } from "../schema/short/records.ts";
-import { oldestServed } from "../schema/short/retire.ts";
 import { listText, own } from "../schema/short/short-document.ts";
 import { shortType } from "../schema/short/translation.ts";
 import { type Use, usesIn } from "../schema/short/uses.ts";
 import { conversionNotes, newConversions, removalEffects } from "./conversion-notes.ts";
 import type { Note } from "./note.ts";
+import { newRoleEffect, priorityNotes } from "./role-notes.ts";
 
 export function releaseNotes(before: SchemaDocument, after: SchemaDocument): readonly Note[] {
   return new Notes(before, after).all();
@@ -56,6 +56,7 @@ class Notes {
       for (const name of gone) this.#removed(owner, name, before.get(name) as Member);
     }
     this.#notes.push(...conversionNotes(this.#before, this.#after));
+    this.#notes.push(...priorityNotes(this.#before, this.#after, this.#membersOf("types").kept));
     this.#service();
     this.#deployment();
     return this.#notes;
@@ -121,9 +122,8 @@ class Notes {
         olderAs !== undefined && erases,
         waits,
         kind === "value" && tables.size > 0 && "Indexes sort it after all older values.",
-        kind === "value" &&
-          claims.size > 0 &&
-          "Calls with a token that has it FAIL until this release is active. Where a claim holds one value and a token lists several, an older one wins and this one is DROPPED.",
+        olderAs !== undefined && claims.size > 0 && erases && `So an old client can give a user the role ${olderAs}.`,
+        kind === "value" && claims.size > 0 && newRoleEffect(this.#after, owner, name),
       );
     } else if (kind !== "type" && kind !== "answer") {
       this.#add(`+ ${kind} ${name}`, kind === "job" && "Its jobs wait for a worker of this release.");

@@ -1,10 +1,9 @@
-import { editionOf } from "../../runtime/release/rules.ts";
+import { editionOf, editionsIn } from "../../runtime/release/rules.ts";
 import { lifetimeOf } from "../model/lower-parts.ts";
 import type { VersionModel } from "../model/model.ts";
 import { type KeyType, timerKeyOf, usualRefusalStatus } from "../model/service-model.ts";
 import { claimsFamily } from "../schema/caller-claims.ts";
 import { type FlowDefinition, indexesOf, type SchemaDocument } from "../schema/document.ts";
-import { editionsIn } from "../schema/editions.ts";
 import { rowFamily, rowMessageOf } from "../schema/table-rows.ts";
 
 /**

@@ -95,6 +95,7 @@ export type RuleId =
   | "H002"
   | "H003"
   | "H004"
+  | "H005"
   | "N001"
   | "N002"
   | "N003"
@@ -384,6 +385,10 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   H004: {
     topic: "released",
     summary: "A short file changes released definitions only in ways that stay compatible with old rows and clients.",
+  },
+  H005: {
+    topic: "released",
+    summary: "Warns of a likely slip in a release, which a newer edition asks about or prevents.",
   },
 
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },

@@ -4,9 +4,6 @@
  * docs/reference/editions.md, where the texts are Markdown.
  */
 
-/** `strict` is edition 1. */
-export const NEWEST_EDITION = 2;
-
 /**
  * When a rule begins:
  * - `schema`: as soon as the schema states the edition, because only the tools apply it
@@ -14,9 +11,9 @@ export const NEWEST_EDITION = 2;
  * - `active`: from the log entry that activates the edition's first release, so older entries replay as they did
  * - `served`: once `oldest` has reached that release
  */
-export type Moment = "schema" | "deploy" | "active" | "served";
+type Moment = "schema" | "deploy" | "active" | "served";
 
-export interface Rule {
+interface Rule {
   readonly edition: number;
   readonly from: Moment;
   readonly text: string;
@@ -91,7 +88,37 @@ export const ruleTable = {
     from: "served",
     text: "A client refuses a server whose release has the same number but other calls.",
   },
-} as const satisfies Readonly<Record<string, Rule>>;
+  statedMeanings: {
+    edition: 2,
+    from: "schema",
+    text: "Each change of a released number's unit or named type needs a conversion or `sameAs`, also from `int` to `time`.",
+  },
+  finalRecords: {
+    edition: 2,
+    from: "schema",
+    text: "Another named type, unit or order of roles makes a new release. A server refuses a store whose release had other types or units.",
+  },
+  wholeRenames: {
+    edition: 2,
+    from: "schema",
+    text: "`hawser release` asks about a field that is renamed in a row, and not in a job or an answer, or the other way round.",
+  },
+  lockedCode: {
+    edition: 2,
+    from: "schema",
+    text: "`hawser generate` refuses a schema that its lock refuses. Other schemas get a warning.",
+  },
+  rolePriority: {
+    edition: 2,
+    from: "deploy",
+    text: "If a token lists several values for a claim that holds one, the first in the file counts, and not the first that was released.",
+  },
+  announcedUnits: {
+    edition: 2,
+    from: "active",
+    text: "A client refuses a server whose release has the same number but other units.",
+  },
+} as const;
 
 export type RuleName = keyof typeof ruleTable;
 
@@ -116,10 +143,25 @@ export interface Rules {
 /** The rules of a service. A state machine without a schema has none. */
 export function rulesOf({ strictSince, editionsSince }: Editions = {}): Rules {
   const since = (name: RuleName) => {
-    const edition: number = ruleTable[name].edition;
+    const { edition }: Rule = ruleTable[name];
     return (edition === 1 ? strictSince : editionsSince?.[edition]) ?? Number.POSITIVE_INFINITY;
   };
   return { since, has: (name) => Number.isFinite(since(name)) };
+}
+
+/** The keys of a schema in the long form. */
+export interface EditionKeys {
+  readonly strict?: { readonly since: number };
+  readonly editions?: Readonly<Record<number, { readonly since: number }>>;
+}
+
+export function editionsIn({ strict, editions }: EditionKeys): Editions {
+  const later = Object.entries(editions ?? {}).map(([edition, { since }]) => [edition, since]);
+  return { strictSince: strict?.since, editionsSince: editions && Object.fromEntries(later) };
+}
+
+export function rulesIn(schema: EditionKeys): Rules {
+  return rulesOf(editionsIn(schema));
 }
 
 /** The edition of a version, by default of the newest. It is 0 without `strict`. */

@@ -1,5 +1,8 @@
+import { readRecords } from "../release/record.ts";
+import { rulesOf } from "../release/rules.ts";
 import type { Message, ServiceDefinition } from "../service/definition.ts";
 import { hasFallback } from "../service/short-form/claim-fallbacks.ts";
+import { historyIn } from "../service/upgrades/layouts.ts";
 import { jsonCodec } from "../wire/index.ts";
 import type { JsonField, JsonRecordShape, JsonShape, JsonShapes } from "../wire/json/shapes.ts";
 
@@ -8,7 +11,7 @@ export interface ClaimsType {
   readonly fields: readonly JsonField[];
   /** Whether defaults are fallbacks of the short form, which are meant only for old tokens that lack the claim. */
   readonly hasFallbacks: boolean;
-  /** The shape that a name stands for; other shapes stay as they are. */
+  /** The shape that a name stands for; other shapes stay as they are. An enum's first value has the highest priority. */
   resolve(shape: JsonShape): JsonShape;
   /** Turns the struct's JSON into its value. Throws `WireError`. */
   read(json: unknown): unknown;
@@ -28,8 +31,9 @@ export function claimsTypeOf(stateMachine: object): ClaimsType | undefined {
     decode: (frame: Uint8Array) => codec.decode(frame).message,
   }));
   const { fromJsonValue } = jsonCodec<Message & { readonly claims?: unknown }>(shapes, FAMILY, () => checks);
+  const ranked = inOrderOfPriority(shapes, definition);
   const resolve = (shape: JsonShape): JsonShape =>
-    shape.kind === "named" ? resolve(shapes[shape.name] as JsonShape) : shape;
+    shape.kind === "named" ? resolve(ranked[shape.name] as JsonShape) : shape;
   const [{ shape }] = (shapes[MESSAGE] as JsonRecordShape).fields as readonly [JsonField];
   return {
     fields: (resolve(shape) as JsonRecordShape).fields,
@@ -37,6 +41,19 @@ export function claimsTypeOf(stateMachine: object): ClaimsType | undefined {
     resolve,
     read: (claims) => fromJsonValue({ claims }, { type: MESSAGE }).claims,
   };
+}
+
+/** A value that a release has removed comes first, so that a token with it is refused, and does not lose a restriction. */
+function inOrderOfPriority(shapes: JsonShapes, definition: ServiceDefinition): JsonShapes {
+  if (definition.catalog === undefined || !rulesOf(definition).has("rolePriority")) return shapes;
+  const records = readRecords(historyIn(definition.catalog.schema).shortForm?.records);
+  const ranked = { ...shapes };
+  for (const [name, order] of Object.entries([...records.values()].at(-1)?.priorities ?? {})) {
+    const shape = shapes[name];
+    if (shape?.kind === "enum")
+      ranked[name] = { ...shape, names: shape.names.toSorted((a, b) => order.indexOf(a) - order.indexOf(b)) };
+  }
+  return ranked;
 }
 
 /** Removes the fallbacks that have ended. */

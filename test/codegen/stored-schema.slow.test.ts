@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { layoutsOf } from "../../codegen/emit/typescript/service/layouts.ts";
+import { layoutsOf } from "../../codegen/layouts/layouts.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";

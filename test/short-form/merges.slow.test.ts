@@ -33,11 +33,12 @@ async function releaseTwice(project: Project, edits: readonly string[]): Promise
   git(project, "commit", "-am", "deployed");
 }
 
-/** Merges, keeps the deployed lock, and returns the files that had conflicts. */
+/** Merges, keeps the deployed lock and the deployed side of each conflict in the history, and returns the files that had conflicts. */
 function merge(project: Project): readonly string[] {
   git(project, "merge", "other");
   const conflicts = git(project, "diff", "--name-only", "--diff-filter=U").trim().split("\n");
   git(project, "checkout", "deployed", "--", LOCK);
+  project.write(project.read(HISTORY).replace(/^<{7}.*\n([\s\S]*?)^={7}\n[\s\S]*?^>{7}.*\n/gm, "$1"), HISTORY);
   return conflicts;
 }
 
@@ -45,7 +46,7 @@ test("check and the server refuse a merged migration, which runs once the advice
   const { project, old, deploy } = await deployed();
   await releaseTwice(project, MIGRATION);
   await deploy(await project.build(), {});
-  expect(merge(project)).toEqual([LOCK]);
+  expect(merge(project)).toEqual([HISTORY, LOCK]);
   const problem = /release 2 has gained the migration shout.*merge of two branches/s;
   for (const command of ["check", "release", "recover"])
     expect(await project.run(command)).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(problem) });
@@ -68,7 +69,7 @@ test.each([
   const project = await Project.released(`${tracker}strict: true\n`);
   await project.edit("id: id, status: Status }", "id: id }").release();
   await releaseTwice(project, edits);
-  expect(merge(project)).toEqual([LOCK]);
+  expect(merge(project)).toEqual([HISTORY, LOCK]);
   const { exitCode, stderr } = await project.run("check");
   expect(exitCode).toBe(1);
   expect(stderr).toContain(problem);
@@ -87,9 +88,20 @@ test("git does not merge the history of a new project", async () => {
 test("a lock without changes stays valid, and recover adds them", async () => {
   const project = await Project.released(tracker);
   await project.edit(...MIGRATION).release();
-  const { changes, ...lock } = JSON.parse(project.read(LOCK));
+  const { records, ...lock } = JSON.parse(project.read(LOCK));
   project.write(JSON.stringify({ ...lock, lock: 2 }), LOCK);
   expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
   await project.run("recover");
-  expect(JSON.parse(project.read(LOCK))).toMatchObject({ lock: 3, changes: { 2: ["migration shout"] } });
+  expect(JSON.parse(project.read(LOCK))).toMatchObject({ lock: 4, records });
+  expect(records[2].changes).toMatchObject([{ kind: "migration", name: "shout" }]);
+});
+
+test("a lock of format 3 still notices a merged migration", async () => {
+  const project = await Project.released(tracker);
+  await project.edit(...MIGRATION).release();
+  const { records: _, ...lock } = JSON.parse(project.read(LOCK));
+  project.write(JSON.stringify({ ...lock, lock: 3, changes: { 2: ["migration shout"] } }), LOCK);
+  expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
+  project.write(JSON.stringify({ ...lock, lock: 3, changes: { 2: [] } }), LOCK);
+  expect((await project.run("check")).stderr).toContain("release 2 has gained the migration shout");
 });

@@ -1,10 +1,24 @@
+/** A store's history against that of other code. Neither has records, as with hawser 0.4.0. */
 import { expect, test } from "vitest";
-import { historyDifferences } from "../../runtime/service/short-form/release-changes.ts";
+import { StoredHistory } from "../../runtime/service/short-form/stored-history.ts";
 import { historyIn } from "../../runtime/service/upgrades/layouts.ts";
 
 const frozen = { status: "frozen" };
-const plain = { versions: { 1: frozen, 2: frozen }, messages: {}, shortForm: {} };
-const migrating = { ...plain, shortForm: { migrations: { shout: { since: 2 } } } };
+const tables = { users: { tag: 1 }, orders: { tag: 2 } };
+const plain = { versions: { 1: frozen, 2: frozen }, messages: {}, tables, shortForm: {} };
+const migratingOf = (table: string) => ({ ...plain, shortForm: { migrations: { shout: { since: 2, table } } } });
+const migrating = migratingOf("users");
+
+function historyDifferences(stored: object, own: object, activeRelease: number) {
+  return new StoredHistory(JSON.stringify(stored), JSON.stringify(own)).differences(activeRelease);
+}
+
+test("a migration is known by its table, also after a rename", () => {
+  expect(historyDifferences(migrating, migratingOf("orders"), 2)).toEqual([
+    "release 2 has changed the table of the migration shout",
+  ]);
+  expect(historyDifferences(migrating, { ...migratingOf("people"), tables: { people: { tag: 1 } } }, 2)).toEqual([]);
+});
 
 test("only a release that the store has run must keep its migrations", () => {
   expect(historyDifferences(plain, migrating, 2)).toEqual(["release 2 has gained the migration shout"]);

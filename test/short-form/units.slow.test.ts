@@ -96,14 +96,22 @@ test.each([
   expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
 });
 
-test("the release that adds strict leaves no schema that is refused afterwards", async () => {
+test("adding strict does not refuse a change of type that an earlier release has made", async () => {
   const project = await Project.released(shop("price: Euros", "Euros: int, Cents: int", false));
   await project.edit("price: Euros", "price: Euros?").release();
   await project.edit("Euros?", "Cents?").release();
-  project.edit("tables:", "strict: true\ntables:");
-  expect((await project.run("release", "--yes")).stderr).toContain("could be misread as Cents");
-  await project.edit("Cents?", "Euros?").release();
+  await project.edit("tables:", "strict: true\ntables:").release();
   expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
+  project.edit("Cents?", "Euros?");
+  expect((await project.run("release", "--yes")).stderr).toContain("could be misread as Euros");
+});
+
+test("a type that a field gets after it has grown is protected too", async () => {
+  const project = await Project.released(shop("price: int", "Euros: int, Cents: int"));
+  await project.edit("price: int", "price: int?").release();
+  await project.edit("int?", "Euros?").release();
+  project.edit("Euros?", "Cents?");
+  expect((await project.run("release", "--yes")).stderr).toContain("could be misread as Cents");
 });
 
 test("without strict, a number can get another named type", async () => {

@@ -1,10 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { layoutsOf } from "../../codegen/emit/typescript/service/layouts.ts";
+import { layoutsOf } from "../../codegen/layouts/layouts.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { type Layout, misreading } from "../../runtime/service/upgrades/layouts.ts";
+import { compareRecords } from "../../runtime/release/compare-records.ts";
+import type { Layout } from "../../runtime/service/upgrades/layouts.ts";
 import { tries } from "../support/effort.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -61,7 +62,13 @@ function enumOf(...names: readonly string[]) {
 
 /** The reasons for the row, the work, the result and the timer. */
 function reasons(stored: readonly Layout[], own: readonly Layout[]): readonly (string | undefined)[] {
-  return stored.map((layout, at) => misreading(layout, own[at] ?? expect.unreachable()));
+  return stored.map(
+    (layout, at) =>
+      compareRecords(
+        { layouts: [layout] },
+        { layouts: [{ ...layout, values: (own[at] ?? expect.unreachable()).values }] },
+      )[0]?.text,
+  );
 }
 
 const inFrames = (reason: unknown) => [reason, reason, reason, undefined];

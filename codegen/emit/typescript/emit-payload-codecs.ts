@@ -1,10 +1,10 @@
+import { layoutDigests } from "../../layouts/layout-digests.ts";
 import { commentText } from "../../model/documentation.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
 import { answeringFamilies, type Call, callsOf, serviceOf, storedJobName } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import type { SchemaDocument } from "../../schema/document.ts";
-import { layoutDigests } from "./service/layout-digests.ts";
 import { VersionGaps } from "./service/version-gaps.ts";
 
 /**

@@ -10,7 +10,6 @@ import { parseFieldType, TypeSyntaxError } from "../../model/type-expression.ts"
 import { nearestName } from "../../nearest-name.ts";
 import type { DiagnosticSink } from "../diagnostics.ts";
 import type { SchemaValue, TypeDefinition } from "../document.ts";
-import { statedRules } from "../editions.ts";
 import { holdsFloats } from "../rules/constraint-rules.ts";
 import { visitType } from "../rules/rule-context.ts";
 import { child, type SchemaSource } from "../schema-source.ts";
@@ -28,10 +27,12 @@ import {
   type ShortField,
   type ShortFields,
   type ShortTable,
+  type ShortTimer,
   type ShortType,
   type ShortValue,
   sectionOf,
 } from "./short-document.ts";
+import { statedRules } from "./stated-edition.ts";
 import { longType, shortWords } from "./translation.ts";
 
 export interface Declared extends Renamed {
@@ -42,7 +43,7 @@ export interface Declared extends Renamed {
 }
 
 /** A field, or an alias. The type in `form` is already in the long form. */
-export interface Field extends Declared, Pick<ShortField, "from" | "via"> {
+export interface Field extends Declared, Pick<ShortField, "from" | "via" | "sameAs"> {
   readonly form: Form;
   /** The file does not say `finite`, and `form` has it only because it is a `number` of a strict service. */
   readonly isFiniteByDefault?: boolean;
@@ -74,6 +75,8 @@ export interface Table extends Declared {
   }[];
 }
 
+export type Timer = Declared & ShortTimer;
+
 export interface Call extends Fields {
   readonly kind: CallKind;
   readonly returns: readonly string[];
@@ -97,7 +100,7 @@ export class Declarations {
   readonly types: Map<string, DeclaredType> = new Map();
   readonly answers: Map<string, Fields> = new Map();
   readonly tables: readonly Table[];
-  readonly timers: readonly (Declared & { readonly key: string })[];
+  readonly timers: readonly Timer[];
   readonly calls: readonly Call[];
   readonly caller: string | undefined;
   readonly #file: ShortFile;
@@ -140,7 +143,7 @@ export class Declarations {
     const type = typeof written === "string" ? { type: written } : written;
     const [kind, second] = (["type", "enum", "cases", "fields"] as const).filter((key) => key in type);
     if (second !== undefined) this.#report(child(at, second), `${name} has both ${kind} and ${second}`, "keep one");
-    const stray = kind === "type" ? undefined : formKeys.find((key) => key in type);
+    const stray = kind === "type" ? undefined : [...formKeys, "sameAs"].find((key) => key in type);
     if (stray !== undefined) this.#report(child(at, stray), `${stray} needs a type beside it`, "write it at a field");
     const head = { ...this.#declared(name, at, type), ...picked(type, "depth") };
     if (kind === "type") return { ...this.#field(name, at, written as ShortField), ...head, kind };
@@ -182,7 +185,7 @@ export class Declarations {
       ...this.#declared(name, at, field),
       ...this.#withFinite(form, field, at),
       hasTimes,
-      ...picked(field, "fallback", "from", "via"),
+      ...picked(field, "fallback", "from", "via", "sameAs"),
     };
   }
 
@@ -249,15 +252,15 @@ export class Declarations {
     return { ...this.#declared(name, at, table), row, key: listOf(key), indexes: all };
   }
 
-  #timer(name: string, written: string | (Renamed & { readonly key: string })): Declared & { readonly key: string } {
+  #timer(name: string, written: string | ShortTimer): Timer {
     const at = child("/timers", name);
-    const timer = typeof written === "string" ? { key: written } : written;
+    const timer: ShortTimer = typeof written === "string" ? { key: written } : written;
     const keyAt = typeof written === "string" ? at : `${at}/key`;
     const isNamed = /^[A-Z]\w*$/.test(timer.key);
     const key = isNamed ? timer.key : `${pascalCase(name)}Key`;
     if (isNamed) this.#uses.push([key, keyAt]);
     else this.#declare({ ...this.#field(key, keyAt, timer.key), doc: noDoc, kind: "type" });
-    return { ...this.#declared(name, at, timer), key };
+    return { ...this.#declared(name, at, timer), ...picked(timer, "sameAs"), key };
   }
 
   #call(kind: CallKind, name: string, call: ShortCall): Call {

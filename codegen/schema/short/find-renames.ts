@@ -144,12 +144,12 @@ function askAboutField(
   { gone, alike }: Readonly<Record<"gone" | "alike", readonly string[]>>,
   next: NextRelease,
 ): void {
-  const viaOf = (source = "") => `${source}To${pascalCase(name)}`;
+  const viaOf = (source: string) => `${source}To${pascalCase(name)}`;
   const labels = listText(gone.map((old) => labelOf(owner, old)));
   const text = `${labels} ${gone.length === 1 ? "is" : "are"} gone and ${name} is new. Where do its values come from?`;
   const hints = [
-    ...(alike.length > 0 ? [`for a new name, write was: ${alike[0]}`] : []),
-    `for a conversion, write from: ${gone[0]}, via: ${viaOf(gone[0])}`,
+    ...(alike.length > 0 ? [`for a new name, write ${eachAs("was", alike)}`] : []),
+    `for a conversion, write ${gone.map((old) => `from: ${old}, via: ${viaOf(old)}`).join(" or ")}`,
     "for an unrelated field, write was: null",
   ];
   next.ask(at, text, hints.join("; "), [
@@ -159,6 +159,11 @@ function askAboutField(
     }),
     { label: "it is unrelated, and the old values are deleted", at, key: "was", value: null },
   ]);
+}
+
+/** A hint lists all candidates, because the first would be pasted. */
+function eachAs(key: string, names: readonly string[]): string {
+  return names.map((name) => `${key}: ${name}`).join(" or ");
 }
 
 /**
@@ -191,7 +196,7 @@ function renamesIn(group: Group, history: SchemaDocument, next: NextRelease): Re
     const alike = [...gone].filter((old) => isAlike(member, old));
     if (alike.length === 0) continue;
     const text = `${listText(alike)} ${alike.length === 1 ? "is" : "are"} gone and ${name} is new. Is that a new name?`;
-    next.ask(at, text, `if so, write was: ${alike[0]}. If not, write was: null${loss}`, [
+    next.ask(at, text, `if so, write ${eachAs("was", alike)}. If not, write was: null${loss}`, [
       ...alike.map((value) => ({ label: `yes, ${name} was ${value}`, at, key: "was" as const, value })),
       { label: `no${loss}`, at, key: "was", value: null },
     ]);

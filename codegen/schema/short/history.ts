@@ -85,7 +85,7 @@ export function longText(document: SchemaDocument): string {
   });
 }
 
-const FLOW_KEYS = /^(systemTables|strict|editions|shortForm\/\w+\/\w+|types\/\w+\/(before|example))$/;
+const FLOW_KEYS = /^(systemTables|strict|editions|shortForm\/(?!records\/)\w+\/\w+|types\/\w+\/(before|example))$/;
 
 /** Writes data as YAML. Lists, and the mappings at the paths that `isFlow` selects, take one line. */
 export function yamlText(

@@ -12,8 +12,7 @@ import { child, readSchemaSource, type SchemaSource } from "../schema-source.ts"
 import { hasShortShape } from "../shape.ts";
 import type { ShortFile } from "./declarations.ts";
 import { asWritten, historyPathOf } from "./history.ts";
-import { lowerShort, type ShortOptions } from "./lower-short.ts";
-import type { Question } from "./next-release.ts";
+import { type Lowered, lowerShort, type ShortOptions } from "./lower-short.ts";
 import { isShortText, own, type ShortDocument } from "./short-document.ts";
 
 /** What loading a short file needs of the loader. */
@@ -30,7 +29,7 @@ export interface ShortResult {
   /** The long form, with positions that point into the short file. It is `undefined` after a problem. */
   readonly source: SchemaSource | undefined;
   readonly history: SchemaDocument | undefined;
-  readonly questions: readonly Question[];
+  readonly lowered?: Lowered;
 }
 
 export function loadShort(
@@ -39,12 +38,13 @@ export function loadShort(
   sink: DiagnosticSink,
   loading: ShortLoading,
 ): ShortResult {
-  const failed = { source: undefined, history: undefined, questions: [] };
+  const failed = { source: undefined, history: undefined };
   const file = withImports(text, source, sink, loading);
   const history = file && readHistory(file, loading);
   if (file === undefined || sink.diagnostics.length > 0) return failed;
-  const { long, origins, questions } = lowerShort(file, history, loading.options);
-  return { source: long && source.lowered(long as unknown as SchemaValue, origins), history, questions };
+  const lowered = lowerShort(file, history, loading.options);
+  const { long, next } = lowered;
+  return { source: long && source.lowered(long as unknown as SchemaValue, next.origins), history, lowered };
 }
 
 function readHistory({ document, source, sink }: ShortFile, { imports, loadLong }: ShortLoading) {

@@ -5,28 +5,30 @@
  * like any other schema.
  */
 
-import { editionOf } from "../../../runtime/release/rules.ts";
+import { oldestServed } from "../../../runtime/release/history.ts";
+import { editionOf, editionsIn } from "../../../runtime/release/rules.ts";
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
 import type { SchemaDocument, SchemaValue, ShortFormRecord, TypeDefinition, VersionDefinition } from "../document.ts";
-import { editionsIn, statedEdition, statedRules, withEdition } from "../editions.ts";
 import { Declarations, type Declared, type Field, type ShortFile } from "./declarations.ts";
 import { DeclaredConversions } from "./declared-conversions.ts";
 import { withReplacingMigrations } from "./exclusive.ts";
 import { withCurrentNames } from "./find-renames.ts";
+import { checkHalfRenames } from "./half-renames.ts";
 import { asReleased } from "./history.ts";
 import { ServiceMerger } from "./merge-service.ts";
 import { TypeMerger } from "./merge-types.ts";
-import { byName, NextRelease, type Question } from "./next-release.ts";
+import { byName, NextRelease } from "./next-release.ts";
 import { declaredPresentation } from "./presentation.ts";
-import { oldestServed, withoutRetired } from "./retire.ts";
+import { withoutRetired } from "./retire.ts";
 import { noDoc, own, picked, type ShortDocument } from "./short-document.ts";
+import { statedEdition, statedRules, withEdition } from "./stated-edition.ts";
 
 export interface Lowered {
   /** The long form as plain data; `undefined` if problems were reported to the file's sink. */
   readonly long: SchemaDocument | undefined;
-  /** Maps pointers into the long form to pointers into the short file. */
-  readonly origins: ReadonlyMap<string, string>;
-  readonly questions: readonly Question[];
+  readonly today: Declarations;
+  /** It has the questions, and the places of the long form's parts in the short file. */
+  readonly next: NextRelease;
 }
 
 export interface ShortOptions {
@@ -44,7 +46,7 @@ export function lowerShort(file: ShortFile, released: SchemaDocument | undefined
   const today = new Declarations(file);
   const next = new NextRelease(file, released ?? NO_HISTORY, asksAll);
   const hasFailed = () => file.sink.diagnostics.length > 0;
-  const result = (long?: SchemaDocument) => ({ long, origins: next.origins, questions: next.questions });
+  const result = (long?: SchemaDocument) => ({ long, today, next });
   if (hasFailed()) return result();
   const oldest = oldestOf(released ?? NO_HISTORY, next);
   if (hasFailed()) return result();
@@ -55,6 +57,7 @@ export function lowerShort(file: ShortFile, released: SchemaDocument | undefined
   if (hasFailed()) return result();
   next.isChanged ||= needsVersion || Object.values(file.imported).some((type) => mentions(type, next.number));
   const conversions = new DeclaredConversions(history, today, next);
+  if (!hasFailed()) checkHalfRenames(history, today, next);
   if (hasFailed()) return result();
   const long = merged(history, today, next, oldest, conversions);
   if (!hasFailed() && long.messages !== undefined) conversions.checkRelease(long);

@@ -17,7 +17,6 @@ import {
   type UnionDefinition,
 } from "../document.ts";
 import { formIn } from "../earlier-forms.ts";
-import { rulesIn } from "../editions.ts";
 import { child } from "../schema-source.ts";
 import type { Declarations, DeclaredType, Field, Fields, Value } from "./declarations.ts";
 import type { DeclaredConversions } from "./declared-conversions.ts";
@@ -233,9 +232,7 @@ export class TypeMerger {
     const { example = old.example, ...form } = this.#currentForm(now, old);
     const was = resolved(old, (name) => own(this.#history.types, name));
     const is = resolved(form, (name) => this.#currentAlias(name));
-    this.#checkUnit(label, now, was.unit, is.unit);
     const isSameName = bare(old.type) === bare(form.type);
-    if (!isSameName && (was.unit === undefined || is.unit === undefined)) this.#checkNamedType(label, now, old, is);
     // An alias may replace a plain type with the same bytes and limits, and the other way round.
     const [from, to] = isSameName ? [old, form] : [was, is];
     const fixed = FIXED.find((key) => !isDeepStrictEqual(from[key], to[key]));
@@ -280,39 +277,13 @@ export class TypeMerger {
     return keys.some((key) => key !== "name" || !this.#next.rules.has("fixedUnits"));
   }
 
-  /** Without units, only the names of `Euros` and `Cents` show that their numbers differ. */
-  #checkNamedType(label: string, { at, form }: Field, old: Form & History, resolvedForm: Form): void {
-    // A kept type would differ after the release too, so the release that adds `strict` must refuse it already.
-    const rules = this.#keepsType(old) ? this.#next.rules : rulesIn(this.#history);
-    if (!rules.has("fixedUnits")) return;
-    const [before, after] = [bare(old.type), bare(form.type)];
-    const isNumber = /^[uivzf]\d/.test(resolvedForm.type);
-    if (!isNumber || !/^[A-Z]/.test(before) || !/^[A-Z]/.test(after)) return;
-    this.#next.refuse(
-      at,
-      `${label} was released as ${before}, so its old values could be misread as ${after}`,
-      `put it back, or give the field a new name, and convert it with from and via. If the values are right, write was: ${before} at a renamed type, or first release both types with the same unit`,
-    );
-  }
-
-  /** A field with earlier forms keeps its released type. It takes the current unit, which the next release is checked against. */
+  /** A field with earlier forms keeps its released type. It takes the current unit, for the manual and the tools. */
   #keptForm(old: Form & History, was: Form, is: Form): Form {
     if (!this.#next.rules.has("fixedUnits") || was.unit === is.unit) return old;
     // A named type would bring its unit back, so it stays only if an earlier form needs it.
     const needsType = Object.values(old.before ?? {}).some(({ type }) => type !== undefined);
     const { unit: _, ...form } = needsType ? old : was;
     return { ...form, ...picked(is, "unit") };
-  }
-
-  /** A service without `strict` gets only the warning C045, because hawser 0.3.0 has released such a change. */
-  #checkUnit(label: string, { at }: Field, released: string | undefined, unit: string | undefined): void {
-    if (!this.#next.rules.has("fixedUnits") || released === undefined || unit === undefined || released === unit)
-      return;
-    this.#next.refuse(
-      at,
-      `${label} was released with the unit ${released}, so its old values would be misread as ${unit}`,
-      "put it back, or give the field a new name, and convert it with from and via. If the values are right, first deploy a release without a unit, made with --bump",
-    );
   }
 
   /** A `number` that was released with NaN and infinities keeps them, because rows and old clients may have them. */
@@ -387,7 +358,9 @@ export class TypeMerger {
     const older = this.#next.goneFrom(old.values, []);
     if (fallback === undefined && read.size > 0 && old.unknown !== "keep") {
       const text = `${type.name}.${name} is new. What do old clients of ${listText(read)} see in its place?`;
-      this.#next.ask(at, text, `write ${name}: { fallback: ${older[0]} }. With fallback: null their calls fail`, [
+      // The hint proposes no value: an old client can send it back, and it may be a role with more rights.
+      const hint = `write ${name}: { fallback: null }, and their calls fail. Or name an older value there, which they may also send back in its place`;
+      this.#next.ask(at, text, hint, [
         ...older.map((value) => ({ label: value, at, key: "fallback" as const, value })),
         { label: "nothing: their calls fail", at, key: "fallback", value: null },
       ]);
@@ -409,12 +382,7 @@ export class TypeMerger {
     } else if (holders !== "" && own(this.replacements[type.name], name) === undefined) {
       const text = `${type.name}.${name} is gone. Which value does it become in ${holders}?`;
       const choices = type.values.map(({ name: label, at }) => ({ label, at, key: "replaces" as const, value: name }));
-      this.#next.ask(
-        type.at,
-        text,
-        `write ${choices[0]?.label}: { replaces: ${name} }, or the same at another value`,
-        choices,
-      );
+      this.#next.ask(type.at, text, `write { replaces: ${name} } after the value that takes its place`, choices);
     }
     return { ...old, ...this.#next.removed() };
   }

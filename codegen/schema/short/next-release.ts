@@ -1,9 +1,9 @@
 import type { Rules } from "../../../runtime/release/rules.ts";
-import type { Diagnostic } from "../diagnostics.ts";
+import type { Diagnostic, DiagnosticSink } from "../diagnostics.ts";
 import type { Lifetime, SchemaDocument, SchemaValue } from "../document.ts";
-import { statedRules } from "../editions.ts";
 import type { Declared, ShortFile } from "./declarations.ts";
 import { own } from "./short-document.ts";
+import { statedRules } from "./stated-edition.ts";
 
 /**
  * An ambiguous change. The answer is written into the short file as a key, so it gets reviewed and is the same on every
@@ -18,7 +18,7 @@ export interface Choice {
   readonly label: string;
   /** The pointer to the definition that gets the key. */
   readonly at: string;
-  readonly key: "was" | "fallback" | "replaces" | "from" | "via";
+  readonly key: "was" | "fallback" | "replaces" | "from" | "via" | "sameAs";
   /** If absent, the author types the value. */
   readonly value?: SchemaValue;
   /** With `from`: the name of the conversion, which is written too. */
@@ -39,6 +39,7 @@ export class NextRelease {
   isChanged: boolean;
   /** Whether a removed job and a new one, or a removed field and a new one of another type, need an answer too. */
   readonly asksAll: boolean;
+  readonly #warnings: { readonly at: string; readonly message: string; readonly hint: string }[] = [];
 
   constructor(file: ShortFile, history: SchemaDocument, asksAll: boolean) {
     this.asksAll = asksAll;
@@ -69,9 +70,21 @@ export class NextRelease {
     this.file.sink.report(rule, this.file.source.key(at), message, hint);
   }
 
-  ask(at: string, text: string, hint: string, choices: readonly Choice[]): void {
-    this.refuse(at, text, hint, "H002");
+  ask(at: string, text: string, hint: string, choices: readonly Choice[], rule: Diagnostic["rule"] = "H002"): void {
+    this.refuse(at, text, hint, rule);
     this.questions.push({ text, choices });
+  }
+
+  /** A likely slip that only a later edition refuses. */
+  warn(at: string, message: string, hint: string): void {
+    this.#warnings.push({ at, message, hint });
+  }
+
+  /** The file's own sink has only errors. */
+  warningsIn(sink: DiagnosticSink): readonly Diagnostic[] {
+    for (const { at, message, hint } of this.#warnings)
+      sink.report("H005", this.file.source.key(at), message, hint, "warning");
+    return sink.diagnostics;
   }
 }
 

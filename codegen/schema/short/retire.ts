@@ -82,8 +82,3 @@ function mapped<From, To>(from: Mapping<From>, change: (value: From, name: strin
 function nonEmpty<Value extends object>(value: Value): Value | undefined {
   return Object.keys(value).length === 0 ? undefined : value;
 }
-
-/** The oldest release that a schema still serves. */
-export function oldestServed({ versions }: SchemaDocument): number {
-  return Object.values(versions).filter(({ status }) => status === "retired").length + 1;
-}

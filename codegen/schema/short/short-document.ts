@@ -15,7 +15,7 @@ export interface ShortDocument {
   readonly caller?: string | ShortFields;
   readonly types?: Readonly<Record<string, string | ShortType>>;
   readonly tables?: Readonly<Record<string, ShortTable>>;
-  readonly timers?: Readonly<Record<string, string | (Renamed & { readonly key: string })>>;
+  readonly timers?: Readonly<Record<string, string | ShortTimer>>;
   readonly commands?: ShortCalls;
   readonly queries?: ShortCalls;
   readonly jobs?: ShortCalls;
@@ -58,6 +58,8 @@ export interface ShortField extends Omit<Form, "finite">, Renamed {
   /** The fields of the last release from which the conversion `via` computes this field. */
   readonly from?: string | readonly string[];
   readonly via?: string;
+  /** The former unit, named type or plain type of a number whose values stay right with the current one. */
+  readonly sameAs?: string;
 }
 
 export type ShortFields = Readonly<Record<string, string | ShortField>>;
@@ -84,6 +86,10 @@ export interface ShortTable extends Renamed {
   readonly indexes?: Readonly<
     Record<string, string | readonly string[] | { readonly unique: string | readonly string[] }>
   >;
+}
+
+export interface ShortTimer extends Renamed, Pick<ShortField, "sameAs"> {
+  readonly key: string;
 }
 
 export type ShortCalls = Readonly<Record<string, ShortCall | null>>;

@@ -1,6 +1,7 @@
 /** Writes a service of the long form in the short form, for `hawser adopt`. */
 
-import { editionOf } from "../../../runtime/release/rules.ts";
+import { oldestServed } from "../../../runtime/release/history.ts";
+import { editionOf, editionsIn } from "../../../runtime/release/rules.ts";
 import { answeringFamilies, type CallKind, callKinds } from "../../model/service-model.ts";
 import {
   type FieldDefinitions,
@@ -11,10 +12,8 @@ import {
   type SchemaDocument,
   type TypeDefinition,
 } from "../document.ts";
-import { editionsIn } from "../editions.ts";
 import { rowNameOf } from "./declarations.ts";
 import { yamlText } from "./history.ts";
-import { oldestServed } from "./retire.ts";
 import { type Form, formKeys, noDoc, own, picked, sectionOf } from "./short-document.ts";
 import { usesIn } from "./uses.ts";
 

@@ -12,13 +12,12 @@ import { optionsForNewSchema } from "../check-service.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
 import { existsIn, type FamilyCodec, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import { openOrders, resumeOrders } from "../indexes/stored-orders.ts";
-import { historyDifferences } from "../short-form/release-changes.ts";
+import type { StoredHistory } from "../short-form/stored-history.ts";
 import { catalogChunk, StoredCatalog } from "../system/stored-catalog.ts";
 import { systemCodec } from "../system/system-tables.ts";
 import { Database } from "../tables/database.ts";
 import { bytesOf, type RowText, textOf } from "../tables/row-text.ts";
 import { type Row, rowIn, type StoredTable } from "../tables/stored-table.ts";
-import { historyIn } from "../upgrades/layouts.ts";
 import { rowName, visitRows } from "../upgrades/row-fit.ts";
 import { resumeTables } from "./table-summaries.ts";
 
@@ -140,8 +139,8 @@ function checkSchemaVersion(
 }
 
 /** A store runs each release once, so it would skip a migration that the release has gained since. */
-function checkHistory(stored: string, own: string, { schema }: ActiveVersion): void {
-  const differences = historyDifferences(historyIn(stored), historyIn(own), schema);
+function checkHistory(history: StoredHistory, { schema }: ActiveVersion): void {
+  const differences = history.differences(schema);
   if (differences.length === 0) return;
   throw new UnreadableTablesError(
     `${differences.join(", and ")} since this store has run it, as happens in a merge of two branches that have both released. ` +
@@ -183,9 +182,8 @@ class ChunkReader {
       this.hasCatalog = true;
       if (this.#version !== undefined) checkSchemaVersion(definition, this.#version, message.schemaVersion);
       this.isOwn = Buffer.compare(chunk, catalogChunk(definition.catalog, message.schemaVersion)) === 0;
-      if (!this.isOwn && this.#version !== undefined)
-        checkHistory(message.schema, definition.catalog.schema, this.#version);
       if (!this.isOwn) database.storedCatalog = new StoredCatalog(message, definition.catalog);
+      if (database.storedCatalog && this.#version) checkHistory(database.storedCatalog.history, this.#version);
       database.commandLayouts = database.storedCatalog?.commands ?? "stored";
     } else if (message.type === "SystemRows") {
       for (const bytes of message.rows) {

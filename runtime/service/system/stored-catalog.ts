@@ -2,16 +2,10 @@ import { isDeepStrictEqual } from "node:util";
 import { encodeTablesMessage } from "../../../generated/tables/codec.ts";
 import type { TablesMessage } from "../../../generated/tables/messages.ts";
 import type { CommandLayouts } from "../../protocol/replicated/system-port.ts";
-import type { History } from "../short-form/release-changes.ts";
-import { unitMisreading } from "../short-form/stored-units.ts";
-import {
-  historyIn,
-  isShortForm,
-  type Layout,
-  misreading,
-  type Renames,
-  type ServiceCatalog,
-} from "../upgrades/layouts.ts";
+import { compareRecords } from "../../release/compare-records.ts";
+import type { Renames } from "../../release/pair-values.ts";
+import { StoredHistory } from "../short-form/stored-history.ts";
+import { isShortForm, type Layout, type ServiceCatalog } from "../upgrades/layouts.ts";
 
 type AnyLayout = Omit<Layout, "kind"> & { readonly kind: Layout["kind"] | "command" };
 
@@ -32,10 +26,10 @@ export function catalogChunk(catalog: ServiceCatalog, schemaVersion: number | un
 
 /** The layouts in which other code has written a snapshot. Only layouts in which something is stored are compared. */
 export class StoredCatalog {
+  readonly history: StoredHistory;
   readonly #stored: readonly AnyLayout[];
   readonly #own: readonly AnyLayout[];
   readonly #renames: Renames | undefined;
-  readonly #schemas: readonly [stored: History, own: History];
   readonly #problems = new Map<string, string | undefined>();
 
   constructor({ layouts, schema }: TablesMessage & { readonly type: "Catalog" }, own: ServiceCatalog) {
@@ -47,7 +41,7 @@ export class StoredCatalog {
       };
     });
     this.#own = layoutsIn(own);
-    this.#schemas = [historyIn(schema), historyIn(own.schema)];
+    this.history = new StoredHistory(schema, own.schema);
     // This code cannot know the renames of a later release, or those that the long form has made before `hawser adopt`.
     const isKnown = newestIn(this.#stored) <= newestIn(this.#own) && isShortForm(schema);
     this.#renames = isKnown ? own.renames : undefined;
@@ -121,10 +115,9 @@ export class StoredCatalog {
     const own = this.#own.find((layout) => alike(layout) && layout.name === name);
     const stored = this.#stored.find((layout) => alike(layout) && layout.id === own?.id);
     if (own === undefined || stored === undefined) return undefined;
-    if (stored.name !== name && this.#own.some((layout) => alike(layout) && layout.name === stored.name))
-      return `${stored.name} is stored with the tag ${stored.id}, which this code gives to ${name}`;
-    const values = stored.values.filter(isStored);
-    return misreading({ values }, own, this.#renames) ?? unitMisreading(...this.#schemas, stored);
+    const written = { layouts: [{ ...stored, values: stored.values.filter(isStored) }] };
+    const [difference] = compareRecords(written, { layouts: this.#own.filter(alike) }, this.#renames);
+    return difference?.text ?? this.history.unitProblem(stored, own);
   }
 }
 

@@ -1,11 +1,11 @@
 import { annotatedShapes } from "../../../json/annotated-shapes.ts";
 import { jsonShapes, type Shape } from "../../../json/json-shapes.ts";
+import { frameLayoutsOf, layoutsOf, storedFamilies } from "../../../layouts/layouts.ts";
 import type { Model } from "../../../model/model.ts";
 import { familyNamed } from "../../../model/service-model.ts";
 import { claimsFamily } from "../../../schema/caller-claims.ts";
 import type { SchemaDocument, ShortFormRecord } from "../../../schema/document.ts";
 import { storedSchemaText } from "../../../schema/stored-schema.ts";
-import { frameLayoutsOf, layoutsOf, storedFamilies } from "./layouts.ts";
 
 /** Declares the constant `catalog`, which has the shape of `ServiceCatalog` in hawser/service. */
 export function catalogDeclaration(model: Model, document: SchemaDocument): string {

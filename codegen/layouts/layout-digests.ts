@@ -1,9 +1,9 @@
-import { digestOf } from "../../../evolution/canonical-json.ts";
-import type { Model } from "../../../model/model.ts";
-import { answeringFamilies, type CallKind, callsOf } from "../../../model/service-model.ts";
+import { digestOf } from "../evolution/canonical-json.ts";
+import type { Model } from "../model/model.ts";
+import { answeringFamilies, type CallKind, callsOf } from "../model/service-model.ts";
 import { frameLayoutsOf } from "./layouts.ts";
 
-/** A number that changes with the layout of a call or a server request in one version, and with those of the call's answers. */
+/** A number that changes with the layout and the announced units of a call or a server request in one version, and with those of the call's answers. */
 export interface LayoutDigest {
   readonly name: string;
   readonly version: number;
@@ -20,7 +20,9 @@ export function layoutDigests(model: Model, kind: CallKind | "serverRequest"): r
     const { answers = [], refusals = [] } = calls.get(name) ?? {};
     const names = [...answers, ...refusals].map((answer) => answer.name);
     const own = asking.filter((one) => one.version === version && one.name === name);
-    const digest = digestOf([own, answering.filter((one) => one.version === version && names.includes(one.name))]);
+    const layouts = [own, answering.filter((one) => one.version === version && names.includes(one.name))];
+    const units = layouts.flat().map((layout) => model.units?.[version]?.[`${layout.kind} ${layout.id}`] ?? []);
+    const digest = digestOf(units.flat().length === 0 ? layouts : [layouts, units]);
     return [`${version} ${name}`, { name, version, digest: Number.parseInt(digest.slice(-8), 16) }] as const;
   });
   // A message with several tags has a layout for each.

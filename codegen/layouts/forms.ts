@@ -1,5 +1,5 @@
-import { checksumIdentity } from "../../../model/checksums.ts";
-import type { Values } from "../../../model/conditions.ts";
+import { checksumIdentity } from "../model/checksums.ts";
+import type { Values } from "../model/conditions.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -10,7 +10,7 @@ import type {
   Role,
   Scale,
   Step,
-} from "../../../model/model.ts";
+} from "../model/model.ts";
 
 /** A step with a form of its own. The others only group steps, or have no bytes. */
 export type FormedStep = Exclude<Step, { readonly kind: "sequence" | "named" | "lacking" | "held" }>;

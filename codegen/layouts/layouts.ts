@@ -1,7 +1,7 @@
-import { recordsOf } from "../../../json/records.ts";
-import { fieldsOf, typeNamed } from "../../../model/measure.ts";
-import type { Case, Family, Model, Part, SequenceStep, Step, VersionModel } from "../../../model/model.ts";
-import { type KeyType, storedTimerName, timerKeyOf } from "../../../model/service-model.ts";
+import { recordsOf } from "../json/records.ts";
+import { fieldsOf, typeNamed } from "../model/measure.ts";
+import type { Case, Family, Model, Part, SequenceStep, Step, VersionModel } from "../model/model.ts";
+import { type KeyType, storedTimerName, timerKeyOf } from "../model/service-model.ts";
 import { type FormedStep, formOf, type Refer, roleForm, valuesForm } from "./forms.ts";
 
 /** The families whose frames a service stores. */
@@ -20,13 +20,16 @@ type Value = readonly [path: string, form: string];
 
 /** The layouts of all that a service stores. */
 export function layoutsOf(model: Model): readonly Layout[] {
-  const timers = Object.entries(model.timers ?? {}).map(([name, { key }]): Layout => {
+  return [...frameLayoutsOf(model, storedFamilies), ...timerLayoutsOf(model)];
+}
+
+export function timerLayoutsOf(model: Model): readonly Layout[] {
+  return Object.entries(model.timers ?? {}).map(([name, { key }]): Layout => {
     const parts = [timerKeyOf(key, model.all)].flat();
     const values = parts.flatMap((part) => keyValues("name" in part ? String(part.name) : "key", part));
     const id = storedTimerName(model, name);
     return { kind: "timer", id, name: id, version: 0, values };
   });
-  return [...frameLayoutsOf(model, storedFamilies), ...timers];
 }
 
 /** The layouts of the messages of these families, in all versions. With `hasFormerNames` paths have the names of each version. */

@@ -1,0 +1,48 @@
+/** The lock repeats the changes of each release, so that a history from another branch, or a mixture of two, is noticed. */
+import { lastingChanges } from "../../runtime/release/changes.ts";
+import { compareRecords, type Difference } from "../../runtime/release/compare-records.ts";
+import { type History, oldestServed } from "../../runtime/release/history.ts";
+import { type Change, readRecords } from "../../runtime/release/record.ts";
+import type { Lock } from "./lock.ts";
+
+/** The first release has no changes, so its lock keeps its format. */
+export function withRecords(lock: Lock, history: History): Lock {
+  const records = Object.keys(history.versions)
+    .slice(1)
+    .map((release) => [release, { changes: changesIn(history, Number(release)) }]);
+  return records.length === 0 ? lock : { ...lock, lock: 4, records: Object.fromEntries(records) };
+}
+
+export function recordDifferences(lock: Lock, history: History): readonly string[] {
+  const oldest = oldestServed(history);
+  const texts = Object.keys(history.versions).flatMap((number) => {
+    const release = Number(number);
+    const changes = lock.records?.[release]?.changes ?? lock.changes?.[release]?.map(changeOfFormat3);
+    if (changes === undefined) return [];
+    // A merge can add a change to the history without adding it to the record, so both are compared.
+    const differences = [
+      ...compareRecords({ changes }, { changes: changesIn(history, release) }),
+      ...compareRecords({ changes }, { changes: lastingChanges(history, release, oldest) }).filter(
+        (difference) => oldest === 1 || !losesDroppedField(difference),
+      ),
+    ];
+    return differences.map(({ text }) => `release ${release} ${text}`);
+  });
+  return [...new Set(texts)];
+}
+
+/** Only a record remembers a dropped field once the releases that had the field are retired. */
+function losesDroppedField(difference: Difference): boolean {
+  return difference.kind === "change" && difference.lost?.kind === "dropped field";
+}
+
+function changesIn(history: History, release: number): readonly Change[] {
+  const recorded = readRecords(history.shortForm?.records).get(release);
+  return recorded?.changes ?? lastingChanges(history, release, oldestServed(history));
+}
+
+/** Format 3 has texts such as `migration lowerMails`. */
+function changeOfFormat3(text: string): Change {
+  const at = text.lastIndexOf(" ");
+  return { kind: text.slice(0, at) as Change["kind"], name: text.slice(at + 1) };
+}

@@ -1,0 +1,80 @@
+/** Adds the records of its releases to a valid short file's long form, and checks the file against the last of them. */
+import { isDeepStrictEqual } from "node:util";
+import { lastingChanges, newestChanges } from "../../../runtime/release/changes.ts";
+import { compareRecords } from "../../../runtime/release/compare-records.ts";
+import { oldestServed } from "../../../runtime/release/history.ts";
+import { type ReleaseRecord, readRecords, storedRecords } from "../../../runtime/release/record.ts";
+import { releaseLayouts, unrecordedMeaning } from "../../layouts/release-layouts.ts";
+import { lowerSchema } from "../../model/lower.ts";
+import { isLibrary, type SchemaDocument } from "../document.ts";
+import type { Declarations } from "./declarations.ts";
+import { DeclaredMeanings } from "./declared-meanings.ts";
+import type { NextRelease } from "./next-release.ts";
+import { rolePriorities } from "./role-priorities.ts";
+
+export interface Recorded {
+  readonly document: SchemaDocument;
+  /** The last release's record would have to change, so the file needs a new release although no byte changes. */
+  readonly needsVersion: boolean;
+  /** A `sameAs` has let a released number get another unit or named type. */
+  readonly hasRespelt: boolean;
+}
+
+/** Reports problems to `next`. `isReleasing`: the result becomes the history. */
+export function recordRelease(
+  document: SchemaDocument,
+  history: SchemaDocument | undefined,
+  { today, next }: { readonly today: Declarations; readonly next: NextRelease },
+  isReleasing: boolean,
+): Recorded {
+  const isFinal = next.rules.has("finalRecords");
+  const needsRecord = history !== undefined || isFinal || isReleasing;
+  if (!needsRecord || isLibrary(document)) return { document, needsVersion: false, hasRespelt: false };
+
+  const meanings = new DeclaredMeanings(document, today, next);
+  const model = lowerSchema(document);
+  const layoutsIn = (release: number) => releaseLayouts(document, model, release, (site) => meanings.at(site));
+  const records = history === undefined ? new Map<number, ReleaseRecord>() : completeRecords(history);
+  const [last, priorities] = [records.get(next.number - 1), rolePriorities(document, today, next)];
+  const layouts = layoutsIn(next.number - 1);
+  const changed = compareRecords({ layouts: last?.layouts ?? [] }, { layouts }).filter(
+    ({ kind }) => kind === "meaning",
+  );
+  const hasRespelt = meanings.check(changed);
+  const breaksRecord = isFinal && (changed.length > 0 || !isDeepStrictEqual(priorities, last?.priorities));
+
+  if (next.isChanged)
+    records.set(next.number, {
+      layouts: layoutsIn(next.number),
+      changes: newestChanges(document, next.number),
+      priorities,
+    });
+  else if (last !== undefined && !isFinal) records.set(next.number - 1, { ...last, layouts });
+  for (const [release, record] of records)
+    if (release < oldestServed(document)) records.set(release, { layouts: [], changes: record.changes });
+
+  // An older hawser cannot read records, so a history gets its first ones with a new release.
+  const hasRecords = next.isChanged || history?.shortForm?.records !== undefined;
+  const shortForm = { format: 1 as const, ...document.shortForm, records: storedRecords(records) };
+  return {
+    document: hasRecords ? { ...document, shortForm } : document,
+    needsVersion: !next.isChanged && (hasRespelt || breaksRecord),
+    hasRespelt,
+  };
+}
+
+/** A release without a record gets what the rest of the history says about it. */
+function completeRecords(history: SchemaDocument): Map<number, ReleaseRecord> {
+  const records = readRecords(history.shortForm?.records);
+  const missing = Object.keys(history.versions)
+    .map(Number)
+    .filter((release) => !records.has(release));
+  if (missing.length === 0) return records;
+  const model = lowerSchema(history);
+  for (const release of missing)
+    records.set(release, {
+      layouts: releaseLayouts(history, model, release, (site) => unrecordedMeaning(history, site)),
+      changes: lastingChanges(history, release, oldestServed(history)),
+    });
+  return records;
+}

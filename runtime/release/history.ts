@@ -1,0 +1,51 @@
+import type { ByName, StoredRecords } from "./record.ts";
+import type { EditionKeys } from "./rules.ts";
+
+/** The parts of a schema in the long form that records are made from. The generator has it loaded, and a store has it as JSON. */
+export interface History extends EditionKeys {
+  readonly versions: ByName<{ readonly status: string }>;
+  readonly types?: ByName<Definition>;
+  readonly messages: ByName<ByName<Definition>>;
+  readonly tables?: ByName<{ readonly tag: number; readonly row: string }>;
+  readonly timers?: ByName<string | { readonly key: string }>;
+  readonly shortForm?: {
+    readonly formerNames?: ByName<ByName<ByName<string>>>;
+    readonly migrations?: ByName<{
+      readonly since: number;
+      readonly table: string;
+      readonly fills?: readonly string[];
+    }>;
+    readonly conversions?: ByName<{ readonly since: number; readonly sites?: readonly ConversionSite[] }>;
+    readonly records?: StoredRecords;
+  };
+}
+
+/** A type, message, case or field. */
+export interface Definition {
+  readonly since?: number;
+  readonly type?: string | undefined;
+  readonly unit?: string | undefined;
+  readonly before?: object;
+  readonly removed?: number;
+  readonly dropped?: { readonly since: number; readonly value: unknown };
+  /** Of an answer that several families share: the family that defines it. */
+  readonly from?: string;
+  readonly struct?: ByName<Definition | string>;
+  readonly fields?: ByName<Definition | string>;
+  readonly cases?: ByName<Definition | string>;
+}
+
+interface ConversionSite {
+  readonly owner: string;
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+}
+
+export function definitionOf(written: Definition | string): Definition {
+  return typeof written === "string" ? { type: written } : written;
+}
+
+/** The oldest release that a schema still serves. */
+export function oldestServed({ versions }: Pick<History, "versions">): number {
+  return Object.values(versions).filter(({ status }) => status === "retired").length + 1;
+}

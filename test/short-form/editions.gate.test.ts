@@ -1,0 +1,271 @@
+/** What each edition asks at a release, and what the record of a release protects. */
+import { copyFileSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { loadSchema } from "../../codegen/schema/load.ts";
+import { withAnswer } from "../../codegen/schema/short/write-answer.ts";
+import { claimsTypeOf } from "../../runtime/run/claims-type.ts";
+import { ClaimMapping } from "../../runtime/run/jwt/claim-mapping.ts";
+import { Deployment } from "../support/deployment.ts";
+import { root } from "../support/run-program.ts";
+import { type Build, Project, type Untyped } from "../support/short-project.ts";
+
+function shop(edition: string, price = "int", more = ""): string {
+  return `service: shop
+${edition}
+types: { Euros: int, Cents: int, Role: { enum: [Member, Owner] } }
+tables:
+  items: { row: Item, fields: { id: id, price: ${price} } }
+  orders: { fields: { id: id } }
+commands: { Put: { args: { id: id, price: ${price} } } }
+queries: { List: { returns: { items: list<Item> } } }
+${more}
+`;
+}
+
+const handlers = {
+  commands: { Put: ({ id, price }: Untyped, { tables }: Untyped) => void tables.items.put({ id, price }) },
+  queries: { List: (_: unknown, { tables }: Untyped) => ({ items: tables.items.range() }) },
+};
+
+const [FIRST, SECOND] = ["strict: true", "edition: 2"];
+
+function deploy(deployment: Deployment, build: Build, more: object = {}): Promise<void> {
+  return deployment.deploy(build.service({ ...handlers, ...more }), { api: build.api });
+}
+
+async function connect(build: Build, deployment: Deployment): Promise<Untyped> {
+  const client = await build.connect(deployment.server.address);
+  onTestFinished(() => client.$client.disconnect());
+  return client;
+}
+
+/** Gives each open question its first answer, as `hawser release` writes it in a terminal. */
+function answerAll(project: Project): void {
+  for (let tries = 0; tries < 10; tries++) {
+    const loaded = loadSchema(project.read(), project.schema, undefined, { release: "asking" });
+    const choice = loaded.ok ? undefined : loaded.questions?.[0]?.choices[0];
+    if (choice === undefined) return;
+    project.write(withAnswer(project.read(), choice, String(choice.value)) ?? "");
+  }
+}
+
+describe("editions", () => {
+  test("a higher edition is a release, which check describes, and which cannot be taken back", async () => {
+    const project = await Project.released(shop("edition: 1"));
+    expect(await project.edit("edition: 1", FIRST).release()).toContain("unchanged");
+    project.edit(FIRST, SECOND);
+    expect((await project.run("check")).stderr).toMatch(/\+ edition 2\n\s+Each change of a released number's unit/);
+    expect(await project.release()).toContain("Release 2");
+    expect((await project.build()).api.definition).toMatchObject({ strictSince: 1, editionsSince: { 2: 2 } });
+    expect(await project.edit(SECOND, FIRST).run("check")).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining("write edition: 2"),
+    });
+  });
+
+  test.each([
+    ["edition: 3", "edition"],
+    ["edition: 2\nstrict: false", "edition 2 is strict"],
+  ])("%j is refused", async (edition, text) => {
+    expect(await new Project(shop(edition)).run("check")).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining(text),
+    });
+  });
+
+  test.each([
+    [FIRST, 0],
+    [SECOND, 1],
+  ])("with %s, generate exits with %i for a history that its lock refuses", async (edition, exitCode) => {
+    const project = await Project.released(shop(edition));
+    project.write(project.read("schema.history.yaml").replace(/(Put:\n\s+tag: )\d+/, "$17"), "schema.history.yaml");
+    const outcome = await project.run("generate", "--out", project.path("out"));
+    expect(outcome).toMatchObject({ exitCode, stderr: expect.stringContaining("differs from schema.lock.json") });
+  });
+
+  test("a history of hawser 0.4.0 is unchanged until its next release, which may raise the edition", async () => {
+    const wallet = join(root, "test/released/programs/wallet");
+    const project = new Project(readFileSync(join(wallet, "schema.yaml"), "utf8"));
+    for (const name of ["schema.history.yaml", "schema.lock.json"])
+      copyFileSync(join(wallet, name), project.path(name));
+    const digestsOf = async () => (await project.build()).api.definition.layoutDigests ?? [];
+    const digests = await digestsOf();
+    expect(await project.release()).toContain("unchanged");
+    expect(project.read("schema.history.yaml")).not.toContain("records:");
+    await project.edit(FIRST, SECOND).release();
+    expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0, stderr: "" });
+    expect(await digestsOf()).toEqual(expect.arrayContaining([...digests]));
+  });
+});
+
+describe("the meaning of a number", () => {
+  test.each([
+    ["int", "time", "was released as int, so its old values could be misread as time"],
+    ["list<int>", "list<time>", "was released as int, so its old values could be misread as time"],
+    ["time", "int", "was released as ms, so its old values could be misread as int"],
+    ["Euros", "int", "was released as Euros, so its old values could be misread as int"],
+    ["int", "Cents?", "was released as int, so its old values could be misread as Cents"],
+    ["{ type: int, unit: '%' }", "{ type: int, unit: percent }", "was released with the unit %"],
+  ])("edition 2 asks when %s becomes %s, and takes the answer", async (before, after, text) => {
+    const project = await Project.released(shop(SECOND, before));
+    project.rewrite(shop(SECOND, after));
+    expect(await project.run("release", "--yes")).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining(`Item.price ${text}`),
+    });
+    answerAll(project);
+    expect(await project.release()).toContain("Release 2 of shop\n");
+    project.rewrite(shop(SECOND, after));
+    expect(await project.release()).toContain("unchanged");
+  });
+
+  test("a timer's key is asked about too", async () => {
+    const project = await Project.released(shop(SECOND, "int", "timers: { due: int }"));
+    expect((await project.edit("due: int", "due: time").run("check")).stderr).toContain("due was released as int");
+    answerAll(project);
+    expect(await project.release()).toContain("Release 2");
+  });
+
+  test("the sameAs of a type does not excuse a field that gets this type later", async () => {
+    const project = await Project.released(shop(SECOND));
+    project.rewrite(shop(SECOND, "Cents").replace("Cents: int", "Cents: { type: int, sameAs: int }"));
+    expect((await project.run("check")).stderr).toContain("Item.price was released as int");
+  });
+
+  test("edition 1 warns of an int that becomes a time, and lets it pass", async () => {
+    const project = await Project.released(shop(FIRST));
+    project.rewrite(shop(FIRST, "time"));
+    expect(await project.release()).toMatch(/warning H005.*will count as milliseconds/);
+  });
+
+  test.each([FIRST, SECOND])("with %s, a respelt unit keeps the store and the old clients", async (edition) => {
+    const project = await Project.released(shop(edition, "{ type: int, unit: ct }"));
+    const [first, deployment] = [await project.build(), new Deployment()];
+    await deploy(deployment, first);
+    const old = await connect(first, deployment);
+    await old.put({ id: 1, price: 250 });
+    project.rewrite(shop(edition, "{ type: int, unit: cent, sameAs: ct }"));
+    expect(await project.release()).not.toContain("warning");
+    await deploy(deployment, await project.build());
+    await old.put({ id: 2, price: 5 });
+    expect((await old.list()).items.map(({ price }: Untyped) => price)).toEqual([250, 5]);
+  });
+
+  test("a client of a draft with another unit is refused", async () => {
+    const project = new Project(shop(SECOND, "{ type: int, unit: EUR }"));
+    const draft = await project.build();
+    project.write(shop(SECOND, "{ type: int, unit: cent }"));
+    const corrected = await project.build();
+    await project.release();
+    const deployment = new Deployment();
+    await deploy(deployment, await project.build());
+    await expect((await connect(draft, deployment)).put({ id: 1, price: 2 })).rejects.toMatchObject({
+      cause: "Outdated",
+      outcome: "not-applied",
+    });
+    await (await connect(corrected, deployment)).put({ id: 1, price: 200 });
+  });
+});
+
+describe("two branches that have made the same release", () => {
+  const backfill = { migrations: { backfill: (row: Untyped) => row } };
+
+  test.each([
+    [
+      "",
+      "migrations: { backfill: items }",
+      "migrations: { backfill: orders }",
+      "changed the table of the migration",
+      backfill,
+    ],
+    [
+      SECOND,
+      "timers: { due: Euros }",
+      "timers: { due: Cents }",
+      "is stored as Euros, and this code reads it as Cents",
+      { timers: { due() {} } },
+    ],
+  ])("%j: a store of the one with %s refuses the other", async (edition, one, other, problem, more) => {
+    const builds: Build[] = [];
+    for (const change of [one, other]) {
+      const project = await Project.released(shop(edition));
+      project.rewrite(shop(edition, "int", change));
+      await project.release();
+      builds.push(await project.build());
+    }
+    const deployment = new Deployment();
+    await deploy(deployment, builds[0]!, more);
+    await (await connect(builds[0]!, deployment)).put({ id: 1, price: 2 });
+    await expect(deploy(deployment, builds[1]!, more)).rejects.toThrow(problem);
+  });
+});
+
+describe("a rename on one side of a spread", () => {
+  const club = (edition: string) => `service: club
+${edition}
+tables: { members: { row: Member, fields: { id: id, phone: string? } } }
+queries: { Card: { args: { phone: string? }, returns: { id: id, phone: string? } } }
+jobs: { Sms: { args: { phone: string? } } }
+`;
+  const RENAMED = "mobile: { type: string?, was: phone }";
+
+  test("edition 2 asks about the job and the answer, and takes both cures", async () => {
+    const project = await Project.released(club(SECOND));
+    const { exitCode, stderr } = await project.edit("phone: string?", RENAMED).run("release", "--yes");
+    expect(exitCode).toBe(1);
+    expect(stderr.match(/but \S+ is not/g)?.toSorted()).toEqual([
+      "but CardResult.phone is not",
+      "but Sms.phone is not",
+    ]);
+    project.edit("Sms: { args: { phone: string?", `Sms: { args: { ${RENAMED}`);
+    answerAll(project);
+    expect(await project.release()).toContain("Release 2");
+  });
+
+  test("it also asks if only the job is renamed", async () => {
+    const project = await Project.released(club(SECOND));
+    project.edit("Sms: { args: { phone: string?", `Sms: { args: { ${RENAMED}`);
+    expect((await project.run("check")).stderr).toContain("Sms.phone is now mobile, but Member.phone is not");
+  });
+
+  test("edition 1 warns", async () => {
+    const project = await Project.released(club(FIRST));
+    expect(await project.edit("phone: string?", RENAMED).release()).toMatch(/warning H005.*Sms.phone is not/);
+  });
+});
+
+describe("roles", () => {
+  const withRoles = (edition: string) => shop(edition, "Role", "caller: { role: Role }");
+  const allow = { Put: () => true, List: () => true };
+
+  async function roleOf(project: Project, roles: readonly string[]): Promise<unknown> {
+    const type = claimsTypeOf((await project.build()).service({ ...handlers, allow }));
+    return Object(new ClaimMapping([], "", type).claimsOf({ role: roles })).role;
+  }
+
+  test("in edition 2 the file's order decides, and a release asks before it changes", async () => {
+    const project = await Project.released(withRoles(SECOND));
+    expect(await roleOf(project, ["owner", "member"])).toBe("Member");
+    expect(await project.edit("[Member, Owner]", "[Owner, Member]").run("release")).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining("Role has another order"),
+    });
+    expect(await project.release()).toContain("Release 2 of shop\n");
+    expect(await roleOf(project, ["member", "owner"])).toBe("Owner");
+  });
+
+  test("edition 1 keeps the released order, and says so", async () => {
+    const project = await Project.released(withRoles(FIRST));
+    expect(await project.edit("[Member, Owner]", "[Owner, Member]").release()).toContain("this order has no effect");
+    expect(await roleOf(project, ["owner", "member"])).toBe("Member");
+  });
+
+  test("the hint for a new role names no other role, and works", async () => {
+    const project = await Project.released(withRoles(FIRST));
+    const { stderr } = await project.edit("Owner]", "Owner, Guest]").run("release", "--yes");
+    const [hint = "", cure = ""] = /write (Guest: \{.*?\}).*/.exec(stderr) ?? [];
+    expect(hint).not.toMatch(/Member|Owner/);
+    expect(await project.edit("Guest", cure).release()).toContain("FAIL if their answer has it");
+  });
+});
