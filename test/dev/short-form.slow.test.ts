@@ -109,15 +109,15 @@ test("a worker runs beside the server, and starts again only for its own changes
   await dev.closed;
 });
 
-test("strict can be added after a release, and taken back until the next one", async () => {
+test("an edition can be added after a release, and taken back until the next one", async () => {
   const { project, dev, row, rows } = await started();
-  project.edit("schema.yaml", "strict: true", "strict: false");
+  project.edit("schema.yaml", "edition: 2", "strict: false");
   await dev.prints(READY);
   expect((await runHawser(["release", project.path("schema.yaml")])).exitCode).toBe(0);
   await dev.prints(READY);
-  project.edit("schema.yaml", "strict: false", "strict: true");
+  project.edit("schema.yaml", "strict: false", "edition: 2");
   expect(await dev.prints(READY)).toContain("the store is upgraded to release 2");
-  project.edit("schema.yaml", "strict: true", "strict: false");
+  project.edit("schema.yaml", "edition: 2", "strict: false");
   await dev.prints(READY);
   expect(await rows()).toMatchObject(row);
 });

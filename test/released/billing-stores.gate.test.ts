@@ -100,8 +100,8 @@ describe("the history of billing", () => {
     const recovered = withoutDocs(textsIn(folder));
     const released = withoutDocs(textsIn(join(import.meta.dirname, "programs/billing")));
     expect(recovered.slice(0, 2)).toEqual(released.slice(0, 2));
-    const changes = { 2: ["migration addFee"] };
-    expect(JSON.parse(recovered[2] ?? "")).toEqual({ ...JSON.parse(released[2] ?? ""), lock: 3, changes });
+    const records = { 2: { changes: [{ kind: "migration", name: "addFee", table: 11301 }] } };
+    expect(JSON.parse(recovered[2] ?? "")).toEqual({ ...JSON.parse(released[2] ?? ""), lock: 4, records });
   });
 });
 

@@ -1,4 +1,5 @@
 /** What each edition asks at a release, and what the record of a release protects. */
+
 import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -7,6 +8,7 @@ import { withAnswer } from "../../codegen/schema/short/write-answer.ts";
 import { claimsTypeOf } from "../../runtime/run/claims-type.ts";
 import { ClaimMapping } from "../../runtime/run/jwt/claim-mapping.ts";
 import { Deployment } from "../support/deployment.ts";
+import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 
@@ -96,6 +98,36 @@ describe("editions", () => {
     await project.edit(FIRST, SECOND).release();
     expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0, stderr: "" });
     expect(await digestsOf()).toEqual(expect.arrayContaining([...digests]));
+  });
+});
+
+describe("editions in the long form", () => {
+  const long = (editions: string) => `protocol: shop
+doc: A shop.
+versions: { 1: { status: frozen, packing: byte, doc: One. }, 2: { status: draft, packing: byte, doc: Two. } }
+frame: { version: u8, tag: u8, byteOrder: big }
+systemTables: { since: 1 }
+${editions}
+types: {}
+messages: { command: { Put: { tag: 1, doc: Puts. } }, result: { Done: { tag: 1, doc: Done. } } }
+flows: { put: { ask: Put, answer: [Done] } }
+`;
+  const STRICT = "strict: { since: 1 }";
+
+  test("a later edition needs strict", async () => {
+    expect((await new Project(long("editions: { 2: { since: 2 } }")).run("check")).stderr).toContain("D013");
+  });
+
+  test("the lock keeps it out of a frozen version, and adopt keeps it", async () => {
+    const project = new Project(long(STRICT));
+    expect(await runHawser(["freeze", "1", project.schema])).toMatchObject({ exitCode: 0 });
+    project.write(long(`${STRICT}\neditions: { 2: { since: 1 } }`));
+    expect(await project.run("check")).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("C078") });
+    expect(await project.run("generate", "--out", project.path("out"))).toMatchObject({ exitCode: 1 });
+    project.write(long(`${STRICT}\neditions: { 2: { since: 2 } }`));
+    expect(await project.run("adopt")).toMatchObject({ exitCode: 0 });
+    expect(project.read()).toContain(SECOND);
+    expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
   });
 });
 
