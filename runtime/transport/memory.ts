@@ -25,6 +25,7 @@ export function createMemoryTransport(): Transport {
     name: "memory",
     authenticatesClients: true,
     requestBytesMax: limits.frameBytesMax,
+    answerBytesMax: limits.frameBytesMax,
     checkAddress,
     connect(address, handlers) {
       checkAddress(address);
@@ -89,6 +90,14 @@ class MemoryConnection implements ClientConnection {
     return this.#lane.waitingBytes;
   }
 
+  get wasEverOpen(): boolean {
+    return this.#listener !== undefined;
+  }
+
+  confirmClose(): Promise<boolean> {
+    return new Promise((resolve) => later(() => resolve(this.#listener?.has(this.#routingId) === true)));
+  }
+
   /** Handles a frame from the server. */
   receive(frame: Uint8Array): void {
     if (this.#isOpen) this.#handlers.received(frame);
@@ -132,6 +141,10 @@ class MemoryListener implements Listener {
       if (this.#isOpen && this.#connections.has(routingId)) this.#handlers.connected(routingId, UNKNOWN);
     });
     return routingId;
+  }
+
+  has(routingId: RoutingId): boolean {
+    return this.#connections.has(routingId);
   }
 
   /** Handles a frame from a client. */

@@ -145,13 +145,15 @@ test("a DEALER's messages arrive up to the first one with another envelope, howe
       const receiveAll = () => {
         while (dealer.sent.byteLength > 0) server.receive(dealer, cut);
       };
-      const agreed = sent[0]?.form === "delimited" ? "delimited" : "bare";
-      const wrongAt = sent.findIndex(({ form }) => form !== agreed);
+      // A probe is empty and bare, and says nothing about the form of later messages.
+      const decidesAt = sent.findIndex(({ form, text }) => form !== "bare" || text !== "");
+      const agreed = sent[decidesAt]?.form === "delimited" ? "delimited" : "bare";
+      const wrongAt = sent.findIndex(({ form }, index) => index >= decidesAt && form !== agreed);
       if (wrongAt < 0) receiveAll();
       else expect(receiveAll).toThrow(ZmtpError);
       expect(server.received).toEqual(sent.slice(0, wrongAt < 0 ? undefined : wrongAt).map(({ text }) => text));
       expect(server.sent.includes("ROUTER")).toBe(true);
-      if (wrongAt !== 0) expect(server.peer.needsDelimiter).toBe(agreed === "delimited");
+      if (wrongAt !== decidesAt) expect(server.peer.needsDelimiter).toBe(agreed === "delimited");
     }),
     { numRuns: tries(200) },
   );

@@ -32,11 +32,14 @@ interface SocketError {
 
 /** A client's connection over one WebSocket. Frames that are sent before it is open wait here. */
 export class WebSocketConnection implements ClientConnection {
+  /** @internal */
+  dialedWebSocket: Socket | undefined;
+  /** @internal */
+  wasEverOpen = false;
   readonly #handlers: ConnectionHandlers;
   readonly #tokens: Tokens;
   readonly #ended: Promise<void>;
   #end: () => void = () => {};
-  #socket: Socket | undefined;
   #early: Uint8Array[] = [];
   #earlyBytes = 0;
   /** The first pieces of the frame that is arriving. */
@@ -61,15 +64,15 @@ export class WebSocketConnection implements ClientConnection {
   }
 
   get waitingBytes(): number {
-    return this.#earlyBytes + (this.#socket?.bufferedAmount ?? 0);
+    return this.#earlyBytes + (this.dialedWebSocket?.bufferedAmount ?? 0);
   }
 
   send(frame: Uint8Array): void {
     if (this.#phase !== "open") return;
     if (this.waitingBytes + frame.byteLength > limits.connectionQueueBytesMax) {
       this.#loseSoon(`more than ${limits.connectionQueueBytesMax} bytes wait for the server, which does not read`);
-    } else if (this.#socket?.readyState === OPEN) {
-      this.#socket.send(frame as Uint8Array<ArrayBuffer>);
+    } else if (this.dialedWebSocket?.readyState === OPEN) {
+      this.dialedWebSocket.send(frame as Uint8Array<ArrayBuffer>);
     } else {
       this.#early.push(frame);
       this.#earlyBytes += frame.byteLength + limits.waitingFrameOverheadBytes;
@@ -80,7 +83,7 @@ export class WebSocketConnection implements ClientConnection {
     if (this.#phase === "open") {
       this.#phase = "closing";
       // A socket that is closed before it is open would never send the waiting frames.
-      if (this.#early.length === 0) this.#socket?.close(closeCodes.done);
+      if (this.#early.length === 0) this.dialedWebSocket?.close(closeCodes.done);
       const timer = setTimeout(() => this.#lose("closed"), limits.closeLingerMs);
       void this.#ended.then(() => clearTimeout(timer));
     }
@@ -100,12 +103,11 @@ export class WebSocketConnection implements ClientConnection {
       this.#loseSoon((error as Error).message);
       return;
     }
-    this.#socket = socket;
+    this.dialedWebSocket = socket;
     socket.binaryType = "arraybuffer";
-    let isOpen = false;
     let failure: string | undefined;
     socket.onopen = () => {
-      isOpen = true;
+      this.wasEverOpen = true;
       this.#opened(socket);
     };
     socket.onmessage = ({ data }: { readonly data: ArrayBuffer | string }) => {
@@ -115,7 +117,7 @@ export class WebSocketConnection implements ClientConnection {
     socket.onerror = ({ message, error }: SocketError) => {
       failure = message?.trim() || error?.code;
       // The event `close` should follow, but Node 22 leaves it out if the socket was never open.
-      if (!isOpen)
+      if (!this.wasEverOpen)
         this.#loseSoon(socket.failure || failure || "the WebSocket did not open; a browser's console says why");
     };
     socket.onclose = ({ code, reason }: { readonly code: number; readonly reason: string }) => {
@@ -166,8 +168,8 @@ export class WebSocketConnection implements ClientConnection {
     this.#earlyBytes = 0;
     this.#end();
     if (before === "over") return;
-    if (this.#socket?.terminate === undefined) this.#socket?.close();
-    else this.#socket.terminate();
+    if (this.dialedWebSocket?.terminate === undefined) this.dialedWebSocket?.close();
+    else this.dialedWebSocket.terminate();
     if (before !== "open") return;
     if (isRefusal) this.#handlers.refused?.(reason);
     else this.#handlers.lost(reason);

@@ -36,6 +36,8 @@ export class Peer {
   #waitingFrames = 0;
   /** Whether reading is paused until the client has read what waits for it. */
   #isThrottled = false;
+  /** Whether the owner has paused reading. */
+  #isPaused = false;
   /** Received frames that wait until other connections had their turn. */
   #yielded: Uint8Array[] = [];
   #isYielding = false;
@@ -92,6 +94,14 @@ export class Peer {
     return this.#isThrottled;
   }
 
+  /** Like `Listener.setReading`. */
+  setReading(isReading: boolean): void {
+    if (this.#phase !== "open") return;
+    this.#isPaused = !isReading;
+    if (isReading) this.#readOn();
+    else this.#socket.pause();
+  }
+
   /** Sends one frame. The bytes must not change afterwards. */
   send(frame: Uint8Array): void {
     if (this.#phase !== "open") return;
@@ -131,7 +141,8 @@ export class Peer {
 
   /** Sends a ping if one is due, and ends the connection of a client that has been silent for too long. */
   beat(asOf: number): void {
-    if (this.#isThrottled) this.#checkKernel(asOf);
+    if (this.#isPaused) this.#heartbeat.heard(asOf);
+    else if (this.#isThrottled) this.#checkKernel(asOf);
     const due = this.#heartbeat.take(asOf);
     if (due === "ping") this.#ping();
     else if (due === "lost") this.#socket.terminate();
@@ -196,7 +207,7 @@ export class Peer {
   }
 
   #readOn(): void {
-    if (!this.#isYielding && !this.#isThrottled) this.#socket.resume();
+    if (!this.#isYielding && !this.#isThrottled && !this.#isPaused) this.#socket.resume();
   }
 
   // ---------------------------------------------------------------- sending
@@ -285,6 +296,7 @@ export class Peer {
     // Frames that arrived before the end are still delivered.
     for (const frame of this.#yielded) if (this.#phase === "open") this.#handlers.received(frame);
     this.#phase = "over";
+    if (wasOpen && this.#isPaused && this.#tcp.errored) this.#handlers.broke?.(this.#tcp.errored.message);
     if (wasOpen) this.#handlers.lost();
   }
 }

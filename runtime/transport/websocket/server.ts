@@ -14,6 +14,7 @@ import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { checkKeyFits } from "../../security/tls-pair.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
+import { limits } from "../limits.ts";
 import type { Transport } from "../transport.ts";
 import { webSocket } from "./client.ts";
 import { corkedSocketOf } from "./corked-socket.ts";
@@ -83,6 +84,7 @@ export function webSocketServer(options: WebSocketServerOptions = {}): WebSocket
   const isEncrypted = tls !== undefined || server instanceof TlsServer;
   return {
     ...webSocket({ WebSocket: corkedSocketOf(ws) }),
+    answerBytesMax: limits.frameBytesMax,
     // Needs TLS, because anyone on the network path can read and use an unencrypted token.
     get authenticatesClients() {
       return user !== undefined && (routed?.isEncrypted ?? isEncrypted);

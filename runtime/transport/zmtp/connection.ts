@@ -52,6 +52,19 @@ export class ZmtpConnection implements ClientConnection {
     return this.#socket.waitingBytes;
   }
 
+  get wasEverOpen(): boolean {
+    return this.#socket.isReady;
+  }
+
+  setReading(isReading: boolean): void {
+    this.#socket.setReading(isReading);
+  }
+
+  async confirmClose(withinMs: number): Promise<boolean> {
+    await this.#socket.finish(withinMs);
+    return this.#socket.hasPeerReadAll;
+  }
+
   send(frame: Uint8Array): void {
     this.#socket.send(frame);
   }

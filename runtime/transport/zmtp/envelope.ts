@@ -7,7 +7,7 @@ import { ZmtpError } from "./zmtp-error.ts";
  * message a frame answers.
  */
 export class DealerEnvelope {
-  /** `undefined` before the first message. */
+  /** `undefined` before the first message that is not empty. */
   hasDelimiter: boolean | undefined;
   #isAfterDelimiter = false;
 
@@ -17,6 +17,8 @@ export class DealerEnvelope {
       this.#isAfterDelimiter = false;
       return false;
     }
+    // With `ZMQ_PROBE_ROUTER`, libzmq begins each connection with an empty message that has no envelope.
+    if (this.hasDelimiter === undefined && flags === 0 && body.byteLength === 0) return false;
     const isDelimiter = flags === flag.more && body.byteLength === 0;
     this.hasDelimiter ??= isDelimiter;
     if (this.hasDelimiter !== isDelimiter) {

@@ -21,7 +21,10 @@ export interface ZmtpOptions {
    * `limits.answerFrameBytesMax` for a client, because a client chooses its server.
    */
   readonly frameBytesMax?: number;
-  /** Bytes that may wait on one connection. Default: `limits.connectionQueueBytesMax`. A member's HTTP API gets more. */
+  /**
+   * Bytes that may wait on one connection. Default: `limits.connectionQueueBytesMax`, or twice a given `frameBytesMax` if that
+   * is more. A member's HTTP API gets more.
+   */
   readonly queueBytesMax?: number;
   /** Time limit for establishing a connection, including the handshake. Default: `limits.handshakeTimeoutMs`. */
   readonly handshakeTimeoutMs?: number;
@@ -56,10 +59,13 @@ export function createZmtpTransport(options: ZmtpOptions = {}): Transport {
   if (flag("acceptDealers", options.acceptDealers) && options.mechanism !== undefined) {
     throw new InvalidArgumentError("acceptDealers works without keys and with curve, but not with another mechanism");
   }
+  const fittingBytesMax = queueBytesMaxOf(options) - limits.waitingFrameOverheadBytes;
+  const sentBytesMax = Math.min(options.frameBytesMax ?? limits.frameBytesMax, fittingBytesMax);
   return {
     name: "zmtp",
     authenticatesClients: curve !== undefined,
-    requestBytesMax: options.frameBytesMax ?? limits.frameBytesMax,
+    requestBytesMax: sentBytesMax,
+    answerBytesMax: sentBytesMax,
     checkAddress(address) {
       parseTcpAddress(address, "connect");
       // A server also checks the addresses of other members. It connects to none of them, so it needs no keys for them.
@@ -89,6 +95,11 @@ function curveOf(curve: CurveOptions, mechanism: MechanismMaker | undefined): Cu
   throw new InvalidArgumentError("curve and mechanism are both given: leave one of them out");
 }
 
+/** The longest frame must fit into the queue, behind others. */
+function queueBytesMaxOf({ queueBytesMax, frameBytesMax = 0 }: ZmtpOptions): number {
+  return queueBytesMax ?? Math.max(limits.connectionQueueBytesMax, 2 * frameBytesMax);
+}
+
 function settings(socketType: SocketType, mechanism: MechanismMaker, options: ZmtpOptions): ZmtpSettings {
   return {
     socketType,
@@ -96,7 +107,7 @@ function settings(socketType: SocketType, mechanism: MechanismMaker, options: Zm
     acceptDealers: socketType === "SERVER" && options.acceptDealers === true,
     frameBytesMax:
       options.frameBytesMax ?? (socketType === "CLIENT" ? limits.answerFrameBytesMax : limits.frameBytesMax),
-    queueBytesMax: options.queueBytesMax ?? limits.connectionQueueBytesMax,
+    queueBytesMax: queueBytesMaxOf(options),
     handshakeTimeoutMs: options.handshakeTimeoutMs ?? limits.handshakeTimeoutMs,
     heartbeatIntervalMs: options.heartbeatIntervalMs ?? limits.heartbeatIntervalMs,
   };

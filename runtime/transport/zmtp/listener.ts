@@ -78,6 +78,10 @@ class ZmtpListener implements Listener {
     return this.#clients.get(routingId);
   }
 
+  setReading(routingId: RoutingId, isReading: boolean): void {
+    this.#clients.get(routingId)?.setReading(isReading);
+  }
+
   widenQueue(routingId: RoutingId, bytesMax: number): void {
     this.#clients.get(routingId)?.widenQueue(bytesMax);
   }

@@ -62,6 +62,9 @@ export class ZmtpSocket {
   #takenBytes = 0;
   /** Whether reading is paused until the peer has read some of its waiting bytes. */
   #isThrottled = false;
+  /** Whether the owner has paused reading. */
+  #isPaused = false;
+  #hasPeerReadAll = false;
   /** Whether some received data waits for the next turn. */
   #isYielding = false;
   /** Whether received frames are being delivered. Answers to them are sent after the last one. */
@@ -81,7 +84,8 @@ export class ZmtpSocket {
     });
     socket.on("data", (bytes) => this.#read(bytes));
     socket.on("end", () => this.#readEnd());
-    socket.on("error", (error) => this.#lose(error.message));
+    // Frames that waited in the kernel during a pause are lost with the connection, so the owner is told.
+    socket.on("error", ({ message }) => (this.#isPaused ? this.#break(message) : this.#lose(message)));
     const { tooLong } = handlers;
     const effects: PeerEffects = {
       write: (bytes) => this.#sendCommand(bytes),
@@ -96,6 +100,16 @@ export class ZmtpSocket {
   /** The key in Z85 that the peer has proven; `undefined` before that, and without keys. */
   get peerPublicKey(): string | undefined {
     return this.#peer.peerPublicKey;
+  }
+
+  /** Whether the handshake was completed. No message leaves before that. */
+  get isReady(): boolean {
+    return this.#isReady;
+  }
+
+  /** Whether the peer has ended its side after `finish` had ended this one. */
+  get hasPeerReadAll(): boolean {
+    return this.#hasPeerReadAll;
   }
 
   /** Number of bytes that wait to be sent. */
@@ -119,6 +133,14 @@ export class ZmtpSocket {
     this.#outbox.bytesMax = Math.max(this.#outbox.bytesMax, bytesMax);
   }
 
+  /** Like `Listener.setReading`. */
+  setReading(isReading: boolean): void {
+    if (this.#phase !== "open") return;
+    this.#isPaused = !isReading;
+    if (isReading) this.#readOn();
+    else this.#socket.pause();
+  }
+
   /** Sends one message once the handshake is complete. The bytes must not change afterwards. */
   send(message: Uint8Array): void {
     if (this.#phase !== "open") return;
@@ -137,15 +159,16 @@ export class ZmtpSocket {
   }
 
   /**
-   * Ends the connection once the waiting frames have been sent, or after `limits.closeLingerMs`. Resolves when it is
+   * Ends the connection once the waiting frames have been sent, or after `lingerMs`. Resolves when it is
    * closed. You may call it twice.
    */
-  async finish(): Promise<void> {
+  async finish(lingerMs: number = limits.closeLingerMs): Promise<void> {
     if (this.#phase === "open") {
       this.#phase = "finishing";
+      this.#isPaused = false;
       // Unread bytes would make the kernel reset the connection and lose the frames that were sent.
       this.#socket.resume();
-      const timer = setTimeout(() => this.destroy(), limits.closeLingerMs);
+      const timer = setTimeout(() => this.destroy(), lingerMs);
       this.#socket.once("close", () => clearTimeout(timer));
       if (!this.#isReady && this.#outbox.isEmpty) this.destroy();
       else this.#flushSoon();
@@ -212,11 +235,16 @@ export class ZmtpSocket {
 
   #goOnReading(): void {
     this.#isYielding = false;
-    if (!this.#isThrottled) this.#socket.resume();
+    this.#readOn();
+  }
+
+  #readOn(): void {
+    if (!this.#isYielding && !this.#isThrottled && !this.#isPaused) this.#socket.resume();
   }
 
   /** Handles the end of the peer's data. Frames that were received before it are still delivered. */
   #readEnd(): void {
+    this.#hasPeerReadAll = this.#phase === "finishing" && this.#socket.writableFinished;
     while (this.#isYielding && this.#phase === "open") this.#attempt(() => this.#deliver(false));
     this.#loseToOther();
   }
@@ -235,7 +263,7 @@ export class ZmtpSocket {
   #unthrottle(): void {
     if (!this.#isThrottled || this.#outbox.bytes > this.#settings.queueBytesMax / 4) return;
     this.#isThrottled = false;
-    if (!this.#isYielding) this.#socket.resume();
+    this.#readOn();
   }
 
   // ---------------------------------------------------------------- sending
@@ -311,7 +339,9 @@ export class ZmtpSocket {
 
   #deadline(asOf: number): void {
     const taken = this.#isWriting ? takenBytes(this.#socket) : this.#takenBytes;
-    if (taken !== this.#takenBytes) this.#peer.showLife(asOf);
+    // A peer is not silent just because this side does not listen.
+    const isDeaf = this.#isPaused || this.#phase === "finishing";
+    if (isDeaf || taken !== this.#takenBytes) this.#peer.showLife(asOf);
     this.#takenBytes = taken;
     this.#peer.deadline(asOf);
   }
