@@ -204,7 +204,11 @@ function flowChanges(from: FlowProjection, to: FlowProjection): string[] {
   const gone = from.answer.filter((answer) => !to.answer.includes(answer));
   const isRefusal = (flow: FlowProjection, answer: string) => flow.refusal?.includes(answer) === true;
   const moved = to.answer.filter((one) => from.answer.includes(one) && isRefusal(from, one) !== isRefusal(to, one));
+  const isLast = (flow: FlowProjection, answer: string) =>
+    isRefusal(flow, answer) || (flow.last ?? flow.answer).includes(answer);
+  const turned = to.answer.filter((one) => from.answer.includes(one) && isLast(from, one) !== isLast(to, one));
   return [
+    ...turned.map((answer) => `${isLast(to, answer) ? "now" : "no longer"} ends with ${answer}`),
     ...moved.map((answer) => `${isRefusal(to, answer) ? "now" : "no longer"} has ${answer} as a refusal`),
     ...(from.ask === to.ask ? [] : [`was asked by ${from.ask} and is asked by ${to.ask}`]),
     ...(gone.length === 0 ? [] : [`no longer has the answer ${gone.join(", ")}`]),

@@ -70,7 +70,7 @@ export const lockShape: object = {
         flows: mapOf(
           objectOf(
             { ask: { type: "string" }, answer: listOf({ type: "string" }) },
-            { refusal: names, match: { type: "string" } },
+            { refusal: names, last: names, match: { type: "string" } },
           ),
         ),
       },

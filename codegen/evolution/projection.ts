@@ -167,7 +167,7 @@ export interface StructProjection extends Nesting {
 }
 
 /** As in the model, `answer` has the refusals too. */
-export type FlowProjection = Pick<FlowDefinition, "ask" | "answer" | "refusal" | "match">;
+export type FlowProjection = Pick<FlowDefinition, "ask" | "answer" | "refusal" | "last" | "match">;
 
 /** Projects a version that the schema declares. It can be a retired one. Releases before 0.3.0 had no `otherTags`. */
 export function projectVersion(
@@ -425,11 +425,12 @@ class Projector {
       isIn(askFamilies(ask, familiesOf), ask),
     );
     return record(
-      flows.toSorted(byName).map(([name, { ask, answer, refusal = [], match }]) => {
+      flows.toSorted(byName).map(([name, { ask, answer, refusal = [], last, match }]) => {
         const isThere = (one: string) => isIn(answerFamilies(one, ask, familiesOf), one);
         const answers = [...answer, ...refusal].filter(isThere).toSorted();
         const refusals = refusal.some(isThere) ? { refusal: refusal.filter(isThere).toSorted() } : {};
-        return [name, { ask, answer: answers, ...refusals, ...(match === undefined ? {} : { match }) }];
+        const ends = last && { last: last.filter(isThere).toSorted() };
+        return [name, { ask, answer: answers, ...refusals, ...ends, ...(match === undefined ? {} : { match }) }];
       }),
     );
   }

@@ -31,7 +31,13 @@ export function renamedFlows(before: VersionProjection, after: VersionProjection
     );
     return [
       successor ?? name,
-      { ask, answer: answers(flow.answer), refusal: answers(flow.refusal ?? []), ...(match && { match }) },
+      {
+        ask,
+        answer: answers(flow.answer),
+        refusal: answers(flow.refusal ?? []),
+        ...(flow.last && { last: answers(flow.last) }),
+        ...(match && { match }),
+      },
     ];
   });
   return Object.fromEntries(flows);

@@ -63,12 +63,13 @@ class Renaming {
       ...(flows && {
         flows: this.#members("", flows, (flow) => {
           const answers = (names: readonly string[]) => names.map((name) => this.#answer(name));
-          const { ask, answer, refusal } = flow;
+          const { ask, answer, refusal, last } = flow;
           return {
             ...flow,
             ask: this.#call(ask),
             answer: answers(answer),
             ...(refusal && { refusal: answers(refusal) }),
+            ...(last && { last: answers(last) }),
           };
         }),
       }),

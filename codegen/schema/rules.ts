@@ -78,6 +78,7 @@ export type RuleId =
   | "F005"
   | "F006"
   | "F007"
+  | "F008"
   | "D001"
   | "D002"
   | "D003"
@@ -345,6 +346,10 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     topic: "from",
     summary:
       "A message with `from` has no fields of its own. `from` names a family that has the message in all its versions.",
+  },
+  F008: {
+    topic: "flow",
+    summary: "`last` names some of a flow's answers, but not all. A service's flows have no `last`.",
   },
 
   D001: { topic: "table", summary: "A schema with tables has no family `row`, no header and no trailer." },

@@ -20,9 +20,12 @@ export function schemaTable(model: Model): LuaTable {
       delimiter: line.kind === "delimiter" ? luaBytes(Uint8Array.from(line.bytes)) : undefined,
     },
     openings,
-    flows: Object.values(flows).map(({ ask, answer, match }) => ({
+    flows: Object.values(flows).map(({ ask, answer, last = answer, refusal = [], match }) => ({
       ask: `${askFamilies(ask, familiesOf)[0]}/${ask}`,
-      answer: answer.map((name) => `${answerFamilies(name, ask, familiesOf)[0]}/${name}`),
+      // The dissector pairs a request with one answer, so it takes the last of several.
+      answer: answer
+        .filter((name) => [...last, ...refusal].includes(name))
+        .map((name) => `${answerFamilies(name, ask, familiesOf)[0]}/${name}`),
       match,
     })),
     labels: Object.fromEntries(all.types.flatMap((type) => labelsOf(type))),

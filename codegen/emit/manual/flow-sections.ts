@@ -57,7 +57,12 @@ function flowSection(name: string, flow: Flow, source: ManualSource): Section {
     refusals.length === 0
       ? []
       : [paragraph("After the refusal ", ...joined(refusals, " or "), " nothing has changed.")];
-  return section(anchorOfFlow(name), name, [...proseBlocks(flow.doc ?? ""), sequence, ...refusal, ...match]);
+  const ends = [...(flow.last ?? []), ...(flow.refusal ?? [])].map((answer) => [code(answer)]);
+  const last =
+    flow.last === undefined
+      ? []
+      : [paragraph("Any number of answers can come, up to the first ", ...joined(ends, " or "), ".")];
+  return section(anchorOfFlow(name), name, [...proseBlocks(flow.doc ?? ""), sequence, ...last, ...refusal, ...match]);
 }
 
 function arrowOf({ family, message }: FamilyMessage, { match, refusal = [] }: Flow, source: ManualSource): Arrow {

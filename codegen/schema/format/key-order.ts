@@ -146,7 +146,7 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
   message: ["tag", "unknown", ...lifetime, "from", "doc", "fields", "examples"],
   case: ["tag", ...lifetime, "doc", "fields"],
   value: ["tag", ...lifetime, "olderAs", "doc"],
-  flow: ["ask", "answer", "refusal", "match", "doc"],
+  flow: ["ask", "answer", "last", "refusal", "match", "doc"],
   table: ["tag", "row", "key", "indexes", ...lifetime, "doc"],
   index: ["fields", "unique", "since", "removed"],
   timer: ["key", "since", "removed", "doc"],

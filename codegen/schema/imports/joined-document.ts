@@ -121,11 +121,11 @@ function withRelationsOf(home: SchemaFile, imported: readonly Entry[], document:
     messages.find(({ homePointer }) => homePointer === child(child("/messages", family), name))?.name;
   const flows = Object.entries(home.document.flows ?? {}).flatMap(([name, flow]) => {
     const ask = nameHere(askFamilies(flow.ask, familiesOf), flow.ask);
-    const [answer = [], refusal] = [flow.answer, flow.refusal].map((names) =>
+    const [answer = [], refusal, last] = [flow.answer, flow.refusal, flow.last].map((names) =>
       names?.map((one) => nameHere(answerFamilies(one, flow.ask, familiesOf), one)),
     );
     const isWhole = ![ask, ...answer, ...(refusal ?? [])].includes(undefined);
-    return isWhole ? [[name, { ...flow, ask, answer, ...(refusal && { refusal }) }]] : [];
+    return isWhole ? [[name, { ...flow, ask, answer, ...(refusal && { refusal }), ...(last && { last }) }]] : [];
   });
   const related: SchemaDocument = {
     ...document,

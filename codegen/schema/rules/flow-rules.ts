@@ -11,7 +11,7 @@ import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import type { RuleContext } from "./rule-context.ts";
 import { propertiesOf } from "./value-fields.ts";
 
-/** F001 to F007: flows name existing messages, match on a field that all of them have, and cover a service. */
+/** F001 to F008: flows name existing messages, match on a field that all of them have, and cover a service. */
 export function checkFlows(context: RuleContext): void {
   const isService = describesService(context.document);
   const familiesOf = familiesIn(context.document);
@@ -28,6 +28,7 @@ export function checkFlows(context: RuleContext): void {
       }),
     );
     checkRefusals(context, flow, pointer, ask);
+    checkLast(context, flow, `${pointer}/last`);
     if (isService) checkFamilies(context, ask, answers);
     if (flow.match !== undefined && ask !== undefined) checkMatch(context, flow, flow.match, pointer, ask, answers);
   }
@@ -75,6 +76,21 @@ function checkRefusals(context: RuleContext, flow: FlowDefinition, pointer: stri
       const hint = "list it under answer; a worker throws an error to get another attempt";
       context.reportValue("F004", at, `${flow.ask} is a job, and jobs have no refusals`, hint);
     }
+  }
+}
+
+function checkLast(context: RuleContext, { ask, answer, last }: FlowDefinition, pointer: string): void {
+  if (last === undefined) return;
+  if (describesService(context.document)) {
+    context.reportKey("F008", pointer, `a service answers ${ask} only once`, "remove last");
+  } else if (answer.every((name) => last.includes(name))) {
+    const hint = "list the earlier answers under answer, or remove last";
+    context.reportKey("F008", pointer, "no answer can come before the last one", hint);
+  }
+  for (const [index, name] of last.entries()) {
+    if (answer.includes(name)) continue;
+    const hint = didYouMean(name, answer) ?? "list it there too; a refusal always ends its flow";
+    context.reportValue("F008", `${pointer}/${index}`, `${name} is not listed under answer`, hint);
   }
 }
 

@@ -1,0 +1,47 @@
+# C060-last.yaml:47:3 warning C060 flow: version 1: flow order no longer ends with Failed
+#    |
+# 47 |   order: { ask: Order, answer: [Done, Failed], last: [Done], match: id }
+#    |   ^^^^^ the bytes are unchanged, but programs may wait for an answer that the old flow promised
+protocol: shop
+doc: A shop.
+versions:
+  1: { status: frozen, packing: byte, doc: "First." }
+  2: { status: draft, packing: byte, doc: "Second." }
+frame: { version: u8, tag: u8 }
+types:
+  Id: { type: u32, example: 7, doc: "A number." }
+messages:
+  client:
+    Order:
+      tag: 1
+      doc: Order things.
+      fields:
+        id: Id
+        other: Id
+  server:
+    Done: { tag: 1, doc: "Done.", fields: { id: Id, other: Id } }
+    Failed: { tag: 2, doc: "Failed.", fields: { id: Id, other: Id } }
+flows:
+  order: { ask: Order, answer: [Done, Failed], match: id }
+---
+protocol: shop
+doc: A shop.
+versions:
+  1: { status: frozen, packing: byte, doc: "First." }
+  2: { status: draft, packing: byte, doc: "Second." }
+frame: { version: u8, tag: u8 }
+types:
+  Id: { type: u32, example: 7, doc: "A number." }
+messages:
+  client:
+    Order:
+      tag: 1
+      doc: Order things.
+      fields:
+        id: Id
+        other: Id
+  server:
+    Done: { tag: 1, doc: "Done.", fields: { id: Id, other: Id } }
+    Failed: { tag: 2, doc: "Failed.", fields: { id: Id, other: Id } }
+flows:
+  order: { ask: Order, answer: [Done, Failed], last: [Done], match: id }
