@@ -1,28 +1,28 @@
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
-import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { Alarm } from "../shell/alarm.ts";
 import { callSafely } from "../shell/call-safely.ts";
-import { checkKeys, count, duration, numberAmong } from "../shell/check-options.ts";
-import { deferred } from "../shell/deferred.ts";
-import { inMicrotask } from "../shell/next-turn.ts";
+import { checkKeys, count, duration, flag, numberAmong, optionalDuration } from "../shell/check-options.ts";
+import { atEndOfTurn, inMicrotask } from "../shell/next-turn.ts";
 import { AbortGroups } from "./abort-groups.ts";
-import { type Call, ClientCore } from "./core/client-core.ts";
+import { Answers } from "./answers.ts";
+import { type Call, ClientCore, type Receiver } from "./core/client-core.ts";
 import type { Calls, CallTypes, Flow, TypedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
-import type { Link, LinkEvents, OpenLink } from "./link.ts";
+import { Dialer } from "./dialer.ts";
+import type { OpenLink } from "./link.ts";
 import { checkCallback, report } from "./report.ts";
 
-/** A client on one connection, with a method for each flow. It never reconnects, and never sends a request twice. */
+/** A client with a method for each flow. It never sends a request twice. */
 export type CallClient<Types extends CallTypes> = Types["methods"] & CallConnection<Types>;
 
 /** The members that every client has. */
 export interface CallConnection<Types extends CallTypes> extends AsyncDisposable {
   /** Sends a message that has no answer. Resolves when the connection has taken it, which does not prove its arrival. */
   send(message: Types["oneWay"], options?: FlowCallOptions): Promise<void>;
-  /** Closes the connection. Calls without an answer fail with `ERR_CLOSED`. */
+  /** Closes the connection. Calls without an answer fail with `ERR_CLOSED`. It rejects only with `closeTimeoutMs`. */
   close(): Promise<void>;
-  /** Resolves when the connection has ended, for any reason. */
+  /** Resolves when the client has closed, for any reason. */
   readonly closed: Promise<void>;
 }
 
@@ -35,9 +35,9 @@ export interface FlowCallOptions {
 export interface CallClientOptions<Types extends CallTypes> {
   /** The version of all requests. Default: the newest. */
   readonly version?: Types["version"] | undefined;
-  /** Time limit of each call, including its wait to be sent. Default: 30 s. */
+  /** Time limit of each call, including its wait to be sent, and then of each further answer. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
-  /** Calls that are sent and not answered, even after their timeout. Further calls wait. Default: 256. */
+  /** Calls that are sent and not answered, until `timeoutMs` after their timeout. Further calls wait. Default: 256. */
   readonly inFlightMax?: number | undefined;
   /** Calls that wait to be sent. Further calls fail with `ERR_OVERLOADED`. Default: 10,000. */
   readonly waitingMax?: number | undefined;
@@ -46,6 +46,13 @@ export interface CallClientOptions<Types extends CallTypes> {
    * answer can reach the wrong call. Default: only after the answer has come.
    */
   readonly lateAnswerMs?: number | undefined;
+  /** Whether to connect again when the connection ends. Sent calls fail, and the others wait. Default: false. */
+  readonly reconnect?: boolean | undefined;
+  /**
+   * How long `close` waits for evidence that the messages of `send` have arrived. Without evidence it rejects with
+   * `ERR_PEER_LOST`. Default: it waits a second, and tells only `onError`.
+   */
+  readonly closeTimeoutMs?: number | undefined;
   /** Gets the messages that answer no call. Default: they are reported to `onError`. */
   onMessage?(message: Types["fromServer"]): unknown;
   /** Gets the problems of the connection, such as a possible loss of sent messages. Default: a warning on standard error. */
@@ -56,37 +63,36 @@ export function openClient<Types extends CallTypes>(
   calls: Calls<Types>,
   options: CallClientOptions<Types>,
   openLink: OpenLink,
+  { hidesConnections = false }: { readonly hidesConnections?: boolean } = {},
 ): CallClient<Types> {
-  const shell = new ClientShell(calls, options, openLink);
+  const shell = new ClientShell(calls, options, openLink, hidesConnections);
   const connection: CallConnection<Types> = {
     send: (message, callOptions) => shell.send(message, callOptions),
     close: () => shell.close(),
-    closed: shell.closed.promise,
+    closed: shell.closed,
     [Symbol.asyncDispose]: () => shell.close(),
   };
-  const methods = calls.flows.map(({ method }) => [method, shell.call.bind(shell, method)]);
+  const methods = calls.flows.map(({ method, partial }) => [
+    method,
+    partial === undefined ? shell.call.bind(shell, method) : shell.iterate.bind(shell, method),
+  ]);
   return { ...Object.fromEntries(methods), ...connection };
 }
 
-/** Connects a `ClientCore` with a link, a timer and promises. */
+/** Connects a `ClientCore` with its links, a timer and promises. */
 class ClientShell {
-  readonly closed = deferred();
   readonly #options: CallClientOptions<CallTypes>;
   readonly #version: number;
   readonly #flows: readonly Flow[];
   readonly #timeoutMs: number;
   readonly #core: ClientCore;
-  readonly #link: Link;
-  readonly #alarm = new Alarm((asOf) => {
-    this.#core.deadline(asOf);
-    this.#alarm.set(this.#core.nextDeadline);
-  });
-  readonly #aborts = new AbortGroups<Call>((calls, reason) => {
-    this.#core.abort(calls, reason, performance.now());
-    this.#alarm.set(this.#core.nextDeadline);
-  });
+  readonly #dialer: Dialer;
+  readonly #alarm = new Alarm((asOf) => this.#step(() => this.#core.deadline(asOf)));
+  readonly #aborts = new AbortGroups<Call>((calls, reason) =>
+    this.#step((now) => this.#core.abort(calls, reason, now)),
+  );
 
-  constructor(calls: Calls, options: CallClientOptions<CallTypes>, openLink: OpenLink) {
+  constructor(calls: Calls, options: CallClientOptions<CallTypes>, openLink: OpenLink, hidesConnections: boolean) {
     checkKeys(options, optionNames, "the options of a client");
     checkCallback("onMessage", options.onMessage);
     checkCallback("onError", options.onError);
@@ -94,47 +100,88 @@ class ClientShell {
     this.#version = numberAmong("version", options.version ?? calls.versions.at(-1), calls.versions);
     this.#flows = calls.flows.filter(({ versions }) => versions.includes(this.#version));
     this.#timeoutMs = duration("timeoutMs", options.timeoutMs, limits.flowTimeoutMs);
+    const reconnects = flag("reconnect", options.reconnect);
+    const closeTimeoutMs = optionalDuration("closeTimeoutMs", options.closeTimeoutMs);
     const settings = {
       version: this.#version,
       inFlightMax: count("inFlightMax", options.inFlightMax, limits.flowInFlightMax),
       waitingMax: count("waitingMax", options.waitingMax, limits.flowWaitingMax),
       lateAnswerMs: duration("lateAnswerMs", options.lateAnswerMs, Number.POSITIVE_INFINITY),
       lostAfterMs: this.#timeoutMs,
+      reconnects,
+      hidesConnections,
     };
     this.#core = new ClientCore(calls, settings, {
-      canWrite: () => this.#link.canWrite(),
-      write: (frame) => this.#link.write(frame),
+      canWrite: () => this.#dialer.canWrite(),
+      write: (frame) => this.#dialer.write(frame),
+      wasEstablished: () => this.#dialer.wasEstablished(),
+      setReading: (isReading) => this.#dialer.setReading(isReading),
       unclaimed: (message) => this.#passOn(message),
-      wake: () => inMicrotask(() => this.#core.sendWaiting()),
+      // Called from a microtask, `atEndOfTurn` waits for all other microtasks too.
+      wake: () => inMicrotask(() => atEndOfTurn(() => this.#step((now) => this.#core.resume(now)))),
       report: (error) => report(error, options.onError),
-      close: () => {
-        this.#alarm.clear();
-        void this.#link.close().then(this.closed.resolve);
+      release: (failure, unconfirmed) => {
+        if (!this.#core.isOpen) this.#alarm.clear();
+        this.#dialer.release(failure, unconfirmed, !this.#core.isOpen);
       },
     });
-    this.#link = openLink(this.#events());
+    this.#dialer = new Dialer(
+      openLink,
+      { reconnects, closeTimeoutMs },
+      {
+        received: ({ message }, frameBytes) => this.#step((now) => this.#core.receive(message, frameBytes, now)),
+        writable: () => this.#core.sendWaiting(),
+        lost: (failure) => this.#step((now) => this.#core.lose(failure, now)),
+        report: (error) => report(error, options.onError),
+      },
+    );
   }
 
-  async call(method: string, fields?: object, options?: FlowCallOptions): Promise<unknown> {
-    const flow = this.#flows.find((candidate) => candidate.method === method);
-    if (flow === undefined) {
-      throw new RequestError("ERR_UNSUPPORTED", "not-applied", `version ${this.#version} has no flow ${method}`);
+  get closed(): Promise<void> {
+    return this.#dialer.closed;
+  }
+
+  call(method: string, fields?: object, options?: FlowCallOptions): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const flow = this.#flowOf(method);
+      this.#start(flow, { ...fields, type: flow.ask }, options, { resolve, reject });
+    });
+  }
+
+  iterate(method: string, fields?: object, options?: FlowCallOptions): Answers {
+    let call: Call;
+    const answers = new Answers({
+      taken: (bytes) => this.#step((now) => this.#core.taken(call, bytes, now)),
+      left: () => this.#step((now) => this.#core.abort([call], undefined, now)),
+    });
+    try {
+      const flow = this.#flowOf(method);
+      call = this.#start(flow, { ...fields, type: flow.ask }, options, answers.receiver);
+    } catch (error) {
+      answers.receiver.reject(error);
     }
-    return this.#start(flow, { ...fields, type: flow.ask }, options);
+    return answers;
   }
 
   async send(message: TypedMessage, options?: FlowCallOptions): Promise<void> {
     const flow = this.#flows.find(({ ask }) => ask === message?.type);
     if (flow !== undefined) throw new InvalidArgumentError(`${flow.ask} has an answer: call ${flow.method}() instead`);
-    await this.#start(undefined, { ...message }, options);
+    await new Promise((resolve, reject) => this.#start(undefined, { ...message }, options, { resolve, reject }));
   }
 
   close(): Promise<void> {
-    this.#core.close({ code: "ERR_CLOSED", reason: "the client was closed" });
-    return this.closed.promise;
+    this.#core.close({ code: "ERR_CLOSED", reason: "the client was closed" }, performance.now());
+    return this.#dialer.outcome;
   }
 
-  #start(flow: Flow | undefined, message: TypedMessage, options: FlowCallOptions = {}): Promise<unknown> {
+  #flowOf(method: string): Flow {
+    const flow = this.#flows.find((candidate) => candidate.method === method);
+    if (flow !== undefined) return flow;
+    throw new RequestError("ERR_UNSUPPORTED", "not-applied", `version ${this.#version} has no flow ${method}`);
+  }
+
+  #start(flow: Flow | undefined, message: TypedMessage, given: FlowCallOptions | undefined, receiver: Receiver): Call {
+    const options = given === undefined ? {} : given;
     checkKeys(options, ["timeoutMs", "signal"], "the options of a call");
     const { signal } = options;
     const timeoutMs = duration("timeoutMs", options.timeoutMs, this.#timeoutMs);
@@ -142,52 +189,53 @@ class ClientShell {
       const problem = `${message.type} was not sent: it was aborted`;
       throw new RequestError("ERR_ABORTED", "not-applied", problem, { cause: signal.reason });
     }
-    let unwatch: (() => void) | undefined;
-    const answer = new Promise((resolve, reject) => {
-      const call = { flow, message, timeoutMs, resolve, reject };
-      unwatch = signal && this.#aborts.watch(signal, call);
-      this.#core.start(call, performance.now());
-    });
-    this.#alarm.set(this.#core.nextDeadline);
-    return unwatch === undefined ? answer : answer.finally(unwatch);
-  }
-
-  #events(): LinkEvents {
-    let hasFailed = false;
-    const lost = (cause?: unknown) => {
-      const reason = cause === undefined ? "the connection has ended" : textOfThrown(cause);
-      this.#core.close({ code: "ERR_DISCONNECTED", reason, cause });
-      // The promises of these messages have resolved, so only `onError` can tell the program.
-      const { unconfirmed } = this.#core;
-      if (cause === undefined || unconfirmed === 0 || hasFailed) return;
-      hasFailed = true;
-      const problem = `the last ${unconfirmed} of the messages of send() may not have arrived`;
-      report(new PeerError("ERR_PEER_LOST", problem, { cause }), this.#options.onError);
-    };
-    return {
-      received: ({ message }) => this.#core.receive(message),
-      badFrame: (cause) => {
-        if (!this.#core.isOpen) return;
-        const error = new PeerError("ERR_PEER_FRAME", "the server sent a bad frame", { cause });
-        this.#core.close({ code: "ERR_DISCONNECTED", reason: error.message, cause });
-        report(error, this.#options.onError);
+    // A `finally` would delay the promise, so that a later answer could reach the program first.
+    const call: Call = {
+      flow,
+      message,
+      timeoutMs,
+      offer: receiver.offer,
+      resolve(answer) {
+        unwatch?.();
+        receiver.resolve(answer);
       },
-      writable: () => this.#core.sendWaiting(),
-      ended: lost,
-      lost,
+      reject(error) {
+        unwatch?.();
+        receiver.reject(error);
+      },
     };
+    const unwatch: (() => void) | undefined = signal && this.#aborts.watch(signal, call);
+    try {
+      this.#step((now) => this.#core.start(call, now));
+    } catch (error) {
+      call.reject(error);
+    }
+    return call;
   }
 
-  #passOn(message: TypedMessage): void {
+  #passOn(message: TypedMessage): boolean {
     const { onMessage, onError } = this.#options;
-    if (onMessage === undefined) {
-      report(new PeerError("ERR_PEER_MESSAGE", `${message.type} answers no call, and there is no onMessage`), onError);
-      return;
-    }
+    if (onMessage === undefined) return false;
     callSafely(onMessage, message, (cause) => {
       report(new PeerError("ERR_PEER_HANDLER", `onMessage failed for ${message.type}`, { cause }), onError);
     });
+    return true;
+  }
+
+  #step(act: (now: number) => void): void {
+    act(performance.now());
+    this.#alarm.set(this.#core.nextDeadline);
   }
 }
 
-const optionNames = ["version", "timeoutMs", "inFlightMax", "waitingMax", "lateAnswerMs", "onMessage", "onError"];
+const optionNames = [
+  "version",
+  "timeoutMs",
+  "inFlightMax",
+  "waitingMax",
+  "lateAnswerMs",
+  "reconnect",
+  "closeTimeoutMs",
+  "onMessage",
+  "onError",
+];

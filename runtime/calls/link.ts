@@ -9,7 +9,14 @@ export interface Link {
   /** Whether no written frame waits in this process. After false, `LinkEvents.writable` says when to ask again. */
   isFlushed(): boolean;
   write(frame: Uint8Array): void;
-  readonly setReading?: (isReading: boolean) => void;
+  /** False as long as no frame can have left. `LinkEvents.writable` follows the change. A link that cannot tell says true. */
+  isEstablished(): boolean;
+  /** Pauses or resumes the input. Returns false if it turns out that the connection cannot. */
+  readonly setReading?: ((isReading: boolean) => unknown) | undefined;
+  /** Ends this side after the written frames. Resolves to true if the peer then ends its side within the time. */
+  readonly confirm?: ((withinMs: number) => Promise<boolean>) | undefined;
+  /** Discards the written frames, and ends the connection so that the peer sees a failure. `close` follows. */
+  readonly abort?: (() => void) | undefined;
   /** Closes after the written frames have left, or after a time limit. A failure goes to `LinkEvents.lost`. */
   close(): Promise<void>;
 }
@@ -45,6 +52,17 @@ export function deliverFrame(frame: Uint8Array, codec: FamilyCodec, events: Link
     return;
   }
   events.received(decoded, frame.length);
+}
+
+/** Whether a frame is what a socket with `ZMQ_PROBE_ROUTER` sends when it connects, and not a message of the schema. */
+export function isProbe(frame: Uint8Array, codec: FamilyCodec): boolean {
+  if (frame.length > 0) return false;
+  try {
+    codec.decode(frame);
+    return false;
+  } catch {
+    return true;
+  }
 }
 
 /** Throws if the stream or socket has an owner. Two owners would each take the other's messages. */

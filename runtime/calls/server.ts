@@ -1,7 +1,7 @@
 import { Alarm } from "../shell/alarm.ts";
 import { checkKeys, count, duration, withMethods } from "../shell/check-options.ts";
 import { type Deferred, deferred } from "../shell/deferred.ts";
-import { inMicrotask } from "../shell/next-turn.ts";
+import { inMicrotask, nextTurn } from "../shell/next-turn.ts";
 import type { ClientIdentity } from "../transport/transport.ts";
 import type { Calls, CallTypes, TypedMessage, VersionedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
@@ -16,7 +16,7 @@ export interface FlowContext<Types extends CallTypes> {
   readonly peer: CallPeer<Types>;
   /** The version of the request, and so of its answer. */
   readonly version: Types["version"];
-  /** Aborts when the connection has closed. */
+  /** Aborts when the connection has closed, or when this handler has exceeded `handlerTimeoutMs`. */
   readonly signal: AbortSignal;
 }
 
@@ -34,7 +34,7 @@ export interface CallPeer<Types extends CallTypes> {
 }
 
 export interface CallServer extends AsyncDisposable {
-  /** Takes no more requests, gives running handlers a second to answer, and closes. */
+  /** Takes no more requests, gives those that have arrived `closeTimeoutMs` for their answers, and closes. */
   close(): Promise<void>;
   /** Resolves when the server has closed, for any reason. */
   readonly closed: Promise<void>;
@@ -44,12 +44,24 @@ export interface CallServer extends AsyncDisposable {
 export interface CallServerOptions {
   /** Handlers that run at once. Further requests wait. Default: 256. */
   readonly inFlightMax?: number | undefined;
-  /** Bytes of requests, and bytes of `peer.send`, that may wait before the peer is dropped. Default: 16 MiB. */
+  /** Bytes of requests, and bytes of `peer.send`, that may wait before the peer is paused or dropped. Default: 16 MiB. */
   readonly queueBytesMax?: number | undefined;
-  /** How long a peer may leave its answers unread, and how long an ending connection stays open. Default: 60 s. */
+  /** How long a peer may leave its answers unread, and an ending connection may be without progress. Default: 60 s. */
   readonly stallTimeoutMs?: number | undefined;
+  /** How long a handler may take for each answer. Then its signal aborts, its place is free, and its call fails. Default: no limit. */
+  readonly handlerTimeoutMs?: number | undefined;
+  /** How long `close` waits for the requests that have arrived, also those of clients that have gone. Default: 1 s. */
+  readonly closeTimeoutMs?: number | undefined;
   /** Gets every problem with a peer. Default: a warning on standard error. */
   readonly onError?: ((error: PeerError, peer: ClientIdentity) => unknown) | undefined;
+}
+
+export interface RefusalOptions<Types extends CallTypes> {
+  /**
+   * Gives the last answer to a call whose handler has failed (`ERR_PEER_HANDLER`), or that came while its connection was
+   * closing (`ERR_PEER_DROPPED`). Without an answer, the connection closes after its other calls.
+   */
+  refuse?(request: NonNullable<Types["request"]>, error: PeerError): Types["lastAnswer"] | undefined;
 }
 
 /** The handlers and settings of a server, and its connections. */
@@ -57,24 +69,44 @@ export class ServerShell {
   readonly calls: Calls;
   readonly handlers: object;
   readonly settings: ServerSettings;
+  readonly refuse: RefusalOptions<CallTypes>["refuse"];
+  readonly #closeTimeoutMs: number;
   readonly #onError: CallServerOptions["onError"];
   readonly #connections = new Set<ServedConnection>();
   readonly #closed = deferred();
   #isClosing = false;
 
-  constructor(calls: Calls, handlers: object, options: CallServerOptions) {
-    checkKeys(options, ["inFlightMax", "queueBytesMax", "stallTimeoutMs", "onError"], "the options of a server");
+  constructor(
+    calls: Calls,
+    handlers: object,
+    options: CallServerOptions & RefusalOptions<CallTypes>,
+    kind: "stream" | "transport" | "router",
+  ) {
+    checkKeys(options, optionNames, "the options of a server");
+    checkCallback("refuse", options.refuse);
     checkCallback("onError", options.onError);
     const methods = calls.flows.map(({ method }) => method);
     withMethods("handlers", handlers, methods);
     this.calls = calls;
     this.handlers = handlers;
     this.#onError = options.onError;
+    this.refuse = options.refuse;
+    this.#closeTimeoutMs = duration("closeTimeoutMs", options.closeTimeoutMs, limits.flowCloseLingerMs);
+    const queueBytesMax = count("queueBytesMax", options.queueBytesMax, limits.flowQueueBytesMax);
     this.settings = {
       inFlightMax: count("inFlightMax", options.inFlightMax, limits.flowInFlightMax),
-      queueBytesMax: count("queueBytesMax", options.queueBytesMax, limits.flowQueueBytesMax),
+      queueBytesMax,
       stallTimeoutMs: duration("stallTimeoutMs", options.stallTimeoutMs, limits.flowStallTimeoutMs),
+      handlerTimeoutMs: duration("handlerTimeoutMs", options.handlerTimeoutMs, Number.POSITIVE_INFINITY),
+      // A transport's peer may send heartbeats, which get no answer during a pause. So a transport pauses late.
+      readAheadBytes: kind === "stream" ? 0 : queueBytesMax,
+      drains: options.closeTimeoutMs !== undefined,
+      canDisconnect: kind !== "router",
     };
+  }
+
+  get isClosing(): boolean {
+    return this.#isClosing;
   }
 
   accept(identity: ClientIdentity, openLink: OpenLink): ServedConnection {
@@ -101,11 +133,21 @@ export class ServerShell {
 
   async #close(release: () => unknown): Promise<void> {
     this.#isClosing = true;
-    for (const connection of this.#connections) connection.ended(limits.flowCloseLingerMs);
+    for (const connection of this.#connections) connection.ended(this.#closeTimeoutMs);
     await Promise.all([...this.#connections].map(({ closed }) => closed.promise));
     await release();
   }
 }
+
+const optionNames = [
+  "inFlightMax",
+  "queueBytesMax",
+  "stallTimeoutMs",
+  "handlerTimeoutMs",
+  "closeTimeoutMs",
+  "refuse",
+  "onError",
+];
 
 export const unknownPeer: ClientIdentity = { address: undefined, publicKey: undefined };
 
@@ -117,6 +159,8 @@ export class ServedConnection implements LinkEvents {
   readonly #peer: CallPeer<CallTypes>;
   readonly #abort = new AbortController();
   readonly #alarm = new Alarm((asOf) => this.#step(() => this.#core.deadline(asOf)));
+  /** Of the handlers with a deadline that have asked for their signal, or whose time is over. */
+  readonly #ownAborts = new WeakMap<Request, AbortController>();
   #version = 0;
   #hasPeerLeft = false;
 
@@ -132,11 +176,14 @@ export class ServedConnection implements LinkEvents {
       write: (frame) => link.write(frame),
       setReading: link.setReading,
       handle: (request) => void this.#handle(request),
+      expire: (request, reason) => this.#ownAbortOf(request).abort(reason),
+      refuse: ({ message }, error) => server.refuse?.call(undefined, message, error),
       wake: () => inMicrotask(() => this.writable()),
       report: (error) => server.report(error, identity),
-      close: () => {
+      close: (isAbrupt) => {
         this.#alarm.clear();
         this.#abort.abort();
+        if (isAbrupt) link.abort?.();
         void link.close().then(() => this.#finish());
       },
     });
@@ -146,10 +193,14 @@ export class ServedConnection implements LinkEvents {
     return this.#core.isOpen;
   }
 
+  /** Whether the server is stopping, and this connection still answers. */
+  get isDraining(): boolean {
+    return this.#server.isClosing && !this.#abort.signal.aborted;
+  }
+
   /** Takes over a peer that was not told about the end of its previous connection. */
   follow(previous: ServedConnection): void {
-    this.#step((now) => this.#core.follow(previous.#core, now));
-    if (previous.#core.hasGap && !previous.#hasPeerLeft) this.#core.noteGap();
+    this.#step((now) => this.#core.follow(previous.#core, !previous.#hasPeerLeft, now));
   }
 
   received(decoded: VersionedMessage, frameBytes: number): void {
@@ -158,11 +209,7 @@ export class ServedConnection implements LinkEvents {
   }
 
   badFrame(cause: unknown): void {
-    if (!this.isOpen) return;
-    // The frame may have been a request without an id.
-    this.#core.noteGap();
-    this.#server.report(new PeerError("ERR_PEER_FRAME", "the peer sent a bad frame", { cause }), this.#peer.identity);
-    this.ended();
+    this.#step((now) => this.#core.receiveBadFrame(cause, now));
   }
 
   writable(): void {
@@ -182,32 +229,67 @@ export class ServedConnection implements LinkEvents {
   }
 
   #finish(): void {
-    const { droppedOneWay } = this.#core;
-    if (droppedOneWay > 0) {
-      const problem = `the connection has closed, and ${droppedOneWay} of its messages without an answer got no handler`;
+    const { calls, oneWay } = this.#core.dropped;
+    if (calls + oneWay > 0) {
+      const problem = `the connection has closed, and at least ${oneWay} of its messages without an answer and ${calls} calls got no handler`;
       this.#server.report(new PeerError("ERR_PEER_DROPPED", problem), this.#peer.identity);
     }
     this.closed.resolve();
   }
 
   async #handle(request: Request): Promise<void> {
-    const { message, version, flow } = request;
+    const { message, flow } = request;
     const { handlers } = this.#server;
-    const { signal } = this.#abort;
+    const context = this.#contextOf(request);
     try {
       const handler = Reflect.get(handlers, flow?.method ?? message.type);
       if (handler === undefined) {
         this.#server.report(new PeerError("ERR_PEER_MESSAGE", `${message.type} has no handler`), this.#peer.identity);
       }
-      const result = handler?.call(handlers, message, { peer: this.#peer, version, signal });
+      const result = handler?.call(handlers, message, context);
+      if (flow?.partial !== undefined) return await this.#sendAll(request, result, context);
       // An `await` would let the next handler change the buffers of this answer before it is encoded.
       const answer = typeof result?.then === "function" ? await result : result;
       this.#step((now) => this.#core.answer(request, answer, now));
     } catch (error) {
+      const { signal } = context;
       const hasObeyedSignal = signal.aborted && [error, (error as Error | undefined)?.cause].includes(signal.reason);
       if (hasObeyedSignal) this.#step((now) => this.#core.answer(request, undefined, now));
       else this.#step((now) => this.#core.fail(request, error, now));
     }
+  }
+
+  /** Asks the handler for each answer only when the connection has taken the one before. */
+  async #sendAll(request: Request, answers: AsyncIterable<unknown>, context: FlowContext<CallTypes>): Promise<void> {
+    let count = 0;
+    for await (const answer of answers) {
+      const wantsMore = await new Promise((next) => this.#step((now) => this.#core.answer(request, answer, now, next)));
+      if (!wantsMore) return;
+      if (++count % limits.flowAnswersPerTurn === 0) await nextTurn();
+    }
+    if (!context.signal.aborted) throw new TypeError("it has ended without a last answer");
+    this.#step((now) => this.#core.answer(request, undefined, now));
+  }
+
+  #contextOf(request: Request): FlowContext<CallTypes> {
+    const shared = { peer: this.#peer, version: request.version, signal: this.#abort.signal };
+    if (!Number.isFinite(this.#server.settings.handlerTimeoutMs)) return shared;
+    // A signal costs more than the rest of a call, so it is made only for a handler that asks for it.
+    const makeSignal = () => AbortSignal.any([shared.signal, this.#ownAbortOf(request).signal]);
+    let signal: AbortSignal | undefined;
+    return {
+      ...shared,
+      get signal() {
+        signal ??= makeSignal();
+        return signal;
+      },
+    };
+  }
+
+  #ownAbortOf(request: Request): AbortController {
+    const controller = this.#ownAborts.get(request) ?? new AbortController();
+    this.#ownAborts.set(request, controller);
+    return controller;
   }
 
   #push(message: TypedMessage): Promise<boolean> {

@@ -3,12 +3,13 @@ import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { withMethods } from "../shell/check-options.ts";
 import { deferred } from "../shell/deferred.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import { type DecoderOptions, type FrameEnd, frameOnLine, StreamDecoder } from "../wire/index.ts";
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
 import type { Calls, CallTypes, FamilyCodec, VersionedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { type Link, type LinkEvents, slowClose, takeOwnership } from "./link.ts";
-import { type CallServer, type CallServerOptions, ServerShell } from "./server.ts";
+import { type CallServer, type CallServerOptions, type RefusalOptions, ServerShell } from "./server.ts";
 
 /** The members of Node's `Duplex` that calls use. TCP and TLS sockets and serial ports have them. */
 export interface ByteStream {
@@ -31,16 +32,24 @@ export interface ByteStream {
   destroy(): unknown;
 }
 
-/** Makes calls over a byte stream, which may still be connecting. The client owns the stream from now on. */
+/**
+ * Makes calls over a byte stream, which may still be connecting. The client owns the stream from now on. With `reconnect`,
+ * give a function that opens a new stream.
+ */
 export function connectStream<Types extends CallTypes>(
   calls: Calls<Types>,
-  stream: ByteStream,
+  stream: ByteStream | (() => ByteStream),
   options: CallClientOptions<NoInfer<Types>> & DecoderOptions = {},
 ): CallClient<Types> {
   const { maxSize, onSkip, ...clientOptions } = options;
-  const decoder = decoderOf(calls.answers, { maxSize, onSkip });
+  if (options.reconnect === true && typeof stream !== "function") {
+    throw wrongOption("reconnect", "needs a function that opens a stream, such as () => connect(port, host)");
+  }
   const onStream = { ...calls, requests: withLine(calls.requests) };
-  return openClient(onStream, clientOptions, (events) => new StreamLink(stream, decoder, events));
+  return openClient(onStream, clientOptions, (events) => {
+    const decoder = decoderOf(calls.answers, { maxSize, onSkip });
+    return new StreamLink(typeof stream === "function" ? stream() : stream, decoder, events);
+  });
 }
 
 /** Answers the calls of one byte stream, such as an accepted socket. The server owns the stream from now on. */
@@ -48,16 +57,25 @@ export function serveStream<Types extends CallTypes>(
   calls: Calls<Types>,
   stream: ByteStream,
   handlers: NoInfer<Types>["handlers"],
-  options: CallServerOptions & DecoderOptions = {},
+  options: CallServerOptions & RefusalOptions<NoInfer<Types>> & DecoderOptions = {},
 ): CallServer {
   const { maxSize, onSkip, ...serverOptions } = options;
   const decoder = decoderOf(calls.requests, { maxSize, onSkip });
-  const shell = new ServerShell({ ...calls, answers: withLine(calls.answers) }, handlers, serverOptions);
+  const shell = new ServerShell({ ...calls, answers: withLine(calls.answers) }, handlers, serverOptions, "stream");
   const identity = { address: stream?.remoteAddress, publicKey: undefined };
   const connection = shell.accept(identity, (events) => new StreamLink(stream, decoder, events));
   const server = shell.asServer(() => {});
   void connection.closed.promise.then(server.close);
   return server;
+}
+
+/** Further members of Node's streams and sockets. They are not part of `ByteStream`, which programs may implement. */
+interface Socket {
+  readonly encrypted?: boolean;
+  readonly writableEnded?: boolean;
+  readonly writableFinished?: boolean;
+  on(event: "connect" | "secure", listener: () => void): unknown;
+  resetAndDestroy?(): unknown;
 }
 
 type Decoder = StreamDecoder<{ readonly decoded: VersionedMessage; readonly frameBytes: number }>;
@@ -67,6 +85,7 @@ class StreamLink implements Link {
   readonly #events: LinkEvents;
   readonly #closed = deferred();
   #isDecoding = true;
+  #isEstablished: boolean;
 
   constructor(stream: ByteStream, decoder: Decoder, events: LinkEvents) {
     withMethods("stream", stream, ["on", "write", "pause", "resume", "end", "destroy"]);
@@ -76,6 +95,8 @@ class StreamLink implements Link {
     // Node would otherwise end this side as soon as the peer ends its own, before the last answers.
     stream.allowHalfOpen = true;
     stream.setNoDelay?.();
+    this.#isEstablished = stream.connecting !== true;
+    if (!this.#isEstablished) this.#awaitConnection(stream as ByteStream & Socket);
     stream.on("data", (chunk) => this.#deliver(() => decoder.push(chunk)));
     stream.on("end", () => {
       this.#deliver(() => decoder.finish());
@@ -102,6 +123,10 @@ class StreamLink implements Link {
     return false;
   }
 
+  isEstablished(): boolean {
+    return this.#isEstablished;
+  }
+
   write(frame: Uint8Array): void {
     this.#stream.write(frame);
   }
@@ -109,6 +134,27 @@ class StreamLink implements Link {
   readonly setReading = (isReading: boolean): void => {
     if (isReading) this.#stream.resume();
     else this.#stream.pause();
+  };
+
+  readonly confirm = async (withinMs: number): Promise<boolean> => {
+    const stream = this.#stream as ByteStream & Socket;
+    const hasRead = new Promise<boolean>((resolve) => {
+      stream.on("end", () => resolve(stream.writableFinished === true));
+      void this.#closed.promise.then(() => resolve(false));
+    });
+    stream.resume();
+    stream.end();
+    return (await withTimeout(hasRead, withinMs)) === true;
+  };
+
+  readonly abort = (): void => {
+    const stream = this.#stream as ByteStream & Socket;
+    try {
+      if (this.#isEstablished && !stream.writableEnded) stream.resetAndDestroy?.();
+    } catch {
+      // Node resets only plain TCP. The kernel does it for the others, if they have unread bytes.
+    }
+    stream.destroy();
   };
 
   async close(): Promise<void> {
@@ -120,6 +166,14 @@ class StreamLink implements Link {
     await this.#closed.promise;
     clearTimeout(timer);
     this.#stream.destroy();
+  }
+
+  /** TLS holds written bytes back until it has accepted the certificate. Otherwise it destroys the socket in this event. */
+  #awaitConnection(socket: ByteStream & Socket): void {
+    socket.on(socket.encrypted ? "secure" : "connect", () => {
+      this.#isEstablished ||= !socket.destroyed;
+      this.#events.writable();
+    });
   }
 
   #giveUp(): void {

@@ -5,8 +5,15 @@ import { type CallClient, type CallClientOptions, openClient } from "./client.ts
 import type { Calls, CallTypes, FamilyCodec } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
-import { deliverFrame, type Link, type LinkEvents, pause, slowClose } from "./link.ts";
-import { type CallServer, type CallServerOptions, type ServedConnection, ServerShell } from "./server.ts";
+import { deliverFrame, isProbe, type Link, type LinkEvents, pause, slowClose } from "./link.ts";
+import {
+  type CallServer,
+  type CallServerOptions,
+  type RefusalOptions,
+  type ServedConnection,
+  ServerShell,
+} from "./server.ts";
+import { confirmOverWebSocket, setReadingOfWebSocket } from "./websocket.ts";
 
 export interface ListeningCallServer extends CallServer {
   /** The address at which the server listens, with the actual port if 0 was given. */
@@ -21,13 +28,19 @@ export function connectTransport<Types extends CallTypes>(
   options: CallClientOptions<NoInfer<Types>> = {},
 ): CallClient<Types> {
   withMethods("transport", transport, ["connect"]);
-  const requests = withSizeLimit(calls.requests, transport);
+  const requests = withSizeLimit(calls.requests, transport.name, transport.requestBytesMax);
   return openClient({ ...calls, requests }, options, (events) => {
     const received = (frame: Uint8Array) => deliverFrame(frame, calls.answers, events);
     const connection = transport.connect(address, { received, lost: events.lost });
-    const send = (frame: Uint8Array) => connection.send(frame);
-    const close = () => flushAndClose(connection, events);
-    return new TransportLink({ send, close }, () => connection.waitingBytes, events);
+    const ends: Ends = {
+      send: (frame) => connection.send(frame),
+      close: () => flushAndClose(connection, events),
+      waitingBytes: () => connection.waitingBytes,
+      isEstablished: () => connection.wasEverOpen ?? true,
+      setReading: connection.setReading?.bind(connection),
+      confirm: connection.confirmClose?.bind(connection),
+    };
+    return new TransportLink("dialedWebSocket" in connection ? withWebSocket(ends, connection) : ends, events);
   });
 }
 
@@ -37,30 +50,42 @@ export async function serveTransport<Types extends CallTypes>(
   transport: Transport,
   address: string,
   handlers: NoInfer<Types>["handlers"],
-  options: CallServerOptions = {},
+  options: CallServerOptions & RefusalOptions<NoInfer<Types>> = {},
 ): Promise<ListeningCallServer> {
   withMethods("transport", transport, ["listen"]);
-  const shell = new ServerShell(calls, handlers, options);
+  const answers = withSizeLimit(calls.answers, transport.name, transport.answerBytesMax);
+  const shell = new ServerShell({ ...calls, answers }, handlers, options, "transport");
   const server = shell.asServer(() => listener.close());
   const connections = new Map<RoutingId, ServedConnection>();
+  /** The connections that have not sent a frame yet. */
+  const silent = new WeakSet<ServedConnection>();
   const openLink = (routingId: RoutingId, events: LinkEvents) => {
-    const send = (frame: Uint8Array) => listener.send(routingId, frame);
     const close = async () => {
       // The frames that arrived with the last one are still counted as dropped.
       await Promise.resolve();
       connections.delete(routingId);
       listener.drop(routingId);
     };
-    return new TransportLink({ send, close }, () => listener.queueOf?.(routingId)?.waitingBytes, events);
+    const ends: Ends = {
+      send: (frame) => listener.send(routingId, frame),
+      close,
+      waitingBytes: () => listener.queueOf?.(routingId)?.waitingBytes,
+      isEstablished: () => true,
+      setReading: listener.setReading?.bind(listener, routingId),
+      abort: () => listener.queueOf?.(routingId)?.abort(),
+    };
+    return new TransportLink(ends, events);
   };
   const listener: Listener = await transport.listen(address, {
     connected(routingId, identity) {
       const connection = shell.accept(identity, (events) => openLink(routingId, events));
       if (connection.isOpen) connections.set(routingId, connection);
+      silent.add(connection);
     },
     received(routingId, frame) {
       const connection = connections.get(routingId);
-      if (connection !== undefined) deliverFrame(frame, calls.requests, connection);
+      if (connection === undefined || (silent.delete(connection) && isProbe(frame, calls.requests))) return;
+      deliverFrame(frame, calls.requests, connection);
     },
     overflowed: (routingId) => connections.get(routingId)?.lost("the transport's queue for the peer is full"),
     broke: (routingId, reason) => connections.get(routingId)?.lost(reason),
@@ -74,16 +99,24 @@ export async function serveTransport<Types extends CallTypes>(
   return { ...server, address: listener.address };
 }
 
-/** Refuses a request for which the server would end the connection, and all other calls with it. */
-function withSizeLimit(codec: FamilyCodec, { name, requestBytesMax }: Transport): FamilyCodec {
-  if (requestBytesMax === undefined) return codec;
+/** Refuses a frame for which the transport would end the connection, and all other calls with it. */
+function withSizeLimit(codec: FamilyCodec, name: string, bytesMax: number | undefined): FamilyCodec {
+  if (bytesMax === undefined) return codec;
   const encode: FamilyCodec["encode"] = (message, version) => {
     const frame = codec.encode(message, version);
-    if (frame.length <= requestBytesMax) return frame;
-    const reason = `it has ${frame.length} bytes, and the transport ${name} allows ${requestBytesMax} (frameBytesMax)`;
+    if (frame.length <= bytesMax) return frame;
+    const reason = `it has ${frame.length} bytes, and the transport ${name} allows ${bytesMax} (frameBytesMax, queueBytesMax)`;
     throw new RequestError("ERR_PAYLOAD_TOO_LARGE", "not-applied", `${message.type} was not sent: ${reason}`);
   };
   return { ...codec, encode };
+}
+
+function withWebSocket(ends: Ends, connection: ClientConnection): Ends {
+  return {
+    ...ends,
+    setReading: (isReading) => setReadingOfWebSocket(connection, isReading),
+    confirm: (withinMs) => confirmOverWebSocket(connection, withinMs),
+  };
 }
 
 /** A connection reports no failure after its `close`, so the waiting frames must leave first. */
@@ -99,19 +132,36 @@ async function flushAndClose(connection: ClientConnection, events: LinkEvents): 
 /** A transport's own time limit is the same, and its timer can fire slightly early. */
 const TIMER_TOLERANCE_MS = 20;
 
+/** A client's connection, or one connection of a listener. */
+interface Ends extends Pick<Link, "close" | "isEstablished" | "setReading" | "confirm" | "abort"> {
+  send(frame: Uint8Array): void;
+  waitingBytes(): number | undefined;
+}
+
 /** A transport drops a connection whose queue is full, so this link keeps the queue short. */
 class TransportLink implements Link {
-  readonly #connection: ClientConnection;
-  readonly #waitingBytes: () => number | undefined;
+  readonly setReading: Link["setReading"];
+  readonly confirm: Link["confirm"];
+  readonly abort: Link["abort"];
+  readonly #ends: Ends;
   readonly #events: LinkEvents;
   /** Stands in for the size of the queue if the transport does not know it. */
   #bytesSincePoll = 0;
   #poll: ReturnType<typeof setTimeout> | undefined;
+  #isClosed = false;
 
-  constructor(connection: ClientConnection, waitingBytes: () => number | undefined, events: LinkEvents) {
-    this.#connection = connection;
-    this.#waitingBytes = waitingBytes;
+  constructor(ends: Ends, events: LinkEvents) {
+    this.setReading = ends.setReading;
+    this.confirm = ends.confirm;
+    this.abort = ends.abort;
+    this.#ends = ends;
     this.#events = events;
+  }
+
+  isEstablished(): boolean {
+    if (this.#ends.isEstablished()) return true;
+    this.#pollSoon();
+    return false;
   }
 
   canWrite(): boolean {
@@ -124,22 +174,28 @@ class TransportLink implements Link {
 
   write(frame: Uint8Array): void {
     this.#bytesSincePoll += frame.length + limits.flowMessageOverheadBytes;
-    this.#connection.send(frame);
+    this.#ends.send(frame);
   }
 
   close(): Promise<void> {
+    this.#isClosed = true;
     clearTimeout(this.#poll);
-    return this.#connection.close();
+    return this.#ends.close();
   }
 
   #holdsLessThan(bytes: number): boolean {
     if (this.#poll !== undefined) return false;
-    if ((this.#waitingBytes() ?? this.#bytesSincePoll) < bytes) return true;
-    this.#poll = setTimeout(() => {
+    if ((this.#ends.waitingBytes() ?? this.#bytesSincePoll) < bytes) return true;
+    this.#pollSoon();
+    return false;
+  }
+
+  #pollSoon(): void {
+    if (this.#isClosed) return;
+    this.#poll ??= setTimeout(() => {
       this.#poll = undefined;
       this.#bytesSincePoll = 0;
       this.#events.writable();
     }, limits.flowPollIntervalMs);
-    return false;
   }
 }

@@ -4,8 +4,24 @@ import { type CallClient, type CallClientOptions, openClient } from "./client.ts
 import type { Calls, CallTypes, FamilyCodec } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
-import { deliverFrame, type Link, type LinkEvents, pause, slowClose, takeOwnership } from "./link.ts";
-import { type CallServer, type CallServerOptions, type ServedConnection, ServerShell, unknownPeer } from "./server.ts";
+import {
+  deliverFrame,
+  isProbe,
+  type Link,
+  type LinkEvents,
+  type OpenLink,
+  pause,
+  slowClose,
+  takeOwnership,
+} from "./link.ts";
+import {
+  type CallServer,
+  type CallServerOptions,
+  type RefusalOptions,
+  type ServedConnection,
+  ServerShell,
+  unknownPeer,
+} from "./server.ts";
 
 /** The members that calls use of a `Dealer` of the package `zeromq`. */
 export interface DealerSocket extends AsyncIterable<Uint8Array[]> {
@@ -27,6 +43,8 @@ export interface RouterSocket extends DealerSocket {
 export interface DealerOptions {
   /** Allows a `Dealer` with a `routingId`. You promise that no earlier socket had that id. Default: false. */
   readonly uniqueRoutingId?: boolean | undefined;
+  /** Puts an empty part before each request and expects it before each answer, as a REP server needs. Default: false. */
+  readonly delimiter?: boolean | undefined;
 }
 
 /**
@@ -39,28 +57,35 @@ export function connectZeromq<Types extends CallTypes>(
   options: CallClientOptions<NoInfer<Types>> & DealerOptions = {},
 ): CallClient<Types> {
   checkSocket(dealer, "Dealer");
-  const { uniqueRoutingId, ...clientOptions } = options;
+  const { uniqueRoutingId, delimiter, ...clientOptions } = options;
   if (!flag("uniqueRoutingId", uniqueRoutingId) && dealer.routingId) {
     const remedy = "leave it out, or give each socket a new one and pass uniqueRoutingId: true";
     throw wrongOption("socket", `has a routingId, so it can get the answers for an earlier socket: ${remedy}`);
   }
-  return openClient(calls, clientOptions, (events) => {
+  if (options.reconnect === true) throw wrongOption("reconnect", "is not for a Dealer, which reconnects by itself");
+  if (options.closeTimeoutMs !== undefined) {
+    throw wrongOption("closeTimeoutMs", "is not for a Dealer, because libzmq does not say what has arrived");
+  }
+  const envelope = flag("delimiter", delimiter) ? [new Uint8Array(0)] : [];
+  const openLink: OpenLink = (events) => {
     takeOwnership(dealer);
-    readAll(dealer, (parts) => deliverParts(parts, calls.answers, events)).then(() => events.lost(), events.lost);
-    const send = (frame: Uint8Array) => dealer.send([frame]);
+    const receive = (parts: readonly Uint8Array[]) => deliverAnswer(parts, envelope.length, calls.answers, events);
+    readAll(dealer, receive).then(() => events.lost(), events.lost);
+    const send = (frame: Uint8Array) => dealer.send([...envelope, frame]);
     return new SocketLink(send, () => closeSocket(dealer), events);
-  });
+  };
+  return openClient(calls, clientOptions, openLink, { hidesConnections: true });
 }
 
-/** Answers the calls of DEALER and REQ peers on a `Router`, which the server owns from now on. */
+/** Answers the calls of DEALER and REQ peers on a `Router`, also through proxies. The server owns the socket from now on. */
 export function serveZeromq<Types extends CallTypes>(
   calls: Calls<Types>,
   router: RouterSocket,
   handlers: NoInfer<Types>["handlers"],
-  options: CallServerOptions = {},
+  options: CallServerOptions & RefusalOptions<NoInfer<Types>> = {},
 ): CallServer {
   checkSocket(router, "Router");
-  const shell = new ServerShell(calls, handlers, options);
+  const shell = new ServerShell(calls, handlers, options, "router");
   takeOwnership(router);
   const server = shell.asServer(() => closeSocket(router));
   const peers = new RouterPeers(router, shell);
@@ -70,12 +95,17 @@ export function serveZeromq<Types extends CallTypes>(
   return server;
 }
 
-/** Gives each peer of a ROUTER its own connection, with its own limits. */
+/**
+ * Gives each envelope its own connection, with its own limits. The envelope is all parts before the last, and answers
+ * repeat it. Nothing tells a proxy's address from the request id of a REQ, so each request of such a REQ is a peer.
+ */
 class RouterPeers {
   readonly #router: RouterSocket;
   readonly #shell: ServerShell;
   /** By envelope. The peer that has been silent for the longest time is first. */
   readonly #connections = new Map<string, ServedConnection>();
+  /** The same for envelopes that may have a request id, so that their number does not displace the other peers. */
+  readonly #passingConnections = new Map<string, ServedConnection>();
   #lastSend: Promise<unknown> = Promise.resolve();
 
   constructor(router: RouterSocket, shell: ServerShell) {
@@ -87,17 +117,27 @@ class RouterPeers {
   }
 
   receive(parts: readonly Uint8Array[]): void {
-    const hasDelimiter = parts.length > 2 && parts[1]?.length === 0;
-    const envelope = parts.slice(0, hasDelimiter ? 2 : 1);
+    const { requests } = this.#shell.calls;
+    const envelope = parts.slice(0, -1);
+    const frame = parts.at(-1) ?? new Uint8Array(0);
+    if (envelope.length > limits.flowEnvelopePartsMax || envelope.some(({ length }) => length > ROUTING_ID_BYTES_MAX)) {
+      this.#connectionOf(parts.slice(0, 1)).badFrame(`the message has ${parts.length} parts, and no valid envelope`);
+    } else if (!isProbe(frame, requests)) {
+      deliverFrame(frame, requests, this.#connectionOf(envelope));
+    }
+  }
+
+  #connectionOf(envelope: readonly Uint8Array[]): ServedConnection {
+    const connections = envelope.length > 2 ? this.#passingConnections : this.#connections;
     const key = envelope.map((part) => part.join()).join("/");
-    const known = this.#connections.get(key);
+    const known = connections.get(key);
     // A ROUTER cannot disconnect a peer, so a peer whose connection has ended starts another one.
-    const connection = known?.isOpen ? known : this.#accept(envelope);
+    const connection = known !== undefined && (known.isOpen || known.isDraining) ? known : this.#accept(envelope);
     if (known !== undefined && known !== connection) connection.follow(known);
-    this.#connections.delete(key);
-    this.#connections.set(key, connection);
-    if (this.#connections.size > limits.flowRouterPeersMax) this.#forgetOldest();
-    deliverParts(parts.slice(envelope.length), this.#shell.calls.requests, connection);
+    connections.delete(key);
+    connections.set(key, connection);
+    if (connections.size > limits.flowRouterPeersMax) forgetOldest(connections);
+    return connection;
   }
 
   #accept(envelope: readonly Uint8Array[]): ServedConnection {
@@ -109,13 +149,13 @@ class RouterPeers {
     };
     return this.#shell.accept(unknownPeer, (events) => new SocketLink(send, () => {}, events));
   }
+}
 
-  #forgetOldest(): void {
-    for (const [key, connection] of this.#connections) {
-      this.#connections.delete(key);
-      connection.ended();
-      return;
-    }
+function forgetOldest(connections: Map<string, ServedConnection>): void {
+  for (const [key, connection] of connections) {
+    connections.delete(key);
+    connection.ended();
+    return;
   }
 }
 
@@ -135,6 +175,10 @@ class SocketLink implements Link {
 
   canWrite(): boolean {
     return !this.#isSending;
+  }
+
+  isEstablished(): boolean {
+    return true;
   }
 
   isFlushed(): boolean {
@@ -180,10 +224,12 @@ async function readAll(socket: DealerSocket, receive: (parts: readonly Uint8Arra
   for await (const parts of socket) receive(parts);
 }
 
-function deliverParts(parts: readonly Uint8Array[], codec: FamilyCodec, events: LinkEvents): void {
-  const [frame] = parts;
-  if (frame !== undefined && parts.length === 1) deliverFrame(frame, codec, events);
-  else events.badFrame(`the message has ${parts.length} parts, it must have one`);
+function deliverAnswer(parts: readonly Uint8Array[], delimiters: number, codec: FamilyCodec, events: LinkEvents): void {
+  const frame = parts[delimiters];
+  const hasDelimiter = parts.length === 2 && parts[0]?.length === 0;
+  if (frame !== undefined && (delimiters === 0 ? parts.length === 1 : hasDelimiter)) deliverFrame(frame, codec, events);
+  else
+    events.badFrame(`the message has ${parts.length} parts, it must have one, after an empty one with delimiter: true`);
 }
 
 function checkSocket(socket: DealerSocket, kind: keyof typeof socketTypes): void {
@@ -202,3 +248,6 @@ function closeSocket(socket: DealerSocket): void {
 
 /** `ZMQ_DEALER` and `ZMQ_ROUTER` of zmq.h. */
 const socketTypes = { Dealer: 5, Router: 6 };
+
+/** The longest routing id of ZMTP (RFC 37). */
+const ROUTING_ID_BYTES_MAX = 255;

@@ -1,141 +1,150 @@
-import { connect } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import * as tls from "node:tls";
 import * as calls from "hawser/calls";
 import { createMemoryTransport } from "hawser/transport/memory";
 import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { zeromq } from "hawser/transport/zeromq";
-import { zmtp } from "hawser/transport/zmtp";
-import { describe, expect, onTestFinished, test } from "vitest";
-import { Dealer, Request, Router } from "zeromq";
+import { createZmtpTransport, zmtp } from "hawser/transport/zmtp";
+import { expect, onTestFinished, test } from "vitest";
+import { Dealer, Request } from "zeromq";
 import { deferred } from "../../runtime/shell/deferred.ts";
+import { limits as transportLimits } from "../../runtime/transport/limits.ts";
 import type { Transport } from "../../runtime/transport/transport.ts";
+import { Certificates, pemOf } from "../support/certificates.ts";
+import { freePort } from "../support/child-server.ts";
 import { until } from "../support/until.ts";
+import {
+  attach,
+  type ClientOptions,
+  kinds,
+  reporter,
+  type ServerOptions,
+  serveRouter as serveRouterAt,
+} from "./connections.ts";
 import { type ClientClient, type ClientHandlers, type ClientTypes, clientCalls } from "./generated/shelf/calls.ts";
 import { decodeServerMessage, encodeClientMessage } from "./generated/shelf/codec.ts";
 import { listen, shelf } from "./shelf.ts";
 
 type Dial = (definition: typeof clientCalls, options?: calls.CallClientOptions<ClientTypes>) => ClientClient;
-type Serve = (handlers: ClientHandlers, options: calls.CallServerOptions) => Promise<Dial>;
 
-function over(address: string, listening: Transport, connecting = listening): Serve {
-  return async (handlers, options) => {
-    const server = await calls.serveTransport(clientCalls, listening, address, handlers, options);
-    onTestFinished(server.close);
-    return (definition, clientOptions) => calls.connectTransport(definition, connecting, server.address, clientOptions);
-  };
+async function clientOver(
+  name: keyof typeof kinds,
+  handlers: ClientHandlers,
+  options: ServerOptions,
+  clientOptions?: ClientOptions,
+) {
+  const place = await kinds[name].place();
+  await place.serve(handlers, options);
+  return place.dial(clientOptions);
 }
 
-async function serveRouter(handlers: ClientHandlers, options: calls.CallServerOptions) {
-  const router = new Router({ sendHighWaterMark: 4, receiveTimeout: 1 });
-  await router.bind("tcp://127.0.0.1:*");
-  onTestFinished(calls.serveZeromq(clientCalls, router, handlers, options).close);
-  return <Socket extends Dealer | Request>(socket: Socket) => {
-    socket.connect(String(router.lastEndpoint));
-    onTestFinished(() => socket.close());
-    return socket;
-  };
-}
-
-const connections = {
-  async tcp(handlers, options) {
-    const port = await listen((socket) => calls.serveStream(clientCalls, socket, handlers, options));
-    return (definition, clientOptions) => calls.connectStream(definition, connect(port, "127.0.0.1"), clientOptions);
-  },
-  memory: over("memory://shelf", createMemoryTransport()),
-  zmtp: over("tcp://127.0.0.1:0", zmtp),
-  zeromq: over("tcp://127.0.0.1:0", zeromq),
-  webSocket: over("ws://127.0.0.1:0", webSocketServer(), webSocket()),
-  async router(handlers, options) {
-    const attach = await serveRouter(handlers, options);
-    return (definition, clientOptions) => calls.connectZeromq(definition, attach(new Dealer()), clientOptions);
-  },
-} satisfies Record<string, Serve>;
-
-function reporter() {
-  const reports: string[] = [];
-  return { reports, onError: ({ code }: calls.PeerError) => reports.push(code) };
+async function serveRouter(handlers: ClientHandlers, options: ServerOptions) {
+  const address = `tcp://127.0.0.1:${await freePort()}`;
+  await serveRouterAt(address, handlers, options);
+  return <Socket extends Dealer | Request>(socket: Socket) => attach(socket, address);
 }
 
 const noData = new Uint8Array();
 
-describe.each(Object.entries(connections))("%s", (_, serve: Serve) => {
-  test("many calls of two clients share three ids each, beside messages without answers", async () => {
-    const dial = await serve(shelf, {});
-    const converse = async (name: string) => {
-      const changes: unknown[] = [];
-      await using client = dial(clientCalls, { onMessage: (message) => changes.push(message) });
-      const keys = Array.from({ length: 1500 }, (_, index) => `${name}${index}`);
-      await client.send({ type: "Note", key: name });
-      const answers = await Promise.all(
-        keys.map((key, index) => (index % 5 ? client.get({ key }) : client.peek({ key }))),
-      );
-      expect(answers).toMatchObject(keys.map((key) => ({ key })));
-      expect(changes).toEqual([{ type: "Changed", key: name }]);
-    };
-    await Promise.all([converse("a"), converse("b")]);
-  });
-
-  test("messages that have arrived are handled after their sender has closed", async () => {
-    const { reports, onError } = reporter();
-    const handled: string[] = [];
-    const Note: ClientHandlers["Note"] = async ({ key }, { peer }) => {
-      await sleep(10);
-      await peer.send({ type: "Changed", key });
-      handled.push(key);
-    };
-    const client = (await serve({ ...shelf, Note }, { inFlightMax: 1, onError }))(clientCalls, {
-      onMessage() {},
-      onError,
-    });
-    await client.sum();
-    const keys = [..."abcdefghij"];
-    for (const key of keys) await client.send({ type: "Note", key });
-    await client.close();
-    await expect.poll(() => handled).toEqual(keys);
-    expect(reports).toEqual([]);
-  });
-
-  test("more bytes than a transport may queue pass in each direction", async () => {
-    await using client = (await serve(shelf, {}))(clientCalls);
-    for (const request of [
-      { size: 1e6, data: noData },
-      { size: 0, data: new Uint8Array(1e6) },
-      { size: 1e6, data: new Uint8Array(1e6) },
-    ]) {
-      const answers = await Promise.all(Array.from({ length: 100 }, () => client.load(request)));
-      expect(answers.map(({ data }) => data.length)).toEqual(Array(100).fill(request.size));
-    }
-  });
-
-  test("a bad frame and a throwing handler are reported, and another peer notices neither", async () => {
-    const { reports, onError } = reporter();
-    const dial = await serve(shelf, { onError });
-    await using bystander = dial(clientCalls);
-    await bystander.sum();
-    await using unlucky = dial(clientCalls, { timeoutMs: 300 });
-    await using garbled = dial({
-      ...clientCalls,
-      requests: { ...clientCalls.requests, encode: () => Uint8Array.of(9) },
-    });
-    await expect(unlucky.take({ key: "a" })).rejects.toMatchObject({ outcome: "unknown" });
-    await garbled.send({ type: "Note", key: "" });
-    await expect.poll(() => reports.toSorted()).toEqual(["ERR_PEER_FRAME", "ERR_PEER_HANDLER"]);
-    expect((await bystander.sum()).total).toBe(2);
-  });
-});
-
 test.each(["zmtp", "webSocket"] as const)("%s: an answer above the transport's limit is reported", async (name) => {
   const { reports, onError } = reporter();
-  await using client = (await connections[name](shelf, { onError }))(clientCalls);
+  const client = await clientOver(name, shelf, { onError });
   await expect(client.load({ size: 2e6, data: noData })).rejects.toMatchObject({ code: "ERR_DISCONNECTED" });
-  expect(reports).toEqual(["ERR_PEER_LOST"]);
+  expect(reports).toEqual(["ERR_PEER_HANDLER"]);
+});
+
+test.each([
+  [{ frameBytesMax: 32e6 }, 20e6],
+  [{ frameBytesMax: 32e6, queueBytesMax: 16e6 }, "ERR_PAYLOAD_TOO_LARGE"],
+])("zmtp with %j: a frame of 20 MB gives %s, and costs no connection", async (limits, outcome) => {
+  const transport = createZmtpTransport(limits);
+  await using server = await calls.serveTransport(clientCalls, transport, "tcp://127.0.0.1:0", shelf);
+  await using client = calls.connectTransport(clientCalls, transport, server.address);
+  const answer = client.load({ size: 20e6, data: new Uint8Array(20e6) });
+  expect(
+    await answer.then(
+      ({ data }) => data.length,
+      ({ code }) => code,
+    ),
+  ).toBe(outcome);
+  expect((await client.sum()).total).toBe(2);
+});
+
+test.each([zmtp, webSocketServer()])("$name: a pause outlasts the heartbeats", async (shipped) => {
+  const before = transportLimits.heartbeatIntervalMs;
+  Object.assign(transportLimits, { heartbeatIntervalMs: 300 });
+  onTestFinished(() => void Object.assign(transportLimits, { heartbeatIntervalMs: before }));
+  const { reports, onError } = reporter();
+  const gate = sleep(1500);
+  const address = `${shipped === zmtp ? "tcp" : "ws"}://127.0.0.1:0`;
+  const options = { onError, inFlightMax: 1, queueBytesMax: 1 };
+  await using server = await calls.serveTransport(
+    clientCalls,
+    shipped,
+    address,
+    { ...shelf, Note: () => gate },
+    options,
+  );
+  await using client = calls.connectTransport(clientCalls, shipped, server.address);
+  for (const key of "ab") await client.send({ type: "Note", key });
+  expect([(await client.sum()).total, reports]).toEqual([2, []]);
+});
+
+test("a call that met an untrusted certificate is not applied", async () => {
+  const { keyFile, certFile } = new Certificates().sign("server");
+  const received: unknown[] = [];
+  const server = tls.createServer({ key: pemOf(keyFile), cert: pemOf(certFile) }, (socket) => {
+    socket.on("data", (bytes) => received.push(bytes)).on("error", () => {});
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  const client = calls.connectStream(clientCalls, tls.connect({ host: "127.0.0.1", port }));
+  await expect(client.sum()).rejects.toMatchObject({
+    outcome: "not-applied",
+    message: expect.stringContaining("certificate"),
+  });
+  await once(server.close(), "close");
+  expect(received).toEqual([]);
+});
+
+test("a call fails alone if its unread answers pile up on a connection that cannot pause", async () => {
+  const done = deferred();
+  const list: ClientHandlers["list"] = async function* (request, context) {
+    try {
+      yield* shelf.list(request, context);
+    } finally {
+      done.resolve();
+    }
+  };
+  const client = await clientOver("memory", { ...shelf, list }, {});
+  const answers = client.list({ key: "", count: 30, size: 1e6 });
+  await done.promise;
+  expect((await client.sum()).total).toBe(2);
+  for (let count = 0; count < 17; count++) await answers.next();
+  await expect(answers.next()).rejects.toMatchObject({ code: "ERR_OVERLOADED", outcome: "unknown" });
+});
+
+test("a Dealer refuses options that it cannot keep", () => {
+  const dealer = new Dealer();
+  onTestFinished(() => dealer.close());
+  expect(() => calls.connectZeromq(clientCalls, dealer, { reconnect: true })).toThrow("reconnects by itself");
+  expect(() => calls.connectZeromq(clientCalls, dealer, { closeTimeoutMs: 1 })).toThrow(
+    "does not say what has arrived",
+  );
 });
 
 test("a peer that cannot be paused is dropped when too many of its requests wait", async () => {
   const { reports, onError } = reporter();
   const handlers = { ...shelf, Note: () => new Promise(() => {}) };
-  const client = (await connections.zmtp(handlers, { onError, inFlightMax: 1, queueBytesMax: 1000 }))(clientCalls);
+  const client = await clientOver(
+    "memory",
+    handlers,
+    { onError, inFlightMax: 1, queueBytesMax: 1000 },
+    { onError() {} },
+  );
   await Promise.all(Array.from({ length: 20 }, () => client.send({ type: "Note", key: "" })));
   await client.closed;
   expect(reports).toEqual(["ERR_PEER_OVERFLOW", "ERR_PEER_DROPPED"]);
@@ -148,7 +157,7 @@ test("a peer is dropped when too many messages wait for it", async () => {
     for (let count = 0; count < 30; count++)
       sent.push(peer.send({ type: "Loaded", ticket: 0n, data: new Uint8Array(1e6) }));
   };
-  const client = (await connections.zmtp({ ...shelf, Note }, { onError }))(clientCalls, { onMessage() {} });
+  const client = await clientOver("zmtp", { ...shelf, Note }, { onError }, { onMessage() {}, onError() {} });
   await client.send({ type: "Note", key: "" });
   await client.closed;
   expect(reports).toEqual(["ERR_PEER_OVERFLOW"]);
@@ -174,25 +183,26 @@ test("a closing server lets a running handler answer", async () => {
 
 test("a ROUTER serves a REQ peer beside a DEALER that does not read", async () => {
   const { reports, onError } = reporter();
-  const attach = await serveRouter(shelf, { onError, inFlightMax: 2, stallTimeoutMs: 500 });
-  const deaf = attach(new Dealer({ receiveHighWaterMark: 1, linger: 0 }));
+  const join = await serveRouter(shelf, { onError, inFlightMax: 2, stallTimeoutMs: 500 });
+  const deaf = join(new Dealer({ receiveHighWaterMark: 1, linger: 0 }));
   const load = encodeClientMessage({ type: "Load", ticket: 1n, size: 1e6, data: noData }, 2);
   for (let count = 0; count < 100; count++) await deaf.send(load);
-  const request = attach(new Request());
+  const request = join(new Request());
   while (reports.length === 0) {
     await request.send(encodeClientMessage({ type: "Peek", key: "a" }, 2));
     expect((await request.receive()).map(decodeServerMessage)).toMatchObject([{ message: { key: "a" } }]);
   }
-  await deaf.send([load, load]);
   await until(() => reports.length === 2);
-  expect(reports).toEqual(["ERR_PEER_STALLED", "ERR_PEER_FRAME"]);
+  await deaf.send([new Uint8Array(256), load]);
+  await until(() => reports.length === 3);
+  expect(reports).toEqual(["ERR_PEER_STALLED", "ERR_PEER_DROPPED", "ERR_PEER_FRAME"]);
   expect(() => calls.connectZeromq(clientCalls, request)).toThrow("must be an open Dealer");
 });
 
 test.each(["memory", "zmtp", "zeromq", "webSocket"] as const)(
   "%s: a request above the limit fails alone",
   async (name) => {
-    await using client = (await connections[name](shelf, {}))(clientCalls);
+    const client = await clientOver(name, shelf, {});
     const innocent = client.sum();
     await expect(client.load({ size: 0, data: new Uint8Array(2e6) })).rejects.toMatchObject({
       code: "ERR_PAYLOAD_TOO_LARGE",

@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type RouterSocket, serveZeromq } from "hawser/calls";
+import { type PeerError, type RouterSocket, serveZeromq } from "hawser/calls";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
 import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
@@ -67,6 +67,28 @@ test.each(["push", "end"])("a handler that hangs after %s blocks its routing id 
   expect(await startedAfter(5000)).toEqual([first, "a"]);
   later.resolve();
   expect(await startedAfter(0)).toEqual([first, "a", "b"]);
+  await server.close();
+});
+
+test("an ending connection stays for as long as its handlers make progress", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const input = new PassThrough({ objectMode: true });
+  const events: string[] = [];
+  const Note: ClientHandlers["Note"] = async ({ key }, { peer }) => {
+    await new Promise((resolve) => setTimeout(resolve, 600));
+    peer.end();
+    events.push(key);
+  };
+  const options = { inFlightMax: 1, stallTimeoutMs: 1000, onError: ({ code }: PeerError) => events.push(code) };
+  const server = serveZeromq(clientCalls, routerWithoutPeers(input), { ...shelf, Note }, options);
+  for (const key of "abcde") input.write([Uint8Array.of(1), encodeClientMessage({ type: "Note", key }, 2)]);
+  for (let ms = 0; ms < 4000; ms += 100) {
+    await nextTurn();
+    await vi.advanceTimersByTimeAsync(100);
+  }
+
+  expect(events).toEqual([..."abcde"]);
   await server.close();
 });
 

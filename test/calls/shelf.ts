@@ -18,6 +18,14 @@ export const shelf: ClientHandlers = {
   },
   sum: (_, { version }) => ({ type: "Total", total: version }),
   prove: () => ({ type: "Proven" }),
+  async *list({ key, count, size }) {
+    for (let index = 0; index < count; index++) yield { type: "Entry", key: String(index), data: new Uint8Array(size) };
+    yield { type: "Found", key };
+  },
+  *dump({ key, count }) {
+    for (let index = 0; index < count; index++) yield { type: "Line", key: String(index) };
+    yield { type: "Peeked", key };
+  },
   Note: ({ key }, { peer }) => peer.send({ type: "Changed", key }),
 };
 

@@ -28,6 +28,9 @@ messages:
     Close: { tag: 7, since: 2, doc: "A request.", fields: { label: Key } }
     Sum: { tag: 8, doc: "A request.", fields: { serial: { type: Count, since: 2, default: 0 } } }
     Prove: { tag: 9, doc: "A request.", fields: { nonce: Data } }
+    List: { tag: 10, since: 2, doc: "A request.", fields: { id: Id, key: Key, count: Count, size: Count } }
+    Dump: { tag: 11, since: 2, doc: "A request.", fields: { key: Key, count: Count } }
+    Put: { tag: 12, since: 2, doc: "Has no answer.", fields: { key: Key, data: Data } }
 
   server:
     Found: { tag: 1, doc: "An answer.", fields: { id: Id, key: Key } }
@@ -39,6 +42,8 @@ messages:
     Closed: { tag: 7, since: 2, doc: "An answer.", fields: { label: Key } }
     Total: { tag: 8, doc: "An answer.", fields: { total: Count, serial: { type: Count, since: 2, default: 0 } } }
     Proven: { tag: 9, doc: "An answer.", fields: { nonce: Data } }
+    Entry: { tag: 10, since: 2, doc: "One of many answers.", fields: { id: Id, key: Key, data: Data } }
+    Line: { tag: 11, since: 2, doc: "One of many answers.", fields: { key: Key } }
 
 flows:
   get: { ask: Get, answer: [Found], refusal: [Missing], match: id }
@@ -49,3 +54,5 @@ flows:
   close: { ask: Close, answer: [Closed], match: label }
   sum: { ask: Sum, answer: [Total], match: serial }
   prove: { ask: Prove, answer: [Proven], match: nonce }
+  list: { ask: List, answer: [Entry, Found], last: [Found], refusal: [Missing], match: id }
+  dump: { ask: Dump, answer: [Line, Peeked], last: [Peeked] }

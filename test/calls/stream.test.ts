@@ -3,15 +3,17 @@ import { connect, type Socket } from "node:net";
 import { Duplex, PassThrough } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type CallServerOptions, connectStream, serveStream } from "hawser/calls";
+import { connectStream, type PeerError, serveStream } from "hawser/calls";
 import { expect, onTestFinished, test } from "vitest";
+import { deferred } from "../../runtime/shell/deferred.ts";
 import { until } from "../support/until.ts";
+import type { ServerOptions } from "./connections.ts";
 import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
 import { encodeClientMessage, encodeServerMessage } from "./generated/shelf/codec.ts";
 import { serverMessageStream } from "./generated/shelf/stream.ts";
 import { listen, shelf } from "./shelf.ts";
 
-async function serve(handlers: Partial<ClientHandlers> = {}, options: CallServerOptions = {}) {
+async function serve(handlers: Partial<ClientHandlers> = {}, options: ServerOptions = {}) {
   const reports: string[] = [];
   const port = await listen((socket) =>
     serveStream(
@@ -66,7 +68,8 @@ test("a second answer in the same chunk does not go to a call that still waited"
   const requests: Uint8Array[] = [];
   const stream = new Duplex({ read() {}, write: (chunk, _encoding, done) => done(void requests.push(chunk)) });
   const unclaimed: unknown[] = [];
-  await using client = connectStream(clientCalls, stream, { onMessage: (message) => unclaimed.push(message) });
+  const onError = ({ code }: PeerError) => unclaimed.push(code);
+  await using client = connectStream(clientCalls, stream, { onMessage: (message) => unclaimed.push(message), onError });
   const peeked = (key: string) => encodeServerMessage({ type: "Peeked", key }, 2);
   const answers = Promise.all(["a", "b"].map((key) => client.peek({ key })));
   stream.push(Buffer.concat([peeked("a"), peeked("a")]));
@@ -74,7 +77,99 @@ test("a second answer in the same chunk does not go to a call that still waited"
   stream.push(peeked("b"));
   stream.push(null);
   expect((await answers).map(({ key }) => key)).toEqual(["a", "b"]);
-  expect(unclaimed).toEqual([{ type: "Peeked", key: "a" }]);
+  expect(unclaimed).toEqual([{ type: "Peeked", key: "a" }, "ERR_PEER_MESSAGE"]);
+});
+
+test("without onMessage, a surplus answer without an id ends the connection", async () => {
+  const stream = new PassThrough().on("error", () => {});
+  const server = Duplex.from({ readable: stream, writable: new PassThrough() });
+  const reports: string[] = [];
+  const client = connectStream(clientCalls, server, { onError: ({ message }) => reports.push(message) });
+  const answers = Promise.allSettled(["a", "b"].map((key) => client.peek({ key })));
+  stream.end(Buffer.concat(["a", "a", "b"].map((key) => encodeServerMessage({ type: "Peeked", key }, 2))));
+  expect(await answers).toMatchObject([{ value: { key: "a" } }, { reason: { outcome: "not-applied" } }]);
+  expect(reports).toEqual([expect.stringContaining("one Peeked too many")]);
+});
+
+test("the program sees the messages of one chunk in their order, and the end after them", async () => {
+  const stream = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() });
+  const events: string[] = [];
+  const client = connectStream(clientCalls, stream, { onMessage: ({ type }) => events.push(type) });
+  const { signal } = new AbortController();
+  const calls = [{ signal }, {}, {}, {}].map(async (options, index) => {
+    const call = index < 3 ? client.get({ key: "" }, options) : client.sum();
+    events.push(
+      await call.then(
+        () => `answer ${index + 1}`,
+        ({ code }) => code,
+      ),
+    );
+  });
+  const frames = [1, 2, 0, 3, 0].map((id) =>
+    encodeServerMessage(id ? { type: "Missing", id } : { type: "Changed", key: "" }, 2),
+  );
+  stream.push(Buffer.concat(frames));
+  stream.push(null);
+  await Promise.all(calls);
+  expect(events).toEqual(["answer 1", "answer 2", "Changed", "answer 3", "Changed", "ERR_DISCONNECTED"]);
+});
+
+test("an end that the server had sent before the close confirms nothing", async () => {
+  const accepted = deferred();
+  let peer: Socket | undefined;
+  const port = await listen((socket) => {
+    peer = Object.assign(socket, { allowHalfOpen: true });
+    accepted.resolve();
+    return undefined;
+  });
+  const socket = connect(port, "127.0.0.1");
+  await Promise.all([once(socket, "connect"), accepted.promise]);
+  const client = connectStream(clientCalls, socket, { closeTimeoutMs: 1e6 });
+  peer?.end();
+  await client.send({ type: "Note", key: "" });
+  await expect(client.close()).rejects.toMatchObject({ code: "ERR_PEER_LOST" });
+});
+
+// docs/reference/known-bugs.md. Without further bytes, a client cannot tell why the server has ended its side.
+test.fails("an end of the server that crosses the close confirms nothing", async () => {
+  const accepted: Socket[] = [];
+  const port = await listen((socket) => void accepted.push(socket));
+  const socket = connect(port, "127.0.0.1");
+  const client = connectStream(clientCalls, socket, { closeTimeoutMs: 1e6 });
+  await client.send({ type: "Note", key: "" });
+  const closed = client.close();
+  await until(() => socket.writableFinished && accepted.length > 0);
+  accepted[0]?.end();
+  await expect(closed).rejects.toMatchObject({ code: "ERR_PEER_LOST" });
+});
+
+test("a signal ends a loop over answers, and so does a flow that the version lacks", async () => {
+  const { dial } = await serve();
+  await using client = connectStream(clientCalls, dial());
+  const controller = new AbortController();
+  const answers = client.dump({ key: "", count: 20_000 }, { signal: controller.signal });
+  await answers.next();
+  controller.abort();
+  await expect(answers.next()).rejects.toMatchObject({ code: "ERR_ABORTED", outcome: "unknown" });
+  expect((await client.peek({ key: "next" })).key).toBe("next");
+  await using old = connectStream(clientCalls, dial(), { version: 1 });
+  await expect(old.dump({ key: "", count: 1 }).next()).rejects.toMatchObject({ code: "ERR_UNSUPPORTED" });
+});
+
+test("a failed call without a refusal does not wait for a hung one for ever", async () => {
+  const { dial, reports } = await serve({ get: never }, { stallTimeoutMs: 20 });
+  const client = connectStream(clientCalls, dial(), { timeoutMs: 1e9 });
+  const outcomes = await Promise.allSettled([client.get({ key: "" }), client.take({ key: "" })]);
+  expect(outcomes).toMatchObject(Array(2).fill({ reason: { code: "ERR_DISCONNECTED" } }));
+  expect(reports).toEqual(["ERR_PEER_HANDLER", "ERR_PEER_STALLED"]);
+});
+
+test("a refusal that is no answer of the flow is reported, and the connection closes", async () => {
+  const { dial, reports } = await serve({}, { refuse: () => ({ type: "Peeked", key: "" }) });
+  await expect(connectStream(clientCalls, dial()).take({ key: "" })).rejects.toMatchObject({
+    code: "ERR_DISCONNECTED",
+  });
+  expect(reports).toEqual(["ERR_PEER_HANDLER", "ERR_PEER_HANDLER"]);
 });
 
 test("a call from onMessage does not take an answer that had arrived before it", async () => {
@@ -120,7 +215,8 @@ test("no later answer takes the place of one that a handler did not give", async
   // @ts-expect-error Changed is not an answer of this flow.
   const { dial, reports } = await serve({ peek: ({ key }) => ({ type: key === "a" ? "Changed" : "Peeked", key }) });
   expect(await buffer(dial().end(Buffer.concat([peek("a"), peek("b")])))).toHaveLength(0);
-  expect(reports).toEqual(["ERR_PEER_HANDLER"]);
+  await until(() => reports.length > 1);
+  expect(reports).toEqual(["ERR_PEER_HANDLER", "ERR_PEER_DROPPED"]);
 });
 
 test("a handler that outlasts its half-closed connection is aborted", async () => {
@@ -199,6 +295,7 @@ test("the compiler and the runtime both refuse wrong use", async () => {
   expect(() => serveStream(clientCalls, new PassThrough(), { get: shelf.get })).toThrow("a method take()");
   // @ts-expect-error There is no such version.
   expect(() => connectStream(clientCalls, new PassThrough(), { version: 3 })).toThrow("it must be 1 or 2");
+  expect(() => connectStream(clientCalls, new PassThrough(), { reconnect: true })).toThrow("needs a function");
   expect(() => connectStream(clientCalls, new PassThrough(), { onSkip() {} })).toThrow(
     "needs a schema with frame.line",
   );

@@ -14,6 +14,7 @@ export class Searches {
   readonly #queue: Search[] = [
     { seconds: 20, step: (seed) => `npm run verify -- simulate --seed ${seed} --seeds 200` },
     { seconds: 20, step: (seed) => `npm run verify -- simulate-etcd --seed ${seed} --seeds 200` },
+    { seconds: 30, step: (seed) => `HAWSER_SEED=${seed} HAWSER_EFFORT=20 npx vitest run verify/calls` },
     { seconds: 200, step: (seed) => `npm run verify -- fuzz --seed ${seed} --inputs 1000` },
     { seconds: 100, step: (seed) => `npm run verify -- schemas --seed ${seed} --count 150` },
     { seconds: 180, step: (seed) => `npm run verify -- schemas --seed ${seed} --count 30 --languages all` },

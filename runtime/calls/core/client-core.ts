@@ -1,5 +1,6 @@
+import { Fifo } from "../../protocol/collections/fifo.ts";
 import { RequestError, type RequestErrorCode } from "../../protocol/shared/errors.ts";
-import { type Calls, type Flow, idOf, type TypedMessage, withId } from "./flows.ts";
+import { type Calls, type Flow, idOf, isInOrder, isPartial, type TypedMessage, withId } from "./flows.ts";
 import { firstId, IdTable } from "./id-table.ts";
 import { limits } from "./limits.ts";
 import { PeerError } from "./peer-error.ts";
@@ -12,25 +13,40 @@ export interface ClientSettings {
   readonly lateAnswerMs: number;
   /** How long after a timeout or an abort a missing answer counts as lost. */
   readonly lostAfterMs: number;
+  /** Whether waiting calls outlast a connection, and leave over the next one. */
+  readonly reconnects: boolean;
+  /** Whether the link may change its connection unnoticed. An answer then proves nothing about earlier messages. */
+  readonly hidesConnections: boolean;
 }
 
 export interface ClientEffects {
   canWrite(): boolean;
   write(frame: Uint8Array): void;
-  /** A message has arrived that answers no call. */
-  unclaimed(message: TypedMessage): void;
-  /** Asks for a call of `sendWaiting`, after the other messages that have already arrived. */
+  /** Whether a written frame can have left. It is also asked after the connection has ended. */
+  wasEstablished(): boolean;
+  /** Pauses or resumes the input. Returns false if the connection cannot do that. */
+  setReading(isReading: boolean): boolean;
+  /** A message has arrived that answers no call. Returns whether the program takes such messages. */
+  unclaimed(message: TypedMessage): boolean;
+  /** Asks for a call of `resume`, after the rest of the chunk and after the program's code that awaits a settled call. */
   wake(): void;
   report(error: PeerError): void;
-  close(): void;
+  /** The core is done with the connection. No answer has shown the arrival of its last `unconfirmed` messages of `send`. */
+  release(failure: Failure, unconfirmed: number): void;
 }
 
-/** A request, or a message without an answer. The core calls either `resolve` or `reject`, once. */
-export interface Call {
+/** A request, or a message without an answer. */
+export interface Call extends Receiver {
   readonly flow: Flow | undefined;
   /** The core drops the fields once they are sent, so that abandoned calls do not keep payloads in memory. */
   message: TypedMessage;
   readonly timeoutMs: number;
+}
+
+/** Gets the outcome of a call. The core calls either `resolve` or `reject`, once. */
+export interface Receiver {
+  /** Takes an answer that is not the last one. When the program has it, pass `bytes` to `ClientCore.taken`. */
+  readonly offer?: ((answer: TypedMessage, bytes: number) => void) | undefined;
   resolve(answer: TypedMessage | undefined): void;
   reject(error: unknown): void;
 }
@@ -38,25 +54,34 @@ export interface Call {
 interface Progress {
   readonly call: Call;
   readonly number: number;
-  state: "waiting" | "sent" | "abandoned";
+  state: "waiting" | "sent" | "abandoned" | "lost";
   id: unknown;
   /** The waiting request, unless the client has yet to choose its id. */
   frame: Uint8Array | undefined;
   /** How many messages without an answer were sent before the request. */
   oneWayBefore: number;
-  lostAt: number;
+  /** The size of the offered answers that the program has not taken. */
+  unreadBytes: number;
   /** The size of the request, once it is sent. */
   bytes: number;
-  /** When the call times out, or when the id of an abandoned call becomes free. */
+  /** When the call times out, or when the id of an abandoned or lost call becomes free. */
   dueAt: number;
+  /** When an abandoned call counts as lost. */
+  lostAt: number;
 }
 
+type Arrival = { readonly message: TypedMessage; readonly bytes: number } | { readonly failure: Failure };
+
 /**
- * The client's side of one connection, without I/O or a clock.
+ * The client's side of its connection, without I/O or a clock.
  *
  * A call is *waiting* until it has an id and the connection has capacity. Then it is *sent*, exactly once. A sent call
  * that times out or is aborted is *abandoned*: its caller has an error, but it stays in flight and keeps its id, so
- * that its late answer cannot be taken for that of another call.
+ * that its late answer cannot be taken for that of another call. If that answer does not come either, the call is
+ * *lost*: it keeps only its id.
+ *
+ * Arrivals take effect in their order. A settled promise reaches the program only later, so a message for `onMessage`
+ * that follows an answer waits in the inbox until `resume`, with everything behind it.
  */
 export class ClientCore {
   /** When to call `deadline`. It may be earlier than necessary. */
@@ -66,16 +91,24 @@ export class ClientCore {
   readonly #effects: ClientEffects;
   readonly #flowsByAnswer = new Map<string, Flow>();
   readonly #progress = new Map<Call, Progress>();
-  readonly #counts = { waiting: 0, sent: 0, abandoned: 0 };
+  readonly #counts = { waiting: 0, sent: 0, abandoned: 0, lost: 0 };
   /** Each flow has a queue, so that a flow without free ids does not hold up the others. */
   readonly #queues = new Map<Flow | undefined, Set<Progress>>();
   readonly #ids = new IdTable<Progress>();
+  readonly #inbox = new Fifo<Arrival>();
   #started = 0;
+  #unreadBytes = 0;
+  #isPaused = false;
   #sentBytes = 0;
   #oneWaySent = 0;
   #oneWayArrived = 0;
   #isSending = false;
-  #isPassingOn = false;
+  #isDelivering = false;
+  /** Whether an answer was delivered that the program may not have seen yet. */
+  #isProgramBehind = false;
+  #isWakeDue = false;
+  /** Whether a call has taken an answer without an id, since the last report of a surplus one. */
+  #hasTrustedOrder = false;
   #end: Failure | undefined;
 
   constructor(calls: Calls, settings: ClientSettings, effects: ClientEffects) {
@@ -90,11 +123,6 @@ export class ClientCore {
 
   get isOpen(): boolean {
     return this.#end === undefined;
-  }
-
-  /** The number of sent messages without an answer whose arrival no answer to a later request has shown. */
-  get unconfirmed(): number {
-    return this.#oneWaySent - this.#oneWayArrived;
   }
 
   /** May throw instead of taking the call. Afterwards the caller is free to change the message and its buffers. */
@@ -116,6 +144,7 @@ export class ClientCore {
       oneWayBefore: 0,
       lostAt: Number.POSITIVE_INFINITY,
       bytes: 0,
+      unreadBytes: 0,
       dueAt,
     };
     this.#progress.set(call, progress);
@@ -126,26 +155,39 @@ export class ClientCore {
     if (this.#queues.get(call.flow)?.has(progress)) this.#copyMessage(progress);
   }
 
-  receive(message: TypedMessage): void {
+  receive(message: TypedMessage, frameBytes: number, now: number): void {
     if (this.#end !== undefined) return;
-    const flow = this.#flowsByAnswer.get(message.type);
-    const progress = flow && this.#ids.get(flow, idOf(message, flow));
-    if (progress?.call.flow?.answers.includes(message.type)) {
-      this.#forget(progress);
-      this.#oneWayArrived = Math.max(this.#oneWayArrived, progress.oneWayBefore);
-      if (progress.state === "sent") progress.call.resolve(message);
-    } else {
-      this.#passOn(message);
-    }
-    // A request that left now could take the next message of this chunk for its answer.
-    if (this.#counts.waiting > 0) this.#effects.wake();
+    this.#inbox.push({ message, bytes: frameBytes + limits.flowMessageOverheadBytes });
+    this.#deliver(now);
+  }
+
+  /** Call this when nothing more can be sent or received. Earlier messages are still delivered. */
+  lose(failure: Failure, now: number): void {
+    if (this.#end !== undefined) return;
+    this.#inbox.push({ failure });
+    this.#deliver(now);
+  }
+
+  resume(now: number): void {
+    this.#isWakeDue = false;
+    this.#isProgramBehind = false;
+    this.#deliver(now);
+    this.sendWaiting();
+  }
+
+  /** The program has taken an offered answer. */
+  taken(call: Call, bytes: number, now: number): void {
+    const progress = this.#progress.get(call);
+    if (progress?.state !== "sent") return;
+    this.#countUnread(progress, -bytes);
+    progress.dueAt = now + call.timeoutMs;
   }
 
   /** Takes all calls of one signal together, so that none of them is sent in the place of another. */
   abort(calls: Iterable<Call>, cause: unknown, now: number): void {
     for (const call of calls) {
       const progress = this.#progress.get(call);
-      if (progress === undefined || progress.state === "abandoned") continue;
+      if (progress === undefined || !isAwaited(progress)) continue;
       this.#giveUp(progress, { code: "ERR_ABORTED", reason: "it was aborted", cause }, now);
     }
     this.sendWaiting();
@@ -156,32 +198,27 @@ export class ClientCore {
     const starved = new Set<Flow>();
     for (const progress of this.#progress.values()) {
       const { call, state, dueAt } = progress;
-      if (dueAt > now) this.nextDeadline = Math.min(this.nextDeadline, dueAt);
-      else if (state === "abandoned") this.#forget(progress);
-      else {
-        if (state === "waiting" && call.flow !== undefined) starved.add(call.flow);
-        this.#giveUp(progress, { code: "ERR_TIMEOUT", reason: this.#timeoutReason(progress) }, now);
-      }
+      if (state === "waiting" && dueAt <= now && call.flow !== undefined) starved.add(call.flow);
+      this.#checkTime(progress, now);
     }
-    const blocked = [...starved].find((flow) => this.#isBlockedByLostCalls(flow, now));
-    if (blocked !== undefined) {
-      const reason = `calls whose answers never came block ${blocked.method}(); make a new client, or set lateAnswerMs`;
-      this.close({ code: "ERR_DISCONNECTED", reason });
+    const reason = this.#stallReason(starved);
+    if (reason !== undefined) {
+      this.#disconnect({ code: "ERR_DISCONNECTED", reason });
       this.#effects.report(new PeerError("ERR_PEER_STALLED", reason));
     }
     this.sendWaiting();
   }
 
   /** Ends the connection, and fails all present and future calls. */
-  close(failure: Failure): void {
+  close(failure: Failure, now: number): void {
+    // These messages have arrived, and waited only for the program that now closes.
+    while (this.#inbox.size > 0 && !this.#isDelivering) {
+      this.#isProgramBehind = false;
+      this.#deliver(now);
+    }
     if (this.#end !== undefined) return;
     this.#end = failure;
-    for (const progress of this.#progress.values()) {
-      this.#forget(progress);
-      if (progress.state !== "abandoned") progress.call.reject(errorOf(progress.call, progress.state, failure));
-    }
-    this.nextDeadline = Number.POSITIVE_INFINITY;
-    this.#effects.close();
+    this.#disconnect(failure);
   }
 
   /** Call this when the connection has capacity again. */
@@ -197,12 +234,118 @@ export class ClientCore {
     this.#isSending = false;
   }
 
-  /** The program may start calls meanwhile. They wait for the end of the chunk too. */
+  #deliver(now: number): void {
+    if (this.#isDelivering || this.#inbox.size === 0) return;
+    this.#isDelivering = true;
+    for (let arrival = this.#inbox.first; arrival !== undefined; arrival = this.#inbox.first) {
+      const progress = "message" in arrival ? this.#callAnsweredBy(arrival.message) : undefined;
+      if (progress === undefined && this.#isProgramBehind) break;
+      this.#inbox.shift();
+      if ("failure" in arrival) this.#disconnect(arrival.failure);
+      else if (progress === undefined) this.#passOn(arrival.message);
+      else this.#answer(progress, arrival.message, arrival.bytes, now);
+    }
+    this.#isDelivering = false;
+    // A request that left now could take the next message of this chunk for its answer.
+    if (this.#isWakeDue || (!this.#isProgramBehind && this.#counts.waiting === 0)) return;
+    this.#isWakeDue = true;
+    this.#effects.wake();
+  }
+
+  #callAnsweredBy(message: TypedMessage): Progress | undefined {
+    const flow = this.#flowsByAnswer.get(message.type);
+    const progress = flow && this.#ids.get(flow, idOf(message, flow));
+    return progress?.call.flow?.answers.includes(message.type) ? progress : undefined;
+  }
+
+  #answer(progress: Progress, message: TypedMessage, bytes: number, now: number): void {
+    const { call, state } = progress;
+    if (!this.#settings.hidesConnections) this.#oneWayArrived = Math.max(this.#oneWayArrived, progress.oneWayBefore);
+    this.#hasTrustedOrder ||= isInOrder(call.flow);
+    this.#isProgramBehind ||= state === "sent";
+    if (call.flow === undefined || !isPartial(message, call.flow)) {
+      this.#forget(progress);
+      if (state === "sent") call.resolve(message);
+    } else if (state === "sent") {
+      this.#offer(progress, message, bytes, now);
+    } else {
+      this.#awaitLateAnswer(progress, now);
+    }
+  }
+
+  #offer(progress: Progress, message: TypedMessage, bytes: number, now: number): void {
+    this.#countUnread(progress, bytes);
+    if (!this.#isPaused && progress.unreadBytes - bytes > limits.flowQueueBytesMax) {
+      const reason = `${limits.flowQueueBytesMax} bytes of its answers are unread, and this connection cannot pause`;
+      this.#giveUp(progress, { code: "ERR_OVERLOADED", reason }, now);
+    } else {
+      progress.call.offer?.(message, bytes);
+    }
+  }
+
+  #countUnread(progress: Progress, bytes: number): void {
+    progress.unreadBytes += bytes;
+    this.#unreadBytes += bytes;
+    const isFull = this.#unreadBytes > limits.flowUnreadBytesMax;
+    if (isFull !== this.#isPaused && this.#effects.setReading(!isFull)) this.#isPaused = isFull;
+  }
+
+  /**
+   * A surplus answer without an id shows that an earlier call may have taken a wrong one, unless the program expects late
+   * answers. A program without `onMessage` expects no such message, so its later calls must not trust the order either.
+   */
   #passOn(message: TypedMessage): void {
-    const wasPassingOn = this.#isPassingOn;
-    this.#isPassingOn = true;
-    this.#effects.unclaimed(message);
-    this.#isPassingOn = wasPassingOn;
+    const isSurplus = this.#hasTrustedOrder && isInOrder(this.#flowsByAnswer.get(message.type));
+    const isTaken = this.#effects.unclaimed(message);
+    if (!isSurplus || Number.isFinite(this.#settings.lateAnswerMs)) {
+      const problem = `${message.type} answers no call, and there is no onMessage`;
+      if (!isTaken) this.#effects.report(new PeerError("ERR_PEER_MESSAGE", problem));
+      return;
+    }
+    this.#hasTrustedOrder = false;
+    const reason = `the server sent one ${message.type} too many, so earlier calls without an id may have wrong answers`;
+    if (!isTaken) this.#disconnect({ code: "ERR_DISCONNECTED", reason });
+    this.#effects.report(new PeerError("ERR_PEER_MESSAGE", reason));
+  }
+
+  #disconnect(failure: Failure): void {
+    if (!this.#settings.reconnects) this.#end ??= failure;
+    const stateOfSent = this.#effects.wasEstablished() ? "sent" : "waiting";
+    for (const progress of this.#progress.values()) {
+      const { call, state } = progress;
+      if (state === "waiting" && this.#end === undefined) continue;
+      this.#forget(progress);
+      if (isAwaited(progress)) call.reject(errorOf(call, state === "sent" ? stateOfSent : state, failure));
+    }
+    if (this.#end !== undefined) this.nextDeadline = Number.POSITIVE_INFINITY;
+    const unconfirmed = this.#oneWaySent - this.#oneWayArrived;
+    this.#oneWayArrived = this.#oneWaySent;
+    this.#hasTrustedOrder = false;
+    this.#isPaused = false;
+    this.#inbox.clear();
+    this.#effects.release(failure, unconfirmed);
+  }
+
+  #checkTime(progress: Progress, now: number): void {
+    if (progress.dueAt <= now) {
+      if (!isAwaited(progress)) {
+        this.#forget(progress);
+        return;
+      }
+      // The time limit is for the server, and not for a slow loop of the program.
+      if (progress.unreadBytes > 0) progress.dueAt = now + progress.call.timeoutMs;
+      else this.#giveUp(progress, { code: "ERR_TIMEOUT", reason: this.#timeoutReason(progress) }, now);
+    }
+    if (progress.state === "abandoned" && progress.lostAt <= now) {
+      this.#move(progress, "lost");
+      this.#sentBytes -= progress.bytes;
+      progress.bytes = 0;
+    }
+    if (this.#progress.has(progress.call)) this.#schedule(progress);
+  }
+
+  #schedule({ state, dueAt, lostAt }: Progress): void {
+    this.nextDeadline = Math.min(this.nextDeadline, dueAt, state === "abandoned" ? lostAt : dueAt);
   }
 
   #oldestReady(): { readonly progress: Progress; readonly id: unknown } | undefined {
@@ -213,7 +356,9 @@ export class ClientCore {
       if (free !== undefined) oldest = { progress, id: free.id };
     }
     const needsSlot = oldest?.progress.call.flow !== undefined;
-    return needsSlot && (this.#isFull() || this.#isPassingOn) ? undefined : oldest;
+    // A request must not take a message for its answer that had arrived before it left.
+    const hasArrivals = this.#isDelivering || this.#inbox.size > 0;
+    return needsSlot && (this.#isFull() || hasArrivals) ? undefined : oldest;
   }
 
   #isFull(): boolean {
@@ -221,12 +366,19 @@ export class ClientCore {
     return sent + abandoned >= this.#settings.inFlightMax || this.#sentBytes >= limits.flowInFlightBytesMax;
   }
 
-  #isBlockedByLostCalls(flow: Flow, now: number): boolean {
-    if (Number.isFinite(this.#settings.lateAnswerMs)) return false;
-    const expected = [...this.#progress.values()].filter(({ state, lostAt }) => state !== "waiting" && lostAt > now);
-    if (this.#isFull() && expected.length === 0) return true;
-    const hasNoId = this.#ids.findFree(flow, undefined) === undefined;
-    return hasNoId && !expected.some(({ call }) => call.flow?.match === flow.match);
+  /** Why only a new connection can help the flows whose calls have timed out unsent; `undefined` if it is not so. */
+  #stallReason(starved: ReadonlySet<Flow>): string | undefined {
+    if (Number.isFinite(this.#settings.lateAnswerMs)) return undefined;
+    const { lost } = this.#counts;
+    if (lost > limits.flowLostCallsMax) return `the answers to ${lost} calls never came`;
+    const blocked = [...starved].find((flow) => this.#isBlockedByLostCalls(flow));
+    return blocked && `calls whose answers never came block ${blocked.method}(); connect again, or set lateAnswerMs`;
+  }
+
+  #isBlockedByLostCalls(flow: Flow): boolean {
+    if (this.#ids.findFree(flow, undefined) !== undefined) return false;
+    const expected = [...this.#progress.values()].filter(({ state }) => state === "sent" || state === "abandoned");
+    return !expected.some(({ call }) => call.flow?.match === flow.match);
   }
 
   #send(progress: Progress, id: unknown): void {
@@ -295,19 +447,25 @@ export class ClientCore {
       return;
     }
     this.#move(progress, "abandoned");
+    this.#countUnread(progress, -progress.unreadBytes);
+    this.#awaitLateAnswer(progress, now);
+  }
+
+  #awaitLateAnswer(progress: Progress, now: number): void {
     progress.dueAt = now + this.#settings.lateAnswerMs;
-    this.nextDeadline = Math.min(this.nextDeadline, progress.dueAt);
     progress.lostAt = now + this.#settings.lostAfterMs;
+    this.#schedule(progress);
   }
 
   #timeoutReason({ call, state }: Progress): string {
-    const { abandoned } = this.#counts;
+    const { abandoned, lost } = this.#counts;
     const passed = `${call.timeoutMs} ms have passed`;
-    if (state === "sent" || abandoned === 0) return passed;
+    if (this.#isPaused) return `${passed}, and the connection waits for a loop over the answers of another call`;
+    if (state === "sent" || abandoned + lost === 0) return passed;
     return `${passed}, and earlier calls still wait for their late answers; reconnect, or set lateAnswerMs`;
   }
 
-  #move(progress: Progress, state: "sent" | "abandoned"): void {
+  #move(progress: Progress, state: Progress["state"]): void {
     this.#counts[progress.state]--;
     this.#counts[state]++;
     progress.state = state;
@@ -318,6 +476,7 @@ export class ClientCore {
     this.#progress.delete(call);
     this.#counts[state]--;
     this.#sentBytes -= progress.bytes;
+    if (progress.unreadBytes > 0) this.#countUnread(progress, -progress.unreadBytes);
     if (state === "waiting") this.#queues.get(call.flow)?.delete(progress);
     else if (call.flow !== undefined) this.#ids.release(call.flow, id);
   }
@@ -327,6 +486,10 @@ export interface Failure {
   readonly code: RequestErrorCode;
   readonly reason: string;
   readonly cause?: unknown;
+}
+
+function isAwaited({ state }: Progress): boolean {
+  return state === "waiting" || state === "sent";
 }
 
 function errorOf({ message }: Call, state: Progress["state"], { code, reason, cause }: Failure): RequestError {

@@ -20,6 +20,10 @@ export interface CallTypes {
   readonly oneWay: TypedMessage;
   /** All messages that a server can send. */
   readonly fromServer: TypedMessage;
+  /** The requests of all flows. Code that 0.4.0 has generated lacks this type and the next. */
+  readonly request?: TypedMessage;
+  /** The answers that end a flow, without their ids. */
+  readonly lastAnswer?: TypedMessage;
   readonly version: number;
 }
 
@@ -46,6 +50,8 @@ export interface Flow {
   readonly versions: readonly number[];
   readonly ask: string;
   readonly answers: readonly string[];
+  /** Those of the answers that do not end the flow. Absent if the flow has a single answer. */
+  readonly partial?: readonly string[];
   /** The field with the id, which an answer repeats. */
   readonly match?: string;
   /** Without a range, the caller gives each id. */
@@ -57,6 +63,16 @@ export interface IdRange {
   readonly type: "number" | "bigint" | "string";
   readonly min: number;
   readonly max: number;
+}
+
+/** Whether more answers follow this one. */
+export function isPartial({ type }: TypedMessage, { partial }: Flow): boolean {
+  return partial?.includes(type) === true;
+}
+
+/** Whether only the order of the answers tells which request they belong to. */
+export function isInOrder(flow: Flow | undefined): boolean {
+  return flow !== undefined && flow.match === undefined;
 }
 
 /** The id in a message of a flow; `undefined` if the flow has no `match`. */

@@ -8,13 +8,19 @@ export class CallLimits {
   readonly flowInFlightBytesMax: number = 8 * 1024 * 1024;
   /** @internal Calls that wait in a client to be sent. */
   readonly flowWaitingMax: number = 10_000;
-  /** @internal Bytes of requests that wait for a handler, and also bytes of `peer.send` that wait for the peer. */
+  /** @internal Calls whose ids a client keeps although their answers count as lost. */
+  readonly flowLostCallsMax: number = 10_000;
+  /** @internal Bytes of answers that wait for the program's loops, from which a client stops reading. */
+  readonly flowUnreadBytesMax: number = 1024 * 1024;
+  /** @internal Answers that a handler yields in a row before timers and other connections get their turn. */
+  readonly flowAnswersPerTurn: number = 256;
+  /** @internal Bytes of requests that wait for a handler, of `peer.send` that wait for the peer, and of one call's unread answers. */
   readonly flowQueueBytesMax: number = 16 * 1024 * 1024;
   /** @internal What each waiting message counts besides its frame, so that the number of tiny messages is limited too. */
   readonly flowMessageOverheadBytes: number = 128;
   /** @internal How long a server waits for a peer that does not read, and for the handlers of a connection that is ending. */
   readonly flowStallTimeoutMs: number = 60_000;
-  /** @internal How long `close` waits for running handlers, and then for the last bytes to leave. */
+  /** @internal How long `close` waits by default for running handlers, and then for the last bytes to leave. */
   readonly flowCloseLingerMs: number = 1_000;
   /** @internal Bytes that may wait in a transport. It is far below the size at which a transport drops its peer. */
   readonly flowTransportQueueBytes: number = 1024 * 1024;
@@ -22,6 +28,8 @@ export class CallLimits {
   readonly flowPollIntervalMs: number = 2;
   /** @internal Peers that a server remembers for one ROUTER, which does not say when a peer has left. */
   readonly flowRouterPeersMax: number = 10_000;
+  /** @internal Parts before the frame in a ROUTER's message. Each proxy on the way adds one. */
+  readonly flowEnvelopePartsMax: number = 16;
 }
 
 export const limits: CallLimits = new CallLimits();

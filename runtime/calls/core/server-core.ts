@@ -1,5 +1,14 @@
 import { Fifo } from "../../protocol/collections/fifo.ts";
-import { type Calls, type Flow, idOf, type TypedMessage, type VersionedMessage, withId } from "./flows.ts";
+import {
+  type Calls,
+  type Flow,
+  idOf,
+  isInOrder,
+  isPartial,
+  type TypedMessage,
+  type VersionedMessage,
+  withId,
+} from "./flows.ts";
 import { limits } from "./limits.ts";
 import { PeerError } from "./peer-error.ts";
 
@@ -7,6 +16,14 @@ export interface ServerSettings {
   readonly inFlightMax: number;
   readonly queueBytesMax: number;
   readonly stallTimeoutMs: number;
+  /** May be infinite. */
+  readonly handlerTimeoutMs: number;
+  /** Bytes of waiting requests above which the input pauses. */
+  readonly readAheadBytes: number;
+  /** Whether a stop waits for the handlers of a peer that has gone, and still takes messages without an answer. */
+  readonly drains: boolean;
+  /** Whether the peer learns that its connection has closed. The peer of a ROUTER does not. */
+  readonly canDisconnect: boolean;
 }
 
 export interface ServerEffects {
@@ -17,10 +34,15 @@ export interface ServerEffects {
   readonly setReading: ((isReading: boolean) => void) | undefined;
   /** Starts a handler. Its outcome goes to `answer` or `fail`. */
   handle(request: Request): void;
+  /** The handler's time is over, and its results are ignored. */
+  expire(request: Request, reason: Error): void;
+  /** The program's answer to a request that no handler answers; `undefined` if it has none. May throw. */
+  refuse(request: Request, error: PeerError): unknown;
   /** Asks for a call of `advance`, because another connection of the peer has made way. */
   wake(): void;
   report(error: PeerError): void;
-  close(): void;
+  /** `isAbrupt`: the peer must not take the end for a sign that its messages have arrived. */
+  close(isAbrupt: boolean): void;
 }
 
 export interface Request extends VersionedMessage {
@@ -29,12 +51,15 @@ export interface Request extends VersionedMessage {
   /** Kept apart from the message, which a handler may change. */
   readonly id: unknown;
   readonly bytes: number;
+  /** Whether it came after the connection had begun to end. */
+  readonly isLate: boolean;
 }
 
 interface Outgoing {
   readonly frame: Uint8Array;
+  /** The flow that the frame ends. */
   readonly flow?: Flow;
-  readonly done?: (wasSent: boolean) => void;
+  readonly done?: (wasSent: boolean, now: number) => void;
 }
 
 /** Shared by the successive connections of a ROUTER's peer, which sees them as one connection. */
@@ -50,28 +75,43 @@ interface PeerLoad {
  *
  * Handlers start in the order of their requests, and only while the peer reads its answers. So at most `inFlightMax`
  * answers wait. Handlers of flows without `match` run one at a time, because only the order identifies their answers.
- * A connection that is *ending* takes no more requests, and closes after the answers to those that it has.
+ * A call whose handler fails gets the program's refusal. Without one, only the end of the connection can tell the caller,
+ * so the connection serves on, and closes as soon as that costs no other call its answer, or after `stallTimeoutMs`.
+ *
+ * A connection that is *ending* starts no handler for a new request, and closes after the answers to those that it has.
  * One that is *lost* cannot send either, but still starts the handlers of the requests that have arrived.
  */
 export class ServerCore {
+  /** The numbers of received messages that got neither a handler nor a refusal. */
+  readonly dropped: { calls: number; oneWay: number } = { calls: 0, oneWay: 0 };
   readonly #calls: Calls;
   readonly #settings: ServerSettings;
   readonly #effects: ServerEffects;
   readonly #requests = new Fifo<Request>();
   readonly #outgoing = new Fifo<Outgoing>();
+  /** The running handlers. */
+  readonly #running = new Set<Request>();
+  /** When each handler's time is over, earliest first. A handler that waits for the peer to read has no entry. */
+  readonly #handlerDeadlines = new Map<Request, number>();
   #phase: "open" | "ending" | "lost" | "closed" = "open";
   #load: PeerLoad = { running: new Map(), waiting: new Set() };
   /** How many connections of the same peer came before this one. */
   #generation = 0;
   #requestBytes = 0;
   #pushedBytes = 0;
-  #running = 0;
   #runningInOrder: Request | undefined;
   #receivedInOrder = 0;
   #answeredInOrder = 0;
   #hasGap = false;
-  #droppedOneWay = 0;
+  /** Whether the answer to the next request without an id would be taken for a missing one. */
+  #isAfterGap = false;
+  #hasUnansweredCall = false;
+  /** Whether the connection ends only because of a stop that drains. No failed call would tell the sender of such a message. */
+  #takesOneWay = false;
   #isAdvancing = false;
+  /** When the program's time for a stop is over. */
+  #stopsAt = Number.POSITIVE_INFINITY;
+  /** When an ending connection has been without progress for too long. */
   #endsAt = Number.POSITIVE_INFINITY;
   #stallsAt = Number.POSITIVE_INFINITY;
   #reclaimsAt = Number.POSITIVE_INFINITY;
@@ -94,11 +134,6 @@ export class ServerCore {
     return this.#answeredInOrder > 0 && this.#canSend && !this.#effects.canWrite();
   }
 
-  /** The number of received messages without an answer that got no handler. No failed call tells their sender. */
-  get droppedOneWay(): number {
-    return this.#droppedOneWay;
-  }
-
   get #canSend(): boolean {
     return this.#phase === "open" || this.#phase === "ending";
   }
@@ -106,71 +141,82 @@ export class ServerCore {
   /** When to call `deadline`. */
   get nextDeadline(): number {
     if (this.#phase === "closed") return Number.POSITIVE_INFINITY;
-    return Math.min(this.#endsAt, this.#stallsAt, this.#reclaimsAt, this.#blockedAt ?? Number.POSITIVE_INFINITY);
+    const [handlerAt = Number.POSITIVE_INFINITY] = this.#handlerDeadlines.values();
+    const blockedAt = this.#blockedAt ?? Number.POSITIVE_INFINITY;
+    return Math.min(this.#closesAt, this.#stallsAt, this.#reclaimsAt, blockedAt, handlerAt);
+  }
+
+  get #closesAt(): number {
+    return Number.isFinite(this.#stopsAt) ? this.#stopsAt : this.#endsAt;
   }
 
   /** Queues this connection's requests behind those of `previous`, under one `inFlightMax`. Call it before `receive`. */
-  follow(previous: ServerCore, now: number): void {
+  follow(previous: ServerCore, isSamePeer: boolean, now: number): void {
     this.#load = previous.#load;
     this.#generation = previous.#generation + 1;
     this.#reclaimsAt = now + this.#settings.stallTimeoutMs;
-  }
-
-  /** From now on, requests of flows without `match` are refused. */
-  noteGap(): void {
-    this.#hasGap = true;
+    this.#isAfterGap = isSamePeer && previous.hasGap;
+    this.#hasGap = this.#isAfterGap;
   }
 
   receive({ message, version }: VersionedMessage, frameBytes: number, now: number): void {
     const flow = this.#calls.flows.find(({ ask, versions }) => ask === message.type && versions.includes(version));
-    if (this.#phase !== "open") {
-      if (flow === undefined) this.#droppedOneWay++;
+    const bytes = frameBytes + limits.flowMessageOverheadBytes;
+    const isLate = !this.isOpen && !(this.#phase === "ending" && this.#takesOneWay && flow === undefined);
+    const request = { message, version, flow, id: flow && idOf(message, flow), bytes, isLate };
+    if (isInOrder(flow)) this.#receivedInOrder++;
+    // A refusal would tell the client that its earlier messages have arrived.
+    const mayRefuse = this.#phase === "ending" && flow !== undefined && this.dropped.oneWay === 0;
+    if (isLate && !mayRefuse) {
+      this.#drop(request);
       return;
     }
-    if (isInOrder(flow)) {
-      if (this.#hasGap) {
-        const problem = `${message.type} has no id, and its answer would be taken for an earlier one that is missing`;
-        this.#effects.report(
-          new PeerError("ERR_PEER_DROPPED", `${problem}; the peer needs a new socket and routing id`),
-        );
-        return;
-      }
-      this.#receivedInOrder++;
-    }
     const overflows = this.#effects.setReading === undefined && this.#requestBytes > this.#settings.queueBytesMax;
-    const bytes = frameBytes + limits.flowMessageOverheadBytes;
-    this.#requests.push({ message, version, flow, id: flow && idOf(message, flow), bytes });
+    this.#requests.push(request);
     this.#requestBytes += bytes;
     this.#load.waiting.add(this);
-    if (overflows) this.#overflow("of the peer's requests wait for handlers");
+    if (overflows) this.#overflow("of the peer's requests wait for handlers", now);
     else this.advance(now);
   }
 
-  answer(request: Request, answer: unknown, now: number): void {
+  receiveBadFrame(cause: unknown, now: number): void {
+    if (!this.isOpen && !this.#takesOneWay) return;
+    // The frame may have been a request without an id.
+    this.#hasGap = true;
+    this.#effects.report(new PeerError("ERR_PEER_FRAME", "the peer sent a bad frame", { cause }));
+    this.end(now);
+  }
+
+  /** Takes a result of a handler. `next` says, once the connection has capacity, whether the handler shall give another. */
+  answer(request: Request, result: unknown, now: number, next?: (wantsMore: boolean) => void): void {
     const { flow } = request;
-    try {
-      if (flow !== undefined && this.#canSend)
-        this.#outgoing.push({ frame: this.#encode(request, flow, answer), flow });
-    } catch (error) {
-      this.fail(request, error, now);
-      return;
+    if (this.#running.has(request) && flow !== undefined && this.#canSend) {
+      try {
+        const frame = this.#encode(request, flow, result);
+        if (isPartial(result as TypedMessage, flow)) {
+          this.#sendPartial(request, frame, now, next);
+          return;
+        }
+        this.#outgoing.push({ frame, flow });
+      } catch (error) {
+        this.#failCall(request, error);
+      }
     }
-    this.#finish(request);
+    this.#finish(request, now);
+    next?.(false);
     this.advance(now);
   }
 
-  /** The protocol has no message for a failed handler, so only the end of the connection can tell the caller. */
   fail(request: Request, cause: unknown, now: number): void {
-    // The answer to a waiting request without an id would be taken for the missing one.
-    this.#dropRequests();
-    this.#finish(request);
-    this.#effects.report(new PeerError("ERR_PEER_HANDLER", `the handler of ${request.message.type} failed`, { cause }));
-    this.end(now);
+    this.#failCall(request, cause);
+    this.#finish(request, now);
+    this.advance(now);
   }
 
   /** Sends a frame that answers no request. */
   push(frame: Uint8Array, done: (wasSent: boolean) => void, now: number): void {
-    if (this.#pushedBytes > this.#settings.queueBytesMax) this.#overflow("wait for the peer, which reads too slowly");
+    if (this.#pushedBytes > this.#settings.queueBytesMax)
+      this.#overflow("wait for the peer, which reads too slowly", now);
     if (!this.#canSend) {
       done(false);
       return;
@@ -185,38 +231,49 @@ export class ServerCore {
     this.advance(now);
   }
 
-  /** Takes no more requests, and closes after the last answer, or after `withinMs`. */
-  end(now: number, withinMs: number = this.#settings.stallTimeoutMs): void {
+  /** Takes no more requests, and closes after the last answer. It gives up after `withinMs`, or else if its handlers stall. */
+  end(now: number, withinMs: number = Number.POSITIVE_INFINITY): void {
     if (this.#phase === "closed") return;
+    this.#takesOneWay = this.isOpen && this.#settings.drains && Number.isFinite(withinMs);
     if (this.#phase === "open") this.#phase = "ending";
-    this.#endsAt = Math.min(this.#endsAt, now + withinMs);
+    this.#stopsAt = Math.min(this.#stopsAt, now + withinMs);
+    this.#endsAt = Math.min(this.#endsAt, now + this.#settings.stallTimeoutMs);
     this.advance(now);
   }
 
   /** Call this when nothing more can be sent or received. */
   lose(now: number, problem?: PeerError): void {
     if (!this.#canSend) return;
-    this.#stopSending("lost", problem);
+    this.#stopSending("lost", problem, now);
     this.end(now);
   }
 
   deadline(now: number): void {
+    if (this.#phase === "closed") return;
+    for (const [request, dueAt] of this.#handlerDeadlines) {
+      if (dueAt > now) break;
+      const reason = new Error(`it took more than ${this.#settings.handlerTimeoutMs} ms (handlerTimeoutMs)`);
+      this.#effects.expire(request, reason);
+      this.fail(request, reason, now);
+    }
     if (now >= this.#reclaimsAt) this.#reclaimSlots(now);
     if (this.#blockedAt !== undefined && now >= this.#blockedAt) this.#reportBlocked();
-    if (now < this.nextDeadline) return;
+    if (now < Math.min(this.#stallsAt, this.#closesAt)) return;
     const problem =
       now >= this.#stallsAt
         ? `the peer has not read its answers for ${this.#settings.stallTimeoutMs} ms`
         : "the connection was ending, and its last requests were not finished in time";
-    this.close(new PeerError("ERR_PEER_STALLED", problem));
+    this.close(now, new PeerError("ERR_PEER_STALLED", problem));
   }
 
   /** Closes at once. */
-  close(problem?: PeerError): void {
+  close(now: number, problem?: PeerError): void {
     if (this.#phase === "closed") return;
-    this.#stopSending("closed", problem);
-    this.#dropRequests();
-    this.#effects.close();
+    this.#stopSending("closed", problem, now);
+    const requests = this.#requests.takeAll();
+    for (const request of requests) this.#drop(request);
+    this.#stopWaiting();
+    this.#effects.close(requests.some(({ flow }) => flow === undefined));
   }
 
   /** Call this when the connection has capacity again. */
@@ -226,18 +283,57 @@ export class ServerCore {
     this.#isAdvancing = true;
     while (this.#phase === "lost" || this.#effects.canWrite()) {
       this.#stallsAt = Number.POSITIVE_INFINITY;
-      if (!this.#writeNext() && !this.#startNext()) break;
+      if (!this.#writeNext(now) && !this.#startNext(now)) break;
     }
     this.#isAdvancing = false;
-    if (this.#phase === "lost" && this.#requests.size === 0) this.close();
+    const isIdle = this.#running.size === 0 && this.#requests.size === 0;
+    if (this.#phase === "lost" && (this.#settings.drains ? isIdle : this.#requests.size === 0)) this.close(now);
     if (!this.#canSend) return;
     const isFull = !this.#effects.canWrite();
     if (isFull) this.#stallsAt = Math.min(this.#stallsAt, now + this.#settings.stallTimeoutMs);
     if (isFull || this.#requests.size === 0) this.#blockedAt = undefined;
     else this.#blockedAt ??= now + this.#settings.stallTimeoutMs;
-    this.#effects.setReading?.(this.#requests.size === 0);
-    const isIdle = this.#running === 0 && this.#requests.size === 0;
-    if (this.#phase === "ending" && !isFull && isIdle && this.#effects.isFlushed()) this.close();
+    this.#effects.setReading?.(this.#requestBytes <= this.#settings.readAheadBytes);
+    if (this.#hasUnansweredCall) this.#endsAt = Math.min(this.#endsAt, now + this.#settings.stallTimeoutMs);
+    const wantsToClose = this.#phase === "ending" || this.#hasUnansweredCall;
+    if (wantsToClose && !isFull && isIdle && this.#effects.isFlushed()) this.close(now);
+  }
+
+  #sendPartial(request: Request, frame: Uint8Array, now: number, next?: (wantsMore: boolean) => void): void {
+    this.#handlerDeadlines.delete(request);
+    const done = (wasSent: boolean, at: number) => {
+      if (wasSent) this.#startClock(request, at);
+      else this.#finish(request, at);
+      next?.(wasSent);
+    };
+    this.#outgoing.push({ frame, done });
+    this.advance(now);
+  }
+
+  #failCall(request: Request, cause: unknown): void {
+    const error = new PeerError("ERR_PEER_HANDLER", `the handler of ${request.message.type} failed`, { cause });
+    this.#effects.report(error);
+    if (this.#running.has(request)) this.#refuse(request, error);
+  }
+
+  /** Returns whether the caller gets a refusal. */
+  #refuse(request: Request, error: PeerError): boolean {
+    const { flow, message } = request;
+    if (flow === undefined || !this.#canSend) return false;
+    try {
+      const refusal = this.#effects.refuse(request, error);
+      if (refusal !== undefined) {
+        const frame = this.#encode(request, flow, refusal);
+        if (isPartial(refusal as TypedMessage, flow)) throw new TypeError("its result does not end the flow");
+        this.#outgoing.push({ frame, flow });
+        return true;
+      }
+    } catch (cause) {
+      this.#effects.report(new PeerError("ERR_PEER_HANDLER", `refuse failed for ${message.type}`, { cause }));
+    }
+    this.#hasUnansweredCall ||= this.#settings.canDisconnect;
+    this.#isAfterGap ||= isInOrder(flow);
+    return false;
   }
 
   /** The earlier connections have had their time to end. A handler that hangs there would block the peer for good. */
@@ -256,19 +352,18 @@ export class ServerCore {
     if (!this.isOpen) return;
     const types = new Set(Array.from(this.#load.running.keys(), ({ message }) => message.type));
     const problem = `requests have waited ${this.#settings.stallTimeoutMs} ms for the handlers of ${[...types].join(", ")}`;
-    this.#effects.report(new PeerError("ERR_PEER_BLOCKED", `${problem}; give those a time limit`));
+    this.#effects.report(new PeerError("ERR_PEER_BLOCKED", `${problem}; set handlerTimeoutMs`));
   }
 
-  #stopSending(phase: "lost" | "closed", problem: PeerError | undefined): void {
+  #stopSending(phase: "lost" | "closed", problem: PeerError | undefined, now: number): void {
     this.#hasGap = this.hasGap;
     this.#phase = phase;
-    for (const { done } of this.#outgoing.takeAll()) done?.(false);
+    for (const { done } of this.#outgoing.takeAll()) done?.(false, now);
     if (problem !== undefined) this.#effects.report(problem);
   }
 
-  #dropRequests(): void {
-    this.#droppedOneWay += this.#requests.takeAll().filter(({ flow }) => flow === undefined).length;
-    this.#stopWaiting();
+  #drop({ flow }: Request): void {
+    this.dropped[flow === undefined ? "oneWay" : "calls"]++;
   }
 
   #stopWaiting(): void {
@@ -281,39 +376,72 @@ export class ServerCore {
     if (oldest !== undefined && oldest !== this) oldest.#effects.wake();
   }
 
-  #writeNext(): boolean {
+  #writeNext(now: number): boolean {
     const outgoing = this.#outgoing.shift();
     if (outgoing === undefined) return false;
     this.#effects.write(outgoing.frame);
     if (isInOrder(outgoing.flow)) this.#answeredInOrder++;
-    outgoing.done?.(true);
+    outgoing.done?.(true, now);
     return true;
   }
 
-  #startNext(): boolean {
+  #startNext(now: number): boolean {
     const request = this.#requests.first;
-    if (request === undefined || this.#load.running.size >= this.#settings.inFlightMax) return false;
+    if (request === undefined) return false;
     const [oldest] = this.#load.waiting;
-    if (oldest !== this) return false;
-    if (isInOrder(request.flow)) {
-      if (this.#runningInOrder !== undefined) return false;
-      this.#runningInOrder = request;
-    }
+    if (oldest !== this || (isInOrder(request.flow) && this.#runningInOrder !== undefined)) return false;
+    const isBehindGap = this.#isAfterGap && isInOrder(request.flow) && this.#canSend;
+    if (!isBehindGap && !request.isLate && this.#load.running.size >= this.#settings.inFlightMax) return false;
     this.#requests.shift();
     this.#blockedAt = undefined;
     this.#requestBytes -= request.bytes;
-    this.#running++;
-    this.#load.running.set(request, this.#generation);
     if (this.#requests.size === 0) this.#stopWaiting();
-    this.#effects.handle(request);
+    if (request.isLate) this.#turnAway(request, isBehindGap);
+    else if (isBehindGap) this.#dropBehindGap(request, now);
+    else this.#start(request, now);
     return true;
   }
 
-  #finish(request: Request): void {
-    this.#running--;
+  #start(request: Request, now: number): void {
+    if (isInOrder(request.flow)) this.#runningInOrder = request;
+    this.#running.add(request);
+    this.#load.running.set(request, this.#generation);
+    this.#startClock(request, now);
+    this.#effects.handle(request);
+  }
+
+  #turnAway(request: Request, isBehindGap: boolean): void {
+    const error = new PeerError("ERR_PEER_DROPPED", `${request.message.type} came while the connection was closing`);
+    if (isBehindGap || !this.#refuse(request, error)) this.#drop(request);
+  }
+
+  #dropBehindGap(request: Request, now: number): void {
+    if (this.#settings.canDisconnect) {
+      this.#drop(request);
+      this.close(now);
+      return;
+    }
+    const problem = `${request.message.type} has no id, and its answer would be taken for an earlier one that is missing`;
+    this.#effects.report(new PeerError("ERR_PEER_DROPPED", `${problem}; the peer needs a new socket and routing id`));
+  }
+
+  #startClock(request: Request, now: number): void {
+    const { handlerTimeoutMs } = this.#settings;
+    if (Number.isFinite(handlerTimeoutMs)) this.#handlerDeadlines.set(request, now + handlerTimeoutMs);
+    this.#noteProgress(now);
+  }
+
+  #finish(request: Request, now: number): void {
+    if (!this.#running.delete(request)) return;
+    this.#handlerDeadlines.delete(request);
     this.#load.running.delete(request);
     this.#wakeOldest();
     if (request === this.#runningInOrder) this.#runningInOrder = undefined;
+    this.#noteProgress(now);
+  }
+
+  #noteProgress(now: number): void {
+    if (!this.isOpen) this.#endsAt = now + this.#settings.stallTimeoutMs;
   }
 
   #encode({ id, version }: Request, flow: Flow, result: unknown): Uint8Array {
@@ -324,12 +452,8 @@ export class ServerCore {
     return this.#calls.answers.encode(withId(answer, flow, id), version);
   }
 
-  #overflow(what: string): void {
+  #overflow(what: string, now: number): void {
     const problem = `more than ${this.#settings.queueBytesMax} bytes ${what} (queueBytesMax)`;
-    this.close(new PeerError("ERR_PEER_OVERFLOW", problem));
+    this.close(now, new PeerError("ERR_PEER_OVERFLOW", problem));
   }
-}
-
-function isInOrder(flow: Flow | undefined): boolean {
-  return flow !== undefined && flow.match === undefined;
 }

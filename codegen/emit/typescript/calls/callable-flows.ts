@@ -12,6 +12,8 @@ export interface CallableFlow extends Flow {
   readonly name: string;
   readonly requests: Family;
   readonly answers: Family;
+  /** The answers that do not end the flow. */
+  readonly partial: readonly string[];
   /** How answers are matched, in each version that has the request and one of its answers. */
   readonly matching: ReadonlyMap<number, Matching>;
 }
@@ -54,10 +56,11 @@ function resolveFlow(model: Model, name: string, flow: Flow): CallableFlow | str
 
   const requests = familyIn(all, asking);
   const answers = familyIn(all, answering);
+  const isLast = (answer: string) => (flow.last ?? flow.answer).includes(answer) || flow.refusal?.includes(answer);
   const matching = new Map<number, Matching>();
   for (const version of model.versions) {
     const present = flow.answer.filter((answer) => findMessage(version, answers, answer));
-    if (present.length === 0 || !findMessage(version, requests, flow.ask)) continue;
+    if (!present.some(isLast) || !findMessage(version, requests, flow.ask)) continue;
     const parts = [
       idPart(version, requests, flow.ask, flow),
       ...present.map((answer) => idPart(version, answers, answer, flow)),
@@ -69,7 +72,7 @@ function resolveFlow(model: Model, name: string, flow: Flow): CallableFlow | str
   }
   if (matching.size === 0) return notInAnyVersion;
   const answer = flow.answer.filter((message) => findMessage(all, answers, message));
-  return { ...flow, answer, name, requests, answers, matching };
+  return { ...flow, answer, partial: answer.filter((message) => !isLast(message)), name, requests, answers, matching };
 }
 
 const notInAnyVersion = "no version has both its request and an answer";

@@ -44,6 +44,15 @@ function familyText(model: Model, requests: Family, answers: Family, flows: read
       return member(variant.record.doc, `readonly ${variant.name}?: ${signature};`);
     }),
   ];
+  const lastAnswers = new Set(
+    flows.flatMap((flow) =>
+      resultTypes(
+        model,
+        flow,
+        flow.answer.filter((answer) => !flow.partial.includes(answer)),
+      ),
+    ),
+  );
   const versions = model.versions.map(({ number }) => number);
   return `
 ${commentText(`A client that sends the family \`${requests.name}\`.`)}
@@ -63,6 +72,8 @@ export interface ${name}Types {
   readonly handlers: ${name}Handlers;
   readonly oneWay: ${oneWay.map(({ record }) => `messages.${record.name}`).join(" | ") || "never"};
   readonly fromServer: messages.${answers.typeName};
+  readonly request: ${flows.map((flow) => decodedType(model, recordOf(model, requests, flow.ask))).join(" | ")};
+  readonly lastAnswer: ${[...lastAnswers].join(" | ")};
   readonly version: ${versions.join(" | ")};
 }
 
@@ -86,18 +97,25 @@ function methodText(model: Model, flow: CallableFlow): string {
   const isEmpty = ask.fields.every((field) => field === id);
   const request = `request${isEmpty ? "?" : ""}: Omit<${type}, ${optional}> & Partial<Pick<${type}, ${optional}>>`;
   const answer = flow.answer.map((name) => decodedType(model, recordOf(model, flow.answers, name))).join(" | ");
-  const signature = `(${request}, options?: calls.FlowCallOptions) => Promise<${answer}>`;
+  const result = flow.partial.length === 0 ? "Promise" : "AsyncIterableIterator";
+  const signature = `(${request}, options?: calls.FlowCallOptions) => ${result}<${answer}>`;
   return member(flow.doc ?? ask.doc, `readonly ${methodName(flow)}: ${signature};`);
 }
 
 function handlerText(model: Model, flow: CallableFlow, context: string): string {
   const ask = recordOf(model, flow.requests, flow.ask);
-  const answer = flow.answer
-    .map((name) => `messages.${recordOf(model, flow.answers, name).name}`)
-    .map((type) => (flow.match === undefined ? type : `Omit<${type}, "${flow.match}">`))
-    .join(" | ");
-  const signature = `(request: ${decodedType(model, ask)}, ${context}) => ${answer} | PromiseLike<${answer}>`;
+  const answer = resultTypes(model, flow, flow.answer).join(" | ");
+  const result =
+    flow.partial.length === 0 ? `${answer} | PromiseLike<${answer}>` : `Iterable<${answer}> | AsyncIterable<${answer}>`;
+  const signature = `(request: ${decodedType(model, ask)}, ${context}) => ${result}`;
   return member(flow.doc ?? ask.doc, `readonly ${methodName(flow)}: ${signature};`);
+}
+
+/** The types of answers as a server gives them, which is without their id. */
+function resultTypes(model: Model, flow: CallableFlow, answers: readonly string[]): readonly string[] {
+  return answers
+    .map((name) => `messages.${recordOf(model, flow.answers, name).name}`)
+    .map((type) => (flow.match === undefined ? type : `Omit<${type}, "${flow.match}">`));
 }
 
 function codecText(model: Model, family: Family): string {
@@ -115,7 +133,8 @@ function codecText(model: Model, family: Family): string {
 function flowRows(flow: CallableFlow): readonly string[] {
   const rows = new Map<string, { readonly versions: number[] }>();
   for (const [version, matching] of flow.matching) {
-    const row = { method: methodName(flow), ask: flow.ask, answers: flow.answer, ...matching };
+    const partial = flow.partial.length === 0 ? undefined : flow.partial;
+    const row = { method: methodName(flow), ask: flow.ask, answers: flow.answer, partial, ...matching };
     const key = JSON.stringify(matching);
     rows.set(key, { ...row, versions: [...(rows.get(key)?.versions ?? []), version] });
   }

@@ -1,0 +1,184 @@
+import { Backoff } from "../protocol/client/backoff.ts";
+import { limits as sessionLimits } from "../protocol/client/limits.ts";
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
+import { deferred } from "../shell/deferred.ts";
+import { nextTurn } from "../shell/next-turn.ts";
+import type { Failure } from "./core/client-core.ts";
+import { PeerError } from "./core/peer-error.ts";
+import type { Link, LinkEvents, OpenLink } from "./link.ts";
+
+export interface DialerSettings {
+  readonly reconnects: boolean;
+  readonly closeTimeoutMs: number | undefined;
+}
+
+export interface DialerEvents extends Pick<LinkEvents, "received" | "writable"> {
+  /** At most once for a link, and not after `release`. */
+  lost(failure: Failure): void;
+  report(error: PeerError): void;
+}
+
+interface Attempt {
+  readonly link: Link;
+  readonly startedAt: number;
+  /** Whether the core may use the link. */
+  isUsable: boolean;
+  hasEnded: boolean;
+  /** Why the link has failed, which may show only while it closes. */
+  cause: unknown;
+}
+
+/** Opens and closes the links of a client, one after the other, and tells the program of messages that are in doubt. */
+export class Dialer {
+  readonly #openLink: OpenLink;
+  readonly #settings: DialerSettings;
+  readonly #events: DialerEvents;
+  readonly #closed = deferred();
+  readonly #outcome = deferred();
+  readonly #backoff = new Backoff({
+    minMs: sessionLimits.backoffMinMs,
+    maxMs: sessionLimits.backoffMaxMs,
+    repeats: 1,
+    random: Math.random,
+  });
+  #attempt: Attempt | undefined;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  /** Resolves when all released links have closed. */
+  #released: Promise<unknown> = Promise.resolve();
+  /** The newest possible loss of messages of `send`. */
+  #doubt: PeerError | undefined;
+
+  constructor(openLink: OpenLink, settings: DialerSettings, events: DialerEvents) {
+    this.#openLink = openLink;
+    this.#settings = settings;
+    this.#events = events;
+    this.#dial();
+  }
+
+  /** Resolves when the last link has closed. */
+  get closed(): Promise<void> {
+    return this.#closed.promise;
+  }
+
+  /** Like `closed`, but rejects if the program has asked for evidence, and there is none. */
+  get outcome(): Promise<void> {
+    return this.#outcome.promise;
+  }
+
+  canWrite(): boolean {
+    const attempt = this.#attempt;
+    if (!attempt?.isUsable) return false;
+    // A frame that was written to a failing attempt could not wait for the next one.
+    return (!this.#settings.reconnects || attempt.link.isEstablished()) && attempt.link.canWrite();
+  }
+
+  write(frame: Uint8Array): void {
+    this.#attempt?.link.write(frame);
+  }
+
+  wasEstablished(): boolean {
+    return this.#attempt?.link.isEstablished() === true;
+  }
+
+  /** Returns false if the link cannot pause. */
+  setReading(isReading: boolean): boolean {
+    const setReading = this.#attempt?.link.setReading;
+    return setReading !== undefined && setReading(isReading) !== false;
+  }
+
+  /** Closes the present link. Unless it `isLast`, another one follows after the backoff. */
+  release(failure: Failure, unconfirmed: number, isLast: boolean): void {
+    const attempt = this.#attempt;
+    this.#attempt = undefined;
+    clearTimeout(this.#timer);
+    if (attempt !== undefined) {
+      attempt.isUsable = false;
+      const closed = this.#close(attempt, failure, unconfirmed);
+      this.#released = this.#released.then(() => closed);
+      if (performance.now() - attempt.startedAt > sessionLimits.backoffMaxMs) this.#backoff.reset();
+    }
+    if (isLast) void this.#released.then(() => this.#finish());
+    else this.#dialLater(failure.reason);
+  }
+
+  #dial(): void {
+    const lose = (cause: unknown, reason: string) => {
+      attempt.hasEnded = true;
+      attempt.cause ??= cause;
+      if (!attempt.isUsable) return;
+      attempt.isUsable = false;
+      this.#events.lost({ code: "ERR_DISCONNECTED", reason, cause });
+    };
+    const lost = (cause?: unknown) =>
+      lose(cause, cause === undefined ? "the connection has ended" : textOfThrown(cause));
+    const link = this.#openLink({
+      received: (decoded, frameBytes) => {
+        if (!attempt.isUsable) return;
+        this.#backoff.reset();
+        this.#events.received(decoded, frameBytes);
+      },
+      badFrame: (cause) => {
+        if (!attempt.isUsable) return;
+        const error = new PeerError("ERR_PEER_FRAME", "the server sent a bad frame", { cause });
+        attempt.isUsable = false;
+        this.#events.lost({ code: "ERR_DISCONNECTED", reason: error.message, cause });
+        this.#events.report(error);
+      },
+      writable: () => this.#events.writable(),
+      ended: lost,
+      lost,
+    });
+    const attempt: Attempt = { link, startedAt: performance.now(), isUsable: true, hasEnded: false, cause: undefined };
+    this.#attempt = attempt;
+  }
+
+  /** The report tells the program that the server has forgotten what it knew about the connection, such as a subscription. */
+  #dialLater(reason: string): void {
+    const delayMs = this.#backoff.next();
+    this.#timer = setTimeout(() => {
+      try {
+        this.#dial();
+      } catch (error) {
+        this.#dialLater(textOfThrown(error));
+      }
+      this.#events.writable();
+    }, delayMs);
+    this.#events.report(new PeerError("ERR_PEER_LOST", `${reason}; connecting again in ${delayMs} ms`));
+  }
+
+  async #close(attempt: Attempt, failure: Failure, unconfirmed: number): Promise<void> {
+    const { reconnects, closeTimeoutMs } = this.#settings;
+    const isClosedByProgram = failure.code === "ERR_CLOSED";
+    const awaitsEvidence = isClosedByProgram && closeTimeoutMs !== undefined && unconfirmed > 0;
+    const hasArrived = awaitsEvidence && (await confirm(attempt, closeTimeoutMs));
+    const closed = attempt.link.close();
+    // The program's time is over, or the link has failed.
+    const hasGivenUp = awaitsEvidence && !hasArrived && attempt.link.confirm !== undefined;
+    if (!hasGivenUp) await closed;
+    // Many protocols end a connection in reply to a message, so an orderly end is reported only where it would be overlooked.
+    const isSuspect = attempt.cause !== undefined || closeTimeoutMs !== undefined || (reconnects && !isClosedByProgram);
+    if (unconfirmed === 0 || hasArrived || !isSuspect) return;
+    const cause = attempt.cause ?? (awaitsEvidence ? "the server has not confirmed the close in time" : failure.reason);
+    const problem = `the last ${unconfirmed} of the messages of send() may not have arrived`;
+    this.#doubt = new PeerError("ERR_PEER_LOST", problem, { cause });
+    // The promises of these messages have resolved, so only `onError` or `close` can tell the program.
+    if (!awaitsEvidence) this.#events.report(this.#doubt);
+  }
+
+  #finish(): void {
+    this.#closed.resolve();
+    if (this.#doubt === undefined || this.#settings.closeTimeoutMs === undefined) this.#outcome.resolve();
+    else this.#outcome.reject(this.#doubt);
+  }
+}
+
+async function confirm(attempt: Attempt, withinMs: number): Promise<boolean> {
+  // An end that the server has sent earlier proves nothing, so it is read first. One turn may come before the sockets' own.
+  await nextTurn();
+  await nextTurn();
+  const { link, hasEnded } = attempt;
+  if (hasEnded || link.confirm === undefined) return false;
+  if (await link.confirm(withinMs)) return true;
+  link.abort?.();
+  return false;
+}

@@ -1,0 +1,40 @@
+/** What typed calls need of a client's WebSocket. It is not in the transport, because every web page loads that. */
+
+import { withTimeout } from "../shell/with-timeout.ts";
+import type { ClientConnection } from "../transport/transport.ts";
+import { pause } from "./link.ts";
+
+interface WebSocket {
+  readonly readyState: number;
+  close(code: number): void;
+  addEventListener?(event: "close", listener: (event: { readonly code: number }) => void): void;
+  /** Only sockets of the package `ws` have these. */
+  pause?(): void;
+  resume?(): void;
+}
+
+/** Returns false if the socket cannot pause. */
+export function setReadingOfWebSocket(connection: ClientConnection, isReading: boolean): boolean {
+  const socket = connection.dialedWebSocket as WebSocket | undefined;
+  if (isReading) socket?.resume?.();
+  else socket?.pause?.();
+  return socket?.pause !== undefined;
+}
+
+/** A server repeats the code of a close frame when it has read the frames before (RFC 6455, section 5.5.1). */
+export async function confirmOverWebSocket(connection: ClientConnection, withinMs: number): Promise<boolean> {
+  const endsAt = performance.now() + withinMs;
+  const socket = () => connection.dialedWebSocket as WebSocket | undefined;
+  // Platforms wait only briefly for that answer, so the close frame must not queue behind others.
+  while ((connection.waitingBytes ?? 0) > 0) {
+    if (performance.now() >= endsAt || (socket()?.readyState ?? OPEN) > OPEN) return false;
+    await pause();
+  }
+  if (socket()?.readyState !== OPEN) return false;
+  const code = new Promise((resolve) => socket()?.addEventListener?.("close", (event) => resolve(event.code)));
+  socket()?.close(NORMAL_CLOSURE);
+  return (await withTimeout(code, Math.max(0, endsAt - performance.now()))) === NORMAL_CLOSURE;
+}
+
+const OPEN = 1;
+const NORMAL_CLOSURE = 1000;
