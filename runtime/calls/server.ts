@@ -59,7 +59,8 @@ export interface CallServerOptions {
 export interface RefusalOptions<Types extends CallTypes> {
   /**
    * Gives the last answer to a call whose handler has failed (`ERR_PEER_HANDLER`), or that came while its connection was
-   * closing (`ERR_PEER_DROPPED`). Without an answer, the connection closes after its other calls.
+   * closing (`ERR_PEER_DROPPED`). If it gives none, the connection closes after its other calls. Without this option, a
+   * failed handler ends the connection.
    */
   refuse?(request: NonNullable<Types["request"]>, error: PeerError): Types["lastAnswer"] | undefined;
 }
@@ -102,6 +103,7 @@ export class ServerShell {
       readAheadBytes: kind === "stream" ? 0 : queueBytesMax,
       drains: options.closeTimeoutMs !== undefined,
       canDisconnect: kind !== "router",
+      endsAtFailure: kind !== "router" && options.refuse === undefined,
     };
   }
 

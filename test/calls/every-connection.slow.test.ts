@@ -229,10 +229,31 @@ testKinds("a hung handler is aborted alone, and frees its place", [], async (kin
   expect(signals.map(({ aborted }) => aborted)).toEqual([true, true, true]);
 });
 
-testKinds("without a refusal, other calls are served after a throw", [], async (kind) => {
+testKinds(
+  "without refuse, a throw turns the peer away, and its next call fails at once",
+  ["disconnect"],
+  async (kind) => {
+    let sums = 0;
+    const sum: ClientHandlers["sum"] = () => ({ type: "Total", total: ++sums });
+    const { client, reports } = await start(kind, { peek: () => new Promise(() => {}), sum }, { stallTimeoutMs: 1e6 });
+    const options = { timeoutMs: 1e6 };
+    const earlier = [
+      client.get({ key: "a" }),
+      client.peek({ key: "slow" }, options),
+      client.take({ key: "" }, options),
+    ];
+    const outcomes = Promise.allSettled(earlier);
+    await until(() => reports.length > 0);
+    await expect(client.sum({}, options)).rejects.toMatchObject({ code: "ERR_DISCONNECTED" });
+    expect((await outcomes).map(({ status }) => status)).toEqual(["fulfilled", "rejected", "rejected"]);
+    expect(sums).toBe(0);
+  },
+);
+
+testKinds("if refuse gives no answer, other calls are served after a throw", [], async (kind) => {
   const gate = deferred();
   const peek: ClientHandlers["peek"] = ({ key }) => gate.promise.then(() => ({ type: "Peeked", key }));
-  const { client, reports } = await start(kind, { peek });
+  const { client, reports } = await start(kind, { peek }, { refuse: () => undefined });
   const slow = client.peek({ key: "slow" });
   const failed = client.take({ key: "" }, { timeoutMs: 1e6 }).catch((error) => error);
   await until(() => reports.length > 0);

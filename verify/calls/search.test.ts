@@ -12,6 +12,7 @@ const profiles = fc.record({
     inFlightMax: small,
     capacity: small,
     refuses: fc.boolean(),
+    endsAtFailure: fc.oneof({ weight: 3, arbitrary: fc.constant(false) }, { weight: 1, arbitrary: fc.constant(true) }),
     drains: fc.boolean(),
     handlerTimeoutMs: fc.constantFrom(20, 60, Number.POSITIVE_INFINITY),
     stallTimeoutMs: fc.constantFrom(80, 1e6),

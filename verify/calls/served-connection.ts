@@ -63,7 +63,7 @@ export class ServedConnection {
         note("expired");
       },
       refuse: ({ flow, message, isLate }) => {
-        if (!profile.refuses) return undefined;
+        if (!profile.refuses || profile.endsAtFailure) return undefined;
         if (isLate) this.#refusedLate++;
         return { type: isInOrder(flow) ? "Peeked" : "Found", key: `${keyOf(message)}/refused` };
       },
@@ -131,6 +131,10 @@ export class ServedConnection {
     const key = keyOf(request.message);
     const order = [this.started.at(-1) ?? "", key].map((one) => this.received.indexOf(one));
     assert(Number(order[0]) < Number(order[1]), "handlers start once, in the order of their requests");
+    assert(
+      !this.#profile.endsAtFailure || this.#failures === 0,
+      "no handler starts after a failure that ends the connection",
+    );
     this.started.push(key);
     this.handlers.push({ request, key, answers: 0, isWaiting: false, isHung: false, hasExpired: false });
     const counted = this.handlers.filter(({ hasExpired }) => !hasExpired);

@@ -24,6 +24,8 @@ export interface ServerSettings {
   readonly drains: boolean;
   /** Whether the peer learns that its connection has closed. The peer of a ROUTER does not. */
   readonly canDisconnect: boolean;
+  /** Whether a failed handler ends the connection. A program without `refuse` may throw to turn a peer away. */
+  readonly endsAtFailure: boolean;
 }
 
 export interface ServerEffects {
@@ -77,6 +79,7 @@ interface PeerLoad {
  * answers wait. Handlers of flows without `match` run one at a time, because only the order identifies their answers.
  * A call whose handler fails gets the program's refusal. Without one, only the end of the connection can tell the caller,
  * so the connection serves on, and closes as soon as that costs no other call its answer, or after `stallTimeoutMs`.
+ * With `endsAtFailure` it starts no further handler instead, and closes at once if a request would have to wait in vain.
  *
  * A connection that is *ending* starts no handler for a new request, and closes after the answers to those that it has.
  * One that is *lost* cannot send either, but still starts the handlers of the requests that have arrived.
@@ -106,6 +109,8 @@ export class ServerCore {
   /** Whether the answer to the next request without an id would be taken for a missing one. */
   #isAfterGap = false;
   #hasUnansweredCall = false;
+  /** Whether a failure has ended the connection. */
+  #hasFailed = false;
   /** Whether the connection ends only because of a stop that drains. No failed call would tell the sender of such a message. */
   #takesOneWay = false;
   #isAdvancing = false;
@@ -167,7 +172,7 @@ export class ServerCore {
     if (isInOrder(flow)) this.#receivedInOrder++;
     // A refusal would tell the client that its earlier messages have arrived.
     const mayRefuse = this.#phase === "ending" && flow !== undefined && this.dropped.oneWay === 0;
-    if (isLate && !mayRefuse) {
+    if (isLate && !mayRefuse && !(this.#hasFailed && this.#canSend)) {
       this.#drop(request);
       return;
     }
@@ -286,6 +291,7 @@ export class ServerCore {
       if (!this.#writeNext(now) && !this.#startNext(now)) break;
     }
     this.#isAdvancing = false;
+    if (this.#hasFailed && this.#requests.size > 0) this.close(now);
     const isIdle = this.#running.size === 0 && this.#requests.size === 0;
     if (this.#phase === "lost" && (this.#settings.drains ? isIdle : this.#requests.size === 0)) this.close(now);
     if (!this.#canSend) return;
@@ -313,7 +319,11 @@ export class ServerCore {
   #failCall(request: Request, cause: unknown): void {
     const error = new PeerError("ERR_PEER_HANDLER", `the handler of ${request.message.type} failed`, { cause });
     this.#effects.report(error);
-    if (this.#running.has(request)) this.#refuse(request, error);
+    if (!this.#running.has(request)) return;
+    this.#refuse(request, error);
+    if (!this.#settings.endsAtFailure) return;
+    this.#hasFailed = true;
+    if (this.#phase === "open") this.#phase = "ending";
   }
 
   /** Returns whether the caller gets a refusal. */
@@ -387,7 +397,7 @@ export class ServerCore {
 
   #startNext(now: number): boolean {
     const request = this.#requests.first;
-    if (request === undefined) return false;
+    if (request === undefined || this.#hasFailed) return false;
     const [oldest] = this.#load.waiting;
     if (oldest !== this || (isInOrder(request.flow) && this.#runningInOrder !== undefined)) return false;
     const isBehindGap = this.#isAfterGap && isInOrder(request.flow) && this.#canSend;
