@@ -301,3 +301,13 @@ describe("roles", () => {
     expect(await project.edit("Guest", cure).release()).toContain("FAIL if their answer has it");
   });
 });
+
+test("oldest can pass a release that has replaced the only field of a list's items", async () => {
+  const project = await Project.released(`service: shop
+types: { Line: { fields: { euros: int } } }
+commands: { Put: { args: { lines: list<Line> } } }
+`);
+  await project.edit("euros: int", "cents: { type: int, from: euros, via: toCents }").release();
+  await project.edit("commands:", "oldest: 2\ncommands:").release();
+  expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0, stderr: "" });
+});

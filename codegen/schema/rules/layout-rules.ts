@@ -31,10 +31,10 @@ function bytesMin(context: RuleContext, type: TypeExpression, known: Map<string,
   if (definition === undefined || !("struct" in definition)) return 1;
   const fields = context.groupsOf(base.name)[0]?.fields ?? [];
   const isComplete = fields.length === Object.keys(definition.struct).length;
-  // A field takes no bytes in versions that lack it.
+  // A field takes no bytes in versions that lack it. A retired version is never decoded, and may have lost its fields.
   const since = definition.since ?? 1;
   const sizes = context.versions
-    .filter((version) => version >= since)
+    .filter((version) => version >= since && context.document.versions[version]?.status !== "retired")
     .map((version) =>
       fields
         .filter((field) => isIn(field, version))
