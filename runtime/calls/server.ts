@@ -115,7 +115,7 @@ export class ServerShell {
     const connection = new ServedConnection(this, identity, openLink);
     this.#connections.add(connection);
     void connection.closed.promise.then(() => this.#connections.delete(connection));
-    if (this.#isClosing) connection.lost();
+    if (this.#isClosing) connection.turnAway();
     return connection;
   }
 
@@ -157,6 +157,7 @@ export const unknownPeer: ClientIdentity = { address: undefined, publicKey: unde
 export class ServedConnection implements LinkEvents {
   readonly closed: Deferred = deferred();
   readonly #server: ServerShell;
+  readonly #link: Link;
   readonly #core: ServerCore;
   readonly #peer: CallPeer<CallTypes>;
   readonly #abort = new AbortController();
@@ -168,6 +169,7 @@ export class ServedConnection implements LinkEvents {
 
   constructor(server: ServerShell, identity: ClientIdentity, openLink: OpenLink) {
     const link: Link = openLink(this);
+    this.#link = link;
     this.#server = server;
     this.#peer = { identity, send: (message) => this.#push(message), end: () => this.ended() };
     // Every running handler may listen to the signal, and Node would warn of more than ten listeners.
@@ -203,6 +205,12 @@ export class ServedConnection implements LinkEvents {
   /** Takes over a peer that was not told about the end of its previous connection. */
   follow(previous: ServedConnection): void {
     this.#step((now) => this.#core.follow(previous.#core, !previous.#hasPeerLeft, now));
+  }
+
+  /** Closes before anything is read. The peer would take an orderly end for evidence that its messages have arrived. */
+  turnAway(): void {
+    this.#link.abort?.();
+    this.lost();
   }
 
   received(decoded: VersionedMessage, frameBytes: number): void {

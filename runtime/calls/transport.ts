@@ -1,6 +1,6 @@
 import { RequestError } from "../protocol/shared/errors.ts";
 import { withMethods } from "../shell/check-options.ts";
-import type { ClientConnection, Listener, RoutingId, Transport } from "../transport/transport.ts";
+import type { ClientConnection, Listener, RoutingId, SendQueue, Transport } from "../transport/transport.ts";
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
 import type { Calls, CallTypes, FamilyCodec } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
@@ -72,7 +72,7 @@ export async function serveTransport<Types extends CallTypes>(
       waitingBytes: () => listener.queueOf?.(routingId)?.waitingBytes,
       isEstablished: () => true,
       setReading: listener.setReading?.bind(listener, routingId),
-      abort: () => listener.queueOf?.(routingId)?.abort(),
+      abort: () => reset(listener.queueOf?.(routingId)),
     };
     return new TransportLink(ends, events);
   };
@@ -97,6 +97,11 @@ export async function serveTransport<Types extends CallTypes>(
     },
   });
   return { ...server, address: listener.address };
+}
+
+function reset(queue: SendQueue | undefined): void {
+  if (queue?.reset === undefined) queue?.abort();
+  else queue.reset();
 }
 
 /** Refuses a frame for which the transport would end the connection, and all other calls with it. */

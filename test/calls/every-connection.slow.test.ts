@@ -194,6 +194,28 @@ testKinds("a stop drains for as long as the program says, and refuses new calls 
   expect(reports).toEqual([]);
 });
 
+testKinds("a client that connects during a stop gets no evidence for a dropped message", ["evidence"], async (kind) => {
+  const [started, gate] = [deferred(), deferred()];
+  const Put = () => {
+    started.resolve();
+    return gate.promise;
+  };
+  const patient = { closeTimeoutMs: 1e6 };
+  const { place, client, server } = await start(kind, { Put }, patient);
+  await client.send({ type: "Put", key: "early", data: noData });
+  await started.promise;
+  const stopped = server.close();
+  const outcomes = [];
+  for (const key of numbers(10)) {
+    const late = place.dial({ ...patient, onError() {} });
+    await late.send({ type: "Put", key, data: noData });
+    outcomes.push(await late.close().catch(({ code }) => code));
+  }
+  gate.resolve();
+  await stopped;
+  expect(outcomes).toEqual(Array(10).fill("ERR_PEER_LOST"));
+});
+
 // ---------------------------------------------------------------- failures
 
 testKinds("a throw and an invalid answer each become a refusal, and the peer stays", [], async (kind) => {

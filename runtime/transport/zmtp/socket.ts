@@ -181,6 +181,13 @@ export class ZmtpSocket {
     this.#lose("too many bytes wait for the peer, which does not read");
   }
 
+  /** Like `SendQueue.reset`. */
+  reset(): void {
+    if (this.#phase === "open" && !this.#socket.destroyed && !this.#socket.writableEnded)
+      this.#socket.resetAndDestroy();
+    this.#lose("the connection was reset");
+  }
+
   /** Ends the connection at once. */
   destroy(): void {
     this.#phase = "over";
