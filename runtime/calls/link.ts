@@ -8,6 +8,8 @@ export interface Link {
   canWrite(): boolean;
   /** Whether no written frame waits in this process. After false, `LinkEvents.writable` says when to ask again. */
   isFlushed(): boolean;
+  /** Lets `isFlushed` say false until the peer has read the written frames, if the connection has a ping to show that. */
+  requestReceipt?(): void;
   write(frame: Uint8Array): void;
   /** False as long as no frame can have left. `LinkEvents.writable` follows the change. A link that cannot tell says true. */
   isEstablished(): boolean;

@@ -177,6 +177,7 @@ export class ServedConnection implements LinkEvents {
     this.#core = new ServerCore(server.calls, server.settings, {
       canWrite: () => link.canWrite(),
       isFlushed: () => link.isFlushed(),
+      requestReceipt: () => link.requestReceipt?.(),
       write: (frame) => link.write(frame),
       setReading: link.setReading,
       handle: (request) => void this.#handle(request),

@@ -72,6 +72,7 @@ export async function serveTransport<Types extends CallTypes>(
       waitingBytes: () => listener.queueOf?.(routingId)?.waitingBytes,
       isEstablished: () => true,
       setReading: listener.setReading?.bind(listener, routingId),
+      requestReceipt: (arrived) => listener.queueOf?.(routingId)?.requestReceipt?.(arrived) === true,
       abort: () => reset(listener.queueOf?.(routingId)),
     };
     return new TransportLink(ends, events);
@@ -141,6 +142,7 @@ const TIMER_TOLERANCE_MS = 20;
 interface Ends extends Pick<Link, "close" | "isEstablished" | "setReading" | "confirm" | "abort"> {
   send(frame: Uint8Array): void;
   waitingBytes(): number | undefined;
+  readonly requestReceipt?: SendQueue["requestReceipt"];
 }
 
 /** A transport drops a connection whose queue is full, so this link keeps the queue short. */
@@ -153,6 +155,7 @@ class TransportLink implements Link {
   /** Stands in for the size of the queue if the transport does not know it. */
   #bytesSincePoll = 0;
   #poll: ReturnType<typeof setTimeout> | undefined;
+  #awaitsReceipt = false;
   #isClosed = false;
 
   constructor(ends: Ends, events: LinkEvents) {
@@ -174,7 +177,15 @@ class TransportLink implements Link {
   }
 
   isFlushed(): boolean {
-    return this.#holdsLessThan(1);
+    return !this.#awaitsReceipt && this.#holdsLessThan(1);
+  }
+
+  requestReceipt(): void {
+    const arrived = () => {
+      this.#awaitsReceipt = false;
+      this.#events.writable();
+    };
+    this.#awaitsReceipt = this.#ends.requestReceipt?.(arrived) === true;
   }
 
   write(frame: Uint8Array): void {

@@ -359,6 +359,18 @@ testKinds("a slow loop holds the handler back, and no time limit counts meanwhil
   expect([await keysOf(answers), reports]).toEqual([[...numbers(3000).slice(1), "last"], []]);
 });
 
+testKinds("a stop lets a slow loop read the answers that are on their way", ["clientPause"], async (kind) => {
+  const { client, server, reports } = await start(kind, {}, { closeTimeoutMs: 1e6 });
+  const answers = client.list({ key: "last", count: 150, size: 10_000 });
+  await answers.next();
+  const stopped = server.close();
+  // A closed socket lingers for a second.
+  await sleep(1500);
+  expect(await keysOf(answers)).toEqual([...numbers(150).slice(1), "last"]);
+  await stopped;
+  expect(reports).toEqual([]);
+});
+
 testKinds(
   "a handler that fails between its answers ends with a refusal, and one whose client has gone is stopped",
   [],

@@ -31,6 +31,8 @@ export interface ServerSettings {
 export interface ServerEffects {
   canWrite(): boolean;
   isFlushed(): boolean;
+  /** Lets `isFlushed` say false until the peer has read the written frames, if the connection can show that. */
+  requestReceipt?(): void;
   write(frame: Uint8Array): void;
   /** Pauses or resumes the input. A connection that cannot do that has a limit on waiting requests instead. */
   readonly setReading: ((isReading: boolean) => void) | undefined;
@@ -109,6 +111,8 @@ export class ServerCore {
   /** Whether the answer to the next request without an id would be taken for a missing one. */
   #isAfterGap = false;
   #hasUnansweredCall = false;
+  /** Whether one of several answers was sent since the last request for a receipt. */
+  #needsReceipt = false;
   /** Whether a failure has ended the connection. */
   #hasFailed = false;
   /** Whether the connection ends only because of a stop that drains. No failed call would tell the sender of such a message. */
@@ -302,11 +306,22 @@ export class ServerCore {
     this.#effects.setReading?.(this.#requestBytes <= this.#settings.readAheadBytes);
     if (this.#hasUnansweredCall) this.#endsAt = Math.min(this.#endsAt, now + this.#settings.stallTimeoutMs);
     const wantsToClose = this.#phase === "ending" || this.#hasUnansweredCall;
-    if (wantsToClose && !isFull && isIdle && this.#effects.isFlushed()) this.close(now);
+    if (wantsToClose && !isFull && isIdle && this.#effects.isFlushed()) this.#closeOnceRead(now);
+  }
+
+  /** A slow loop leaves answers in the kernels. They are lost if its side writes to the closed socket, even a mere pong. */
+  #closeOnceRead(now: number): void {
+    if (this.#needsReceipt) {
+      this.#needsReceipt = false;
+      this.#effects.requestReceipt?.();
+      if (!this.#effects.isFlushed()) return;
+    }
+    this.close(now);
   }
 
   #sendPartial(request: Request, frame: Uint8Array, now: number, next?: (wantsMore: boolean) => void): void {
     this.#handlerDeadlines.delete(request);
+    this.#needsReceipt = true;
     const done = (wasSent: boolean, at: number) => {
       if (wasSent) this.#startClock(request, at);
       else this.#finish(request, at);

@@ -84,10 +84,19 @@ export class Receipts {
   /** The data of the newest ping, while it has no answer. A peer may leave out the answers to older ones. */
   #awaited: { readonly data: Buffer; readonly askedAt: number } | undefined;
   #fastUntil = Number.NEGATIVE_INFINITY;
+  #arrived: (() => void) | undefined;
 
   /** Notes that a frame is being sent. */
   sent(frame: Uint8Array): void {
     if (frame.byteLength >= limits.longFrameBytes) this.#isDue = true;
+  }
+
+  /** Makes a ping due, whatever was sent. Its answer calls `arrived`. */
+  request(arrived: () => void): void {
+    this.#isDue = true;
+    this.#fastUntil = Number.NEGATIVE_INFINITY;
+    this.#awaited = undefined;
+    this.#arrived = arrived;
   }
 
   /** Takes the data of the ping to send behind all frames; `undefined` if none is needed. */
@@ -105,6 +114,9 @@ export class Receipts {
     if (this.#awaited?.data.equals(data) !== true) return;
     if (now - this.#awaited.askedAt < fastMs) this.#fastUntil = now + fastMs;
     this.#awaited = undefined;
+    const arrived = this.#arrived;
+    this.#arrived = undefined;
+    arrived?.();
   }
 
   /** Whether a long frame is not known to have arrived. */

@@ -120,6 +120,14 @@ export class Peer {
     this.#wrote();
   }
 
+  /** Like `SendQueue.requestReceipt`. */
+  requestReceipt(arrived: () => void): boolean {
+    this.#receipts.request(arrived);
+    // The ping leaves with the flush at the end of this turn.
+    this.#cork();
+    return true;
+  }
+
   /** Ends the connection once the waiting frames have been sent, or after `limits.closeLingerMs`. */
   finish(code: number, reason?: string): Promise<void> {
     return new Promise((resolve) => {

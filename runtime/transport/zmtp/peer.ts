@@ -151,6 +151,13 @@ export class Peer {
     if (context !== undefined) this.#sendCommands([encodeCommandMessage({ type: "Ping", ttl: 0, context })]);
   }
 
+  /** Like `SendQueue.requestReceipt`. */
+  requestReceipt(arrived: () => void, now: number): boolean {
+    this.#receipts?.request(arrived);
+    this.noteAllSent(now);
+    return this.#receipts !== undefined;
+  }
+
   /** Whether a long message is not known to have arrived. */
   awaitsReceipt(now: number): boolean {
     return this.#receipts?.isPending(now) === true;

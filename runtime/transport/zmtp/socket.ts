@@ -176,6 +176,11 @@ export class ZmtpSocket {
     await this.#closed;
   }
 
+  /** Like `SendQueue.requestReceipt`. */
+  requestReceipt(arrived: () => void): boolean {
+    return this.#peer.requestReceipt(arrived, performance.now());
+  }
+
   /** Like `SendQueue.abort`. */
   abort(): void {
     this.#lose("too many bytes wait for the peer, which does not read");
