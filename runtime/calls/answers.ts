@@ -8,6 +8,8 @@ export interface AnswersEvents {
   taken(bytes: number): void;
   /** The program has left its loop before the last answer. */
   left(): void;
+  /** The call's error if its signal has aborted. The core does not tell, because it forgets a call at its last answer. */
+  abortError(): RequestError | undefined;
 }
 
 type Result = IteratorResult<TypedMessage, undefined>;
@@ -42,6 +44,11 @@ export class Answers implements AsyncIterableIterator<TypedMessage> {
   }
 
   next(): Promise<Result> {
+    const error = this.#unread.size > 0 ? this.#events.abortError() : undefined;
+    if (error !== undefined) {
+      this.#unread.clear();
+      this.#outcome = { error };
+    }
     return new Promise((resolve, reject) => {
       this.#readers.push({ resolve, reject });
       this.#serve();

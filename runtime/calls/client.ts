@@ -153,6 +153,11 @@ class ClientShell {
     const answers = new Answers({
       taken: (bytes) => this.#step((now) => this.#core.taken(call, bytes, now)),
       left: () => this.#step((now) => this.#core.abort([call], undefined, now)),
+      abortError() {
+        if (!options?.signal?.aborted) return undefined;
+        const problem = `${call.message.type} has unread answers: it was aborted`;
+        return new RequestError("ERR_ABORTED", "unknown", problem, { cause: options.signal.reason });
+      },
     });
     try {
       const flow = this.#flowOf(method);

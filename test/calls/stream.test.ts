@@ -156,6 +156,18 @@ test("a signal ends a loop over answers, and so does a flow that the version lac
   await expect(old.dump({ key: "", count: 1 }).next()).rejects.toMatchObject({ code: "ERR_UNSUPPORTED" });
 });
 
+test("a signal ends a loop whose last answer has arrived already, unless the loop has taken it", async () => {
+  const { dial } = await serve();
+  await using client = connectStream(clientCalls, dial());
+  const controller = new AbortController();
+  const unread = client.dump({ key: "", count: 3 }, { signal: controller.signal });
+  const read = client.dump({ key: "", count: 0 }, { signal: controller.signal });
+  await read.next();
+  controller.abort("enough");
+  await expect(unread.next()).rejects.toMatchObject({ code: "ERR_ABORTED", outcome: "unknown", cause: "enough" });
+  expect([(await unread.next()).done, (await read.next()).done]).toEqual([true, true]);
+});
+
 test("a failed call without a refusal does not wait for a hung one for ever", async () => {
   const { dial, reports } = await serve({ get: never }, { stallTimeoutMs: 20 });
   const client = connectStream(clientCalls, dial(), { timeoutMs: 1e9 });
