@@ -2,6 +2,7 @@ import { Alarm } from "../shell/alarm.ts";
 import { checkKeys, count, duration, withMethods } from "../shell/check-options.ts";
 import { type Deferred, deferred } from "../shell/deferred.ts";
 import { inMicrotask, nextTurn } from "../shell/next-turn.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import type { ClientIdentity } from "../transport/transport.ts";
 import type { Calls, CallTypes, TypedMessage, VersionedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
@@ -74,6 +75,8 @@ export class ServerShell {
   readonly #closeTimeoutMs: number;
   readonly #onError: CallServerOptions["onError"];
   readonly #connections = new Set<ServedConnection>();
+  /** The generators that have given their last answer, and still run their `finally`. */
+  readonly #cleanups = new Set<Promise<void>>();
   readonly #closed = deferred();
   #isClosing = false;
 
@@ -119,6 +122,12 @@ export class ServerShell {
     return connection;
   }
 
+  /** Lets `close` wait for `cleanup`. */
+  addCleanup(cleanup: Promise<void>): void {
+    this.#cleanups.add(cleanup);
+    void cleanup.then(() => this.#cleanups.delete(cleanup));
+  }
+
   report(error: PeerError, identity: ClientIdentity = unknownPeer): void {
     const onError = this.#onError;
     report(error, onError && (() => onError(error, identity)));
@@ -135,9 +144,17 @@ export class ServerShell {
 
   async #close(release: () => unknown): Promise<void> {
     this.#isClosing = true;
+    const stopsAt = performance.now() + this.#closeTimeoutMs;
     for (const connection of this.#connections) connection.ended(this.#closeTimeoutMs);
     await Promise.all([...this.#connections].map(({ closed }) => closed.promise));
+    if (this.#cleanups.size > 0) await this.#awaitCleanups(Math.max(0, stopsAt - performance.now()));
     await release();
+  }
+
+  async #awaitCleanups(withinMs: number): Promise<void> {
+    if ((await withTimeout(Promise.all(this.#cleanups), withinMs)) !== undefined) return;
+    const problem = `${this.#cleanups.size} handlers had not finished their finally in time (closeTimeoutMs)`;
+    this.report(new PeerError("ERR_PEER_STALLED", problem));
   }
 }
 
@@ -272,11 +289,23 @@ export class ServedConnection implements LinkEvents {
 
   /** Asks the handler for each answer only when the connection has taken the one before. */
   async #sendAll(request: Request, answers: AsyncIterable<unknown>, context: FlowContext<CallTypes>): Promise<void> {
+    const stopped = deferred();
+    const offer = (answer: unknown, resolve: (wantsMore: boolean) => void) => {
+      const next = (wantsMore: boolean) => {
+        if (!wantsMore) this.#server.addCleanup(stopped.promise);
+        resolve(wantsMore);
+      };
+      this.#step((now) => this.#core.answer(request, answer, now, next));
+    };
     let count = 0;
-    for await (const answer of answers) {
-      const wantsMore = await new Promise((next) => this.#step((now) => this.#core.answer(request, answer, now, next)));
-      if (!wantsMore) return;
-      if (++count % limits.flowAnswersPerTurn === 0) await nextTurn();
+    try {
+      for await (const answer of answers) {
+        const wantsMore = await new Promise((resolve) => offer(answer, resolve));
+        if (!wantsMore) return;
+        if (++count % limits.flowAnswersPerTurn === 0) await nextTurn();
+      }
+    } finally {
+      stopped.resolve();
     }
     if (!context.signal.aborted) throw new TypeError("it has ended without a last answer");
     this.#step((now) => this.#core.answer(request, undefined, now));

@@ -3,7 +3,8 @@ import { connect, type Socket } from "node:net";
 import { Duplex, PassThrough } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connectStream, type PeerError, serveStream } from "hawser/calls";
+import { connectStream, connectTransport, type PeerError, serveStream, serveTransport } from "hawser/calls";
+import { createMemoryTransport } from "hawser/transport/memory";
 import { expect, onTestFinished, test } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
 import { until } from "../support/until.ts";
@@ -166,6 +167,28 @@ test("a signal ends a loop whose last answer has arrived already, unless the loo
   controller.abort("enough");
   await expect(unread.next()).rejects.toMatchObject({ code: "ERR_ABORTED", outcome: "unknown", cause: "enough" });
   expect([(await unread.next()).done, (await read.next()).done]).toEqual([true, true]);
+});
+
+test.each([
+  { cleanUp: () => sleep(100), closeTimeoutMs: 1e6, expected: ["cleaned up"] },
+  { cleanUp: never, closeTimeoutMs: 50, expected: ["ERR_PEER_STALLED"] },
+])("a stop waits for the finally of a generator: $expected", async ({ cleanUp, closeTimeoutMs, expected }) => {
+  const events: string[] = [];
+  const dump: ClientHandlers["dump"] = async function* () {
+    try {
+      yield { type: "Peeked", key: "" };
+    } finally {
+      await cleanUp();
+      events.push("cleaned up");
+    }
+  };
+  const transport = createMemoryTransport();
+  const options: ServerOptions = { closeTimeoutMs, onError: ({ code }) => events.push(code) };
+  const server = await serveTransport(clientCalls, transport, "memory://shelf:1", { ...shelf, dump }, options);
+  await using client = connectTransport(clientCalls, transport, server.address);
+  await client.dump({ key: "", count: 0 }).next();
+  await server.close();
+  expect(events).toEqual(expected);
 });
 
 test("a failed call without a refusal does not wait for a hung one for ever", async () => {
