@@ -22,7 +22,7 @@ export function resolveTransport(
   acceptDealers = false,
 ): Transport {
   if (acceptDealers) {
-    if (choice === undefined || choice === "zmtp") return createZmtpTransport({ curve, acceptDealers });
+    if (choice === undefined || choice === "zmtp") return withoutProbes(createZmtpTransport({ curve, acceptDealers }));
     throw wrongOption(
       "acceptDealers",
       'needs the transport "zmtp"; for a transport that you make, give it to createZmtpTransport',
@@ -30,7 +30,7 @@ export function resolveTransport(
   }
   if (typeof choice === "object") {
     withMethods("transport", choice, ["checkAddress", "connect", "listen"]);
-    if (curve === undefined) return choice;
+    if (curve === undefined) return withoutProbes(choice);
     throw wrongOption(
       "curve",
       "is given beside a transport that is made already: give it to createZmtpTransport or createZeromqTransport",
@@ -42,4 +42,13 @@ export function resolveTransport(
     throw wrongOption("transport", `is ${describe(choice)}, it must be ${names.join(", ")} or a transport`);
   }
   return curve === undefined ? named[name] : withCurve[name]({ curve });
+}
+
+/** No message of a service is empty. Other listeners get a DEALER's probe, because it may be a message of their protocol. */
+function withoutProbes(transport: Transport): Transport {
+  if (transport.acceptsDealers !== true) return transport;
+  const listen: Transport["listen"] = (address, handlers) =>
+    transport.listen(address, { ...handlers, ignoresProbes: true });
+  // A copy would lack the methods that a program's transport inherits.
+  return Object.create(transport, { listen: { value: listen } });
 }

@@ -66,6 +66,7 @@ export function createZmtpTransport(options: ZmtpOptions = {}): Transport {
     authenticatesClients: curve !== undefined,
     requestBytesMax: sentBytesMax,
     answerBytesMax: sentBytesMax,
+    acceptsDealers: options.acceptDealers === true,
     checkAddress(address) {
       parseTcpAddress(address, "connect");
       // A server also checks the addresses of other members. It connects to none of them, so it needs no keys for them.

@@ -118,6 +118,7 @@ class ZmtpListener implements Listener {
     };
     arrived();
     tcp.on("data", arrived);
+    let mayProbe = this.#handlers.ignoresProbes === true;
     const socket: ZmtpSocket = new ZmtpSocket(tcp, this.#settings, {
       ready: () => {
         tcp.off("data", arrived);
@@ -126,7 +127,11 @@ class ZmtpListener implements Listener {
         this.#lastRoutingId = undefined;
         this.#handlers.connected(routingId, { address, publicKey: socket.peerPublicKey });
       },
-      received: (frame) => this.#handlers.received(routingId, frame),
+      received: (frame) => {
+        const isProbe = mayProbe && frame.length === 0;
+        mayProbe = false;
+        if (!isProbe) this.#handlers.received(routingId, frame);
+      },
       progressed: () => {
         if (this.#clients.has(routingId)) this.#handlers.progressed?.(routingId);
       },
