@@ -270,7 +270,7 @@ export class ServerCore {
     if (now < Math.min(this.#stallsAt, this.#closesAt)) return;
     const problem =
       now >= this.#stallsAt
-        ? `the peer has not read its answers for ${this.#settings.stallTimeoutMs} ms`
+        ? `the peer has not read its answers for ${this.#settings.stallTimeoutMs} ms; if it is only slow, raise stallTimeoutMs`
         : "the connection was ending, and its last requests were not finished in time";
     this.close(now, new PeerError("ERR_PEER_STALLED", problem));
   }
