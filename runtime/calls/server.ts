@@ -199,7 +199,12 @@ export class ServedConnection implements LinkEvents {
       setReading: link.setReading,
       handle: (request) => void this.#handle(request),
       expire: (request, reason) => this.#ownAbortOf(request).abort(reason),
-      refuse: ({ message }, error) => server.refuse?.call(undefined, message, error),
+      refuse({ message }, error) {
+        const refusal: unknown = server.refuse?.call(undefined, message, error);
+        // The core reports a promise as an invalid answer. Its rejection must not end the process too.
+        if (refusal instanceof Promise) refusal.catch(() => {});
+        return refusal;
+      },
       wake: () => inMicrotask(() => this.writable()),
       report: (error) => server.report(error, identity),
       close: (isAbrupt) => {

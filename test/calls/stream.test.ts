@@ -365,3 +365,10 @@ test("a failed connection reports the messages whose arrival no answer has shown
   await client.closed;
   expect(reports).toEqual(["the last 1 of the messages of send() may not have arrived: Error: cut"]);
 });
+
+test("a refuse that rejects is reported, and ends no process", async () => {
+  const { dial, reports } = await serve({}, { refuse: (() => Promise.reject(new Error("a bug"))) as never });
+  await using client = connectStream(clientCalls, dial());
+  await expect(client.take({ key: "" })).rejects.toMatchObject({ code: "ERR_DISCONNECTED" });
+  expect(reports).toHaveLength(2);
+});
