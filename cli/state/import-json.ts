@@ -53,8 +53,10 @@ export function importedJson(json: unknown, root: JsonShape, table: TableShape, 
         }
         // In the long form, null is a documented way to ask for the default.
         const hasFallback = table.isShortForm && isNullAbsent && !isOptional && versions.removed === undefined;
-        if (hasFallback && object[name] === null)
-          throw errorAt(`${path}.${name}`, "is null, and the field needs a value");
+        if (hasFallback && object[name] === null) {
+          if (table.isStrict) throw errorAt(`${path}.${name}`, "is null, and the field needs a value");
+          rules.warn(`a row with null in ${name} gets its fallback, even if the stored row has another value`);
+        }
         // An export from before the field lacks it rightly, so this cannot be refused.
         if (hasFallback && !Object.hasOwn(object, name))
           rules.warn(`a row without ${name} gets its fallback, even if the stored row has another value`);

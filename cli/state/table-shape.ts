@@ -18,7 +18,7 @@ export interface TableShape {
   readonly row: AnnotatedShape & JsonRecordShape;
   readonly shapes: JsonShapes;
   readonly isShortForm: boolean;
-  /** Whether the schema has `strict`, so that a file does not count as an export by its form alone. */
+  /** Whether the schema has `strict`, so that a doubtful value is refused instead of warned of. */
   readonly isStrict?: boolean | undefined;
 }
 

@@ -10,7 +10,10 @@ import type { Settings } from "./settings.ts";
 export function ignoreForeignVariables(settings: Settings, stateMachine: StateMachine): void {
   for (const [name, form] of LATER_VARIABLES) {
     const { variable } = settingOf(name);
-    if (settings.nameOf(name) !== variable || form.test(settings.text(name) ?? "")) continue;
+    const value = settings.text(name) ?? "";
+    // Only a service can keep its state on disk.
+    const isForOther = name === "stateStorage" && value === "disk" && migratorOf(stateMachine) === undefined;
+    if (settings.nameOf(name) !== variable || (form.test(value) && !isForOther)) continue;
     if (migratorOf(stateMachine)?.rules.has("ownVariables")) return;
     settings.ignore(name);
     // The value is not shown, because it may be a URL with a password.

@@ -57,15 +57,17 @@ const { definition } = await build(
     .replace("row: User, key: [id]", "row: User, key: [text]"),
 );
 const json = stateJsonOf(definition);
-const columns = columnsOf(await tableShapeOf(json, "users"), 1);
+const table = await tableShapeOf(json, "users");
+const columns = columnsOf(table, 1);
+const strictColumns = columnsOf({ ...table, isStrict: true }, 1);
 
 function rowsIn(text: string | readonly string[], chosen: typeof columns, options?: Partial<ReadOptions>) {
   return [...readCsv([text].flat(), chosen, { warn() {}, ...options })].flatMap(({ rows }) => rows);
 }
 
-/** Reads a file with the columns of some fields. Returns its rows, or the error with its place. */
+/** Reads a file with the columns of some fields of a strict service. Returns its rows, or the error with its place. */
 function read(fields: string, text: string | readonly string[], options?: Partial<ReadOptions>): unknown {
-  const chosen = columns.filter(({ name }) => fields.split(" ").includes(name));
+  const chosen = strictColumns.filter(({ name }) => fields.split(" ").includes(name));
   try {
     return rowsIn(text, chosen, options).map((row) => JSON.parse(row.text));
   } catch (error) {

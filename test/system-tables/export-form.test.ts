@@ -49,12 +49,35 @@ test.each([
   "at,flag,note\n46023,,a",
   'at,flag,note\n46023,,"a"\n',
   "at,flag,note\n46023,,a\n0,TRUE,a\n",
-  "at\tflag\tnote\n0\tt\t\\N\n",
-  "at\tflag\tnote\n0\t\\N\ta\n",
-  "at\tflag\tnote\n0\ttrue\ta,b\\nc\n",
-  "at\tflag\tnote\n2026-01-31 09:30:00+00\ttrue\t\\N\n",
 ])("%j is no export, and is refused with its remedy", (text) => {
-  expect(() => warningsOf(text)).toThrow(/--time-unit days|--dialect postgres-text/);
+  expect(() => warningsOf(text)).toThrow("--time-unit days");
+});
+
+test.each([
+  ["at\tflag\tnote\n0\tt\t\\N\n", "--dialect postgres-text"],
+  ["at\tflag\tnote\n0\ttrue\ta,b\\nc\n", "--dialect postgres-text"],
+  ["at\tflag\tnote\n2026-01-31 09:30:00+00\ttrue\t\\N\n", "--dialect postgres-text"],
+  ["note\tat\nC:\\tools\\new\t0\n", "--dialect postgres-text"],
+  ['note,at,later\na,0,""\n', "--raw"],
+  ["note,at\n'007,0\n", "--raw"],
+])("%j is read as by hawser 0.3.0 with a warning that names %s, and a strict service refuses it", (text, option) => {
+  expect(warningsOf(text)).toContain(option);
+  expect(() => warningsOf(text, true)).toThrow(option);
+});
+
+test("\\N is refused in a column that cannot hold that text", () => {
+  expect(() => warningsOf("at\tflag\tnote\n0\t\\N\ta\n")).toThrow("neither true nor false");
+  expect(() => warningsOf("at\tflag\tnote\n0\t\\N\ta\n", true)).toThrow("--dialect postgres-text");
+});
+
+test("null in a field with a fallback gets a warning, and a strict service refuses it", () => {
+  const size = { name: "size", shape: time, default: "1", isNullAbsent: true, versions: { since: 2 } };
+  const table: TableShape = { row: { kind: "record", fields: [size] }, shapes: {}, isShortForm: true };
+  const warnings: string[] = [];
+  const rules = { isExport: false, warn: (text: string) => warnings.push(text) };
+  expect(importedRow('{"size":null}', table, rules)).toBe('{"size":null}');
+  expect(warnings).toEqual([expect.stringContaining("null in size gets its fallback")]);
+  expect(() => importedRow('{"size":null}', { ...table, isStrict: true }, rules)).toThrow("needs a value");
 });
 
 test("a birthday in January 1970 is not taken for seconds, if its column has other milliseconds", () => {

@@ -70,6 +70,17 @@ test.each([
   expect(settings.text("stateStorage")).toBe(expected);
 });
 
+test("STATE_STORAGE=disk is not meant for a state machine that is no service", () => {
+  const settings = read({ STATE_STORAGE: "disk" });
+  ignoreForeignVariables(settings, {
+    apply: (command) => command,
+    query: (query) => query,
+    snapshot: () => [],
+    async restore() {},
+  });
+  expect([settings.text("stateStorage"), settings.warnings]).toEqual([undefined, [expect.stringContaining("ignored")]]);
+});
+
 describe("a near miss", () => {
   test.each([
     ["HTTP_USERS_FILE", "HTTP_USERS"],

@@ -16,7 +16,7 @@ export function mayBeFromDatabase(layout: Layout, header: CsvRecord, places: rea
   );
 }
 
-/** Finds the cells that would have another value if a database had written the file. The user must then name the dialect. */
+/** Finds the cells that would have another value if a database had written the file. The user should then name the dialect. */
 export class DialectCheck {
   readonly #layout: Layout;
   readonly #isTabSeparated: boolean;
@@ -69,18 +69,18 @@ export class DialectCheck {
   }
 
   /**
-   * A file that looks as `COPY` writes it by default is refused with a `LineError`. Any other gets a warning. A raw export is
-   * refused only where it would lose an apostrophe or an empty text without `--raw`.
+   * For a strict service, a file that looks as `COPY` writes it by default is refused with a `LineError`. Any other gets a
+   * warning, because hawser 0.3.0 has imported it.
    */
-  finish(warn: (text: string) => void, isRawExport: boolean): void {
+  finish(warn: (text: string) => void, isStrict: boolean): void {
     const { delimiter, hasCarriageReturns } = this.#layout;
     const report = (doubt: LineError | undefined, isDefault: boolean) => {
-      if (doubt !== undefined && isDefault) throw doubt;
+      if (doubt !== undefined && isDefault && isStrict) throw doubt;
       if (doubt !== undefined) warn(`line ${doubt.number}, column ${doubt.column}: ${doubt.message}`);
     };
-    report(this.#asNull, !isRawExport);
+    report(this.#asNull, true);
     if (this.#canBeCopyText && (this.#isTabSeparated || delimiter === "|"))
-      report(this.#inCopyText, this.#isTabSeparated && !isRawExport);
+      report(this.#inCopyText, this.#isTabSeparated);
     report(this.#inRaw, !hasCarriageReturns && (this.#isTabSeparated || delimiter === ","));
     // Every spreadsheet's file has such cells, so they cannot be refused.
     if (this.#canBeCopyText && this.#isTabSeparated && this.#hasEmptyText)

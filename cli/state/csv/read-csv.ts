@@ -70,6 +70,7 @@ class Survey {
   readonly #layout: Layout;
   readonly #options: ReadOptions;
   readonly #dialectCheck: DialectCheck | undefined;
+  readonly #isStrict: boolean;
   readonly #exactColumns = new Set<Column>();
   #decimal: CellRules["decimal"];
   /** Whether all records so far have the form of a raw export, and the service accepts that as evidence. */
@@ -81,7 +82,8 @@ class Survey {
     this.#layout = layout;
     this.#options = options;
     const table = columns[0]?.table;
-    this.#isRawExport = table !== undefined && !table.isStrict && isRawExportHeader(header, layout, table);
+    this.#isStrict = table?.isStrict === true;
+    this.#isRawExport = table !== undefined && !this.#isStrict && isRawExportHeader(header, layout, table);
     if (options.dialect === undefined && mayBeFromDatabase(layout, header, this.places))
       this.#dialectCheck = new DialectCheck(layout, header.cells.length);
     if (options.decimal !== undefined) this.#decimal = { mark: options.decimal, source: "--decimal" };
@@ -100,13 +102,13 @@ class Survey {
       this.#decimal ??= reading.mark && { mark: reading.mark, source: `${shown(cell)} in line ${record.line}` };
       if (isBeyondSpreadsheets(reading.number)) this.#exactColumns.add(column);
     }
-    if (!this.#isRawExport) this.#dialectCheck?.refuseNull();
+    if (this.#isStrict) this.#dialectCheck?.refuseNull();
   }
 
   finish(): CellRules {
     const { dialect, delimiter, preambleLength, hasCarriageReturns } = this.#layout;
     const { times, warn } = this.#options;
-    this.#dialectCheck?.finish(warn, this.#isRawExport);
+    this.#dialectCheck?.finish(warn, this.#isStrict);
     const isRaw = dialect !== "spreadsheet";
     // Most spreadsheets drop the byte order mark of an export when they save it, or change its line ends.
     const isUnsaved = isRaw || (preambleLength === 1 && !hasCarriageReturns);
