@@ -12,7 +12,9 @@ import { shortType } from "../schema/short/translation.ts";
 import { type Use, usesIn } from "../schema/short/uses.ts";
 import { conversionNotes, newConversions, removalEffects } from "./conversion-notes.ts";
 import type { Note } from "./note.ts";
+import { replacementNotes } from "./replacement-notes.ts";
 import { newRoleEffect, priorityNotes } from "./role-notes.ts";
+import { rollbackNotes } from "./rollback-notes.ts";
 
 export function releaseNotes(before: SchemaDocument, after: SchemaDocument): readonly Note[] {
   return new Notes(before, after).all();
@@ -59,6 +61,7 @@ class Notes {
     this.#notes.push(...priorityNotes(this.#before, this.#after, this.#membersOf("types").kept));
     this.#service();
     this.#deployment();
+    this.#notes.push(...replacementNotes(this.#before, this.#after), ...rollbackNotes(this.#before, this.#after));
     return this.#notes;
   }
 

@@ -101,13 +101,23 @@ class Renaming {
         ownerName(type),
         this.#members(type, all, (value) => this.#name(type, value)),
       ]),
-      migrations: this.#members("", migrations, (one) => ({ ...one, table: this.#name("tables", one.table) })),
+      migrations: this.#members("", migrations, (one) => ({
+        ...one,
+        table: this.#name("tables", one.table),
+        ...(one.fills && { fills: one.fills.map((filled) => this.#filled(filled)).toSorted() }),
+      })),
       conversions: this.#members("", conversions, ({ since, sites }) => ({
         since,
         ...(sites && { sites: sites.map((site) => this.#site(site)) }),
       })),
       unusedAnswers: mapped(unusedAnswers, (call, all) => [this.#call(call), all.map((one) => this.#answer(one))]),
     };
+  }
+
+  #filled(filled: string): string {
+    const [table = "", field] = filled.split(".");
+    const name = this.#name("tables", table);
+    return field === undefined ? name : `${name}.${this.#name(this.#old.tables?.[table]?.row ?? "", field)}`;
   }
 
   #site({ owner, from, to }: ConvertedFields): ConvertedFields {

@@ -47,6 +47,11 @@ export const ruleTable = {
     from: "schema",
     text: "Old callers that use a removed field fail, unless `dropped` gives its value.",
   },
+  exclusiveMigrations: {
+    edition: 1,
+    from: "schema",
+    text: "A release that has a migration and removes stored data cannot run beside the previous one.",
+  },
   answeredQuestions: {
     edition: 1,
     from: "schema",
@@ -57,11 +62,26 @@ export const ruleTable = {
     from: "deploy",
     text: "Outside `hawser dev`, an unreleased upgrade cannot remove a table with rows, or one of its fields.",
   },
+  losslessSteps: {
+    edition: 1,
+    from: "deploy",
+    text: "The dry run refuses a migration that gives a row an unknown field, or returns and writes nothing for a row whose field is replaced.",
+  },
+  fixedConversions: {
+    edition: 1,
+    from: "deploy",
+    text: "Until an upgrade has rewritten its rows, a server refuses code whose `up` gives them other values.",
+  },
+  unfilledData: {
+    edition: 1,
+    from: "deploy",
+    text: "Before a manual upgrade, calls fail if they use new data that a migration may fill. Access rules also fail on what `versionChanged` may fill.",
+  },
   storedUnits: { edition: 1, from: "deploy", text: "A server refuses data that its store has in another unit." },
   explicitImports: {
     edition: 1,
     from: "deploy",
-    text: "Imports refuse doubtful times and backslashes, even in a file that looks like an export.",
+    text: "Imports refuse cells that depend on who wrote the file, `null` in a field with a fallback, and doubtful times even in a file that looks like an export.",
   },
   versionedPuts: {
     edition: 1,
@@ -117,6 +137,16 @@ export const ruleTable = {
     edition: 2,
     from: "active",
     text: "A client refuses a server whose release has the same number but other units.",
+  },
+  unfilledWithoutMigration: {
+    edition: 2,
+    from: "deploy",
+    text: "Before a manual upgrade, queries and `changed` also fail on new data that only `versionChanged` may fill.",
+  },
+  acceptedRollbacks: {
+    edition: 2,
+    from: "schema",
+    text: "`hawser release` needs your consent to a release whose schema does not allow a rollback.",
   },
 } as const;
 

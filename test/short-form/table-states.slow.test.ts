@@ -7,7 +7,7 @@ import { post } from "../support/post.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 import { deployed } from "./deployed.ts";
 import { beforeUpgrade, buildOf, CENTS, changes, handlersOf, ITEM_COUNT } from "./prices.ts";
-import { handlers, issue } from "./tracker.ts";
+import { handlers, issue, tracker } from "./tracker.ts";
 
 type Use = (session: Untyped, machine: Untyped) => Promise<unknown>;
 
@@ -145,7 +145,7 @@ test("an upgrade over two releases does not skip a handler that one of them need
 });
 
 test("callers get whole rows only if their release lacks the unfilled field, and a watch waits", async () => {
-  const { deployment, old, deploy, connect, next } = await deployed();
+  const { deployment, old, deploy, connect, next } = await deployed(`${tracker}strict: true\n`);
   const fields = "isBig: { type: boolean, fallback: false }\n      note: string?";
   const second = await next("note: string?", fields, "timers:", "migrations: { fill: issues }\ntimers:");
   const Remind = ({ id }: Untyped, { tables }: Untyped) => tables.issues.put({ ...tables.issues.get(id), points: 9 });

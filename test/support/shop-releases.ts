@@ -95,10 +95,12 @@ export class Shop {
     const write = (name: string, text: string) => writeFileSync(join(shop.folder, name), text);
     const hawser = (...args: string[]) =>
       expect(runProgram(join(sources, "cli/main.ts"), args, shop.folder)).toMatchObject({ status: 0 });
+    // Only a strict release is exclusive, and the released hawser of these tests has no `strict`.
+    const first = sources === root ? `${SCHEMA}strict: true\n` : SCHEMA;
     for (const release of [1, 2]) {
       write(
         "schema.yaml",
-        release === 1 ? SCHEMA : secondSchema(readFileSync(join(shop.folder, "schema.yaml"), "utf8")),
+        release === 1 ? first : secondSchema(readFileSync(join(shop.folder, "schema.yaml"), "utf8")),
       );
       hawser("release", "schema.yaml", "--yes");
       hawser("generate", "schema.yaml", "--out", `generated-${release}`, "--import-extension", ".ts");

@@ -1,5 +1,6 @@
 /** Decides which releases cannot run beside the code of the release before. */
 
+import { rulesIn } from "../../../runtime/release/rules.ts";
 import type { SchemaDocument } from "../document.ts";
 import { type DefinedFields, definedRecords, labelOf, type Removal, removalsIn, useKeyOf } from "./records.ts";
 import { usesIn } from "./uses.ts";
@@ -26,19 +27,25 @@ function changesOutcomes({ owner, since, field }: Removal, document: SchemaDocum
 }
 
 /**
- * Marks the migrations of a new release that removes what they may read. The history keeps the mark. So releases of 0.3.0
+ * Marks the migrations of a strict service's new release that removes what they may read. The history keeps the mark. So releases of 0.3.0
  * have none, and their logs, which do not say whose code has written them, still replay.
  */
 export function withReplacingMigrations(document: SchemaDocument, release: number): SchemaDocument {
   const { shortForm } = document;
   const added = Object.entries(shortForm?.migrations ?? {}).filter(([, { since }]) => since === release);
-  if (shortForm === undefined || added.length === 0) return document;
-  const movesRows = added.some(([, { table }]) => document.tables?.[table]?.removed === release);
-  if (!movesRows && !removesStoredField(document, release)) return document;
+  if (shortForm === undefined || !rulesIn(document).has("exclusiveMigrations")) return document;
+  if (!replacesData(document, release)) return document;
   const marked = Object.fromEntries(
     added.map(([name, migration]) => [name, { ...migration, replacesData: true as const }]),
   );
   return { ...document, shortForm: { ...shortForm, migrations: { ...shortForm.migrations, ...marked } } };
+}
+
+/** Whether a release has a migration, and removes its table or any stored field. */
+export function replacesData(document: SchemaDocument, release: number): boolean {
+  const added = Object.values(document.shortForm?.migrations ?? {}).filter(({ since }) => since === release);
+  const movesRows = added.some(({ table }) => document.tables?.[table]?.removed === release);
+  return movesRows || (added.length > 0 && removesStoredField(document, release));
 }
 
 function removesStoredField(document: SchemaDocument, release: number): boolean {

@@ -1,5 +1,6 @@
 /** Merges the current tables, timers, calls and migrations with their history, into the long form. */
 import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import { camelCase } from "../../model/naming.ts";
 import { answeringFamilies, type CallKind, callKinds } from "../../model/service-model.ts";
 import {
@@ -19,7 +20,7 @@ import { child } from "../schema-source.ts";
 import type { Call, Declarations, Declared, Fields, Table } from "./declarations.ts";
 import { type TypeMerger, withFields } from "./merge-types.ts";
 import { byName, inReleasedOrder, type NextRelease } from "./next-release.ts";
-import { listText, own, picked } from "./short-document.ts";
+import { listText, own, picked, type ShortMigration } from "./short-document.ts";
 
 export class ServiceMerger {
   /**
@@ -189,22 +190,38 @@ export class ServiceMerger {
     const taken = new Map<string, string>();
     const merged = inReleasedOrder(released, today).map(({ name, now, old }) => {
       if (now === undefined) return [name, { ...old, isDropped: true }];
-      const table = written[name] ?? "";
+      const line = written[name] ?? "";
+      const { table, fills }: ShortMigration = typeof line === "string" ? { table: line } : line;
       const refuse = (message: string, hint: string) => this.#next.refuse(now.at, message, hint);
       const { removed = this.#next.number } = own(tables, table) ?? { removed: 0 };
       if (old?.isDropped) refuse(`release ${old.since} has had a migration ${name}`, "choose another name");
       else if (old !== undefined && old.table !== table)
         refuse(`${name} has run in release ${old.since}, for the table ${old.table}`, `write ${name}: ${old.table}`);
+      else if (old !== undefined && fills !== undefined && !isDeepStrictEqual(fills.toSorted(), old.fills))
+        refuse(`${name} was released with other fills`, `write ${name}: ${table}, because the history has them`);
       if (old !== undefined) return [name, old];
+      for (const [at, filled] of (fills ?? []).entries()) this.#checkFilled(`${now.at}/fills/${at}`, filled);
       if (this.#next.number === 1) refuse("nothing is released, so no rows need a migration", "remove it");
       else if (removed < this.#next.number)
         refuse(`there is no table ${table}`, "name the table whose rows the migration gets");
       else if (taken.has(table))
         refuse(`${table} has the migration ${taken.get(table)} in this release`, "join the two");
       taken.set(table, name);
-      return [name, { table, ...this.#next.since() }];
+      return [name, { table, ...this.#next.since(), ...(fills && { fills: fills.toSorted() }) }];
     });
     return Object.fromEntries(merged);
+  }
+
+  /** A misspelt name would leave the real table or field unguarded. */
+  #checkFilled(at: string, filled: string): void {
+    const [name, field] = filled.split(".");
+    const row = this.#today.tables.find((table) => table.name === name)?.row;
+    const declared = this.#today.types.get(row ?? "");
+    const imported = Reflect.get(own(this.#next.file.imported, row ?? "") ?? {}, "struct") ?? {};
+    const fields = declared?.kind === "struct" ? declared.fields.map((one) => one.name) : Object.keys(imported);
+    if (row !== undefined && (field === undefined || fields.includes(field))) return;
+    const problem = row === undefined ? `there is no table ${name}` : `${name} has no field ${field}`;
+    this.#next.refuse(at, problem, "list tables and table.field, under their names in this release", "H001");
   }
 
   #merged<Today extends Declared, Released extends Lifetime>(

@@ -72,13 +72,12 @@ export class TypeMerger {
 
   /** `old` is `undefined` for a new record, whose fields need no lifetime of their own. */
   fields(owner: string, pointer: string, { fields }: Fields, old: FieldDefinitions | undefined): FieldDefinitions {
-    const added = fields.filter(({ name }) => own(old, name) === undefined);
     const merged = inReleasedOrder(old, fields).map(({ name, now, old: written }) => {
       const before = written === undefined ? undefined : fieldDefinition(written);
       const at = child(pointer, name);
       if (now === undefined) {
         this.#next.origins.set(`${at}/dropped/value`, child("/dropped", labelOf(owner, name)));
-        const removed = this.#removedField(owner, name, before as FieldDefinition, added);
+        const removed = this.#removedField(owner, name, before as FieldDefinition);
         return [name, this.#withDropped(owner, name, removed)];
       }
       this.#next.origins.set(at, now.at).set(`${at}/default`, `${now.at}/fallback`);
@@ -160,14 +159,14 @@ export class TypeMerger {
     return field;
   }
 
-  #removedField(owner: string, name: string, old: FieldDefinition, added: readonly Field[]): FieldDefinition {
+  #removedField(owner: string, name: string, old: FieldDefinition): FieldDefinition {
     if (old.removed !== undefined) return old;
     const field: Writable<FieldDefinition> = { ...old, ...this.#next.removed() };
     if (!this.#conversions.reads(owner, name)) field.ignorable = true;
     // Tokens have no release, so a new token without the claim must fit the older releases too.
     const isClaim = this.#ownerUse(owner).claims.size > 0;
     const isOptional = formIn(old, 1).type.endsWith("?");
-    if (!isClaim && this.#needsDropped(owner, name, added)) field.elsewhere = "absent";
+    if (!isClaim && this.#needsDropped(owner, name)) field.elsewhere = "absent";
     else if (old.elsewhere !== undefined) {
       // The releases before this field have no default for it, and cannot get one now.
       const since = this.#next.number;
@@ -180,17 +179,12 @@ export class TypeMerger {
   }
 
   /**
-   * Whether old callers get only the value that `dropped` gives them. Services for hawser 0.3.0 are not strict, and rely on an
-   * empty value. But that would be wrong if the release moves the real one into a new field.
+   * Whether old callers get only the value that `dropped` gives them. Services for hawser 0.3.0 have neither `strict` nor
+   * conversions, and rely on an empty value.
    */
-  #needsDropped(owner: string, name: string, added: readonly Field[]): boolean {
-    const { dropped, migrations = {} } = this.#next.file.document;
-    if (this.#next.rules.has("droppedFields")) return true;
-    if (!this.#conversions.isEmpty || own(dropped, labelOf(owner, name)) !== undefined) return true;
-    // Calls and jobs have no migrations, so a fallback would take the place of what was sent.
-    if (this.#ownerUse(owner).sent.size > 0 && added.some(({ fallback }) => fallback !== undefined)) return true;
-    const released = this.#history.shortForm?.migrations;
-    return added.length > 0 && Object.keys(migrations).some((migration) => own(released, migration) === undefined);
+  #needsDropped(owner: string, name: string): boolean {
+    const isListed = own(this.#next.file.document.dropped, labelOf(owner, name)) !== undefined;
+    return this.#next.rules.has("droppedFields") || !this.#conversions.isEmpty || isListed;
   }
 
   /** A later release may add `dropped`, when the author finds that old callers or waiting jobs need it. */

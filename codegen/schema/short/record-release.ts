@@ -55,7 +55,10 @@ export function recordRelease(
 
   // An older hawser cannot read records, so a history gets its first ones with a new release.
   const hasRecords = next.isChanged || history?.shortForm?.records !== undefined;
-  const shortForm = { format: 1 as const, ...document.shortForm, records: storedRecords(records) };
+  // Only a new release can get other guards, because the others may be in a log. The first one has no upgrade.
+  const guardedSince = history?.shortForm?.guardedSince ?? (history && next.isChanged ? next.number : undefined);
+  const recorded = { records: storedRecords(records), ...(guardedSince && { guardedSince }) };
+  const shortForm = { format: 1 as const, ...document.shortForm, ...recorded };
   return {
     document: hasRecords ? { ...document, shortForm } : document,
     needsVersion: !next.isChanged && (hasRespelt || breaksRecord),

@@ -20,10 +20,16 @@ export interface ShortDocument {
   readonly queries?: ShortCalls;
   readonly jobs?: ShortCalls;
   /** The table of each migration. */
-  readonly migrations?: Readonly<Record<string, string>>;
+  readonly migrations?: Readonly<Record<string, string | ShortMigration>>;
   /** By `Type.field`: the value that old callers read in a removed field. What they send there is ignored. */
   readonly dropped?: Readonly<Record<string, SchemaValue>>;
   readonly statuses?: Readonly<Record<string, number>>;
+}
+
+export interface ShortMigration {
+  readonly table: string;
+  /** The tables and the `table.field` that it fills. */
+  readonly fills?: readonly string[];
 }
 
 export interface Renamed {

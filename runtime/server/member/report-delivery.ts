@@ -31,7 +31,7 @@ export function deliverReports(
       // Other violations are problems of a client, not of this server.
       const problem = report.type === "protocolViolation" && report.isUnsent ? report.problem : problemOf(report);
       if (problem === undefined) return;
-      const hasKinds = ["engineProblem", "handlerWarning", "handlerLeftover"].includes(report.type);
+      const hasKinds = ["engineProblem", "handlerWarning", "handlerLeftover", "migrationWarning"].includes(report.type);
       const kind = hasKinds ? problem.replaceAll(/\d+/g, "") : report.type;
       warnOnce(kind, `${problem}; this is reported once, the options onReport and logger report every case`);
     });
@@ -79,9 +79,6 @@ function problemOf(report: ServerReport): string | undefined {
       return `${report.step} reads ${report.rowsRead} rows and changes none: it must call put or, in the short form, return the row`;
     case "jobPriorityFailed":
       return `work.${report.capability}.priority has failed, so job ${report.workId} has the priority 0: ${loggedText(textOfThrown(report.error))}`;
-    case "handlerWarning":
-    case "handlerLeftover":
-      return report.at === undefined ? report.problem : `${report.problem} (at ${report.at})`;
     case "logUnchecked":
       return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
     case "jsonVersionGuessed":
@@ -125,13 +122,17 @@ function problemOf(report: ServerReport): string | undefined {
     case "engineProblem":
       return report.problem;
     default:
-      return problemOfRecovery(report);
+      return otherProblemOf(report);
   }
 }
 
-/** Describes a problem of a backup, of a copied store, or of a start after a stuck handler. */
-function problemOfRecovery(report: ServerReport): string | undefined {
+/** Describes a problem of a handler, of a backup, or of a copied store. */
+function otherProblemOf(report: ServerReport): string | undefined {
   switch (report.type) {
+    case "handlerWarning":
+    case "handlerLeftover":
+    case "migrationWarning":
+      return report.at === undefined ? report.problem : `${report.problem} (at ${report.at})`;
     case "callSkipped":
       return `${report.handler} did not end in entry ${report.index}, so that call was skipped`;
     case "backupFailed":

@@ -94,9 +94,9 @@ export class CallMeter implements CallWatcher {
     if (this.#warned.has(key)) return;
     this.#warned.add(key);
     const facts = { handler: path, problem: error.message, at };
-    this.#report(
-      topic === "fetch" ? { type: "handlerLeftover", ...facts } : { type: "handlerWarning", topic, ...facts },
-    );
+    if (topic === "fetch") this.#report({ type: "handlerLeftover", ...facts });
+    else if (topic === "migration") this.#report({ type: "migrationWarning", ...facts });
+    else this.#report({ type: "handlerWarning", topic, ...facts });
   }
 }
 

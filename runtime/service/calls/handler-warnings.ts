@@ -13,7 +13,13 @@ export interface PendingWarning extends HandlerWarning {
 export class HandlerWarnings {
   readonly pending: (readonly [HandlerName, PendingWarning])[] = [];
   readonly #watchers: readonly CallWatcher[];
-  readonly #counts: Record<HandlerWarning["topic"], number[]> = { budget: [], clock: [], randomness: [], fetch: [] };
+  readonly #counts: Record<HandlerWarning["topic"], number[]> = {
+    budget: [],
+    clock: [],
+    randomness: [],
+    fetch: [],
+    migration: [],
+  };
 
   constructor(watchers: readonly CallWatcher[]) {
     this.#watchers = watchers;

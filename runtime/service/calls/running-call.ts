@@ -92,6 +92,10 @@ export class RunningCall implements TableUse, PlatformObserver {
     if (this.#isStrict) this.#warn("fetch", `${this.handler.path} calls fetch(), ${FETCH_PROBLEM}`, wrapper);
   }
 
+  warnOfMigration(problem: string): void {
+    this.#warn("migration", problem, this.warnOfMigration);
+  }
+
   #warnOfClock(what: string, wrapper: Wrapper): void {
     const { path, kind } = this.handler;
     if (this.context !== undefined) {

@@ -2,13 +2,15 @@
 import type { AheadCode } from "../../protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { lacksFieldOf } from "../../protocol/shared/removed-fields.ts";
+import { rulesOf } from "../../release/rules.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import type { JsonField, JsonRecordShape, JsonShapes } from "../../wire/json/shapes.ts";
 import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import { resolved } from "../inspection/row-shapes.ts";
 import { fieldsAddedTo } from "../unfilled/new-fields.ts";
-import type { ChangedChoice, MigrationPlans, ReleasePlan, TablePlan } from "../unfilled/plans.ts";
+import type { ChangedChoice, MigrationPlans, Refusals, ReleasePlan, TablePlan } from "../unfilled/plans.ts";
 import { type OwnMigration, ownMigrations } from "./migration-steps.ts";
+import { planInOldLogs } from "./old-formats/logged-plan.ts";
 import type { ShortForm } from "./short-handlers.ts";
 
 /** Whether code runs only its own release, also the previous one, or the previous one without serving it. */
@@ -17,33 +19,54 @@ export type UpgradeMode = "at-start" | "manual" | "roll-back";
 /** The sections of the handlers that the plans depend on. */
 interface PlannedHandlers {
   readonly migrations: Readonly<Record<string, unknown>>;
-  readonly changed: Readonly<Record<string, unknown>> | undefined;
+  readonly changed: object | undefined;
+  readonly hasVersionChanged: boolean;
+}
+
+interface PlannedService {
+  readonly definition: ServiceDefinition;
+  readonly shapes: JsonShapes;
+  readonly converted: readonly JsonField[];
+  readonly hasVersionChanged: boolean;
 }
 
 export function migrationPlansOf(
   definition: ServiceDefinition,
   shortForm: ShortForm,
-  handlers: PlannedHandlers,
+  { migrations: given, changed = {}, hasVersionChanged }: PlannedHandlers,
   mode: UpgradeMode,
 ): MigrationPlans {
-  const migrations = ownMigrations(shortForm, handlers.migrations);
-  const shapes: JsonShapes = migrations.length === 0 ? {} : JSON.parse(definition.catalog?.json ?? "{}");
-  const converted = convertedFields(shortForm, shapes);
-  const releases = definition.versions.flatMap((release) => {
-    const own = migrations.filter(({ since }) => since === release);
-    return own.length === 0
-      ? []
-      : [releasePlan(definition, { shapes, converted }, release, own, handlers.changed ?? {})];
-  });
-  if (mode === "at-start") return { releases, shapes, runsPrevious: false, awaited: undefined, ahead: undefined };
-  const awaited = releases.find(({ release, tables }) => release === definition.versions.at(-1) && tables.size > 0);
-  return { releases, shapes, runsPrevious: true, awaited, ahead: aheadCodeOf(shortForm, awaited, mode) };
+  const migrations = ownMigrations(shortForm, given);
+  const needsShapes = migrations.length > 0 || (hasVersionChanged && mode !== "at-start");
+  const shapes: JsonShapes = needsShapes ? JSON.parse(definition.catalog?.json ?? "{}") : {};
+  const service = { definition, shapes, converted: convertedFields(shortForm, shapes), hasVersionChanged };
+  const migrationsIn = (release: number) => migrations.filter(({ since }) => since === release);
+  const planOf = (release: number) => releasePlan(service, release, migrationsIn(release));
+  const releases = definition.versions.filter((release) => migrationsIn(release).length > 0).map(planOf);
+  if (mode === "at-start") return { releases, shapes, runsPrevious: false };
+
+  const newest = definition.versions.at(-1) ?? 1;
+  const mayFill = definition.versions.length > 1 && (hasVersionChanged || migrationsIn(newest).length > 0);
+  const plan = mayFill ? planOf(newest) : undefined;
+  const awaited = plan?.tables.size ? plan : undefined;
+  const isOld = newest < (shortForm.guardedSince ?? Number.POSITIVE_INFINITY);
+  const awaitedInOldLogs = awaited && isOld ? planInOldLogs(awaited, migrationsIn(newest), changed) : undefined;
+  const ahead = aheadCodeOf(definition, shortForm, awaited, mode);
+  return { releases, shapes, runsPrevious: true, awaited, awaitedInOldLogs, ahead };
 }
 
-function aheadCodeOf(shortForm: ShortForm, awaited: ReleasePlan | undefined, mode: UpgradeMode): AheadCode | undefined {
+function aheadCodeOf(
+  { callerSince }: ServiceDefinition,
+  { isExclusive }: ShortForm,
+  awaited: ReleasePlan | undefined,
+  mode: UpgradeMode,
+): AheadCode | undefined {
   if (mode === "roll-back") return { mode: "RollingBack" };
-  if (shortForm.isExclusive) return { mode: "Exclusive" };
-  return awaited && { mode: "Shared", onlyAdds: !awaited.movesData };
+  if (isExclusive) return { mode: "Exclusive" };
+  if (awaited === undefined) return undefined;
+  const { refuses, movesData } = awaited;
+  const mayRefuse = movesData || refuses === "all" || (refuses === "rules" && callerSince !== undefined);
+  return mayRefuse ? { mode: "Shared", onlyAdds: !movesData } : undefined;
 }
 
 /** A conversion fills these new fields as soon as a row is read, so they wait for no migration. */
@@ -56,32 +79,33 @@ function convertedFields({ conversions }: ShortForm, shapes: JsonShapes): readon
   });
 }
 
-function releasePlan(
-  definition: ServiceDefinition,
-  { shapes, converted }: { readonly shapes: JsonShapes; readonly converted: readonly JsonField[] },
-  release: number,
-  migrations: readonly OwnMigration[],
-  changed: Readonly<Record<string, unknown>>,
-): ReleasePlan {
+function releasePlan(service: PlannedService, release: number, migrations: readonly OwnMigration[]): ReleasePlan {
+  const { definition, shapes, hasVersionChanged } = service;
   const isMigrated = ({ name }: TableDefinition) => migrations.some(({ table }) => table === name);
   const losesField = ({ message }: TableDefinition) =>
     lacksFieldOf(release - 1, release, definition.removedFields?.row?.[message]);
   const sources = definition.tables.filter((table) => isMigrated(table) && existsIn(release - 1, table));
   const movesRows = sources.some(({ removed }) => removed === release);
   const replacesData = migrations.some((migration) => migration.replacesData);
-  const movesData = replacesData || movesRows || sources.some(losesField);
-  // A function that takes only the row has no context, so it reaches other tables only through `changed`.
-  const writesOthers =
-    movesRows || migrations.some(({ up, table }) => up !== undefined && (up.length !== 1 || table in changed));
+  // Nothing shows what a function will write. So a release may fill all that it adds, unless each migration has `fills`.
+  const isListed = migrations.length > 0 && migrations.every(({ fills }) => fills !== undefined);
+  const fills = isListed ? migrations.flatMap(({ fills = [] }) => fills) : definition.tables.map(({ name }) => name);
 
   const tables = new Map<string, TablePlan>();
+  const unlisted = new Map<string, "rows" | ReadonlySet<JsonField>>();
   for (const table of definition.tables.filter((table) => existsIn(release, table))) {
-    if (!writesOthers && !isMigrated(table)) continue;
     const isNew = table.since === release;
+    if (isNew && !fills.some((filled) => filled.split(".")[0] === table.name)) {
+      unlisted.set(table.name, "rows");
+      continue;
+    }
     const isHiddenInOldLogs = isNew ? movesRows : isMigrated(table) && losesField(table);
     const isReadOnly = losesField(table) && (isMigrated(table) || replacesData);
-    const added = isNew ? [] : fieldsAddedTo({ kind: "named", name: table.message }, shapes, release);
-    const unfilledFields = new Set(added.filter((field) => !converted.includes(field)));
+    const unfilledFields = new Set(isNew ? [] : newFields(service, release, table, fills));
+    const others = isNew
+      ? []
+      : newFields(service, release, table, [table.name]).filter((field) => !unfilledFields.has(field));
+    if (others.length > 0) unlisted.set(table.name, new Set(others));
     if (!isNew && !isReadOnly && unfilledFields.size === 0) continue;
     const unfilledIndexes = indexesOn(unfilledFields, table, shapes);
     tables.set(table.name, { isNew, isReadOnly, unfilledFields, unfilledIndexes, isHiddenInOldLogs });
@@ -89,17 +113,45 @@ function releasePlan(
   return {
     release,
     migrationNames: migrations.map(({ name }) => name),
+    withoutDown: migrations.filter(({ down }) => down === undefined),
     sources: sources.map(({ name }) => name),
-    writesOthers,
-    movesData,
+    hasVersionChanged,
+    movesRows,
+    movesData: replacesData || movesRows || sources.some(losesField),
+    refuses: refusalsOf(definition, migrations.length > 0),
     tables,
+    unlisted,
     changed: choicesOf(definition, migrations),
   };
 }
 
-function indexesOn(fields: ReadonlySet<JsonField>, table: TableDefinition, shapes: JsonShapes): readonly string[] {
+/** Many services have a `versionChanged` that fills nothing of their newest release, so its refusals begin an edition later. */
+function refusalsOf(definition: ServiceDefinition, hasMigrations: boolean): Refusals {
+  const rules = rulesOf(definition);
+  if (hasMigrations) return rules.has("unfilledData") ? "all" : "rules";
+  if (rules.has("unfilledWithoutMigration")) return "all";
+  return rules.has("unfilledData") ? "rules" : "none";
+}
+
+/** The fields that a release adds to a table, at any depth, within the tables and fields that `places` names. */
+function newFields(
+  { shapes, converted }: PlannedService,
+  release: number,
+  table: TableDefinition,
+  places: readonly string[],
+): readonly JsonField[] {
+  const isNamed = ({ name }: JsonField) => places.includes(table.name) || places.includes(`${table.name}.${name}`);
+  const added = fieldsAddedTo({ kind: "record", fields: fieldsOf(table, shapes).filter(isNamed) }, shapes, release);
+  return added.filter((field) => !converted.includes(field));
+}
+
+function fieldsOf(table: TableDefinition, shapes: JsonShapes): readonly JsonField[] {
   const [row] = (shapes[table.message] as JsonRecordShape).fields as [JsonField];
-  const added = (resolved(row.shape, shapes) as JsonRecordShape).fields.filter((field) => fields.has(field));
+  return (resolved(row.shape, shapes) as JsonRecordShape).fields;
+}
+
+function indexesOn(fields: ReadonlySet<JsonField>, table: TableDefinition, shapes: JsonShapes): readonly string[] {
+  const added = fieldsOf(table, shapes).filter((field) => fields.has(field));
   const names = new Set(added.map(({ name }) => name));
   return Object.entries(table.indexes).flatMap(([index, key]) =>
     key.some(({ name }) => names.has(name)) ? index : [],

@@ -10,8 +10,10 @@ import {
   type ServiceDefinition,
   type TableDefinition,
 } from "../definition.ts";
+import { type CheckedContext, ON_RESULT } from "../dry-run/step-losses.ts";
 import type { Context } from "../service-code.ts";
 import { keyPartsOf, type Row, rowIn } from "../tables/stored-table.ts";
+import { refuseIdleStep } from "./idle-steps.ts";
 import type { ShortForm } from "./short-handlers.ts";
 
 type Step = (row: Row, context: Context) => unknown;
@@ -44,8 +46,8 @@ export function migrationsOf(
   for (const migration of ownMigrations(shortForm, given)) {
     const { name, since, up, down } = migration;
     const [table, steps] = [tableNamed(migration.table), stepsOf(since)];
-    if (!existsIn(since - 1, table)) refuseIdle(up, `migrations.${name}`, `${table.name} is new`);
-    if (!existsIn(since, table)) refuseIdle(down, `migrations.${name}.down`, `${table.name} is removed`);
+    if (!existsIn(since - 1, table)) refuseIdleStep(up, `migrations.${name}`, `${table.name} is new`);
+    if (!existsIn(since, table)) refuseIdleStep(down, `migrations.${name}.down`, `${table.name} is removed`);
     if (up !== undefined && existsIn(since - 1, table))
       steps.up[table.name] = namedStep(`migrations.${name}`, rows.step(table, up, since));
     if (down === undefined) steps.down = undefined;
@@ -55,7 +57,7 @@ export function migrationsOf(
   for (const { table: name, since } of shortForm.replacedRows) {
     const table = tableNamed(name);
     if (existsIn(since - 1, table) && existsIn(since, table))
-      stepsOf(since).up[name] ??= rows.step(table, () => {}, since);
+      stepsOf(since).up[name] ??= rows.step(table, undefined, since);
   }
   // The release declares that these rows are deleted. Without a step, the dry run would treat them as rows that a
   // migration forgot to copy.
@@ -65,14 +67,6 @@ export function migrationsOf(
         tables[table.name]?.delete(...keyPartsOf(table, row));
   }
   return releases;
-}
-
-/** A step over a table without rows never runs. One that takes a row was written in the belief that it does. */
-function refuseIdle(step: Step | undefined, name: string, reason: string): void {
-  if (step === undefined || step.length === 0) return;
-  throw new InvalidArgumentError(
-    `${name} would never run, because the table ${reason} and has no rows: make it an empty function without parameters, and move its code to a migration of the table that has the rows`,
-  );
 }
 
 /** Throws `InvalidArgumentError` unless there is exactly one handler for each migration of the schema. */
@@ -117,7 +111,7 @@ class Rows {
   }
 
   /** A step that stores what `convert` returns as a row of `release`, without the values that this release has replaced. */
-  step(table: TableDefinition, convert: Step, release: number): Step {
+  step(table: TableDefinition, convert: Step | undefined, release: number): Step {
     const { removals, replacedRows } = this.#shortForm;
     // The step expects the rows of its own release, and the codec gives only converted ones.
     if (isConverted(this.#definition, "row", table.message, release))
@@ -125,10 +119,11 @@ class Rows {
         throw new Error(`a later release converts the rows of ${table.name}: deploy release ${release} first`);
       };
     const hasReplaced = replacedRows.some((one) => one.table === table.name && one.since === release);
-    return (given, context) => {
+    return (given, context: CheckedContext) => {
       const whole = { type: table.message, row: given };
-      const returned = convert(rowIn(removals ? withRemovedFields(whole, removals, "row") : whole), context);
+      const returned = convert?.(rowIn(removals ? withRemovedFields(whole, removals, "row") : whole), context);
       refusePromise(returned, "a migration");
+      if (convert !== undefined) context[ON_RESULT]?.(given, returned);
       const stored = context.tables[table.name];
       // The result of `delete` is a boolean.
       const row = typeof returned === "object" ? returned : hasReplaced && stored?.get(...keyPartsOf(table, given));

@@ -93,12 +93,20 @@ export type ShortHandlers<Types extends ShortTypes> = Group<
   Group<"migrations", { readonly [Name in keyof Types["migrations"]]: Migration<Types, Types["migrations"][Name]> }> &
   TimerSection<Types, WriteExtras<Types>> &
   IfStrict<Types, WithBudgets<Types>> &
-  EventHandlers<Types, WriteExtras<Types>> & {
+  Omit<EventHandlers<Types, WriteExtras<Types>>, "versionChanged"> &
+  Pick<EventHandlers<Types, WriteExtras<Types> & WithRemovedTables<Types>>, "versionChanged"> & {
     readonly changed?: ChangeHandlers<Types, WriteExtras<Types>>;
   } & IfCaller<
     Types,
     Omit<AccessHandlers<Types>, "allow"> & Group<"allow", AccessHandlers<Types>["allow"], Types["removedCalls"]>
   >;
+
+/** `versionChanged` can read the tables that its release removes, and fill them again in a rollback. */
+export type WithRemovedTables<Types> = Types extends {
+  readonly removedTables: infer Removed extends ShortTypes["tables"];
+}
+  ? { readonly tables: Tables<Omit<ShortTypes, "tables"> & { tables: Removed }> }
+  : unknown;
 
 /** A section of the handlers. It may be left out if all its members are `Optional`. */
 export type Group<Name extends string, Members, Optional extends string = never> = [keyof Members] extends [never]
@@ -161,7 +169,11 @@ export interface ShortForm {
     /** Its release removes a table or a field that it may read. */
     readonly replacesData?: boolean;
     readonly isDropped?: boolean;
+    /** The tables and the `table.field` that it fills. If absent, it may fill all that its release adds. */
+    readonly fills?: readonly string[];
   }[];
+  /** The first release that hawser 0.5.0 or later has made. The logs of earlier ones have fewer refusals and digests. */
+  readonly guardedSince?: number;
   /** This code cannot run beside that of the previous release. */
   readonly isExclusive?: boolean;
   /** The tables whose rows can have a value that a release replaces. */

@@ -5,6 +5,7 @@ import { FOR_ROLLBACK } from "../../protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { capabilityOf } from "../../protocol/shared/job-names.ts";
 import { withSoleAnswer } from "../../protocol/shared/payload-codec.ts";
+import { rulesOf } from "../../release/rules.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import { plainHandlers } from "../check-service.ts";
 import { ConversionFunctions } from "../conversions/functions.ts";
@@ -47,6 +48,7 @@ function serviceFor(mode: UpgradeMode, generated: ServiceDefinition, shortForm: 
     ...generated,
     ...(plan && { removedFields: plan.removedFields, conversions: functions, conversionPlan: plan }),
     codecs: currentCodecs(generated, shortForm, functions),
+    checksConversionsSince: rulesOf(generated).has("fixedConversions") ? shortForm.guardedSince : undefined,
     removals,
     needsOwnService: false,
   };
@@ -59,7 +61,8 @@ function serviceFor(mode: UpgradeMode, generated: ServiceDefinition, shortForm: 
     queries: withSoleAnswers(sections["queries"], shortForm),
     migrations: migrationsOf(definition, shortForm, migrations),
   };
-  const migrationPlans = migrationPlansOf(definition, shortForm, { migrations, changed: given["changed"] }, mode);
+  const planned = { migrations, changed: given["changed"], hasVersionChanged: given["versionChanged"] !== undefined };
+  const migrationPlans = migrationPlansOf(definition, shortForm, planned, mode);
   const unhandledJobs = unhandledJobsOf({ ...given, jobs }, definition);
   return service({ ...definition, migrationPlans, unhandledJobs }, all as never, { oldestVersion });
 }

@@ -1,7 +1,6 @@
 import { existsIn } from "../definition.ts";
 import type { ServiceCode } from "../service-code.ts";
 import type { Transactions } from "../transactions/transactions.ts";
-import { plansBetween, skippedTables } from "../unfilled/plans.ts";
 import { migrationStepsOf, versionsBetween } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
@@ -30,30 +29,22 @@ export function changeProblems({ code, database, system }: Transactions, from: n
   // The change would delete the rest of that log in one entry.
   if (database.isOnDisk && (system?.tables.undoLog.stored.bytes ?? 0) > UNDO_BYTES_MAX)
     return [`the change to version ${from} has not yet deleted its undo log: run its code until versionComplete`];
-  const conflict = database.sums.bytes > 0 ? skipConflict(code, from, to) : undefined;
-  if (conflict !== undefined) return [conflict];
-  const { migrations } = code.handlers;
-  return versionsBetween(migrations, from, to).flatMap((version) =>
-    to > from || migrations?.[version]?.down !== undefined
-      ? []
-      : [
-          `migrations.${version} cannot be rolled back: write its down, which may be {} if the rows can stay as they are`,
-        ],
-  );
+  return to > from ? [] : versionsBetween(code.handlers.migrations, from, to).flatMap((one) => missingDowns(code, one));
 }
 
-/** A handler `changed` is skipped for a whole change of version, so it would also miss the steps of other releases. */
-function skipConflict(code: ServiceCode, from: number, to: number): string | undefined {
-  const plans = plansBetween(code.definition.migrationPlans, from, to);
-  for (const skipped of skippedTables(plans).filter((name) => code.handlers.changed?.[name] !== undefined)) {
-    const missed = migrationStepsOf(code, from, to).find(({ version, table }) => {
-      const plan = plans.find(({ release }) => release === version);
-      return plan?.changed.get(skipped) !== "skip" && (table.name === skipped || plan?.writesOthers);
-    });
-    if (missed !== undefined)
-      return `changed.${skipped} may need to see ${missed.name}, and a migration of another release skips it: deploy one release at a time`;
-  }
-  return undefined;
+function missingDowns({ handlers, definition }: ServiceCode, version: number): readonly string[] {
+  if (handlers.migrations?.[version]?.down !== undefined) return [];
+  const plan = definition.migrationPlans?.releases.find(({ release }) => release === version);
+  if (plan === undefined)
+    return [
+      `migrations.${version} cannot be rolled back: write its down, which may be {} if the rows can stay as they are`,
+    ];
+  return plan.withoutDown.map(({ name, isDropped }) => {
+    const advice = isDropped
+      ? "use a build from before it was deleted from the schema"
+      : "write it as { up, down }, with an empty down() {} if it has no rows to change";
+    return `migrations.${name} cannot be rolled back: ${advice}`;
+  });
 }
 
 /** Lists the system rows that a version without system tables cannot store. */

@@ -3,9 +3,11 @@ import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import type { DryRunInput } from "../../protocol/replicated/migrator.ts";
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { rulesOf } from "../../release/rules.ts";
 import { keysOf } from "../../state/tree.ts";
 import { existsIn } from "../definition.ts";
 import { BATCH_ITEMS, type BackgroundCheck, runAtOnce, type Work } from "../dry-run/background-checks.ts";
+import { StepLosses } from "../dry-run/step-losses.ts";
 import { sampledHeapProblem } from "../dry-run/step-sample.ts";
 import { TrackedCopy } from "../dry-run/tracked-copy.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
@@ -14,7 +16,7 @@ import type { TreeKey } from "../tables/keys.ts";
 import { bytesOf } from "../tables/row-text.ts";
 import type { StoredTable } from "../tables/stored-table.ts";
 import { Transactions } from "../transactions/transactions.ts";
-import { plansBetween } from "../unfilled/plans.ts";
+import { plansBetween, skippedTables } from "../unfilled/plans.ts";
 import { Findings, lineOfFault } from "../upgrades/findings.ts";
 import { ACCEPT_LOSS, findStranded, fitOf, lostInPut, misfitOf, type RowTarget, rowName } from "../upgrades/row-fit.ts";
 import { rowVersionsAt } from "./migrated-rows.ts";
@@ -40,6 +42,10 @@ export class StepDryRun implements BackgroundCheck {
   readonly #steps: readonly StepDefinition[];
   readonly #change: DryRunInput;
   readonly #target: RowTarget;
+  /** Empty if the operator accepts losses. */
+  readonly #losses: ReadonlyMap<StepDefinition, StepLosses>;
+  /** The tables whose handler `changed` a step of one release would miss, because another release skips it. */
+  readonly #missedBy: ReadonlyMap<StepDefinition, string | undefined>;
   #findings = new Findings();
   /** Whether a full run has found a problem. */
   #isRefused = false;
@@ -63,6 +69,10 @@ export class StepDryRun implements BackgroundCheck {
     this.#steps = migrationSteps;
     this.#change = change;
     this.#target = target;
+    const lossesOf = (step: StepDefinition) =>
+      new StepLosses(step, code.definition, (problem) => this.#lose(step, problem));
+    this.#losses = new Map(target.acceptsLoss ? [] : migrationSteps.map((step) => [step, lossesOf(step)]));
+    this.#missedBy = new Map(migrationSteps.map((step) => [step, missedHandler(code, step, change)]));
     this.#seen = new TrackedCopy(database, database.stored);
     this.#tried = new Transactions(code, database.copyForDryRun(change.heap));
   }
@@ -284,7 +294,9 @@ export class StepDryRun implements BackgroundCheck {
 
   #runStep(migrationStep: StepDefinition, key: TreeKey, own: Context): void {
     const { from, version: to, acceptsLoss } = this.#target;
+    const losses = this.#losses.get(migrationStep);
     const check: PutListener = (table, _, text, given) => {
+      losses?.put(table.definition, given);
       if (to >= from || acceptsLoss) return;
       // The row may be stored in an intermediate version. Rows of tables with a migration step are checked at the end.
       const isChecked = this.#steps.some((one) => one.table === table.definition);
@@ -295,14 +307,31 @@ export class StepDryRun implements BackgroundCheck {
     };
     try {
       this.#checkRounding(migrationStep, key);
-      const context =
-        this.#usedByHandler.size === 0 ? own : watched(own, (name) => this.#checkOrder(migrationStep, name));
+      const checked = losses?.contextFor(own, this.#tried.database) ?? own;
+      const isWatched = this.#usedByHandler.size > 0 || this.#missedBy.get(migrationStep) !== undefined;
+      const context = isWatched ? watched(checked, (name) => this.#checkUse(migrationStep, name)) : checked;
       runStep(this.#tried, migrationStep, key, context, check);
     } catch (error) {
       // Each further row would probably use up its budget too, which can take hours.
       if ((error as Error).cause instanceof HandlerFault || this.#tried.database.dryRunMemory?.isShort) throw error;
       this.#findings.add(migrationStep.name, () => (error as Error).message);
     }
+  }
+
+  #lose({ name }: StepDefinition, problem: string): void {
+    if (rulesOf(this.#code.definition).has("losslessSteps")) throw new Error(problem);
+    this.#tried.database.meter?.warnOfMigration(`${name} may lose a value, and with strict it would fail: ${problem}`);
+  }
+
+  #checkUse(migrationStep: StepDefinition, table: string): void {
+    this.#checkOrder(migrationStep, table);
+    const missed = this.#missedBy.get(migrationStep);
+    // The handler of this table may write to the skipped one.
+    if (missed === undefined || this.#code.handlers.changed?.[table] === undefined) return;
+    // A new store cannot go through the releases one by one.
+    if (this.#seen.database.sums.bytes === 0) return;
+    const problem = `changed.${missed} may need to see ${migrationStep.name}, and a migration of another release skips it`;
+    this.#findings.add("skipped", () => `${problem}: deploy one release at a time`);
   }
 
   /** A step may get a row through the conversion of a skipped release. Afterwards the old values are gone. */
@@ -357,6 +386,19 @@ export class StepDryRun implements BackgroundCheck {
     const total = this.#steps.reduce((sum, step) => sum + tableOf(this.#seen.database, step).rows.tree.size, 0);
     return Math.min(1, (this.#rowsRead + 1) / total);
   }
+}
+
+/** A handler `changed` is skipped for a whole change of version, so it would also miss the steps of other releases. */
+function missedHandler(
+  { definition, handlers }: ServiceCode,
+  step: StepDefinition,
+  { from, to }: DryRunInput,
+): string | undefined {
+  const plans = plansBetween(definition.migrationPlans, from, to);
+  const own = plans.find(({ release }) => release === step.version);
+  return skippedTables(plans).find(
+    (name) => handlers.changed?.[name] !== undefined && own?.changed.get(name) !== "skip",
+  );
 }
 
 function isSame(database: Database, earlier: Database): boolean {

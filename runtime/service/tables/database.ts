@@ -18,7 +18,7 @@ import { DuplicateError } from "../indexes/unique-index.ts";
 import type { StoredCatalog } from "../system/stored-catalog.ts";
 import { SystemTables } from "../system/system-tables.ts";
 import { plansBetween, skippedTables } from "../unfilled/plans.ts";
-import { type HandlerCall, type TableAccess, UnfilledData } from "../unfilled/unfilled-data.ts";
+import { type TableAccess, UnfilledData, type WarnedCall } from "../unfilled/unfilled-data.ts";
 import { tableNamed } from "../upgrades/findings.ts";
 import { keyText, type TreeKey } from "./keys.ts";
 import { Pager } from "./pages.ts";
@@ -49,7 +49,7 @@ export interface RowGuard {
 }
 
 /** Counts the rows that a handler reads and writes in the service's own tables. It refuses a row by throwing. */
-export interface RowMeter extends HandlerCall {
+export interface RowMeter extends WarnedCall {
   /** How often the call has changed a row, in system tables too. */
   changeCount: number;
   reads(byteLength: number): void;
@@ -98,7 +98,7 @@ export class Database {
   readonly trackers: Set<ChangeTracker> = new Set();
   readonly views: RowViews = new RowViews();
   readonly builds: IndexBuilds = new IndexBuilds();
-  /** `undefined` unless the service is in the short form and has migrations. */
+  /** `undefined` unless the service is in the short form and may fill data at an upgrade. */
   readonly unfilled: UnfilledData | undefined;
   /** The active version of the service, for the calls that have no entry. */
   activeVersion = 1;
@@ -155,7 +155,7 @@ export class Database {
     this.system = definition.systemTablesSince === undefined ? undefined : new SystemTables(this, store);
     this.all = [...this.stored, ...(this.system?.stored ?? [])];
     const plans = definition.migrationPlans;
-    this.unfilled = plans !== undefined && plans.releases.length > 0 ? new UnfilledData(plans, this) : undefined;
+    this.unfilled = plans?.releases.length || plans?.awaited ? new UnfilledData(plans, this) : undefined;
     const facades = {};
     for (const table of this.stored) {
       const value = this.#facade(table);
@@ -370,6 +370,7 @@ export class Database {
     checkKey?.(key, old);
     if (!table.isSystem) this.guard?.put(table, key, old, text, given as Row);
     if (old === text) return;
+    if (this.dryRunMemory !== undefined && !table.isSystem) this.unfilled?.checkListed(table, row);
     for (const unique of table.uniques)
       if (unique.holdsIn(versions?.unique(table) ?? version))
         unique.check(row, old === undefined ? undefined : table.decode(old));

@@ -2,26 +2,38 @@ import type { JsonField, JsonShape, JsonShapes } from "../../wire/json/shapes.ts
 
 /** The fields that a release adds to a shape, at any depth. */
 export function fieldsAddedTo(shape: JsonShape, shapes: JsonShapes, release: number): readonly JsonField[] {
+  const isAdded = ({ versions }: JsonField) => versions?.since === release;
+  return fieldsIn(shape, shapes, isAdded).filter(isAdded);
+}
+
+/** The fields of a shape at any depth, but not those within a field that `isLeaf` selects. */
+export function fieldsIn(
+  shape: JsonShape,
+  shapes: JsonShapes,
+  isLeaf: (field: JsonField) => boolean = () => false,
+): readonly JsonField[] {
   const reached = new Set<JsonShape | undefined>([shape]);
-  const added: JsonField[] = [];
+  const fields: JsonField[] = [];
   for (const next of reached) {
     if (next === undefined) continue;
     if (next.kind === "named") reached.add(shapes[next.name]);
     if (next.kind === "union") for (const name of Object.values(next.cases)) reached.add(shapes[name]);
     if ("item" in next) reached.add(next.item);
     for (const field of next.kind === "record" ? next.fields : []) {
-      if (field.versions?.since === release) added.push(field);
-      else reached.add(field.shape);
+      fields.push(field);
+      if (!isLeaf(field)) reached.add(field.shape);
     }
   }
-  return added;
+  return fields;
 }
 
 /** Replaces some fields of decoded values by getters, because only a getter shows whether a handler uses a field. */
 export interface FieldTrap {
   readonly shapes: JsonShapes;
   readonly fields: ReadonlySet<JsonField>;
-  read(field: string): unknown;
+  readonly onlyWarns: boolean;
+  /** `value` is what the field had. */
+  read(field: string, value: unknown): unknown;
 }
 
 export function trapFields(value: unknown, shape: JsonShape | undefined, trap: FieldTrap): void {
@@ -49,10 +61,12 @@ export function trapFields(value: unknown, shape: JsonShape | undefined, trap: F
 }
 
 function trapField(record: object, name: string, trap: FieldTrap): void {
+  const decoded: unknown = Reflect.get(record, name);
   Object.defineProperty(record, name, {
-    enumerable: true,
+    // A trap that only warns must not change the keys of a row.
+    enumerable: !trap.onlyWarns || Object.hasOwn(record, name),
     configurable: true,
-    get: () => trap.read(name),
-    set: (value) => Object.defineProperty(record, name, { value, writable: true }),
+    get: () => trap.read(name, decoded),
+    set: (value) => Object.defineProperty(record, name, { value, writable: true, enumerable: true }),
   });
 }

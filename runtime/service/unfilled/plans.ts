@@ -7,9 +7,11 @@ export interface MigrationPlans {
   readonly releases: readonly ReleasePlan[];
   /** Whether this code can also run the release before its own. */
   readonly runsPrevious: boolean;
-  /** The newest release's plan, if `runsPrevious`. */
-  readonly awaited: ReleasePlan | undefined;
-  readonly ahead: AheadCode | undefined;
+  /** The newest release's plan, if `runsPrevious`. `versionChanged` can fill data too, so it may have no migration. */
+  readonly awaited?: ReleasePlan | undefined;
+  /** Replaces `awaited` for the calls in the log, if hawser 0.4.0 or earlier has made that release. */
+  readonly awaitedInOldLogs?: ReleasePlan | undefined;
+  readonly ahead?: AheadCode | undefined;
   /** The shapes of the rows. */
   readonly shapes: JsonShapes;
 }
@@ -17,17 +19,27 @@ export interface MigrationPlans {
 export interface ReleasePlan {
   readonly release: number;
   readonly migrationNames: readonly string[];
+  /** The migrations that have no `down`. */
+  readonly withoutDown: readonly { readonly name: string; readonly isDropped?: boolean }[];
   /** The tables whose rows the migrations get. */
   readonly sources: readonly string[];
-  /** Whether a migration may write tables other than its own. */
-  readonly writesOthers: boolean;
+  /** Whether the service has that handler, which can fill a table although the sources are empty. */
+  readonly hasVersionChanged: boolean;
+  /** Whether the release removes a source. */
+  readonly movesRows: boolean;
   /** Whether the migrations read a table or a field that the release removes. */
   readonly movesData: boolean;
+  readonly refuses: Refusals;
   /** By name. A table without a plan does not depend on the migrations. */
   readonly tables: ReadonlyMap<string, TablePlan>;
+  /** By table: the new rows or fields that `fills` leaves out, so that nothing guards them. */
+  readonly unlisted: ReadonlyMap<string, "rows" | ReadonlySet<JsonField>>;
   /** The authors' choices for the handlers `changed`, by table. */
   readonly changed: ReadonlyMap<string, ChangedChoice>;
 }
+
+/** Which handlers fail if they use unfilled data. The others get a warning. */
+export type Refusals = "all" | "rules" | "none";
 
 export type ChangedChoice = "skip" | "run";
 

@@ -1,8 +1,12 @@
+import { isDeepStrictEqual } from "node:util";
 import type { HandlerName } from "../../protocol/replicated/call-watcher.ts";
 import type { ApplyContext, RuleReader } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { awaitsUpgradeError } from "../../protocol/shared/locked-tables.ts";
 import { withRefusal } from "../../protocol/shared/refusal.ts";
+import { converted } from "../../wire/json/converted-values.ts";
+import { JsonWriter } from "../../wire/json/json-writer.ts";
+import type { JsonField, JsonRecordShape } from "../../wire/json/shapes.ts";
 import type { RowOrder } from "../tables/row-order.ts";
 import type { RowText } from "../tables/row-text.ts";
 import type { Row, StoredTable } from "../tables/stored-table.ts";
@@ -18,9 +22,21 @@ export interface HandlerCall {
 /** A write, or a read by a table's key or by one of its indexes. */
 export type TableAccess = "write" | RowOrder;
 
+/** The call that is running. */
+export interface WarnedCall extends HandlerCall {
+  warnOfMigration(problem: string): void;
+}
+
+/** How a table awaits the upgrade for one call. */
+interface Awaited {
+  readonly release: ReleasePlan;
+  readonly plan: TablePlan;
+  readonly onlyWarns: boolean;
+}
+
 /** The part of `Database` that this class needs. */
 interface Host {
-  readonly meter: HandlerCall | undefined;
+  readonly meter: WarnedCall | undefined;
   readonly activeVersion: number;
   readonly opensAll: boolean;
   readonly dryRunMemory: object | undefined;
@@ -35,6 +51,7 @@ interface Host {
  * Handlers meet such data in two periods. While the previous release is active, a call that needs the data is refused. The
  * outcomes of a log must not change, so in a log that holds only for entries with the field `ahead`. During the migration,
  * the handlers `changed` get rows of both releases. Only the author knows what is right then, so the dry run demands a choice.
+ * Where the service's edition lacks one of these refusals, the call goes on with a warning.
  */
 export class UnfilledData {
   /** Set on the copy on which a dry run tries the migrations of these releases. */
@@ -54,27 +71,61 @@ export class UnfilledData {
     const call = this.#host.meter;
     if (call === undefined) return;
     if (this.tried.length > 0) this.#checkTried(table, access, call);
-    const plan = this.#awaitedBy(call, table);
-    if (plan === undefined) return;
-    const lacksRows = plan.isNew && (access === "write" || this.#hasSourceRows(reader));
+    const awaited = this.#awaitedBy(call, table);
+    if (awaited === undefined) return;
+    const { plan, release, onlyWarns } = awaited;
+    const lacksRows = plan.isNew && (access === "write" || this.#mayGetRows(release, reader));
     const lacksFields = access === "write" ? plan.isReadOnly : isUnfilledIndex(table, access, plan);
-    if (lacksRows || lacksFields)
-      throw this.#host.failCall(awaitsUpgradeError(this.#problem(table, lacksRows ? "rows" : "fields")));
+    if (!lacksRows && !lacksFields) return;
+    const problem = this.#problem(table, lacksRows ? "rows" : "fields");
+    if (!onlyWarns) throw this.#host.failCall(awaitsUpgradeError(problem));
+    this.#warn(call, problem);
   }
 
   /** Makes the unfilled fields of a row that was just decoded fail the call that reads them. */
   protect(table: StoredTable, text: RowText, row: Row, call: HandlerCall): void {
     const { name } = table.definition;
     const awaited = this.#awaitedBy(call, table);
-    if (awaited !== undefined)
-      this.#trap(table, row, awaited.unfilledFields, (field) => this.#readAwaited(table, field));
+    if (awaited !== undefined) {
+      const { plan, onlyWarns } = awaited;
+      const read: FieldTrap["read"] = (field, value) => {
+        if (!onlyWarns) return this.#readAwaited(table, field);
+        this.#warn(call, this.#problem(table, `field ${field}`));
+        return value;
+      };
+      this.#trap(table, row, { fields: plan.unfilledFields, onlyWarns, read });
+    }
     if (this.tried.length === 0) return;
     const undecided = this.#undecided(call).filter(({ release }) => table.versionOf(text) < release);
     const fieldsOf = (plan: ReleasePlan) => [...(plan.tables.get(name)?.unfilledFields ?? [])];
-    this.#trap(table, row, new Set(undecided.flatMap(fieldsOf)), (field) => {
+    const read: FieldTrap["read"] = (field, value) => {
       const plan = undecided.find((plan) => fieldsOf(plan).some(({ name }) => name === field)) as ReleasePlan;
-      throw this.#demandChoice(plan, call, `reads ${field} in a row of ${name} that has only the fallback there`);
-    });
+      this.#demandChoice(plan, call, `reads ${field} in a row of ${name} that has only the fallback there`);
+      return value;
+    };
+    const onlyWarns = undecided.every(({ refuses }) => refuses !== "all");
+    this.#trap(table, row, { fields: new Set(undecided.flatMap(fieldsOf)), onlyWarns, read });
+  }
+
+  /** Fails a dry run that stores new data which `fills` leaves out, because rules may read such data before the upgrade. */
+  checkListed({ definition: { name, message } }: StoredTable, row: Row): void {
+    const plan = this.tried.find(({ release }) => release === this.#host.meter?.context?.version);
+    const unlisted = plan?.unlisted.get(name);
+    if (plan === undefined || unlisted === undefined) return;
+    const refuse = (what: string) => {
+      const advice = `no migration of release ${plan.release} lists it in fills, so handlers could read it unfilled`;
+      return this.#host.failCall(new Error(`it fills ${what}, but ${advice}`));
+    };
+    if (unlisted === "rows") throw refuse(name);
+    const { shapes } = this.#plans;
+    const record = (fields: object, type: string) => {
+      const filled = (shapes[type] as JsonRecordShape | undefined)?.fields.find(
+        (field) => unlisted.has(field) && !this.#isFallback(field, Reflect.get(fields, field.name)),
+      );
+      if (filled !== undefined) throw refuse(`the field ${filled.name} of ${name}`);
+      return { ...fields };
+    };
+    converted({ row }, shapes, message, { record });
   }
 
   /** Makes watches run again, because a table's state changes with the version even where its rows do not. */
@@ -100,25 +151,36 @@ export class UnfilledData {
     };
   }
 
-  /** The table's plan, if the table awaits the upgrade for this call. */
-  #awaitedBy({ handler, context }: HandlerCall, table: StoredTable): TablePlan | undefined {
-    const { awaited } = this.#plans;
+  #awaitedBy({ handler, context }: HandlerCall, { definition: { name } }: StoredTable): Awaited | undefined {
+    const { awaited: release, awaitedInOldLogs } = this.#plans;
     const { activeVersion, opensAll, dryRunMemory } = this.#host;
-    if (awaited === undefined || (context?.version ?? activeVersion) >= awaited.release) return undefined;
+    if (release === undefined || (context?.version ?? activeVersion) >= release.release) return undefined;
     // The steps of a rollback run in the previous release, and need all tables.
     if (opensAll || dryRunMemory !== undefined) return undefined;
-    if (context !== undefined && !isAhead(context)) return undefined;
     // If a release only adds data, commands and events decide by `context.version` whether they use it. They copy whole
     // rows, and must keep working in a rolling upgrade.
     const isAlwaysBound = handler.kind === "rule" || handler.kind === "query" || handler.kind === "changed";
-    return isAlwaysBound || awaited.movesData ? awaited.tables.get(table.definition.name) : undefined;
+    const plan = isAlwaysBound || release.movesData ? release.tables.get(name) : undefined;
+    if (plan === undefined) return undefined;
+    // A member with other code may apply this entry too, and would not refuse the call.
+    if (context !== undefined && !isAhead(context)) return { release, plan, onlyWarns: true };
+    if (context !== undefined && awaitedInOldLogs !== undefined)
+      return { release: awaitedInOldLogs, plan, onlyWarns: !awaitedInOldLogs.tables.has(name) };
+    return { release, plan, onlyWarns: !isRefused(handler, release, plan) };
   }
 
   /** Without rows to migrate, a new table is rightly empty. */
-  #hasSourceRows(reader: RuleReader | undefined): boolean {
-    const sources = this.#plans.awaited?.sources.map((name) => this.#host.table(name)) ?? [];
-    for (const { sizeTopic } of sources) reader?.dependOn(sizeTopic);
-    return sources.some(({ bytes }) => bytes > 0);
+  #mayGetRows({ sources, hasVersionChanged }: ReleasePlan, reader: RuleReader | undefined): boolean {
+    if (hasVersionChanged) return true;
+    const tables = sources.map((name) => this.#host.table(name));
+    for (const { sizeTopic } of tables) reader?.dependOn(sizeTopic);
+    return tables.some(({ bytes }) => bytes > 0);
+  }
+
+  #warn({ handler }: HandlerCall, problem: string): void {
+    this.#host.meter?.warnOfMigration(
+      `${handler.path} may take a fallback or an empty table for data, because ${problem}`,
+    );
   }
 
   #readAwaited(table: StoredTable, field: string): unknown {
@@ -140,9 +202,9 @@ export class UnfilledData {
     for (const plan of this.#undecided(call)) {
       const isToldOfMove = plan.movesData && plan.tables.get(call.handler.name)?.isNew === true;
       if (access === "write" && isToldOfMove && since < plan.release)
-        throw this.#demandChoice(plan, call, `changes ${name} for rows that only move between tables`);
+        this.#demandChoice(plan, call, `changes ${name} for rows that only move between tables`);
       if (access !== "write" && isUnfilledIndex(table, access, plan.tables.get(name)))
-        throw this.#demandChoice(plan, call, `reads the index ${access.name} while it has fallbacks`);
+        this.#demandChoice(plan, call, `reads the index ${access.name} while it has fallbacks`);
     }
   }
 
@@ -150,17 +212,33 @@ export class UnfilledData {
     return handler.kind === "changed" ? this.tried.filter(({ changed }) => !changed.has(handler.name)) : [];
   }
 
-  #demandChoice({ migrationNames }: ReleasePlan, { handler }: HandlerCall, problem: string): Error {
+  #demandChoice({ migrationNames, refuses }: ReleasePlan, { handler }: HandlerCall, problem: string): void {
     const advice =
       `write migrations.${migrationNames[0]} as { up, changed: { ${handler.name}: "skip" } } if the rows that the handler ` +
       'keeps are right already, or with "run" if it is meant to see the migration';
-    return this.#host.failCall(new Error(`${handler.path} ${problem}, so it could count a row twice: ${advice}`));
+    const text = `${handler.path} ${problem}, so it could count a row twice: ${advice}`;
+    if (refuses === "all") throw this.#host.failCall(new Error(text));
+    this.#host.meter?.warnOfMigration(text);
   }
 
-  #trap(table: StoredTable, row: Row, fields: FieldTrap["fields"], read: FieldTrap["read"]): void {
-    const { shapes } = this.#plans;
-    if (fields.size > 0) trapFields({ row }, shapes[table.definition.message], { shapes, fields, read });
+  #isFallback({ shape, default: fallback }: JsonField, value: unknown): boolean {
+    if (value === undefined || fallback === undefined) return value === undefined;
+    return isDeepStrictEqual(
+      JSON.parse(new JsonWriter(this.#plans.shapes).value(value, shape, "")),
+      JSON.parse(fallback),
+    );
   }
+
+  #trap(table: StoredTable, row: Row, trap: Omit<FieldTrap, "shapes">): void {
+    const { shapes } = this.#plans;
+    if (trap.fields.size > 0) trapFields({ row }, shapes[table.definition.message], { shapes, ...trap });
+  }
+}
+
+function isRefused({ kind }: HandlerName, { refuses }: ReleasePlan, { isHiddenInOldLogs }: TablePlan): boolean {
+  if (refuses === "all" || (refuses === "rules" && kind === "rule")) return true;
+  // The migration moves this table's data, so even hawser 0.3.0 refused every command that used it.
+  return isHiddenInOldLogs;
 }
 
 function isAhead(context: ApplyContext): boolean {

@@ -99,7 +99,7 @@ export function findStranded(table: StoredTable, version: number, findings: Find
     `stranded ${name}`,
     () =>
       `${rowName(table, table.decode(first[1]))} is in a table that version ${version} of the schema lacks: let ` +
-      "versionChanged or a migration's down copy what is needed, and delete the rows",
+      "versionChanged, if its context.version is below from, or a migration's down copy what is needed, and delete the rows",
   );
   findings.addOthers(`stranded ${name}`, table.rows.tree.size - 1);
 }

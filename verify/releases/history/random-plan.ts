@@ -37,8 +37,8 @@ export function randomPlan(seed: number, hasConversions: boolean): Plan {
 }
 
 /** Without `strict`, such an edit works as in 0.3.0: old callers read an empty value, and lose their own. */
-function showsEmptyValues({ kind, slot, by }: Edit): boolean {
-  return kind === "remove" || (by === "migration" && tableWith(slot) === undefined);
+function showsEmptyValues({ kind, by }: Edit): boolean {
+  return kind === "remove" || by === "migration";
 }
 
 function isPossible(edit: Edit, history: History): boolean {

@@ -163,6 +163,7 @@ class ShortService {
     const live = Object.entries(tables).filter(([, { removed }]) => removed === undefined);
     const names = (all: readonly string[]) => all.map(literal).join(" | ") || "never";
     const olderRows = [...this.#olderRows()].map(([release, rows]) => `${release}: ${block(rows)};`);
+    const removedTables = this.#olderRows().has(this.release - 1) ? this.#removedTables(this.release) : [];
     const removedTimers = Object.keys(timers).filter((name) => timers[name]?.removed);
     const migrations = this.#migrations.filter(({ isDropped }) => !isDropped);
     return block([
@@ -171,6 +172,7 @@ class ShortService {
       `work: ${flows("work")};`,
       `removedCalls: ${names(this.#calls.flatMap(({ ask }) => (ask.removed ? ask.name : [])))};`,
       `tables: ${typeBlock(live.map(([name]) => `${name}: ${this.#tableType(name, "types")}${rowMark};`))};`,
+      ...(removedTables.length === 0 ? [] : [`removedTables: ${typeBlock(removedTables)};`]),
       `timers: ${typeBlock(Object.entries(timers).map(([name, { key }]) => `${name}: types.${key};`))};`,
       ...(removedTimers.length === 0 ? [] : [`removedTimers: ${names(removedTimers)};`]),
       `migrations: ${typeBlock(migrations.map((one) => `${one.name}: ${this.#migrationType(one.table, one.since)};`))};`,
@@ -218,11 +220,16 @@ class ShortService {
       const { row, since: first = 1, removed = Infinity } = tables[table] ?? {};
       return first <= release && release < removed ? `release${release}.${row}` : "never";
     };
-    const removed = Object.entries(tables).flatMap(([name, one]) => {
-      if (one.since > since || (one.removed ?? 0) < since) return [];
-      return `${name}: ${this.#tableType(name, `release${one.removed === since ? since - 1 : since}`, false)};`;
+    const removed = typeBlock(this.#removedTables(since));
+    return block([`before: ${rowIn(since - 1)};`, `after: ${rowIn(since)};`, `removedTables: ${removed};`]);
+  }
+
+  /** The tables that the upgrade to a release can use, and that the current release lacks. */
+  #removedTables(release: number): readonly string[] {
+    return Object.entries(this.#model.tables ?? {}).flatMap(([name, { since, removed = 0 }]) => {
+      if (since > release || removed < release) return [];
+      return `${name}: ${this.#tableType(name, `release${removed === release ? release - 1 : release}`, false)};`;
     });
-    return block([`before: ${rowIn(since - 1)};`, `after: ${rowIn(since)};`, `removedTables: ${typeBlock(removed)};`]);
   }
 
   /** A handler may leave out the `type` of its only answer, and return nothing if that answer needs no field. */
@@ -255,6 +262,7 @@ class ShortService {
       `soleAnswers: ${soleAnswers(this.#calls.filter(({ kind }) => kind !== "work"))},`,
       `removedCalls: ${literal(Object.fromEntries(removed))},`,
       `migrations: ${list(this.#migrations.map(literal))},`,
+      ...(document.shortForm?.guardedSince ? [`guardedSince: ${document.shortForm.guardedSince},`] : []),
       ...(whyExclusive(document) === undefined ? [] : ["isExclusive: true,"]),
       `replacedRows: ${list([...new Set(replacedRows)])},`,
       ...(removals ? [`removals: ${removals},`] : []),

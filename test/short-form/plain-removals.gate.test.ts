@@ -64,9 +64,21 @@ test("old callers of a strict service fail", async () => {
   await expect(old.list()).rejects.toMatchObject({ cause: "Outdated" });
 });
 
-test("old callers of any service fail if a migration replaces the field", async () => {
+test("without strict, a removal beside an addition and a migration only gets warnings", async () => {
   const edits = [...NEW_FIELD, "commands:", "migrations: { see: items }\ncommands:"];
-  const migrations = { see: ({ id, views }: Untyped) => ({ id, seen: views > 0 }) };
-  const { old } = await released(await Project.released(schema), edits, { migrations });
-  await expect(old.list()).rejects.toMatchObject({ cause: "Outdated" });
+  const migrations = { see: ({ id }: Untyped) => ({ id, seen: true }) };
+  const { notes, old } = await released(await Project.released(schema), edits, { migrations });
+  expect(notes).toMatch(/Item.views is removed beside the new seen.*old and new members could diverge/s);
+  expect(notes).not.toMatch(/FAIL|REFUSED/);
+  expect((await old.list()).items).toEqual([{ id: 1, views: 0 }]);
+});
+
+test("without strict, an old call may send a removed argument beside a new one with a fallback", async () => {
+  const project = await Project.released(schema.replace("args: { id: id", "args: { id: id, note: string?"));
+  const edits = ["note: string?", "size: { type: int, was: null, fallback: 1 }"];
+  const { notes, old } = await released(project, edits, handlersWith({ views: 7 }));
+  expect(notes).toContain("Add.note is removed beside the new size");
+  expect(notes).not.toMatch(/FAIL|REFUSED/);
+  await old.add({ id: 2, note: "unused" });
+  expect((await old.list()).items).toHaveLength(2);
 });

@@ -1,0 +1,120 @@
+import { converted } from "../../wire/json/converted-values.ts";
+import type { JsonField, JsonRecordShape, JsonShapes } from "../../wire/json/shapes.ts";
+import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
+import { resolved } from "../inspection/row-shapes.ts";
+import { stateJsonOf } from "../inspection/state-json.ts";
+import type { Context } from "../service-code.ts";
+import type { StepDefinition } from "../system/migration-steps.ts";
+import type { Database } from "../tables/database.ts";
+import type { Row } from "../tables/stored-table.ts";
+import { fieldsIn } from "../unfilled/new-fields.ts";
+import { ACCEPT_LOSS } from "../upgrades/row-fit.ts";
+
+/** In a dry run, the context of a step has a function under this key. The short form gives it the author's result. */
+export const ON_RESULT: unique symbol = Symbol("onResult");
+
+export interface CheckedContext extends Context {
+  readonly [ON_RESULT]?: (given: Row, result: unknown) => void;
+}
+
+/**
+ * Finds two slips in a migration step that compile, and that leave valid rows without their values: a misspelt field, which
+ * the encoder ignores, and a missing `return`. Only a dry run looks for them, because older logs have such steps.
+ */
+export class StepLosses {
+  readonly #step: StepDefinition;
+  readonly #definition: ServiceDefinition;
+  readonly #shapes: JsonShapes;
+  /** A step may spread what it has read into what it writes, so the names of the old rows are no slip. */
+  readonly #ownNames: OldNames;
+  readonly #namesOfAllTables: OldNames;
+  readonly #report: (problem: string) => void;
+  #hasWritten = false;
+
+  constructor(step: StepDefinition, definition: ServiceDefinition, report: (problem: string) => void) {
+    this.#step = step;
+    this.#definition = definition;
+    this.#shapes = definition.catalog === undefined ? {} : stateJsonOf(definition).shapes;
+    this.#ownNames = this.#oldNames([step.table]);
+    this.#namesOfAllTables = this.#oldNames(definition.tables);
+    this.#report = (problem) => report(`${problem}; ${ACCEPT_LOSS}`);
+  }
+
+  /** The context for the step's next row. */
+  contextFor(own: Context, database: Database): CheckedContext {
+    const { changeCount } = database;
+    this.#hasWritten = false;
+    // A job can carry the old value to a worker, whose result fills the new field.
+    const noting =
+      <Args extends unknown[], Result>(add: (...args: Args) => Result) =>
+      (...args: Args) => {
+        this.#hasWritten = true;
+        return add(...args);
+      };
+    const work = { ...own.work, add: noting(own.work.add), inOrder: noting(own.work.inOrder) };
+    const onResult = (given: Row, result: unknown) => {
+      if (typeof result === "object" && result !== null)
+        this.#checkNames("returns", this.#step.table, result, this.#ownNames);
+      else if (!this.#hasWritten && database.changeCount === changeCount) this.#checkIdle(given);
+    };
+    return { ...own, ...{ jobs: work }, work, [ON_RESULT]: onResult };
+  }
+
+  put(table: TableDefinition, row: Row): void {
+    this.#hasWritten = true;
+    this.#checkNames("puts", table, row, this.#namesOfAllTables);
+  }
+
+  #checkNames(verb: string, table: TableDefinition, row: object, old: OldNames): void {
+    this.#visit(table, row, (record, fields) => {
+      const oldNames = record === row ? old.inRow : old.nested;
+      const isKnown = (name: string) =>
+        name === "type" || oldNames.has(name) || fields.some((one) => one.name === name);
+      const unknown = Object.keys(record).find((name) => record[name] !== undefined && !isKnown(name));
+      if (unknown === undefined) return;
+      const place = record === row ? "a row" : "a record in a row";
+      this.#report(`it ${verb} ${unknown}, which ${place} of ${table.name} lacks: correct the name, or leave it out`);
+    });
+  }
+
+  #checkIdle(given: Row): void {
+    const { table, from, to } = this.#step;
+    const plan = this.#definition.migrationPlans?.releases.find(({ release }) => release === to);
+    const [added] = plan?.tables.get(table.name)?.unfilledFields ?? [];
+    // The rows of a rollback are checked for lost values anyway.
+    if (added === undefined || to < from) return;
+    this.#visit(table, given, (record, fields) => {
+      const lost = fields.find(({ name, versions }) => versions?.removed === to && record[name] !== undefined);
+      if (lost === undefined) return;
+      this.#report(
+        `it returns and writes nothing, so ${lost.name} would be deleted and ${added.name} not filled: return the new row, even if it is unchanged`,
+      );
+    });
+  }
+
+  /** Visits a row and each record in it. */
+  #visit(table: TableDefinition, row: object, visit: (record: Row, fields: readonly JsonField[]) => void): void {
+    const record = (value: object, type: string) => {
+      const shape = this.#shapes[type];
+      if (shape?.kind === "record") visit(value as Row, shape.fields);
+      return { ...value };
+    };
+    converted({ row }, this.#shapes, table.message, { record });
+  }
+
+  #oldNames(tables: readonly TableDefinition[]): OldNames {
+    const isOld = ({ versions }: JsonField) => existsIn(this.#step.from, versions ?? {});
+    const fields = tables.flatMap(({ message }) => {
+      const row = (this.#shapes[message] as JsonRecordShape | undefined)?.fields[0];
+      return row === undefined ? [] : (resolved(row.shape, this.#shapes) as JsonRecordShape).fields.filter(isOld);
+    });
+    const nested = fields.flatMap(({ shape }) => fieldsIn(shape, this.#shapes).filter(isOld));
+    return { inRow: new Set(fields.map(({ name }) => name)), nested: new Set(nested.map(({ name }) => name)) };
+  }
+}
+
+/** The names of the fields that rows have before a step. */
+interface OldNames {
+  readonly inRow: ReadonlySet<string>;
+  readonly nested: ReadonlySet<string>;
+}

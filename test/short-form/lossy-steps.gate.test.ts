@@ -1,0 +1,93 @@
+/** Slips in a migration that compile, and the correct migrations that look like them. */
+import { testService } from "hawser/testing";
+import { expect, test } from "vitest";
+import { Deployment } from "../support/deployment.ts";
+import { post } from "../support/post.ts";
+import type { Untyped } from "../support/short-project.ts";
+import { twoReleases, warningsIn } from "./two-releases.ts";
+
+const schema = `service: club
+types: { Place: { fields: { city: string } } }
+tables:
+  members: { row: Member, fields: { id: id, name: string?, places: list<Place> } }
+  cards: { fields: { id: id, label: string? } }
+commands: { Add: { args: { id: id } } }
+queries: { Get: { returns: { text: string } } }
+jobs: { Split: { args: { id: id, text: string } } }
+`;
+const edits = ["name: string?", "first: { type: string?, was: null }", "city: string", "city: string, zip: string?"];
+const declared = (line = "members") => ["commands:", `migrations: { split: ${line} }\ncommands:`];
+const ann = { id: 1, name: "Ann", places: [{ city: "Oslo" }] };
+const handlers = {
+  commands: { Add: (_: Untyped, { tables }: Untyped) => void tables.members.put(ann) },
+  queries: { Get: (_: Untyped, { tables }: Untyped) => ({ text: tables.members.get(1).first ?? "nothing" }) },
+  jobs: { Split: {} },
+};
+
+async function upgrader(line?: string): Promise<(split: unknown, options?: object) => Promise<Untyped>> {
+  const { second } = await twoReleases(`${schema}strict: true`, ...edits, ...declared(line));
+  return async (split, options) => {
+    const make = () => second.service({ ...handlers, migrations: { split } }, { upgrade: "manual" });
+    const rows = { members: [ann, { id: 2, places: [] }] };
+    const machine: Untyped = await testService(make, { version: 1, rows });
+    await machine.upgrade(2, options);
+    return machine.tables;
+  };
+}
+
+test("a strict service refuses a step that would lose a value, and no other", async () => {
+  const upgrade = await upgrader();
+  const misspelt = ({ name, ...row }: Untyped) => ({ ...row, firstname: name });
+  await expect(upgrade(misspelt)).rejects.toThrow(
+    /migrations.split .*\[ 1 \] .*returns firstname, which a row of members/,
+  );
+  await expect(upgrade((row: Untyped) => ({ ...row, city: "Oslo" }))).rejects.toThrow("returns city");
+  const nested = (row: Untyped) => ({ ...row, places: [{ city: "Oslo", zpi: "1" }] });
+  await expect(upgrade(nested)).rejects.toThrow("returns zpi, which a record in a row of members lacks");
+  const putting = ({ id, name }: Untyped, { tables }: Untyped) => void tables.cards.put({ id, lable: name });
+  await expect(upgrade(putting)).rejects.toThrow("puts lable, which a row of cards lacks");
+  const idle = "returns and writes nothing, so name would be deleted and first not filled";
+  await expect(upgrade(() => {})).rejects.toThrow(idle);
+  await expect(upgrade((row: Untyped) => (row.id === 2 ? row : undefined))).rejects.toThrow(idle);
+
+  const spreading = (row: Untyped) => (row.name ? { ...row, first: row.name, unused: undefined } : undefined);
+  expect((await upgrade(spreading)).members.get(1).first).toBe("Ann");
+  const copying = (row: Untyped, { tables }: Untyped) => void tables.cards.put({ ...row, label: row.name });
+  expect((await upgrade(copying)).cards.get(1).label).toBe("Ann");
+  expect((await upgrade(({ id }: Untyped, { tables }: Untyped) => tables.members.delete(id))).members.size).toBe(0);
+  await upgrade(({ id, name = "" }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Split", id, text: name }));
+  expect((await upgrade(misspelt, { acceptLoss: true })).members.get(1).first).toBeUndefined();
+});
+
+test("fills says that a new field replaces nothing, and the dry run holds the step to it", async () => {
+  const upgrade = await upgrader("{ table: members, fills: [] }");
+  expect((await upgrade(() => {})).members.size).toBe(2);
+  await expect(upgrade((row: Untyped) => ({ ...row, first: row.name }))).rejects.toThrow(
+    "fills the field first of members, but no migration of release 2 lists it in fills",
+  );
+});
+
+test("without strict the upgrade goes on with a warning", async () => {
+  const { first, second } = await twoReleases(schema, ...edits, ...declared());
+  const deployment = new Deployment();
+  await deployment.deploy(first.service(handlers), { api: first.api });
+  await post(`${deployment.url}/commands/Add`, { id: 1 });
+  const split = ({ name, ...row }: Untyped) => ({ ...row, firstname: name });
+  await deployment.deploy(second.service({ ...handlers, migrations: { split } }), { api: second.api });
+  expect((await post(`${deployment.url}/queries/Get`, {})).body).toMatchObject({ text: "nothing" });
+  expect(warningsIn(deployment.reports)).toMatch(/migrations.split may lose a value.*returns firstname/);
+});
+
+test("a step that can never run is recognized by what it does, whatever its parameters are", async () => {
+  const { second } = await twoReleases(
+    schema,
+    "  cards:",
+    "  tags: { fields: { id: id } }\n  cards:",
+    ...declared("tags"),
+  );
+  const make = (split: unknown) => () => second.service({ ...handlers, migrations: { split } });
+  const step = ({ id }: Untyped, { tables }: Untyped) => tables.tags.put({ id });
+  for (const used of [step, (...args: [Untyped, Untyped]) => step(...args), (row: Untyped) => row])
+    expect(make(used)).toThrow("migrations.split would never run");
+  for (const empty of [() => {}, (_: Untyped) => {}, () => expect.unreachable()]) expect(make(empty)).not.toThrow();
+});

@@ -1,0 +1,81 @@
+/** `hawser release` says what prevents a rollback, and the cures that it and the rollback print work. */
+import { testService } from "hawser/testing";
+import { expect, test } from "vitest";
+import { type Build, Project, type Untyped } from "../support/short-project.ts";
+import { typeErrorsIn } from "../support/type-errors.ts";
+import { twoReleases } from "./two-releases.ts";
+
+const USERS = "users: { row: User, fields: { mail: string, views: int }, key: mail }";
+const schema = `service: club\ntables:\n  ${USERS}\ncommands: { Ping: {} }\n`;
+const ann = { mail: "ann", views: 7 };
+const newKey = (more = "") => [
+  USERS,
+  `accounts: { was: null, fields: { id: id, mail: string } }\nmigrations: { number: users${more} }`,
+];
+const up = ({ mail }: Untyped, { id, tables }: Untyped) => void tables.accounts.put({ id, mail });
+
+async function rolledBack(build: Build, own: object): Promise<unknown> {
+  const make = () => build.service({ commands: { Ping() {} }, ...own }, { upgrade: "manual" });
+  const machine: Untyped = await testService(make, { version: 1, rows: { users: [ann] } });
+  await machine.upgrade(2);
+  await machine.upgrade(1);
+  return machine.tables.users.get("ann");
+}
+
+test("the rollback of a new key names its migration, and versionChanged has the removed table", async () => {
+  const { project, second, notes } = await twoReleases(`${schema}strict: true`, ...newKey());
+  expect(notes).toContain("A rollback fails because nothing moves the rows of accounts back");
+  await expect(rolledBack(second, { migrations: { number: up } })).rejects.toThrow(
+    "migrations.number cannot be rolled back: write it as { up, down }",
+  );
+  const migrations = { number: { up, down() {} } };
+  await expect(rolledBack(second, { migrations })).rejects.toThrow("let versionChanged");
+
+  project.write(
+    `import type { Context, Handlers } from "./generated-2/server.ts";
+export const versionChanged: NonNullable<Handlers["versionChanged"]> = (from, { version, tables }) => {
+  for (const { id, mail } of version < from ? tables.accounts.range() : []) {
+    tables.users.put({ mail, views: 7 });
+    tables.accounts.delete(id);
+  }
+};
+export const forEarlierHawser: Handlers["versionChanged"] = (_: number, { tables }: Context) => tables.accounts.size;`,
+    "cure.ts",
+  );
+  expect(typeErrorsIn(project.folder)).toBe("");
+  const { versionChanged } = await import(project.path("cure.ts"));
+  expect(await rolledBack(second, { migrations, versionChanged })).toEqual(ann);
+}, 60_000);
+
+test("a second migration allows that rollback", async () => {
+  const { second, notes } = await twoReleases(`${schema}strict: true`, ...newKey(", back: accounts"));
+  expect(notes).not.toContain("rolled back");
+  const down = ({ id, mail }: Untyped, { tables }: Untyped) => {
+    tables.users.put({ mail, views: 7 });
+    tables.accounts.delete(id);
+  };
+  expect(await rolledBack(second, { migrations: { number: { up, down() {} }, back: { down } } })).toEqual(ann);
+});
+
+test("a required field that is removed needs dropped, or a down", async () => {
+  const removal = [", views: int", ""];
+  const strict = `${schema}strict: true\n`;
+  const plain = await twoReleases(strict, ...removal);
+  expect(plain.notes).toMatch(/A rollback fails for each row of users.*write dropped: { User.views: VALUE }/);
+  await expect(rolledBack(plain.second, {})).rejects.toThrow("does not list it as dropped");
+
+  const dropped = await twoReleases(strict, ...removal, "commands:", "dropped: { User.views: 3 }\ncommands:");
+  expect(await rolledBack(dropped.second, {})).toEqual({ ...ann, views: 3 });
+  const migrated = await twoReleases(strict, ...removal, "commands:", "migrations: { views: users }\ncommands:");
+  const views = { down: (row: object) => ({ ...row, views: 4 }) };
+  expect(await rolledBack(migrated.second, { migrations: { views } })).toEqual({ ...ann, views: 4 });
+  expect(dropped.notes + migrated.notes).not.toContain("rolled back");
+});
+
+test("edition 2 asks for consent, and without strict a rollback stores the placeholder that release prints", async () => {
+  const project = await Project.released(`${schema}edition: 2`);
+  expect((await project.edit(", views: int", "").run("release")).printed).toContain("A rollback FAILS");
+  const { second, notes } = await twoReleases(schema, ", views: int", "");
+  expect(notes).toContain("After a rollback, rows have 0 there");
+  expect(await rolledBack(second, {})).toEqual({ ...ann, views: 0 });
+});

@@ -1,0 +1,131 @@
+/** Before a manual upgrade, no rule takes a table that is yet to be filled for an empty one. */
+import { testService } from "hawser/testing";
+import { expect, test } from "vitest";
+import { Deployment } from "../support/deployment.ts";
+import { post } from "../support/post.ts";
+import { type Build, Project, type Untyped } from "../support/short-project.ts";
+import { twoReleases, warningsIn } from "./two-releases.ts";
+
+const schema = `service: shop
+caller: { id: id }
+tables:
+  users: { row: User, fields: { id: id, isBanned: boolean } }
+  orders: { row: Order, fields: { id: id } }
+commands: { Buy: {} }
+queries:
+  IsBanned: { returns: { isBanned: boolean } }
+  Orders: { returns: { orders: list<Order> } }
+`;
+const additions = ["fields: { id: id } }", "fields: { id: id, note: string? } }\n  bans: { fields: { id: id } }"];
+const declared = (line: string) => ["commands:", `migrations: { fill: ${line} }\ncommands:`];
+const handlers = {
+  allow: {
+    Buy: ({ id }: Untyped, _: Untyped, { tables }: Untyped) => !tables.bans.has(id),
+    IsBanned: () => true,
+    Orders: () => true,
+  },
+  commands: { Buy() {} },
+  queries: {
+    IsBanned: (_: Untyped, { tables, caller }: Untyped) => ({ isBanned: tables.bans.has(caller.id) }),
+    Orders: (_: Untyped, { tables }: Untyped) => ({ orders: tables.orders.range().map((row: object) => ({ ...row })) }),
+  },
+};
+
+const fill = ({ id, isBanned }: Untyped, { tables }: Untyped) => void (isBanned && tables.bans.put({ id }));
+const wrapped = (row: Untyped, ...rest: [Untyped]) => fill(row, ...rest);
+const withDefault = (row: Untyped, { tables }: Untyped = {}) => fill(row, { tables });
+function versionChanged(_: number, context: Untyped): void {
+  for (const user of context.tables.users.range()) fill(user, context);
+}
+
+/** What the banned user gets from Buy, IsBanned and Orders before the upgrade. */
+async function outcomes(build: Build, own: object): Promise<readonly string[]> {
+  const make = () => build.service({ ...handlers, ...own }, { upgrade: "manual" });
+  const rows = { users: [{ id: 1, isBanned: true }], orders: [{ id: 1 }] };
+  const machine: Untyped = await testService(make, { version: 1, rows });
+  const eve = await machine.session({ claims: { id: 1 } });
+  const outcomeOf = (call: Untyped) =>
+    call.then(() => "answered").catch((error: Untyped) => error.refusal?.kind ?? error);
+  const before = [await outcomeOf(eve.submit({ type: "Buy" }))];
+  for (const type of ["IsBanned", "Orders"]) before.push(await outcomeOf(eve.query({ type })));
+  await machine.upgrade();
+  expect(await eve.query({ type: "IsBanned" })).toMatchObject({ isBanned: true });
+  return before;
+}
+
+test.each([
+  ["strict: true", "users", ["Migrating", "Migrating", "Migrating"]],
+  ["strict: true", "{ table: users, fills: [bans] }", ["Migrating", "Migrating", "answered"]],
+  ["", "users", ["Migrating", "answered", "answered"]],
+])("with '%s' and fill: %s, the form of a step does not matter", async (edition, line, expected) => {
+  const { second } = await twoReleases(schema + edition, ...additions, ...declared(line));
+  for (const step of [fill, wrapped, withDefault])
+    expect(await outcomes(second, { migrations: { fill: step } })).toEqual(expected);
+});
+
+test.each([
+  ["edition: 2", ["Migrating", "Migrating", "Migrating"]],
+  ["strict: true", ["Migrating", "answered", "answered"]],
+  ["", ["answered", "answered", "answered"]],
+])("with '%s', versionChanged may fill data without a migration", async (edition, expected) => {
+  const { second } = await twoReleases(schema + edition, ...additions);
+  expect(await outcomes(second, { versionChanged })).toEqual(expected);
+});
+
+test("a release of hawser 0.4.0 keeps the outcomes in its log, and its queries fail closed", async () => {
+  const { project } = await twoReleases(`${schema}strict: true`, ...additions, ...declared("users"));
+  project.write(project.read("schema.history.yaml").replace("  guardedSince: 2\n", ""), "schema.history.yaml");
+  expect(await project.release()).toContain("unchanged since release 2");
+  const build = await project.build();
+  expect(await outcomes(build, { migrations: { fill } })).toEqual(["Migrating", "Migrating", "Migrating"]);
+  expect(await outcomes(build, { migrations: { fill: wrapped } })).toEqual(["answered", "Migrating", "Migrating"]);
+});
+
+test("fills is checked, and follows renames in the history", async () => {
+  const project = await Project.released(schema);
+  project.edit(...additions, ...declared("{ table: users, fills: [orders.nte, ban] }"));
+  expect((await project.run("check")).stderr).toMatch(/orders has no field nte.*there is no table ban/s);
+  await project.edit("orders.nte, ban", "orders.note, bans").release();
+  project.edit("note: string?", "remark: { type: string?, was: note }");
+  expect((await project.run("check")).stderr).toContain("write fill: users, because the history has them");
+  await project.edit("{ table: users, fills: [orders.note, bans] }", "users").release();
+  expect(project.read("schema.history.yaml")).toContain("fills: [ bans, orders.remark ]");
+});
+
+test("without strict, a spread and a total of a pending field work as under hawser 0.3.0, with a warning", async () => {
+  const { first, second } = await twoReleases(
+    `service: log
+tables:
+  days: { row: Day, fields: { id: id } }
+  totals: { fields: { id: id, sum: int } }
+commands: { Add: { args: { id: id } } }
+queries: { List: { returns: { days: list<Day>, sum: int } } }`,
+    ...["fields: { id: id }", "fields: { id: id, week: { type: int, fallback: 0 } }", ...declared("days")],
+  );
+  const own = {
+    commands: { Add: ({ id }: Untyped, { tables }: Untyped) => void tables.days.put({ id, week: 0 }) },
+    queries: {
+      List: (_: Untyped, { tables }: Untyped) => ({
+        days: tables.days.range().map((day: object) => ({ ...day })),
+        sum: tables.totals.get(1)?.sum ?? 0,
+      }),
+    },
+  };
+  const days = ({ before, after }: Untyped, { tables }: Untyped) =>
+    after.week > 0 && tables.totals.put({ id: 1, sum: (tables.totals.get(1)?.sum ?? 0) + after.week - before.week });
+  const migrations = { fill: (day: Untyped) => ({ ...day, week: 7 }) };
+  const deployment = new Deployment();
+  await deployment.deploy(first.service(own), { api: first.api });
+  await post(`${deployment.url}/commands/Add`, { id: 1 });
+  await deployment.deploy(second.service({ ...own, changed: { days }, migrations }, { upgrade: "manual" }), {
+    api: second.api,
+  });
+  expect((await post(`${deployment.url}/commands/v1/Add`, { id: 2 })).status).toBe(200);
+  expect((await post(`${deployment.url}/queries/v1/List`, {})).body).toMatchObject({
+    days: [{ id: 1 }, { id: 2 }],
+    sum: 0,
+  });
+  await deployment.server.upgrade();
+  expect((await post(`${deployment.url}/queries/v2/List`, {})).body).toMatchObject({ sum: 14 });
+  expect(warningsIn(deployment.reports)).toMatch(/queries.List may take a fallback.*changed.days reads week/s);
+});
