@@ -16,6 +16,7 @@ versions:
     doc: >-
       Adds events that wait for a migration, and its undo log, which are gone when the migration has ended. Also adds
       the own keys and the parts of jobs, which exist only while the log has format 3.
+  4: { status: draft, packing: byte, doc: "Adds the digest of the rows that await a conversion." }
 
 frame:
   magic: rows
@@ -227,6 +228,16 @@ messages:
       fields:
         bytes: { type: bytes<v32>, example: { hex: "01 01" }, doc: "The next bytes of the chunk." }
         isLast: { type: bool, doc: "Whether the chunk ends here." }
+
+    Unconverted:
+      tag: 6
+      since: 4
+      doc: Says that some rows are not yet rewritten by the conversions of the active version. It comes after all rows.
+      fields:
+        digest:
+          type: "bytes[32]"
+          example: the SHA-256 of the converted row
+          doc: The SHA-256 of the last such rows of each table, as the active version would store them.
 
   # The rows of hawser's own tables. They are replicated, undone and digested like those of the service.
   system:

@@ -277,6 +277,8 @@ export class VersionChanges {
     const upgraded = yield* this.change(change, roll, before);
     const { index } = upgraded;
     this.#member.report({ type: "versionChanged", index, version: change.to });
+    // The next entry carries this one's outcome check. Without it, a replay would not notice an edited conversion.
+    if (!isBack && this.#migrator?.hasConversions) yield* this.#parts.commits.commit();
     // Older code can start only from a snapshot after the last entry of the newer version.
     if (isBack && !this.#member.replicated.isRewriting) yield* this.#parts.snapshots.saveAnswered(index);
     return upgraded;

@@ -10,6 +10,7 @@ import type { StoredState } from "../../state/stored-state.ts";
 import { checkStackReserve } from "../calls/stack-reserve.ts";
 import { optionsForNewSchema } from "../check-service.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
+import { digestOfUnconverted } from "../conversions/unconverted-rows.ts";
 import { existsIn, type FamilyCodec, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import { openOrders, resumeOrders } from "../indexes/stored-orders.ts";
 import type { StoredHistory } from "../short-form/stored-history.ts";
@@ -23,7 +24,7 @@ import { resumeTables } from "./table-summaries.ts";
 
 /**
  * The chunks of the tables as they are now, while this version of the service is active. A clone of a tree shares all
- * nodes until one of them changes, so this call takes the same time for any number of rows.
+ * nodes until one of them changes, so this call takes the same time for any number of rows, unless some await a conversion.
  */
 export function viewOf(database: Database, version: ActiveVersion, hasRows = true): Iterable<Uint8Array> {
   const { definition, stored, system, rewrittenUpTo, views } = database;
@@ -33,8 +34,15 @@ export function viewOf(database: Database, version: ActiveVersion, hasRows = tru
   const hasCatalog = catalog !== undefined && (version.service >= systemTablesSince || system?.isEmpty === false);
   // A new store is in version 1 until its first entry, and `schemaVersionOf` need not know that version.
   const schemaVersion = definition.versions.includes(version.schema) ? version.schema : undefined;
+  const digest = digestOfUnconverted(database, version.schema);
   const head = hasCatalog ? catalogChunk(catalog, schemaVersion) : undefined;
-  return views.open(chunksOf(head, rowsOf(stored), rewrittenUpTo, rowsOf(system?.stored ?? []), system?.format));
+  const progress = [
+    ...(rewrittenUpTo === undefined
+      ? []
+      : [encodeTablesMessage({ type: "Rewriting", after: bytesOf(rewrittenUpTo) }, 1)]),
+    ...(digest === undefined ? [] : [encodeTablesMessage({ type: "Unconverted", digest }, 4)]),
+  ];
+  return views.open(chunksOf(head, rowsOf(stored), progress, rowsOf(system?.stored ?? []), system?.format));
 }
 
 /** The version that was active at a snapshot. */
@@ -91,6 +99,8 @@ export async function restored(
     );
   }
   if (version !== undefined && !reader.isOwn) await checkOtherCode(database, version, reader.hasCatalog);
+  if (version !== undefined && reader.unconverted !== undefined)
+    checkConversions(database, version, reader.unconverted);
   if (stored?.tables !== undefined) stopAtUnreadableRows(database, stored);
   return database;
 }
@@ -118,6 +128,14 @@ async function checkOtherCode(database: Database, version: ActiveVersion, hasCat
       throw new UnreadableTablesError(`${rowName(table, row)} is stored, but ${broken.error.message}: ${advice}`);
     });
   }
+}
+
+function checkConversions(database: Database, { schema }: ActiveVersion, recorded: Uint8Array): void {
+  if (Buffer.compare(digestOfUnconverted(database, schema) ?? recorded, recorded) === 0) return;
+  throw new UnreadableTablesError(
+    `the up of a conversion gives stored rows other values than callers may have got since the upgrade to release ${schema}: ` +
+      "start the former code, let it run until it reports versionComplete, and stop it cleanly. Correct wrong values by a migration",
+  );
 }
 
 /** Only a change of the service's version migrates rows, so the active version must keep its version of the schema. */
@@ -153,6 +171,8 @@ class ChunkReader {
   hasCatalog = false;
   /** Whether code with the same schema has written the snapshot. */
   isOwn = false;
+  /** The digest of what the writer's conversions have returned for the rows that await them. */
+  unconverted: Uint8Array | undefined;
   readonly #database: Database;
   readonly #version: ActiveVersion | undefined;
   readonly #tables: ReadonlyMap<string, StoredTable>;
@@ -169,6 +189,7 @@ class ChunkReader {
     const { definition, system } = database;
     const message = decodedChunk(chunk);
     if (message.type === "Rewriting") database.rewrittenUpTo = textOf(message.after);
+    else if (message.type === "Unconverted") this.unconverted = new Uint8Array(message.digest);
     else if (message.type === "Rows") {
       for (const bytes of message.rows) {
         const [table, row, version] = this.ownRow(bytes);
@@ -220,13 +241,13 @@ class ChunkReader {
 function* chunksOf(
   catalog: Uint8Array | undefined,
   tables: readonly Iterable<RowText>[],
-  rewrittenUpTo: RowText | undefined,
+  progress: readonly Uint8Array[],
   systemTables: readonly Iterable<RowText>[],
   systemFormat: 2 | 3 = 2,
 ): Generator<Uint8Array> {
   if (catalog !== undefined) yield* partsOf(catalog);
   yield* ownRowChunks(tables);
-  if (rewrittenUpTo !== undefined) yield encodeTablesMessage({ type: "Rewriting", after: bytesOf(rewrittenUpTo) }, 1);
+  yield* progress;
   yield* systemRowChunks(systemTables, systemFormat);
 }
 

@@ -51,6 +51,7 @@ export class ServiceMigrator implements Migrator {
   readonly guard: Migrator["guard"];
   readonly rules: Rules;
   readonly ahead: Migrator["ahead"];
+  readonly hasConversions: boolean;
   readonly callVersions: Migrator["callVersions"];
   readonly indexes: ServiceIndexes;
   readonly storage: TableStorage = {
@@ -86,6 +87,7 @@ export class ServiceMigrator implements Migrator {
     this.guard = code.guard;
     this.rules = rulesOf(code.definition);
     this.ahead = code.definition.migrationPlans?.ahead;
+    this.hasConversions = Boolean(code.definition.conversionPlan?.converted.length);
     this.callVersions = new ServiceCallVersions(code);
     this.indexes = new ServiceIndexes(present);
     this.#messages = code.messages;

@@ -87,7 +87,9 @@ function* storedRecords(stored: StoredState, own: readonly Uint8Array[]): Genera
   const { tables, systemFormat } = stored.tables as TablesSummary;
   const rowsOf = (isSystem: boolean) =>
     tables.filter((table) => table.isSystem === isSystem).map(({ tree }) => valuesOf(stored.store.tree(tree).walk()));
-  const rewriting = own.filter((chunk) => decodeTablesMessage(chunk).message.type === "Rewriting");
+  const rewriting = own.filter((chunk) =>
+    ["Rewriting", "Unconverted"].includes(decodeTablesMessage(chunk).message.type),
+  );
   const catalog = own.filter((chunk) => !rewriting.includes(chunk));
   yield* keySnapshot(stored.keys.view());
   for (const part of [

@@ -1,0 +1,80 @@
+/** A converted value that callers may have got does not change because `up` was edited. */
+import { cpSync } from "node:fs";
+import { startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { expect, onTestFinished, test } from "vitest";
+import type { Build, Untyped } from "../support/short-project.ts";
+import { twoReleases } from "./two-releases.ts";
+
+const schema = `service: shop
+strict: true
+tables: { items: { fields: { id: id, euros: int } } }
+commands: { Fill: { args: { count: int }, returns: { euros: int } } }
+`;
+const CENTS = "cents: { type: int, from: euros, via: toCents }";
+
+function Fill({ count }: Untyped, { tables }: Untyped): object {
+  for (let id = 1; id <= count; id++) tables.items.put({ id, euros: id });
+  return { euros: count };
+}
+
+/** A store of the first release with this many rows. An upgrade rewrites two of them in each entry. */
+async function storeWith(count: number) {
+  const { project, first, second } = await twoReleases(schema, "euros: int", CENTS, "euros: int", CENTS);
+  const start = async (stateMachine: Untyped, name: string, options: object) => {
+    const engine = lmdbEngine({ directory: project.path(name) });
+    const own = { memberId: "a", address: "tcp://127.0.0.1:0", limits: { rowsRewrittenPerEntryMax: 2 } };
+    const server = await startServer({ ...own, engine, stateMachine, onReport() {}, ...options });
+    onTestFinished(() => server.stop());
+    return server;
+  };
+  const fill = async (build: Build, address: string) => {
+    const client = await build.connect(address);
+    return client.fill({ count }, { idempotencyKey: "fill" }).finally(() => client.$client.disconnect());
+  };
+  const old = await start(first.service({ commands: { Fill } }), "data", {});
+  await fill(first, old.address);
+  await old.stop();
+  const run = (up: (euros: number) => number, options: object = {}, name = "data") => {
+    const toCents = { up, down: (cents: number) => Math.floor(cents / 100) };
+    return start(second.service({ commands: { Fill }, conversions: { toCents } }), name, options);
+  };
+  return { project, run, retry: (address: string) => fill(second, address) };
+}
+
+const original = (euros: number) => euros * 100;
+const reworded = (euros: number) => 10 * euros * 10;
+const editedFor = (one: number) => (euros: number) => euros * 100 + (euros === one ? 1 : 0);
+
+test("after a kill right after the upgrade", async () => {
+  const { project, run } = await storeWith(1);
+  await run(original, { limits: {} });
+  cpSync(project.path("data"), project.path("killed"), { recursive: true });
+  await expect(run(editedFor(1), {}, "killed")).rejects.toMatchObject({ code: "ERR_DIVERGED" });
+  await run(reworded, {}, "killed");
+});
+
+test.each([
+  ["a snapshot", true, /the up of a conversion gives stored rows other values/],
+  ["the log", false, /diverges/],
+])("for a row that is not yet rewritten in %s", async (_, snapshotAtStop, problem) => {
+  const { run } = await storeWith(2_000);
+  const server = await run(original, { snapshotAtStop });
+  expect(server.status().isRewriting).toBe(true);
+  await server.stop();
+  await expect(run(editedFor(2_000))).rejects.toThrow(problem);
+
+  const continued = await run(reworded, { limits: {} });
+  await expect.poll(() => continued.status().isRewriting).toBeFalsy();
+  await continued.stop();
+  await run(editedFor(2_000));
+});
+
+test.fails("for the stored answer of an idempotency key", async () => {
+  const { run, retry } = await storeWith(1);
+  const server = await run(original);
+  const { cents } = await retry(server.address);
+  await server.stop();
+  const edited = await run(editedFor(1)).catch(() => undefined);
+  if (edited !== undefined) expect((await retry(edited.address)).cents).toBe(cents);
+});
