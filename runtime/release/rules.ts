@@ -70,7 +70,7 @@ export const ruleTable = {
   fixedConversions: {
     edition: 1,
     from: "deploy",
-    text: "Until an upgrade has rewritten its rows, a server refuses code whose `up` gives them other values.",
+    text: "Until an upgrade has rewritten its rows, a server refuses code whose `up` gives them other values. A converted command is answered after a second commit, which records its outcome.",
   },
   unfilledData: {
     edition: 1,

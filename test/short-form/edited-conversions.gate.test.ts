@@ -70,6 +70,34 @@ test.each([
   await run(editedFor(2_000));
 });
 
+test("for an old caller's command that was answered just before a kill", async () => {
+  const pay = schema.replace("commands: {", "commands: { Pay: { args: { euros: int } },");
+  const { project, first, second } = await twoReleases(pay, "args: { euros: int", `args: { ${CENTS}`);
+  const Pay = ({ cents }: Untyped, { tables }: Untyped) => void tables.items.put({ id: 1, euros: cents });
+  const run = async (up: (euros: number) => number, name: string) => {
+    const stateMachine = second.service({ commands: { Fill, Pay }, conversions: { toCents: { up } } });
+    const engine = lmdbEngine({ directory: project.path(name) });
+    // No idle leader writes a check by itself in this test.
+    const limits = { lastCheckAfterMs: 1e6 };
+    const server = await startServer({
+      memberId: "a",
+      address: "tcp://127.0.0.1:0",
+      limits,
+      engine,
+      stateMachine,
+      onReport() {},
+    });
+    onTestFinished(() => server.stop());
+    return server;
+  };
+  const client = await first.connect((await run(original, "data")).address);
+  onTestFinished(() => client.$client.disconnect());
+  await client.pay({ euros: 5 });
+  cpSync(project.path("data"), project.path("killed"), { recursive: true });
+  await expect(run(editedFor(5), "killed")).rejects.toMatchObject({ code: "ERR_DIVERGED" });
+  await run(reworded, "killed");
+});
+
 test.fails("for the stored answer of an idempotency key", async () => {
   const { run, retry } = await storeWith(1);
   const server = await run(original);

@@ -1,15 +1,21 @@
+import { type Migrator, migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
 import type { ServerReport } from "../server/server-events.ts";
+import type { HeldAnswers } from "./held-answers.ts";
 import type { Leadership, LeadingParts } from "./leadership.ts";
 
 /** Applies the engine's entries and snapshots to the replicated state, and notifies the other parts of the member. */
 export class EntryApplier {
   readonly #parts: LeadingParts;
   readonly #leadership: Leadership;
+  readonly #held: HeldAnswers;
+  readonly #converted: Migrator["convertedCalls"];
   /** Whether this process has acted on the record `Retire`. */
   #isRetired = false;
 
-  constructor(parts: LeadingParts, leadership: Leadership) {
+  constructor(parts: LeadingParts, leadership: Leadership, held: HeldAnswers) {
+    this.#held = held;
+    this.#converted = migratorOf(parts.member.options.stateMachine)?.convertedCalls;
     this.#parts = parts;
     this.#leadership = leadership;
   }
@@ -23,7 +29,10 @@ export class EntryApplier {
     if (!guard.admits(entry)) return;
     const isFirst = replicated.appliedIndex === 0;
     const formatBefore = replicated.service.format;
+    const convertedBefore = this.#converted?.count;
     const effects = replicated.applyEntry(entry);
+    if (this.#converted?.count !== convertedBefore && this.#leadership.isReady)
+      this.#held.converted(replicated.appliedIndex);
     heap?.changed();
     time.clock.applied(...clocks());
     member.tell({ type: "applied", effects: isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects });

@@ -12,6 +12,7 @@ import { EntryGuard } from "./entry-guard.ts";
 import { EntryMaker } from "./entry-maker.ts";
 import { GroupCommit } from "./group-commit.ts";
 import { GroupRead } from "./group-read.ts";
+import { HeldAnswers } from "./held-answers.ts";
 import { LayoutSnapshots } from "./layout-snapshots.ts";
 import { Leadership } from "./leadership.ts";
 import { moveLeadership } from "./leadership-transfer.ts";
@@ -56,6 +57,7 @@ export class MemberCore {
   readonly #member: MemberContext;
   readonly #parts: StoppingParts;
   readonly #applier: EntryApplier;
+  readonly #held: HeldAnswers;
   readonly #queries: LocalQueries;
   readonly #reads: GroupRead | undefined;
 
@@ -92,7 +94,8 @@ export class MemberCore {
     this.endpoint = endpoint;
     this.#member = member;
     this.#parts = { ...parts, leadership, endpoint };
-    this.#applier = new EntryApplier(parts, leadership);
+    this.#held = new HeldAnswers(member, commits);
+    this.#applier = new EntryApplier(parts, leadership, this.#held);
     this.#queries = new LocalQueries(this.#parts);
     this.#reads = endpoint && new GroupRead(member, endpoint.reads);
   }
@@ -250,6 +253,7 @@ export class MemberCore {
     if (endpoint === undefined || member.phase === "stopped") return;
     for (const effect of endpoint.step(event, member.now)) {
       if (effect.type === "read") this.#reads?.requested(effect.readId);
+      else if (this.#held.isHolding && (effect.type === "send" || effect.type === "drop")) this.#held.hold(effect);
       else member.emit(effect);
       if (effect.type === "propose") commits.add(effect.record);
       else if (effect.type === "wake") commits.wake();

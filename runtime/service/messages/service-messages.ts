@@ -17,6 +17,8 @@ import {
 
 /** Reads and writes the messages of a service, and checks them against its flows. */
 export class ServiceMessages {
+  /** Counts the messages in the log whose values a conversion has computed, if the release guards those. */
+  readonly converted: { count: number } = { count: 0 };
   readonly #definition: ServiceDefinition;
   readonly #flows: ReadonlyMap<string, FlowDefinition>;
 
@@ -39,6 +41,7 @@ export class ServiceMessages {
     let cause: unknown;
     try {
       const decoded = this.codec(family).decode(bytes);
+      if (decoded.version < versionInForce) this.#noteOlder(family, decoded, versionInForce);
       if (decoded.version <= versionInForce) return decoded;
       cause = new Error(`the message has version ${decoded.version}; upgrade the service first`);
     } catch (error) {
@@ -84,6 +87,12 @@ export class ServiceMessages {
     return this.#definition.flows.some(
       ({ kind, ask }) => kind !== "work" && (ask === type || this.belongsTo({ type: ask }, type)),
     );
+  }
+
+  #noteOlder(family: ServiceFamily, { version, message }: ReturnType<FamilyCodec["decode"]>, active: number): void {
+    const { checksConversionsSince = Number.POSITIVE_INFINITY } = this.#definition;
+    const isGuarded = Number.isFinite(active) && active >= checksConversionsSince;
+    if (isGuarded && isConverted(this.#definition, family, message.type, version)) this.converted.count++;
   }
 
   #encode(family: ServiceFamily, message: Message, version: number): Uint8Array {

@@ -52,6 +52,7 @@ export class ServiceMigrator implements Migrator {
   readonly rules: Rules;
   readonly ahead: Migrator["ahead"];
   readonly hasConversions: boolean;
+  readonly convertedCalls: { readonly count: number };
   readonly callVersions: Migrator["callVersions"];
   readonly indexes: ServiceIndexes;
   readonly storage: TableStorage = {
@@ -88,6 +89,7 @@ export class ServiceMigrator implements Migrator {
     this.rules = rulesOf(code.definition);
     this.ahead = code.definition.migrationPlans?.ahead;
     this.hasConversions = Boolean(code.definition.conversionPlan?.converted.length);
+    this.convertedCalls = code.messages.converted;
     this.callVersions = new ServiceCallVersions(code);
     this.indexes = new ServiceIndexes(present);
     this.#messages = code.messages;

@@ -92,7 +92,7 @@ export class VersionGaps {
     const releasesOf = (type: string) => [
       ...new Set(this.#changesIn([type]).flatMap(({ kind, since }) => (kind === "converted" ? since : []))),
     ];
-    return byFamily(["result", "workResult", "row"], (family) => this.#byMessage(family, releasesOf));
+    return byFamily(["command", "result", "workResult", "row"], (family) => this.#byMessage(family, releasesOf));
   }
 
   /** The oldest version in which a client of the newest release can read or write each message, unless it is the first. */
