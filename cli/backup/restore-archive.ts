@@ -45,7 +45,7 @@ export async function restoreArchive(
       output.print(`${problem}, so nothing is restored.`);
       return 0;
     }
-    if (target !== undefined && (choices.at ?? choices.chain) !== undefined && !reached.hasFormat3)
+    if (target !== undefined && (choices.at ?? choices.chain) !== undefined && !reached.hasPartKeys)
       output.print(PART_KEYS_WARNING);
     const state = `the state after entry ${reached.index} of ${timeOf(reached.atUnixMs)}`;
     if (target === undefined && reached.damagedCount > 0) {

@@ -69,9 +69,10 @@ Example:
     else if (leader.version === undefined) output.print(`version ${version} is active at entry ${index}`);
     else if (leader.version === version) output.print(`version ${version} is already active`);
     else output.print(`version ${version} is active from entry ${index} on`);
-    if (Number(newLogFormat) > 2) {
-      const advice = ["Before a rollback to hawser 0.2.0, use --log-format 2"];
-      if (Number(newLogFormat) > 3) advice.unshift("Before a rollback to hawser 0.3.0, use --log-format 3");
+    const advice = OLDER_RELEASES.filter(({ formatMax }) => formatMax < Number(newLogFormat)).map(
+      ({ release, formatMax }) => `Before a rollback to hawser ${release}, use --log-format ${formatMax}`,
+    );
+    if (advice.length > 0) {
       output.printError(`the log has format ${newLogFormat} now. ${advice.join(". ")}`);
     } else if (logFormat !== undefined) output.printError(`the log has format ${logFormat}`);
     return 0;
@@ -85,3 +86,9 @@ function printSteps(steps: readonly MigrationStep[], output: CommandOutput): voi
       output.printError(`warning: ${name} has written nothing. It must call put or, in the short form, return the row`);
   }
 }
+
+/** The releases of hawser to which a log can go back, with the newest format that each reads. */
+const OLDER_RELEASES = [
+  { release: "0.3.0", formatMax: 3 },
+  { release: "0.2.0", formatMax: 2 },
+];

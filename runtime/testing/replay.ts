@@ -3,6 +3,7 @@ import type { BytesCodec, ClientCodec } from "../client/codec.ts";
 import { EngineError } from "../engine/consensus.ts";
 import { openDirectorySource, readLog } from "../engine/inspection/index.ts";
 import { encodeChunk } from "../protocol/replicated/entry-format.ts";
+import { hasServiceState } from "../protocol/replicated/format-features.ts";
 import type { AppliedEntry } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
@@ -120,7 +121,7 @@ async function loadDirectory(log: TestLog, directory: string): Promise<Replayed>
         throw new EngineError("ERR_STORE_FAILED", `${problem}: try again, or replay a copy`);
       }
       load(log, item.entry, directory);
-      if (replicated.service.format === 1) uncomparedIndex = item.entry.index;
+      if (!hasServiceState(replicated.service.format)) uncomparedIndex = item.entry.index;
     }
     const comparedEntries = Math.max(0, replicated.service.checks.checkedIndex - uncomparedIndex);
     return { snapshotIndex, entries: replicated.appliedIndex - snapshotIndex, comparedEntries };

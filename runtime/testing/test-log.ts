@@ -7,6 +7,7 @@ import { MemberCore } from "../protocol/member/member-core.ts";
 import type { MemberCall, MemberEvent, MemberRequest } from "../protocol/member/member-events.ts";
 import type { Outcome } from "../protocol/member/procedures.ts";
 import { encodeEntry } from "../protocol/replicated/entry-format.ts";
+import { hasLeaderScheduling } from "../protocol/replicated/format-features.ts";
 import { newestLogFormat } from "../protocol/replicated/log-formats.ts";
 import { migratorOf, REWRITE_TIMER, type VersionChange } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
@@ -296,7 +297,7 @@ export class TestLog {
     this.#throwProgrammingError(effects);
     this.#effects = this.#effects.concat(effects);
     if (this.#jobs !== undefined) this.#jobs.applied(effects);
-    else if (this.member.replicated.service.format > 2)
+    else if (hasLeaderScheduling(this.member.replicated.service.format))
       this.#jobs = new TestJobs(
         this.member.replicated,
         () => this.nowUnixMs,

@@ -1,6 +1,7 @@
 import type { Position } from "../../../generated/protocol/messages.ts";
 import type { TakenJob } from "../../client/gateway.ts";
 import { attemptOver } from "../../protocol/client/extension-calls.ts";
+import { hasLeaderScheduling } from "../../protocol/replicated/format-features.ts";
 import { hasReached } from "../../protocol/shared/history.ts";
 import type { GatewayRoute } from "../../server/member/gateway-listener.ts";
 import type { CatchUp } from "../cluster/catch-up.ts";
@@ -21,7 +22,9 @@ export class JobReceipts {
 
   /** In format 2 of the log there are no receipts, because a member of 0.2.0 would refuse a report that has one. */
   of({ seen }: TakenJob): string | undefined {
-    return seen !== undefined && this.#route.logFormat() > 2 ? `${seen.epoch}-${seen.index}` : undefined;
+    return seen !== undefined && hasLeaderScheduling(this.#route.logFormat())
+      ? `${seen.epoch}-${seen.index}`
+      : undefined;
   }
 
   /** Rejects with the error for the worker if its attempt belongs to another history of the store. */

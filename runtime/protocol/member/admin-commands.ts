@@ -1,3 +1,4 @@
+import { hasJobParts } from "../replicated/format-features.ts";
 import { activeVersionOf } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { ServiceState } from "../replicated/service-state.ts";
@@ -111,7 +112,7 @@ export class AdminCommands {
     // Rows are checked against the stored ones, so the state must have every entry.
     if (order.type === "ChangeRows") yield* member.ask({ type: "readBarrier" });
     member.assertLeader();
-    if (order.type === "ChangeJobs" && order.action === "Split" && replicated.service.format < 3)
+    if (order.type === "ChangeJobs" && order.action === "Split" && !hasJobParts(replicated.service.format))
       throw new AdminCommandError(
         "only format 3 of the log stores the parts of combined jobs: hawser upgrade enables it",
       );

@@ -2,7 +2,9 @@
  * Rules for code that runs the version before its own, and can give a call another outcome than that version's code would.
  * Its leader says so in the field `ahead` of each entry, so that all members and each replay apply the same rules.
  */
+
 import type { CodeAhead } from "../../../generated/log/messages.ts";
+import { hasCodeAhead } from "../replicated/format-features.ts";
 import { type AheadCode, FOR_ROLLBACK, migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry } from "../replicated/replicated-state.ts";
 import { ROLL_BACK_COMMAND } from "../shared/snapshot-advice.ts";
@@ -27,15 +29,17 @@ export function aheadOfEntry(
   const { version } = versions;
   if ((calledVersion(replicated, entry) ?? version) >= version) return undefined;
   if (mode !== "Shared") return { version, mode };
-  if (logFormatMax < 4) return undefined;
+  if (!hasCodeAhead(logFormatMax)) return undefined;
   if (!isCluster) return { version, mode };
   if (notes === undefined) return undefined;
   // Such a release can be taken back one member at a time, and the previous build may have a hawser without format 4.
-  if (onlyAdds && replicated.service.format < 4) return undefined;
+  if (onlyAdds && !hasCodeAhead(replicated.service.format)) return undefined;
   const memberIds = member.memberIds.length > 0 ? member.memberIds : [...notes.keys()];
   const known = memberIds.flatMap((id) => (id === member.options.endpoint?.memberId ? [] : (notes.get(id) ?? [])));
   // Other code would apply a command that this code refuses.
-  return known.every((note) => note.formatMax >= 4 && note.version === version) ? { version, mode } : undefined;
+  return known.every((note) => hasCodeAhead(note.formatMax) && note.version === version)
+    ? { version, mode }
+    : undefined;
 }
 
 /** The error for an entry that this member could apply differently than its leader has. */

@@ -1,3 +1,4 @@
+import { hasServiceState } from "../replicated/format-features.ts";
 import { idGapSince } from "../shared/id-gap.ts";
 import { outcomeOf, type Procedure } from "./procedures.ts";
 import { format3Problem } from "./roll-call.ts";
@@ -18,7 +19,9 @@ export function* adoptCopy(parts: CopyParts): Procedure {
   // No skip is needed if the store has no entries (it has issued no ids) or was restored (it is about to skip ids anyway).
   if (replicated.appliedIndex > 0 && replicated.service.owedGap === undefined) {
     const idGap = idGapSince(replicated.newestUnixMs, time.read());
-    const problem = replicated.service.format === 1 ? "its log is in format 1" : yield* format3Problem(parts);
+    const problem = hasServiceState(replicated.service.format)
+      ? yield* format3Problem(parts)
+      : "its log is in format 1";
     if (problem === undefined) yield* commits.commit({ type: "SkipUsedIds", idGap });
     member.report({ type: "storeCopied", idGap: problem === undefined ? idGap : 0, problem });
   }

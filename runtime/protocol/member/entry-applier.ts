@@ -1,3 +1,4 @@
+import { hasRollCalls, hasServiceState } from "../replicated/format-features.ts";
 import { type Migrator, migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
 import type { ServerReport } from "../server/server-events.ts";
@@ -37,7 +38,7 @@ export class EntryApplier {
     time.clock.applied(...clocks());
     member.tell({ type: "applied", effects: isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects });
     this.#parts.commits.applied(effects);
-    if (formatBefore > 1 && formatBefore !== replicated.service.format && !isPast) {
+    if (hasServiceState(formatBefore) && formatBefore !== replicated.service.format && !isPast) {
       member.report({ type: "logFormatChanged", index: entry.index, logFormat: replicated.service.format });
       this.#leadership.formatChanged();
     }
@@ -126,7 +127,7 @@ function isWake({ service }: AppliedEntry): boolean {
  * such entry does.
  */
 function isRollCall({ format, service }: AppliedEntry): boolean {
-  return format === 1 || service !== undefined;
+  return (format !== undefined && !hasRollCalls(format)) || service !== undefined;
 }
 
 /** Reports of errors that the state machine threw for earlier commands. */

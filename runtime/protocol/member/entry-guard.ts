@@ -1,3 +1,4 @@
+import { hasMachineVersions } from "../replicated/format-features.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry } from "../replicated/replicated-state.ts";
@@ -132,7 +133,7 @@ export class EntryGuard {
     // A release of hawser that has only format 1 stores no snapshot at a stop, and its programs may have a `version` of
     // their own.
     const remedy =
-      entry.format === 1
+      entry.format !== undefined && !hasMachineVersions(entry.format)
         ? `rename the property version if it is your own data, or ${keep}, or start the former code once with this hawser and stop it cleanly`
         : `start the former code once and stop it cleanly, or ${keep}`;
     const ofOlder =

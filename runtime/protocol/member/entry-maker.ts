@@ -1,4 +1,5 @@
 import type { JobDecisions, LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import { hasServiceState } from "../replicated/format-features.ts";
 import type { IndexPort } from "../replicated/index-port.ts";
 import type { LogFormat } from "../replicated/log-formats.ts";
 import type { LoggedValues } from "../replicated/logged-limits.ts";
@@ -77,7 +78,7 @@ export class EntryMaker {
   get firstFormat(): LogFormat {
     const { engine, stateMachine, versions, logFormatMax } = this.#member.options;
     const asksFirst = engine.hasNotes && !needsFormat2(stateMachine, versions) && this.#member.memberIds.length > 1;
-    return asksFirst || logFormatMax === 1 ? 1 : (this.commonFormat ?? logFormatMax);
+    return asksFirst || !hasServiceState(logFormatMax) ? 1 : (this.commonFormat ?? logFormatMax);
   }
 
   renewEpoch(): void {
@@ -128,8 +129,8 @@ export class EntryMaker {
     const firstFormat = replicated.appliedIndex === 0 ? this.firstFormat : 1;
     const limitsOf = () => this.#nextLimits(records, own);
     const { format, check, service } = entryHead(replicated, versions, firstFormat, own, limitsOf);
-    const epoch = format === 1 ? undefined : this.#epoch;
-    const seed = format > 1 && this.#needsSeed(service) ? this.#member.options.newSeed() : undefined;
+    const epoch = hasServiceState(format) ? this.#epoch : undefined;
+    const seed = hasServiceState(format) && this.#needsSeed(service) ? this.#member.options.newSeed() : undefined;
     const ahead =
       this.#aheadCode && aheadOfEntry(this.#member, this.#aheadCode, { records, service, decisions }, this.#notes);
     const entry = { type: "LogEntry", proposedAt, records, check, service, epoch, decisions, seed, ahead } as const;

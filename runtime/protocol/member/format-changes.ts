@@ -1,4 +1,5 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import { hasJobPauses, hasLeaderScheduling, hasSkippedCalls } from "../replicated/format-features.ts";
 import { type LogFormat, laterFormat } from "../replicated/log-formats.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
@@ -61,7 +62,7 @@ export function formatUpgrade(
 
 /** Why the log cannot go back to this format; `undefined` if it can. */
 export function rollbackRefusal(member: MemberContext, format: LogFormat, notes: Notes): EngineError | undefined {
-  const losesFormat3 = format < 3 && member.replicated.service.format >= 3;
+  const losesFormat3 = !hasLeaderScheduling(format) && hasLeaderScheduling(member.replicated.service.format);
   const problem =
     skipProblem(member, format) ??
     pauseProblem(member, format) ??
@@ -72,12 +73,12 @@ export function rollbackRefusal(member: MemberContext, format: LogFormat, notes:
 }
 
 function skipProblem({ replicated }: MemberContext, format: LogFormat): string | undefined {
-  if (format > 3 || replicated.skipped.stored.length === 0) return undefined;
+  if (hasSkippedCalls(format) || replicated.skipped.stored.length === 0) return undefined;
   return "it has skipped calls: run hawser skipped URL --clear while the service runs without LOG_FORMAT_MAX";
 }
 
 function pauseProblem({ replicated }: MemberContext, format: LogFormat): string | undefined {
-  if (format > 3 || replicated.service.format <= 3) return undefined;
+  if (hasJobPauses(format) || !hasJobPauses(replicated.service.format)) return undefined;
   const paused = Array.from(replicated.work.paused, (name) => replicated.jobTypeOf(name)).join(", ");
   if (paused === "") return undefined;
   return `job types are paused (${paused}): run hawser jobs URL --resume --type TYPE while the service runs without LOG_FORMAT_MAX`;
@@ -118,7 +119,12 @@ export function* rollBackFormat({ member, commits, snapshots, notes }: FormatPar
 }
 
 function lacksFormat3({ replicated: { jobPort, service, appliedIndex } }: MemberContext): boolean {
-  return jobPort?.optionOfFormat3 !== undefined && appliedIndex > 0 && service.format < 3 && !service.isRetired;
+  return (
+    jobPort?.optionOfFormat3 !== undefined &&
+    appliedIndex > 0 &&
+    !hasLeaderScheduling(service.format) &&
+    !service.isRetired
+  );
 }
 
 /**

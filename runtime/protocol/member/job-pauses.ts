@@ -1,3 +1,4 @@
+import { hasJobPauses } from "../replicated/format-features.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import { type AdminCommandDone, AdminCommandError, type JobTypesCommand } from "../replicated/system-port.ts";
 import type { GroupCommit } from "./group-commit.ts";
@@ -28,7 +29,7 @@ export function* changePauses(
     throw new AdminCommandError(`the service has no such job type. It has ${known.join(", ") || "none"}`, position);
   const changed = [...new Set(capabilities)].filter((name) => work.paused.has(name) === (type === "ResumeJobs"));
   if (changed.length === 0) return { index: member.replicated.appliedIndex, changed: 0 };
-  if (service.format < 4)
+  if (!hasJobPauses(service.format))
     throw new AdminCommandError(
       "only format 4 of the log stores a pause: hawser upgrade URL --log-format 4 enables it",
     );

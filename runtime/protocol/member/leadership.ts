@@ -1,5 +1,6 @@
 import type { MemberNote, ServiceRecord } from "../../../generated/log/messages.ts";
 import type { MemberId } from "../../../generated/protocol/messages.ts";
+import { hasFormatRecord, hasServiceState } from "../replicated/format-features.ts";
 import { type LogFormat, laterFormat } from "../replicated/log-formats.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
 import type { AdminCommands } from "./admin-commands.ts";
@@ -66,7 +67,7 @@ export class Leadership {
   /** Whether a new cluster is about to switch to format 2, because its members are still starting. */
   get expectsFormat2(): boolean {
     const { options, now } = this.#member;
-    const isWanted = this.#isNewStore && options.logFormatMax > 1;
+    const isWanted = this.#isNewStore && hasServiceState(options.logFormatMax);
     return isWanted && now - (this.#term?.beganAt ?? now) < options.limits.newStoreFormatWaitMs;
   }
 
@@ -74,7 +75,7 @@ export class Leadership {
   get logsTenants(): boolean {
     const { appliedIndex, service } = this.#member.replicated;
     const format = appliedIndex === 0 ? this.#parts.entries.firstFormat : service.format;
-    return format > 1 && this.#term?.withholdsTenants !== true;
+    return hasServiceState(format) && this.#term?.withholdsTenants !== true;
   }
 
   /** Notes that the member has loaded its store. */
@@ -183,7 +184,8 @@ export class Leadership {
       if (!changes.lacksVersion) changes.led();
       const isOwed = service.owedGap !== undefined || guard.hasAccepted || this.#wasCopy;
       if (changes.lacksVersion || isOwed || beginsFormat3(member) || this.#exceedsFormat) yield* this.#changeLog(term);
-      else if (service.format === 1 && member.options.logFormatMax > 1 && !this.#isNewStore) this.#leaveFormat1();
+      else if (!hasServiceState(service.format) && hasServiceState(member.options.logFormatMax) && !this.#isNewStore)
+        this.#leaveFormat1();
       // A failure can be ignored here, because it is reported and the next snapshot will have the layouts.
       yield* outcomeOf(this.#parts.layouts.prepare());
     }
@@ -299,11 +301,12 @@ export class Leadership {
       const notes: Notes = "value" in read ? read.value : new Map();
       for (const [memberId, note] of notes) member.procedures.run(this.#repair(memberId, note));
       if ("value" in read && withoutFormat(3, notes, member.memberIds).length === 0) term.withholdsTenants = false;
-      const wantsFormat2 = this.#isNewStore && replicated.service.format === 1 && logFormatMax > 1;
-      const isAsking = wantsFormat2 && (replicated.appliedIndex > 0 || entries.firstFormat === 1);
+      const wantsFormat2 =
+        this.#isNewStore && !hasServiceState(replicated.service.format) && hasServiceState(logFormatMax);
+      const isAsking = wantsFormat2 && (replicated.appliedIndex > 0 || !hasServiceState(entries.firstFormat));
       const format = Math.min(logFormatMax, ...member.memberIds.map((memberId) => notes.get(memberId)?.formatMax ?? 1));
-      if (isAsking && member.memberIds.length > 0 && format > 1)
-        this.#endFormat1(...(format > 2 ? [{ type: "Format", format } as const] : []));
+      if (isAsking && member.memberIds.length > 0 && hasServiceState(format))
+        this.#endFormat1(...(hasFormatRecord(format) ? [{ type: "Format", format } as const] : []));
       yield* until(term.isOver, member.now + (isAsking ? NEW_STORE_READ_MS : limits.readNotesEveryMs));
     }
   }

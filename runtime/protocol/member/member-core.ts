@@ -1,3 +1,4 @@
+import { hasServiceState } from "../replicated/format-features.ts";
 import { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { ServerEvent } from "../server/server-events.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
@@ -322,7 +323,7 @@ export class MemberCore {
     member.assertLeader();
     yield* member.ask({ type: "readBarrier" });
     const { format, identity } = member.replicated.service;
-    if (format > 1 && identity === undefined) yield* commits.commit();
+    if (hasServiceState(format) && identity === undefined) yield* commits.commit();
     return undefined;
   }
 
@@ -341,7 +342,7 @@ export class MemberCore {
     const { member, commits, leadership } = this.#parts;
     const { replicated, logFormatMax } = member.options;
     member.assertLeader();
-    if (logFormatMax === 1) throw new InvalidArgumentError("a move needs format 2, and logFormatMax is 1");
+    if (!hasServiceState(logFormatMax)) throw new InvalidArgumentError("a move needs format 2, and logFormatMax is 1");
     // No entry that calls the state machine may follow the record, so a new leader's preparation and a change of
     // version end first.
     yield* until(() => !leadership.isPreparing || member.isStopping);

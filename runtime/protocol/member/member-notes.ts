@@ -2,6 +2,7 @@ import { decodeStoreMessage, encodeStoreMessage } from "../../../generated/log/c
 import type { MemberNote } from "../../../generated/log/messages.ts";
 import type { MemberId } from "../../../generated/protocol/messages.ts";
 import { WireError } from "../../wire/index.ts";
+import { hasStateOnDisk } from "../replicated/format-features.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { MemberContext } from "./member-context.ts";
 import { outcomeOf, type Pending, type Procedure, valueBy } from "./procedures.ts";
@@ -94,9 +95,9 @@ export class MemberNotes {
     const skips = skipped.length > 0 ? skipped.map(({ call }) => call) : undefined;
     const isExclusive = migratorOf(this.#member.options.stateMachine)?.ahead?.mode === "Exclusive" || undefined;
     // A member that cannot read format 4 would ignore the whole note.
-    const isOnDisk = (this.#member.options.isStateOnDisk && replicated.service.format >= 4) || undefined;
+    const isOnDisk = (this.#member.options.isStateOnDisk && hasStateOnDisk(replicated.service.format)) || undefined;
     const names = migratorOf(this.#member.options.stateMachine)?.indexes?.names;
-    const indexes = replicated.service.format >= 4 && names?.length ? names : undefined;
+    const indexes = hasStateOnDisk(replicated.service.format) && names?.length ? names : undefined;
     const note = encodeStoreMessage(
       { type: "MemberNote", ...fields, skips, isExclusive, isOnDisk, indexes },
       skips || isExclusive || isOnDisk || indexes ? 4 : (formatMin ?? 2),

@@ -1,4 +1,5 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import { hasFormatRecord, hasServiceState } from "../replicated/format-features.ts";
 import type { LogFormat } from "../replicated/log-formats.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
@@ -22,7 +23,7 @@ export function entryHead(
   limitsOf: () => Readonly<Record<string, number>> | undefined = () => replicated.wantedLimits,
 ): EntryHead {
   const head = headWithoutLimits(replicated, versions, firstFormat, service);
-  const values = head.format === 1 ? undefined : limitsOf();
+  const values = hasServiceState(head.format) ? limitsOf() : undefined;
   return values === undefined ? head : { ...head, service: [{ type: "Limits", values }, ...(head.service ?? [])] };
 }
 
@@ -32,10 +33,10 @@ function headWithoutLimits(
   firstFormat: LogFormat,
   service: readonly ServiceRecord[] | undefined,
 ): EntryHead {
-  if (state.format > 1) return { format: state.format, check: state.checks.next(appliedIndex), service };
-  if (appliedIndex > 0 || firstFormat === 1) return { format: service === undefined ? 1 : 2, service };
+  if (hasServiceState(state.format)) return { format: state.format, check: state.checks.next(appliedIndex), service };
+  if (appliedIndex > 0 || !hasServiceState(firstFormat)) return { format: service === undefined ? 1 : 2, service };
   const first: readonly ServiceRecord[] = [
-    ...(firstFormat > 2 ? [{ type: "Format", format: firstFormat } as const] : []),
+    ...(hasFormatRecord(firstFormat) ? [{ type: "Format", format: firstFormat } as const] : []),
     { type: "Version", version: versions.version },
   ];
   return { format: firstFormat, service: [...first, ...(service ?? [])] };

@@ -1,4 +1,5 @@
 import type { MemberId } from "../../../generated/protocol/messages.ts";
+import { hasMachineVersions, hasRollCalls, hasTenantsAndIdGaps } from "../replicated/format-features.ts";
 import { type LogFormat, targetLogFormats } from "../replicated/log-formats.ts";
 import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
@@ -21,7 +22,7 @@ interface RollParts {
 }
 
 export function canRun({ formatMax, oldestVersion, version }: SupportedVersions, wanted: number): boolean {
-  return formatMax >= 2 && oldestVersion <= wanted && wanted <= version;
+  return hasMachineVersions(formatMax) && oldestVersion <= wanted && wanted <= version;
 }
 
 /** Throws if a strict service has members that a roll call cannot reach. */
@@ -61,8 +62,9 @@ export function* callRoll({ member, notes, commits }: RollParts, version: number
  */
 export function* format3Problem(parts: RollParts): Procedure<string | undefined> {
   const { member, notes } = parts;
-  if (notes.abilities.formatMax < 3) return `logFormatMax is ${notes.abilities.formatMax}: remove that setting`;
-  if (notes.blocksUpgrades && member.replicated.service.format < 3) return NOTES_MISSING;
+  if (!hasTenantsAndIdGaps(notes.abilities.formatMax))
+    return `logFormatMax is ${notes.abilities.formatMax}: remove that setting`;
+  if (notes.blocksUpgrades && !hasTenantsAndIdGaps(member.replicated.service.format)) return NOTES_MISSING;
   yield* callRoll(parts, member.replicated.service.version, ABSENT_AFTER_MS);
   const older = withoutFormat(3, yield* notes.read(), member.memberIds);
   if (older.length === 0) return undefined;
@@ -95,7 +97,7 @@ export function askForNotes({
   readonly commits: GroupCommit;
 }): Procedure<number> {
   // Format 1 has no record for a roll call, so there members answer every empty entry.
-  return member.replicated.service.format === 1 ? commits.commit() : commits.commit({ type: "RollCall" });
+  return hasRollCalls(member.replicated.service.format) ? commits.commit({ type: "RollCall" }) : commits.commit();
 }
 
 /**

@@ -1,3 +1,4 @@
+import { hasServiceState } from "../replicated/format-features.ts";
 import { EntryClock } from "../server/entry-clock.ts";
 import { limits as processLimits, type ServerEndpointLimits } from "../server/limits.ts";
 import { effectOfMove } from "../server/time-setting.ts";
@@ -35,7 +36,7 @@ export class ServiceTime {
     const { replicated, isLeader, phase, procedures } = this.#member;
     this.read();
     const { format, isRetired } = replicated.service;
-    if (!this.clock.isNoteDue || this.#noting?.isOver() === false || format === 1 || isRetired) return;
+    if (!this.clock.isNoteDue || this.#noting?.isOver() === false || !hasServiceState(format) || isRetired) return;
     if (isLeader && phase === "serving") this.#noting = procedures.start(commits.commit());
   }
 

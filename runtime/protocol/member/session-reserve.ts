@@ -1,4 +1,5 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
+import { hasLeaderScheduling } from "../replicated/format-features.ts";
 import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import { holdsCommands } from "../server/commands.ts";
 import { askedWorkMax } from "../shared/negotiation.ts";
@@ -14,7 +15,8 @@ export function recordsForReserve(
   const withCommands = new Set(failed.filter(holdsCommands).map(({ sessionId }) => sessionId));
   function mayUseReserve(record: LogRecord): boolean {
     // Before format 3 a new worker gets jobs at once, and it could not store their results.
-    if (record.type === "CreateSession") return service.format > 2 || askedWorkMax(record.capabilities) === undefined;
+    if (record.type === "CreateSession")
+      return hasLeaderScheduling(service.format) || askedWorkMax(record.capabilities) === undefined;
     if (record.type !== "CloseSession" && record.type !== "ExpireSession") return false;
     // The end of a worker's session ends its attempts, and no end may overtake the commands of its session.
     const isWorker = askedWorkMax(sessions.get(record.sessionId)?.capabilities ?? {}) !== undefined;

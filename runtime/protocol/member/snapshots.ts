@@ -1,3 +1,4 @@
+import { hasServiceState } from "../replicated/format-features.ts";
 import { NotLeaderError, UnavailableError } from "./engine-errors.ts";
 import type { EntryGuard } from "./entry-guard.ts";
 import type { GroupCommit } from "./group-commit.ts";
@@ -216,7 +217,7 @@ export class Snapshots {
     this.#bytes = 0;
     // A snapshot in format 1 does not hold the time of its last entry. One more entry is written to record the time, so the
     // next leader's time cannot begin earlier.
-    this.#needsEntry = service.format === 1;
+    this.#needsEntry = !hasServiceState(service.format);
     const request = { type: "saveSnapshot", index: index - member.indexBase, isLast: this.#isLeaving } as const;
     const outcome = yield* outcomeOf(this.#read(request));
     if (member.options.disk?.changeCount === undefined)

@@ -9,6 +9,7 @@
  * The second rule blocks the process, so a member lets an entry wait if it can foresee the need. It does not let all
  * entries wait: most new indexes serve only queries, and a follower would fall behind the log for nothing.
  */
+import { hasServiceState, hasStateOnDisk } from "../replicated/format-features.ts";
 import type { IndexPort, UnbuiltIndex } from "../replicated/index-port.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
@@ -27,7 +28,8 @@ export function indexesToName(
   version: number | undefined,
 ): readonly string[] | undefined {
   const { replicated, logFormatMax } = member.options;
-  if (version === undefined || logFormatMax < 4 || replicated.service.format === 1) return undefined;
+  if (version === undefined || !hasStateOnDisk(logFormatMax) || !hasServiceState(replicated.service.format))
+    return undefined;
   const names = indexesOf(member)?.unbuilt.map(({ name }) => name) ?? [];
   const shared = notes.isCluster ? names.filter((name) => isInAllCode(name, version, member, notes)) : names;
   return shared.length === 0 ? undefined : shared;
@@ -49,7 +51,7 @@ export function awaitedByEntry(
 /** Former code may do without the index, and would then apply a command that this code lets wait. */
 function isInAllCode(index: string, active: number, member: MemberContext, { lastRead: notes }: MemberNotes): boolean {
   const { replicated, versions, endpoint } = member.options;
-  if (notes === undefined || replicated.service.format < 4) return false;
+  if (notes === undefined || !hasStateOnDisk(replicated.service.format)) return false;
   const memberIds = member.memberIds.length > 0 ? member.memberIds : [...notes.keys()];
   const others = memberIds.flatMap((id) => (id === endpoint?.memberId ? [] : (notes.get(id) ?? [])));
   // Code that lacks the active version applies no entry of it.

@@ -1,4 +1,10 @@
 import type { MigrationMode, ServiceRecord } from "../../../generated/log/messages.ts";
+import {
+  hasMachineVersions,
+  hasRollCalls,
+  hasStateOnDisk,
+  hasTenantsAndIdGaps,
+} from "../replicated/format-features.ts";
 import { newestLogFormat } from "../replicated/log-formats.ts";
 import { activeVersionOf, isVersion } from "../replicated/machine-versions.ts";
 import {
@@ -154,7 +160,7 @@ export class VersionChanges {
     refuseWithoutNotes(this.#parts.notes, `version ${version}`);
     // This leader cannot serve in the old version, so it does not wait long for members that are down: they are refused
     // if they return with old code. In format 1 a member is also silent if it runs an older release of hawser.
-    const mustAnswer = replicated.service.format === 1;
+    const mustAnswer = !hasRollCalls(replicated.service.format);
     const roll = yield* callRoll(this.#parts, version, mustAnswer ? limits.rollCallTimeoutMs : ABSENT_AFTER_MS);
     refuseUnless(mustAnswer ? roll : { ...roll, silent: [] }, `version ${version}`);
     yield* this.#activate({ to: version, acceptsLoss: false }, roll);
@@ -207,10 +213,9 @@ export class VersionChanges {
     const { oldestVersion, version: newest, formatMax } = abilities;
     const version = wanted ?? newest;
     if (!isVersion(version) || !canRun(abilities, version)) {
-      const own =
-        formatMax === 1
-          ? "logFormatMax is 1"
-          : `its code supports ${oldestVersion === newest ? `only version ${newest}` : `the versions ${oldestVersion} to ${newest}`}`;
+      const own = !hasMachineVersions(formatMax)
+        ? "logFormatMax is 1"
+        : `its code supports ${oldestVersion === newest ? `only version ${newest}` : `the versions ${oldestVersion} to ${newest}`}`;
       const canRollBack = version === newest - 1 && version > 0 && FOR_ROLLBACK in this.#member.options.stateMachine;
       const advice = canRollBack ? `. To go back, ${ROLL_BACK_COMMAND}` : "";
       throw new InvalidArgumentError(`this member cannot run version ${version}: ${own}${advice}`);
@@ -226,7 +231,7 @@ export class VersionChanges {
   #modeOf(to: number, roll?: Roll): MigrationMode | undefined {
     const { appliedIndex, service } = this.#member.replicated;
     const mode = appliedIndex === 0 ? undefined : this.#migrator?.system?.modeOf(service.version, to);
-    const isAccepted = commonFormat(this.#member.options.logFormatMax, roll?.answers ?? new Map()) >= 3;
+    const isAccepted = hasTenantsAndIdGaps(commonFormat(this.#member.options.logFormatMax, roll?.answers ?? new Map()));
     return isAccepted || mode === "Undo" ? mode : undefined;
   }
 
@@ -234,8 +239,8 @@ export class VersionChanges {
   #rollsBackInBatches(to: number, { answers }: Roll): boolean {
     const { replicated, isStateOnDisk, logFormatMax } = this.#member.options;
     if (this.#migrator === undefined || to >= replicated.service.version) return false;
-    if (replicated.service.format >= 4) return true;
-    return isStateOnDisk === true && commonFormat(logFormatMax, answers) >= 4;
+    if (hasStateOnDisk(replicated.service.format)) return true;
+    return isStateOnDisk === true && hasStateOnDisk(commonFormat(logFormatMax, answers));
   }
 
   /** Does the dry run, and proposes the records if there are any. */

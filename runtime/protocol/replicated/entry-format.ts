@@ -1,5 +1,6 @@
 import { encodeLogMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry, LogRecord, ServiceRecord, SnapshotRecord } from "../../../generated/log/messages.ts";
+import { hasTenantsAndIdGaps } from "./format-features.ts";
 import { type LogFormat, laterFormat } from "./log-formats.ts";
 
 /**
@@ -9,7 +10,8 @@ import { type LogFormat, laterFormat } from "./log-formats.ts";
  */
 export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
   const needsFormat3 =
-    format < 3 && (entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3));
+    !hasTenantsAndIdGaps(format) &&
+    (entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3));
   // Only a strict version has seeds, and every member that can run one reads format 4.
   const needsFormat4 =
     entry.seed !== undefined ||
@@ -24,7 +26,7 @@ export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
 
 /** Encodes a chunk of a snapshot. Like an entry, a chunk is written in a later format only if its content needs that format. */
 export function encodeChunk(records: readonly SnapshotRecord[], format: LogFormat): Uint8Array {
-  const needsFormat3 = format < 3 && records.some(isSnapshotRecordOfFormat3);
+  const needsFormat3 = !hasTenantsAndIdGaps(format) && records.some(isSnapshotRecordOfFormat3);
   const needsFormat4 = records.some(isSnapshotRecordOfFormat4);
   const frameVersion = laterFormat(needsFormat3 ? 3 : format, needsFormat4 ? 4 : 1);
   return encodeSnapshotMessage({ type: "SnapshotChunk", records }, frameVersion);

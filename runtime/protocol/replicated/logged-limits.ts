@@ -1,3 +1,4 @@
+import { hasServiceState } from "./format-features.ts";
 import { limits as processLimits, ReplicatedLimits } from "./limits.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { ApplyContext } from "./state-machine.ts";
@@ -33,7 +34,7 @@ export class LoggedLimits {
   readonly #service: Pick<ServiceState, "limits">;
 
   constructor(own: ReplicatedLimits, service: Pick<ServiceState, "format" | "limits">) {
-    const getter = (name: Name) => ({ get: () => (service.format === 1 ? own[name] : this.#logged(name)) });
+    const getter = (name: Name) => ({ get: () => (hasServiceState(service.format) ? this.#logged(name) : own[name]) });
     this.#own = own;
     // A server's limits inherit from those of the process, and take effect only through the log. Any other limits apply
     // at once.

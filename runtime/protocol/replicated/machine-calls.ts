@@ -4,6 +4,7 @@ import { ownError } from "../shared/own-errors.ts";
 import { readableError } from "../shared/refusal.ts";
 import { copyOfPayload } from "./application-bytes.ts";
 import type { ChangeCollector } from "./entry-changes.ts";
+import { hasStagedCalls } from "./format-features.ts";
 import { planOf } from "./jobs/job.ts";
 import type { WithLimits } from "./logged-limits.ts";
 import type { ServiceState } from "./service-state.ts";
@@ -56,8 +57,7 @@ export class MachineCalls {
       reserveWorkId: () => staged.reserveWorkId(),
       resume: (job) => staged.resume(job),
       reschedule: (workId, delayMs) => staged.reschedule(workId, delayMs),
-      hasFormat3: () => parts.service.format > 2,
-      hasFormat4: () => parts.service.format > 3,
+      logFormat: () => parts.service.format,
       job: (workId) => staged.job(workId),
       mayHaveRun: (workId) => parts.work.mayHaveRun(workId),
       seed: () => parts.entry.seed,
@@ -212,7 +212,7 @@ export class MachineCalls {
 
   /** Whether changes wait for the end of the call. Throws if the context with this id is no longer valid. */
   #isStaged(id: number): boolean {
-    const isStaged = this.#service.format > 1;
+    const isStaged = hasStagedCalls(this.#service.format);
     if (isStaged ? id === this.#runningId : this.#runningId !== 0) return isStaged;
     throw deadContext();
   }

@@ -6,6 +6,7 @@ import { isLockedTable } from "../shared/locked-tables.ts";
 import { readableError, UnusableResult } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
 import type { CurrentEntry } from "./current-entry.ts";
+import { hasLeaderScheduling } from "./format-features.ts";
 import type { JobAttempts } from "./jobs/job-attempts.ts";
 import { extensionIn } from "./jobs/job-extensions.ts";
 import type { JobQueue } from "./jobs/job-queue.ts";
@@ -202,7 +203,8 @@ export class NumberedRequests {
     answers.applied(record.requestId, NO_RESULT);
     if (record.type === "FinishWork") attempts.finish(record, session);
     // In format 3 only the leader tracks how many jobs gateways want.
-    else if (this.#parts.service.format < 3) work.routes.demand(session, record.capability, record.count);
+    else if (!hasLeaderScheduling(this.#parts.service.format))
+      work.routes.demand(session, record.capability, record.count);
   }
 
   /**

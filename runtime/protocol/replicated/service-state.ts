@@ -1,6 +1,7 @@
 import type { EpochStart, KeyRollback, SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EPOCHS_MAX } from "../shared/history.ts";
-import { formatOfSnapshot, type LogFormat } from "./log-formats.ts";
+import { hasFormatRecord, hasServiceState } from "./format-features.ts";
+import { formatOfSnapshot, type LogFormat, laterFormat } from "./log-formats.ts";
 import { OutcomeChecks } from "./outcome-checks.ts";
 import { identityIn, identityValues, type StoreIdentity } from "./store-identity.ts";
 
@@ -31,17 +32,13 @@ export class ServiceState {
   /** @internal */
   keyRollback: KeyRollback | undefined;
   readonly checks: OutcomeChecks = new OutcomeChecks();
-  #format: LogFormat = 1;
-  #lastId = 0;
-  #identity: StoreIdentity | undefined;
-
   /**
    * The log format, which selects the rules for applying entries. The first entry in a later format ends format 1, and
    * a record `Format` chooses among the formats from 2 on.
    */
-  get format(): LogFormat {
-    return this.#format;
-  }
+  readonly format: LogFormat = 1;
+  #lastId = 0;
+  #identity: StoreIdentity | undefined;
 
   /**
    * @internal Identifies the store's data. A store of an earlier release gets an identity with its next entry in format
@@ -76,7 +73,7 @@ export class ServiceState {
    */
   forDryRun(version: number): ServiceState {
     const state = new ServiceState();
-    state.#format = this.#format === 1 ? 2 : this.#format;
+    state.setFormat(laterFormat(this.format, 2));
     state.#lastId = this.#lastId;
     state.version = version;
     return state;
@@ -93,14 +90,15 @@ export class ServiceState {
     if (epoch !== undefined && epoch !== this.epochs.at(-1)?.epoch) {
       this.epochs = [...this.epochs.slice(1 - EPOCHS_MAX), { epoch, index }];
     }
-    if (this.#format > 1) return;
-    this.#format = format === 1 ? 1 : 2;
+    if (hasServiceState(this.format)) return;
+    this.setFormat(hasServiceState(format) ? 2 : 1);
     this.#lastId = lastIdOfFormat1(index - 1);
   }
 
   /** @internal Applies a record `Format`. */
   setFormat(format: number): void {
-    this.#format = format as LogFormat;
+    // A getter would avoid this cast, but each command reads the format about ten times.
+    (this as { format: number }).format = format;
   }
 
   /** @internal The id of the last call of the state machine. */
@@ -119,7 +117,7 @@ export class ServiceState {
 
   /** The record for a snapshot; format 1 has none. */
   snapshot(newestAt: number): ServiceSnapshot | undefined {
-    if (this.#format === 1) return undefined;
+    if (!hasServiceState(this.format)) return undefined;
     const { version, isRetired, owedGap, checks, epochs, restoreIndex } = this;
     const marks = this.keyMarks?.map((value, at) => [MARK_NAMES[at], value]);
     const limits = marks === undefined ? this.limits : { ...this.limits, ...Object.fromEntries(marks) };
@@ -137,13 +135,13 @@ export class ServiceState {
       epochs,
       restoreIndex,
       limits,
-      ...(this.#format > 2 && { format: this.#format }),
+      ...(hasFormatRecord(this.format) && { format: this.format }),
       ...(this.keyRollback && { keyRollback: this.keyRollback }),
     };
   }
 
   restore(record: ServiceSnapshot | undefined): void {
-    this.#format = formatOfSnapshot(record);
+    this.setFormat(formatOfSnapshot(record));
     this.#lastId = record?.lastId ?? 0;
     this.version = record?.version ?? 1;
     this.isRetired = record?.isRetired ?? false;

@@ -2,6 +2,7 @@ import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { ownError } from "../shared/own-errors.ts";
 import { copyOfPayload } from "./application-bytes.ts";
 import type { CurrentEntry } from "./current-entry.ts";
+import { hasJobReserves } from "./format-features.ts";
 import { checkStorableCapability, type Job, type JobPlan } from "./jobs/job.ts";
 import type { JobQueue, SendJob } from "./jobs/job-queue.ts";
 import { fitsReserve, type JobUsage } from "./jobs/job-reserve.ts";
@@ -216,7 +217,10 @@ export class StagedChanges {
     const { work, limits, service } = this.#parts;
     const count = work.size + this.#addedBytes.size - this.#ended.size;
     if (count < limits.workPendingMax) return true;
-    if (service.format < 4 || count >= (service.limits?.["jobsWithReservesMax"] ?? Number.POSITIVE_INFINITY))
+    if (
+      !hasJobReserves(service.format) ||
+      count >= (service.limits?.["jobsWithReservesMax"] ?? Number.POSITIVE_INFINITY)
+    )
       return false;
     return fitsReserve(count + 1, this.#usageOf(capability).count + 1, limits.workPendingMax);
   }
@@ -225,7 +229,7 @@ export class StagedChanges {
     const { work, limits, service } = this.#parts;
     const bytes = work.bytes + this.#bytesChange + byteLength;
     if (bytes <= limits.workPendingBytesMax) return true;
-    if (service.format < 4) return false;
+    if (!hasJobReserves(service.format)) return false;
     return fitsReserve(bytes, this.#usageOf(capability).bytes + byteLength, limits.workPendingBytesMax);
   }
 

@@ -1,6 +1,7 @@
 import type { AheadMode, MigrationMode, WorkPolicy } from "../../../generated/log/messages.ts";
 import { ownError } from "../shared/own-errors.ts";
 import type { Job } from "./jobs/job.ts";
+import type { LogFormat } from "./log-formats.ts";
 import type { SkippedCalls } from "./skipped-calls.ts";
 import type { ApplyContext, WorkId } from "./state-machine.ts";
 import type { StateMachineReport } from "./state-machine-report.ts";
@@ -26,9 +27,7 @@ export interface SystemCalls {
   resume(job: ResumedJob): void;
   /** Replaces the rest of a job's delay, or of its pause after an attempt. Returns false if it has none. */
   reschedule(workId: WorkId, delayMs: number): boolean;
-  /** Whether the log has format 3, which the states, custom keys and parts of jobs need. */
-  hasFormat3(): boolean;
-  hasFormat4(): boolean;
+  logFormat(): LogFormat;
   /** A job of the replicated state, with the changes of this call. */
   job(workId: WorkId): Pick<Job, "stage" | "begun"> | undefined;
   /** Whether a worker may have begun a job although no attempt was counted. The job may also be a row of a system table. */

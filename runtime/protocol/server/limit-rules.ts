@@ -1,4 +1,5 @@
 import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import { hasJobReserves } from "../replicated/format-features.ts";
 import { areSame, type LoggedValues, storableValues } from "../replicated/logged-limits.ts";
 import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import { identityValues, storeIdOf } from "../replicated/store-identity.ts";
@@ -50,7 +51,7 @@ export class LeaderLimits {
 
   /** The limits that this entry would get. */
   of({ records, service }: NextEntry): LoggedValues {
-    const entry = { records, service, hasJobReserves: this.#replicated.service.format > 3 };
+    const entry = { records, service, hasJobReserves: hasJobReserves(this.#replicated.service.format) };
     let limits = this.#replicated.limits.own;
     for (const rule of this.#rules) limits = rule(limits, entry);
     return storableValues(limits);

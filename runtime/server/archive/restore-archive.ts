@@ -4,6 +4,7 @@ import type { LogEntry, SnapshotRecord } from "../../../generated/log/messages.t
 import { EngineError } from "../../engine/consensus.ts";
 import { readLogEntry } from "../../engine/log-reading.ts";
 import { encodeChunk, encodeEntry } from "../../protocol/replicated/entry-format.ts";
+import { hasJobParts } from "../../protocol/replicated/format-features.ts";
 import { formatOfSnapshot, laterFormat } from "../../protocol/replicated/log-formats.ts";
 import { type ClockReport, EntryClock } from "../../protocol/server/entry-clock.ts";
 import { limits } from "../../protocol/server/limits.ts";
@@ -18,7 +19,7 @@ import { logPath, newEpoch, type Point, partPathsOf, snapshotPath } from "./name
 import { DamagedFileError } from "./sealing.ts";
 
 /** The last entry that a plan has given. */
-export type Reached = Moment & { readonly hasFormat3: boolean };
+export type Reached = Moment & { readonly hasPartKeys: boolean };
 
 type Moment = Pick<Point, "index" | "atUnixMs">;
 
@@ -97,7 +98,7 @@ class Course {
     oldestVersion: number | undefined,
     say: Print,
   ) {
-    this.reached = { ...snapshot, hasFormat3: formatOfSnapshot(service) >= 3 };
+    this.reached = { ...snapshot, hasPartKeys: hasJobParts(formatOfSnapshot(service)) };
     this.#version = service?.version ?? 1;
     const version = code?.exclusiveVersion ?? 0;
     if (version > this.#version) this.codeAhead = { version, mode: "Exclusive" };
@@ -110,7 +111,7 @@ class Course {
     const namesCode = codeAhead !== undefined || records.length > 0 || service.some(({ type }) => type === "Version");
     if (namesCode) this.codeAhead = codeAhead;
     const change = service.findLast((record) => record.type === "Format");
-    this.reached = { index, atUnixMs, hasFormat3: change ? change.format >= 3 : this.reached.hasFormat3 };
+    this.reached = { index, atUnixMs, hasPartKeys: change ? hasJobParts(change.format) : this.reached.hasPartKeys };
     for (const record of service) {
       if (record.type === "Limits") this.#limits = record.values;
       if (record.type !== "Version" || record.version === this.#version) continue;

@@ -5,6 +5,7 @@ import type { LogEntry } from "../../../generated/log/messages.ts";
 import type { Position } from "../../../generated/protocol/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { readSnapshotChunk } from "../../engine/log-reading.ts";
+import { hasServiceState } from "../../protocol/replicated/format-features.ts";
 import type { Migrator } from "../../protocol/replicated/migrator.ts";
 import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
@@ -99,7 +100,7 @@ export class Shipper {
         this.#newStoreUnixMs = replicated.newestUnixMs;
       // Skips the entries of a retired store, because a restore must not retire its store, and those of format 1, which
       // cannot tell histories apart.
-      if (service.isRetired || service.format === 1) return;
+      if (service.isRetired || !hasServiceState(service.format)) return;
       const epoch = service.epochs.at(-1)?.epoch ?? 0;
       const entry = { index: replicated.appliedIndex, epoch, atUnixMs: replicated.newestUnixMs, epochBefore, payload };
       // A restore starts at a snapshot, so it never needs what precedes the first entry.

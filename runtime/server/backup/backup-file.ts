@@ -5,6 +5,7 @@ import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { StateChunks, systemRowIn } from "../../engine/inspection/state-chunks.ts";
+import { hasJobParts } from "../../protocol/replicated/format-features.ts";
 import { formatOfSnapshot, type LogFormat } from "../../protocol/replicated/log-formats.ts";
 import { identityIn, type StoreIdentity } from "../../protocol/replicated/store-identity.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
@@ -169,7 +170,7 @@ class Contents {
     if (message?.type !== "SystemRows") return;
     const count = message.rows.filter((row) => systemRowIn(row)?.type === "Queued").length;
     this.info.workCount += count;
-    if (count > 0 && this.#format < 3) this.info.lacksPartKeys = true;
+    if (count > 0 && !hasJobParts(this.#format)) this.info.lacksPartKeys = true;
   }
 }
 

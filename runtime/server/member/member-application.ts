@@ -5,6 +5,7 @@ import { checkDelivery, isEmptyEntry, readLogEntry } from "../../engine/log-read
 import type { MemberCore } from "../../protocol/member/member-core.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
 import { readNotes, wantedIndex } from "../../protocol/member/member-notes.ts";
+import { hasServiceState } from "../../protocol/replicated/format-features.ts";
 import { type Deferred, deferred } from "../../shell/deferred.ts";
 import { inNextTurn } from "../../shell/next-turn.ts";
 import type { CommitProblems } from "../monitoring/commit-problems.ts";
@@ -84,7 +85,7 @@ export class MemberApplication {
       },
       members: () => this.#parts.members,
       watchesHome: true,
-      snapshotNeedsEntry: () => state.replicated.service.format === 1,
+      snapshotNeedsEntry: () => !hasServiceState(state.replicated.service.format),
       refusedIndex: async () => wantedIndex(readNotes((await engine.notes?.read()) ?? new Map()).get(memberId)),
       requestSnapshot: () => void inNextTurn(() => this.#shell.step({ type: "snapshotWanted" })),
     };

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { EngineError, type SnapshotRef, type StateHome } from "../../engine/consensus.ts";
 import { prepareDataDirectory, unusableDirectory } from "../../engine/data-directory.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
+import { hasStateOnDisk } from "../../protocol/replicated/format-features.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { DiskBudget } from "../../protocol/server/disk-budget.ts";
 import {
@@ -127,7 +128,7 @@ export class StateStorage {
     if (!this.isOnDisk) return undefined;
     if (!home.takesCheckpoints) return "set SNAPSHOTS_IN_ETCD=false on all members";
     // An older format admits members that can only fetch full snapshots.
-    const mayHaveOlderMembers = home.shared !== undefined && state.replicated.service.format < 4;
+    const mayHaveOlderMembers = home.shared !== undefined && !hasStateOnDisk(state.replicated.service.format);
     return mayHaveOlderMembers
       ? "run this hawser on all members without LOG_FORMAT_MAX, and then hawser upgrade"
       : undefined;

@@ -3,6 +3,7 @@
  * from stopping the rest of the service. They depend only on the state and the logged limits, so all members decide alike.
  * A handler may store an error, so the errors name a job type by its capability, which no rename changes.
  */
+import { hasJobReserves } from "../../protocol/replicated/format-features.ts";
 import { reserveOf } from "../../protocol/replicated/jobs/job-reserve.ts";
 import { howToRaise, limitError } from "../../protocol/replicated/limits.ts";
 import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
@@ -29,7 +30,7 @@ export function checkFailures(calls: Transactor, tables: SystemTables, jobType: 
     return;
   }
   const system = systemCallsOf(calls.context);
-  const hasReserves = system.hasFormat4() && waitingBytes <= bytesMax;
+  const hasReserves = hasJobReserves(system.logFormat()) && waitingBytes <= bytesMax;
   // Unfinished jobs count too, because all of them may fail and move into the heap.
   if (hasReserves && failedBytes + system.jobBytesOf(capability) + byteLength <= reserveOf(bytesMax)) return;
   const problem =
@@ -54,7 +55,7 @@ export function checkQueued(calls: Transactor, tables: SystemTables, jobType: st
  */
 function exceedsQuota({ context, database }: Transactor, usedBytes: number, addedBytes = 0): boolean {
   const since = database.rules.since("jobQuotas");
-  if (context.version < since || database.opensAll || !systemCallsOf(context).hasFormat4()) return false;
+  if (context.version < since || database.opensAll || !hasJobReserves(systemCallsOf(context).logFormat())) return false;
   const capacityBytes = systemCallsOf(context).tablesCapacityBytes() ?? limitsOf(context).tablesBytesMax;
   const freeBytes = capacityBytes - database.sums.bytes - addedBytes;
   return usedBytes + addedBytes > QUOTA_PER_FREE_BYTE * freeBytes;

@@ -1,4 +1,5 @@
 import { copyOfPayload } from "../../protocol/replicated/application-bytes.ts";
+import { hasJobParts } from "../../protocol/replicated/format-features.ts";
 import { planOf } from "../../protocol/replicated/jobs/job.ts";
 import type { WorkId } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
@@ -105,7 +106,7 @@ export class OrderedQueues {
     const system = systemCallsOf(this.#calls.context);
     const isCombined = next.parts.length > 1;
     for (const part of next.parts) queued.delete(line, part.workId);
-    if (isCombined && system.hasFormat3()) for (const part of next.parts) jobParts.put(part);
+    if (isCombined && hasJobParts(system.logFormat())) for (const part of next.parts) jobParts.put(part);
     // A combined job gets a new id. With the id of a part, cancelling that part would end the others too.
     this.#begin(line, isCombined ? system.reserveWorkId() : first.workId, next.capability, next.payload);
   }
@@ -134,7 +135,7 @@ export class OrderedQueues {
     if (handler?.combine === undefined || jobDetails.get(workId)?.isSplit === true) return alone;
     const [pieces, parts] = [[piece], [first]];
     // In format 3 the worker gets the ids and keys of the parts in the frame of the job.
-    const keyBytesMax = systemCallsOf(context).hasFormat3() ? KEY_BYTES_MAX : Number.POSITIVE_INFINITY;
+    const keyBytesMax = hasJobParts(systemCallsOf(context).logFormat()) ? KEY_BYTES_MAX : Number.POSITIVE_INFINITY;
     for (let [bytes, keyBytes] = [payload.length, 0]; pieces.length < (handler.combineMax ?? 100); ) {
       const next = queued.first({ prefix: [line], after: [line, parts.at(-1)?.workId] });
       if (next === undefined) break;

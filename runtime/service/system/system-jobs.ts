@@ -1,5 +1,6 @@
 import type { Action, Event, JobEnd, Policy } from "../../../generated/tables/messages.ts";
 import { copyOfPayload } from "../../protocol/replicated/application-bytes.ts";
+import { hasJobReserves } from "../../protocol/replicated/format-features.ts";
 import { pauseAfter, planOf } from "../../protocol/replicated/jobs/job.ts";
 import type { JobKeys } from "../../protocol/replicated/jobs/job-port.ts";
 import { howToRaise, limitError } from "../../protocol/replicated/limits.ts";
@@ -339,7 +340,8 @@ export function tooManyJobs(
 ): RangeError {
   const advice = howToRaise(limitsOf(context), "workPendingMax");
   // A handler may have stored the released wording, which older logs must give again.
-  const ofType = context.system?.hasFormat4() ? `. The job type ${capability} has no reserve left` : "";
+  const hasReserves = context.system !== undefined && hasJobReserves(context.system.logFormat());
+  const ofType = hasReserves ? `. The job type ${capability} has no reserve left` : "";
   return limitError(
     limit,
     `too much work is waiting: start workers, or ${advice}; long jobs need workPendingBytesMax too${ofType}`,

@@ -1,3 +1,4 @@
+import { hasJobReserves } from "../../protocol/replicated/format-features.ts";
 import { howToRaise, isLowered, limitError, queuedJobsAdvice } from "../../protocol/replicated/limits.ts";
 import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import type { DryRunHeap } from "../../protocol/replicated/migrator.ts";
@@ -421,7 +422,8 @@ export class Database {
       this.dryRunMemory?.tablesFull(limits);
       const problem = isLowered(limits, "tablesBytesMax") ? "there is no room for another row" : "the tables are full";
       // A handler may have stored the released wording, which older logs must give again.
-      const ofJobs = context.system?.hasFormat4() ? queuedJobsAdvice(this.system?.queued.size) : "";
+      const hasReserves = context.system !== undefined && hasJobReserves(context.system.logFormat());
+      const ofJobs = hasReserves ? queuedJobsAdvice(this.system?.queued.size) : "";
       throw limitError(
         "tablesBytesMax",
         `${problem}: delete rows, or ${howToRaise(limits, "tablesBytesMax")}${ofJobs}`,

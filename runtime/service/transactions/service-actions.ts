@@ -1,3 +1,4 @@
+import { hasJobParts } from "../../protocol/replicated/format-features.ts";
 import { jobsOf } from "../../protocol/replicated/jobs/jobs-of.ts";
 import type { WorkId, WorkOptions } from "../../protocol/replicated/state-machine.ts";
 import { type SystemCalls, systemCallsOf } from "../../protocol/replicated/system-calls.ts";
@@ -155,7 +156,7 @@ export class ServiceActions implements Actions {
 
   #format3(what: string): SystemCalls {
     const system = systemCallsOf(this.#calls.context);
-    if (system.hasFormat3()) return system;
+    if (hasJobParts(system.logFormat())) return system;
     throw ownError(
       new TypeError(`${what} needs format 3 of the log: run \`hawser upgrade\`, or call \`upgrade()\` on the leader`),
     );

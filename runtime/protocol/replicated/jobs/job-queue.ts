@@ -3,6 +3,7 @@ import type { SessionId } from "../../../../generated/protocol/messages.ts";
 import { askedWorkMax, leaderOwner } from "../../shared/negotiation.ts";
 import { copyOfPayload } from "../application-bytes.ts";
 import type { CurrentEntry } from "../current-entry.ts";
+import { hasLeaderScheduling } from "../format-features.ts";
 import { Schedule } from "../schedule.ts";
 import type { RunningAttempt } from "../state-effect.ts";
 import type { SessionInfo, WorkId } from "../state-machine.ts";
@@ -173,7 +174,7 @@ export class JobQueue {
 
   /** Whether the leader schedules this job's attempts. */
   isLeaderScheduled({ policy }: Job): boolean {
-    return policy !== undefined && this.#parts.service.format > 2;
+    return policy !== undefined && hasLeaderScheduling(this.#parts.service.format);
   }
 
   entryBegan(): void {
@@ -184,7 +185,7 @@ export class JobQueue {
 
   /** Notes that workers may have begun any of the present jobs, in attempts that this log does not record. */
   markMayHaveRun(): void {
-    if (this.#parts.service.format > 2) this.#uncertainUpTo = this.#lastWorkId;
+    if (hasLeaderScheduling(this.#parts.service.format)) this.#uncertainUpTo = this.#lastWorkId;
   }
 
   /**

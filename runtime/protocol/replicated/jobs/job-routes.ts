@@ -1,6 +1,7 @@
 import type { SnapshotRecord } from "../../../../generated/log/messages.ts";
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
 import type { CurrentEntry } from "../current-entry.ts";
+import { hasGateways } from "../format-features.ts";
 import type { ReplicatedLimits } from "../limits.ts";
 import type { ServiceState } from "../service-state.ts";
 import type { SessionInfo, WorkId } from "../state-machine.ts";
@@ -229,7 +230,7 @@ export class JobRoutes {
         const wanted = worker.way === "pulled" ? worker.wanted : undefined;
         yield { type: "Worker", capability, sessionId: worker.load.sessionId, wanted };
       }
-      if (workers.length === 0 && this.#parts.service.format > 1) yield { type: "Route", capability };
+      if (workers.length === 0 && hasGateways(this.#parts.service.format)) yield { type: "Route", capability };
     }
     for (const sessionId of [...this.#silent.keys()].sort()) yield { type: "SilentWorker", sessionId };
   }
@@ -311,7 +312,7 @@ export class JobRoutes {
   }
 
   #heldMaxOf({ heldMax }: Workload): number | undefined {
-    return this.#parts.service.format > 1 ? heldMax : undefined;
+    return hasGateways(this.#parts.service.format) ? heldMax : undefined;
   }
 
   #route(capability: string): Route {

@@ -1,4 +1,5 @@
 import type { LogRecord } from "../../../../generated/log/messages.ts";
+import { hasLeaderScheduling } from "../../replicated/format-features.ts";
 import type { StateEffect } from "../../replicated/state-effect.ts";
 import { OldDispatcher } from "../old-formats/old-dispatcher.ts";
 import { Dispatcher } from "./dispatcher.ts";
@@ -29,8 +30,8 @@ export class JobLeaders {
   }
 
   start(now: number): void {
-    this.dispatcher = this.#hasFormat3() ? new Dispatcher(this.#parts) : undefined;
-    this.old = this.#hasFormat3() ? undefined : new OldDispatcher(this.#parts);
+    this.dispatcher = this.#isLeaderScheduling() ? new Dispatcher(this.#parts) : undefined;
+    this.old = this.#isLeaderScheduling() ? undefined : new OldDispatcher(this.#parts);
     this.present.start(now);
   }
 
@@ -39,21 +40,21 @@ export class JobLeaders {
    * started.
    */
   applying(effects: readonly StateEffect[], now: number): void {
-    if (this.#hasFormat3() !== (this.dispatcher !== undefined)) this.start(now);
+    if (this.#isLeaderScheduling() !== (this.dispatcher !== undefined)) this.start(now);
     this.old?.applying(effects, now);
   }
 
   /** See `ServerEndpoint.holdsDeadlines`. Format 3 has no job timeouts among its deadlines, and so never holds them. */
   holdsDeadlines(now: number, records: readonly LogRecord[], isLeader: boolean, hasStalled: boolean): boolean {
     const { old } = this;
-    if (old === undefined || this.#hasFormat3()) return false;
+    if (old === undefined || this.#isLeaderScheduling()) return false;
     // A member also writes entries before it serves, and after it has redirected its clients. No worker can report
     // then.
     const holds = isLeader ? old.holdsDeadlines(now, hasStalled) : old.hasOverdueAttempt;
     return holds && (!records.some(({ type }) => type === "Commands") || !old.hasDueTimer);
   }
 
-  #hasFormat3(): boolean {
-    return this.#parts.replicated.service.format > 2;
+  #isLeaderScheduling(): boolean {
+    return hasLeaderScheduling(this.#parts.replicated.service.format);
   }
 }

@@ -1,0 +1,82 @@
+/**
+ * What older formats of the log cannot express. Other code asks these functions and never compares numbers of formats
+ * itself. They take any number, because another member may name a format that this hawser does not know.
+ */
+
+/** Whether the log has records about the service itself: its identity, epochs, limits and time, and checks of outcomes. */
+export function hasServiceState(format: number): boolean {
+  return format > 1;
+}
+
+/** Whether the state machine can have another version than 1. */
+export function hasMachineVersions(format: number): boolean {
+  return format > 1;
+}
+
+/** Whether a leader can ask the members by a record `RollCall`. In format 1 they answer every empty entry. */
+export function hasRollCalls(format: number): boolean {
+  return format > 1;
+}
+
+/** Whether the log can hold what gateways need: callers, idempotency keys, and a demand for jobs. */
+export function hasGateways(format: number): boolean {
+  return format > 1;
+}
+
+/** Whether the changes of a state machine's call take effect only when it has returned. */
+export function hasStagedCalls(format: number): boolean {
+  return format > 1;
+}
+
+/** Whether the log names its format. Formats 1 and 2 show only in the encoding of the entries. */
+export function hasFormatRecord(format: number): boolean {
+  return format > 2;
+}
+
+/**
+ * Whether the format can encode tenants, skipped ids, and the modes of migrations. A log in format 2 can have these too,
+ * if every member reads the format in which those entries are then written.
+ */
+export function hasTenantsAndIdGaps(format: number): boolean {
+  return format > 2;
+}
+
+/** Whether the leader begins and ends the attempts at jobs. Before, every member derived them from the log. */
+export function hasLeaderScheduling(format: number): boolean {
+  return format > 2;
+}
+
+/** Whether a service can read the states of jobs, and stores their custom keys and the parts of combined jobs. */
+export function hasJobParts(format: number): boolean {
+  return format > 2;
+}
+
+/** Whether each job type has a reserve beyond the limits of all jobs, and a quota. */
+export function hasJobReserves(format: number): boolean {
+  return format > 3;
+}
+
+/** Whether an operator can pause a job type. */
+export function hasJobPauses(format: number): boolean {
+  return format > 3;
+}
+
+/** Whether the log can store that a call is skipped. */
+export function hasSkippedCalls(format: number): boolean {
+  return format > 3;
+}
+
+/** Whether a stored refusal is a value with named fields, and not only a text. */
+export function hasRefusalReasons(format: number): boolean {
+  return format > 3;
+}
+
+/** Whether an entry can say that all members run code which waits for its upgrade. */
+export function hasCodeAhead(format: number): boolean {
+  return format > 3;
+}
+
+/** Whether the log supports members with their state on disk: checkpoints, unbuilt indexes, and rollbacks in batches. */
+export function hasStateOnDisk(format: number): boolean {
+  return format > 3;
+}
