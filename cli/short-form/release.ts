@@ -96,6 +96,7 @@ export async function release(task: ReleaseTask, output: CommandOutput, ask?: As
     return 1;
   }
   output.print(`Commit ${await writeRelease(loaded, released)}.`);
+  if (isNew && number > 1) output.print("To try it on real data, start your server with --try-upgrade BACKUP.");
   return 0;
 }
 

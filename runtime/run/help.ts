@@ -20,6 +20,9 @@ Lists have commas between their items.
 With --replay-archive it serves nothing. It restores BACKUP_TO into a temporary directory, starts this code on that
 copy, and exits: with 0 if a restore starts, 1 if it fails, and 2 if the test could not run.
 
+With --try-upgrade SOURCE it serves nothing. It upgrades a temporary copy of a backup file or an archive, shows rows
+before and after, and exits: with 0 if the upgrade passes, 1 if it fails, and 2 if it could not be tried.
+
 With --roll-back it serves nothing either. It activates the previous release, rewrites the rows, and exits with 0 once
 the old code can start. Stop all members first. Add --accept-loss to drop values that the old release cannot hold.`;
 

@@ -2,15 +2,10 @@
  * `--replay-archive`: restores the archive's newest state into a temporary store, as `AUTO_RESTORE` does, and starts a real
  * server on it. That server listens only in memory and has no backup, so no client, worker or archive sees what it does.
  */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { EngineError } from "../engine/consensus.ts";
 import { openDirectorySource } from "../engine/inspection/index.ts";
 import { lmdbEngine } from "../engine/lmdb/index.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
-import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { Archive } from "../server/archive/archive.ts";
@@ -18,12 +13,11 @@ import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import { type RestoredState, restoreState } from "../server/archive/restore-run.ts";
 import { createServer, type Server } from "../server/server.ts";
 import { heapLimitBytes } from "../shell/heap-gauge.ts";
-import { createMemoryTransport } from "../transport/memory.ts";
-import { lineLogger } from "./line-logger.ts";
-import { type ProgramOptions, serverOptionsIn } from "./options.ts";
+import type { ProgramOptions } from "./options.ts";
 import { problemOf } from "./process-control.ts";
 import type { Settings } from "./settings.ts";
 import { optionsFrom } from "./start-service.ts";
+import { isInconclusive, problemAfterStart, StoreCopy } from "./store-copy.ts";
 
 /** Resolves with why a restore would fail, or with `undefined` if it starts. Rejects if the replay itself cannot run. */
 export async function replayArchive(
@@ -31,31 +25,20 @@ export async function replayArchive(
   settings: Settings,
   print: (line: string) => void,
 ): Promise<string | undefined> {
-  const { continuousBackup, ...fromSettings } = optionsFrom(settings, program);
+  const { continuousBackup } = optionsFrom(settings, program);
   if (continuousBackup === undefined) throw new InvalidArgumentError("--replay-archive needs BACKUP_TO or --backup-to");
-  // These options would open ports, or report the copy's events as those of the real service.
-  const { alsoAt: _alsoAt, telemetry: _telemetry, ...own } = serverOptionsIn(program);
-  const directory = mkdtempSync(join(tmpdir(), "hawser-replay-"));
-  const removeCopy = () => rmSync(directory, { recursive: true, force: true });
-  process.once("exit", removeCopy);
+  const copy = new StoreCopy("replay");
   let firstUnchecked = Number.POSITIVE_INFINITY;
   let server: Server | undefined;
   try {
     server = createServer({
-      ...own,
-      ...fromSettings,
-      memberId: "replay",
-      address: "memory://replay",
-      transport: createMemoryTransport(),
-      engine: lmdbEngine({ directory, mustExist: true }),
-      snapshotAtStop: false,
-      logger: lineLogger(settings, process.stderr),
+      ...copy.serverOptions(program, settings),
       onReport(report) {
         if (report.type === "entriesUnchecked") firstUnchecked = Math.min(firstUnchecked, report.from);
       },
     });
-    const restored = await restoreInto(directory, continuousBackup, program.stateMachine, print);
-    await checkFitsEtcd(directory, settings);
+    const restored = await restoreInto(copy.directory, continuousBackup, program.stateMachine, print);
+    await checkFitsEtcd(copy.directory, settings);
     await server.start();
     const problem = await problemAfterStart(server, program.stateMachine);
     if (problem === undefined) print(summaryOf(restored, firstUnchecked, server));
@@ -65,8 +48,7 @@ export async function replayArchive(
     return problemOf(error);
   } finally {
     await server?.stop();
-    process.off("exit", removeCopy);
-    removeCopy();
+    copy.remove();
   }
 }
 
@@ -103,28 +85,6 @@ async function checkFitsEtcd(directory: string, settings: Settings): Promise<voi
   }
 }
 
-/** A start can succeed with a wrong state, or continue a migration that never ends. */
-async function problemAfterStart(server: Server, stateMachine: StateMachine): Promise<string | undefined> {
-  const { divergedIndex, version = 1 } = server.status();
-  if (divergedIndex !== undefined)
-    return `the state machine diverges at entry ${divergedIndex}: clients got other outcomes (ERR_DIVERGED)`;
-  const migrator = migratorOf(stateMachine);
-  while (server.status().isRewriting) {
-    const { commitProblem } = server.status();
-    if (commitProblem !== undefined)
-      throw new EngineError(
-        "ERR_STORE_FAILED",
-        `the copy in ${tmpdir()} takes no more entries: give TMPDIR more space`,
-      );
-    const stall = migrator?.system?.stall;
-    if (stall !== undefined) return `the migration to version ${version} has stalled: ${stall}`;
-    await Promise.race([server.stopped, delay(POLL_MS)]);
-  }
-  const problems = (await migrator?.remainingProblems(version)) ?? [];
-  if (problems.length === 0) return undefined;
-  return `the migration to version ${version} is incomplete: ${problems.join(". Also, ")}`;
-}
-
 function summaryOf({ index, atUnixMs, snapshotIndex }: RestoredState, firstUnchecked: number, server: Server): string {
   const replayedCount = index - snapshotIndex;
   // The restore's own last entry comes after `index`, and the snapshot's entries are not replayed.
@@ -136,18 +96,3 @@ function summaryOf({ index, atUnixMs, snapshotIndex }: RestoredState, firstUnche
     `A restore starts with this code, in version ${server.status().version} of the service, with a heap of ${heapMiB} MiB.`,
   ].join("\n");
 }
-
-/** Whether the error is about the settings, the way to the archive or the temporary directory, and not about the state. */
-function isInconclusive(error: unknown): boolean {
-  return error instanceof Error && ("syscall" in error || INCONCLUSIVE_CODES.includes(Reflect.get(error, "code")));
-}
-
-const INCONCLUSIVE_CODES: readonly unknown[] = [
-  "ERR_INVALID_ARGUMENT",
-  "ERR_STORE_UNAVAILABLE",
-  "ERR_STORE_DENIED",
-  "ERR_DATA_DIRECTORY_UNUSABLE",
-  "ERR_STORE_FAILED",
-  "ERR_UNAVAILABLE",
-];
-const POLL_MS = 50;

@@ -14,8 +14,8 @@ import { prepareService, type RunningService } from "./start-service.ts";
 /**
  * Runs one server, and takes over the process for it. The server reads its settings from flags and environment
  * variables, which `--help` lists; logs JSON; serves probes, metrics, backups and the admin page; and handles signals
- * and systemd. With `--replay-archive` it only tests a restore of the continuous backup, and exits. With
- * `--roll-back` it only activates the previous release, and exits.
+ * and systemd. With `--replay-archive` it only tests a restore of the continuous backup, with `--try-upgrade` it only
+ * upgrades a copy of a backup, and with `--roll-back` it only activates the previous release. It then exits.
  *
  * Resolves when the server serves, and never rejects. The process exits when the server stops: with code 0 after a
  * stop, with 1 after a failure, and with 2 if the server did not start. The reason is the last line on standard error.
@@ -36,6 +36,7 @@ export async function runService(options: RunOptions & AppOptions): Promise<Runn
     ignoreForeignVariables(settings, program.stateMachine);
     checkNearMisses(settings, program);
     if (settings.asksForReplay) return await replay(program, settings);
+    if (settings.upgradeSource !== undefined) return await tryAndExit(program, settings, settings.upgradeSource);
     if (settings.asksForRollback) return await rollBackAndExit(program, settings);
     const { current } = development;
     const running = await run(current === undefined ? program : await current.prepare(program, settings), settings);
@@ -67,13 +68,30 @@ async function run(options: ProgramOptions, settings: Settings): Promise<Running
 }
 
 async function replay(options: ProgramOptions, settings: Settings): Promise<never> {
-  // An exit removes the temporary copy, which the default action of a signal would leave behind.
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(130));
+  exitAtSignals();
   const { replayArchive } = await import("./replay-archive.ts");
-  const print = (line: string) => process.stdout.write(`${line}\n`);
   const problem = await settings.naming(() => replayArchive(options, settings, print));
   if (problem === undefined) return exit(0, process.stdout);
   return exit(1, process.stderr, `A restore with this code fails: ${problem}`);
+}
+
+async function tryAndExit(options: ProgramOptions, settings: Settings, source: string): Promise<never> {
+  exitAtSignals();
+  // A reader such as `head` may leave before the report ends.
+  process.stdout.on("error", () => {});
+  const { tryUpgrade } = await import("./try-upgrade.ts");
+  const problem = await settings.naming(() => tryUpgrade(options, settings, source, print));
+  if (problem === undefined) return exit(0, process.stdout);
+  return exit(1, process.stderr, `The upgrade fails: ${problem}`);
+}
+
+/** An exit removes a temporary copy, which the default action of a signal would leave behind. */
+function exitAtSignals(): void {
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(130));
+}
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
 }
 
 async function rollBackAndExit(options: ProgramOptions, settings: Settings): Promise<never> {

@@ -32,6 +32,8 @@ export class Settings {
   /** `--roll-back` and `--accept-loss` have none either. */
   readonly asksForRollback: boolean;
   readonly acceptsLoss: boolean;
+  /** The backup or archive of `--try-upgrade`, which has none either. */
+  readonly upgradeSource: string | undefined;
   /** All variables, including those that are not settings. */
   readonly variables: ReadonlyMap<string, string>;
   /** Warnings about flags and variables that have no effect. They are logged at startup. */
@@ -48,8 +50,12 @@ export class Settings {
     this.asksForRollback = "roll-back" in flags;
     this.acceptsLoss = "accept-loss" in flags;
     if (this.acceptsLoss && !this.asksForRollback) throw new InvalidArgumentError("--accept-loss needs --roll-back");
-    if (this.asksForReplay && this.asksForRollback)
-      throw new InvalidArgumentError("--roll-back and --replay-archive exclude each other");
+    const tasks = ["roll-back", "replay-archive", "try-upgrade"].filter((flag) => flag in flags);
+    if (tasks.length > 1) throw new InvalidArgumentError(`--${tasks.join(" and --")} exclude each other`);
+    const [source, another] = flags["try-upgrade"] ?? [];
+    if (source === "" || another !== undefined)
+      throw new InvalidArgumentError("--try-upgrade needs one backup or archive");
+    this.upgradeSource = source as string | undefined;
     this.variables = variablesOf(environment);
     this.#defaults = defaults;
     for (const name of settingNames) {
@@ -214,6 +220,7 @@ function parseFlags(args: readonly string[]): Readonly<Record<string, readonly u
       help: { type: "boolean", short: "h", multiple: true },
       "replay-archive": { type: "boolean", multiple: true },
       "roll-back": { type: "boolean", multiple: true },
+      "try-upgrade": { type: "string", multiple: true },
       "accept-loss": { type: "boolean", multiple: true },
     } as const;
     return parseArgs({ args: [...args], options }).values;

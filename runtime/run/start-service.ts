@@ -89,10 +89,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     const web = await WebFront.listen(isDev ? options : { ...options, devUser: undefined }, settings, credentials, log);
     const own = serverOptionsIn(options);
     const devClaims = isDev ? options.devClaims : undefined;
-    if (!isDev && Reflect.get(options.stateMachine, "definition")?.shortForm?.isReleased === false) {
-      log.warn({}, UNRELEASED);
-      migratorOf(options.stateMachine)?.refuseUnreleasedRemovals();
-    }
+    if (!isDev) guardUnreleased(options, log);
     if (isDev) migratorOf(options.stateMachine)?.callVersions.announceLayouts();
     let server: Server;
     let probes: Probes;
@@ -153,6 +150,13 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     };
     return { ...controls, start };
   });
+}
+
+/** Outside `hawser dev`, a schema that is not released gets a warning, and must not delete stored data. */
+export function guardUnreleased({ stateMachine }: ProgramOptions, log: Logger): void {
+  if (Reflect.get(stateMachine, "definition")?.shortForm?.isReleased !== false) return;
+  log.warn({}, UNRELEASED);
+  migratorOf(stateMachine)?.refuseUnreleasedRemovals();
 }
 
 function appOf(options: ProgramOptions, server: Server, settings: Settings, logger: Logger): App | undefined {

@@ -139,11 +139,15 @@ class Course {
   }
 }
 
-async function* chunksOf(archive: Archive, { snapshot }: RestorePlan): AsyncGenerator<Chunk, undefined> {
+/** The plan's snapshot, as the bytes of a backup. */
+export async function* snapshotBytes(archive: Archive, { snapshot }: RestorePlan): AsyncGenerator<Uint8Array> {
   await archive.read(snapshotPath(snapshot), "BackupComplete");
-  const paths = partPathsOf(snapshot);
-  const parts = ahead(paths, PARTS_AHEAD, async (path) => (await archive.read(path, "BackupPart")).bytes);
-  for await (const { records, format, info } of readBackup(parts)) {
+  yield* ahead(partPathsOf(snapshot), PARTS_AHEAD, async (path) => (await archive.read(path, "BackupPart")).bytes);
+}
+
+async function* chunksOf(archive: Archive, plan: RestorePlan): AsyncGenerator<Chunk, undefined> {
+  const { snapshot } = plan;
+  for await (const { records, format, info } of readBackup(snapshotBytes(archive, plan))) {
     if (info.index !== snapshot.index)
       throw new DamagedFileError(snapshotPath(snapshot), "has the parts of another snapshot");
     const own = records.map((record) => (record.type === "Service" ? { ...record, isRetired: false } : record));

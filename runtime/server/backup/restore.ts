@@ -37,12 +37,22 @@ export async function restoreBackup(
   withMethods("engine", engine, ["start", "propose", "saveSnapshot", "stop"]);
   checkKeys(options, ["keepSessions"], "the options of restoreBackup");
   const keepSessions = options.keepSessions !== undefined && flag("keepSessions", options.keepSessions);
+  return fillFromBackup(engine, backup, keepSessions ? "move" : "restore");
+}
+
+/** A `trial` is a store that no client ever sees, so it keeps the sessions and ids of any backup. */
+export async function fillFromBackup(
+  engine: ConsensusEngine,
+  backup: BackupBytes,
+  purpose: "restore" | "move" | "trial",
+): Promise<BackupInfo> {
+  const keepSessions = purpose !== "restore";
   const parts: AsyncGenerator<BackupPart, BackupInfo | undefined> = readBackup(backup);
   try {
     // The store is not touched before the beginning of the backup is known to fit.
     const first = (await parts.next()).value as BackupPart;
     let { info } = first;
-    if (keepSessions && !info.isFinal) {
+    if (purpose === "move" && !info.isFinal) {
       throw new InvalidArgumentError(
         "only a final backup can keep its sessions, and this one was taken before retire()",
       );

@@ -7,6 +7,12 @@ export class MachineClocks {
   /** By how much the wall clock and the machine's uptime were ahead of `performance.now()` at the last comparison. */
   #wallLeadMs = Date.now() - performance.now();
   #uptimeLeadMs = uptimeLeadMs();
+  readonly #behindMs: number;
+
+  /** `behindMs` sets the wall clock back. */
+  constructor(behindMs = 0) {
+    this.#behindMs = behindMs;
+  }
 
   /**
    * A machine that wakes up looks like a jump of the wall clock, but its uptime has grown too. Reading the uptime is slow,
@@ -20,7 +26,7 @@ export class MachineClocks {
       this.#wallLeadMs = wallUnixMs - now;
       this.#uptimeLeadMs = leadMs;
     }
-    return [wallUnixMs, now + this.#suspendedMs];
+    return [wallUnixMs - this.#behindMs, now + this.#suspendedMs];
   };
 }
 

@@ -174,7 +174,7 @@ export class MemberParts {
       stateFault: storage,
       disk: storage?.isOnDisk ? storage : undefined,
       isStateOnDisk: storage?.isOnDisk === true,
-      clocks: new MachineClocks().read,
+      clocks: new MachineClocks(options.timeBehindMs).read,
       zones: ownZones,
       newEpoch,
       newSeed,

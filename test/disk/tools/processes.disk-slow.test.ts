@@ -107,6 +107,10 @@ test("every tool takes a state that is larger than its heap", { timeout: 400_000
   await succeeds([CLI, "compact", data, "--find", "in no row"]);
   await succeeds([CLI, "restore", archive, "--verify"]);
   await succeeds([PROGRAM, "--replay-archive"], settings);
+  await project.edit("name: string", 'name: string, tag: { type: string, fallback: "new" }').release();
+  const nextRelease = { ...settings, SHELF_BUILD: await project.generate() };
+  const tried = await succeeds([PROGRAM, "--try-upgrade", backup], { ...nextRelease, LOG_LEVEL: "error" });
+  expect(tried.tail).toContain(`items: ${rowCount} rows before, ${rowCount} after; ${rowCount} changed`);
 
   const restored = join(folder, "restored");
   await succeeds([CLI, "restore", backup, "--data", restored]);

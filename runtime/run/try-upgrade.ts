@@ -1,0 +1,137 @@
+/**
+ * `--try-upgrade`: fills a temporary store from a backup, and lets a real server upgrade it. So the verdict and its texts
+ * are those of a deployment.
+ */
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { ConsensusEngine } from "../engine/consensus.ts";
+import { lmdbEngine } from "../engine/lmdb/index.ts";
+import { versionsOf } from "../protocol/replicated/machine-versions.ts";
+import type { StateMachine } from "../protocol/replicated/state-machine.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { visibleText } from "../protocol/shared/visible-text.ts";
+import { Archive } from "../server/archive/archive.ts";
+import { snapshotBytes } from "../server/archive/restore-archive.ts";
+import { withIntactFiles } from "../server/archive/restore-run.ts";
+import type { BackupBytes, BackupInfo } from "../server/backup/backup-file.ts";
+import { fillFromBackup } from "../server/backup/restore.ts";
+import { checkServerOptions } from "../server/options.ts";
+import { Server } from "../server/server.ts";
+import { RowComparison } from "../service/inspection/row-comparison.ts";
+import { lineLogger } from "./line-logger.ts";
+import type { ProgramOptions } from "./options.ts";
+import { problemOf } from "./process-control.ts";
+import type { Settings } from "./settings.ts";
+import { guardUnreleased } from "./start-service.ts";
+import { isInconclusive, problemAfterStart, StoreCopy } from "./store-copy.ts";
+
+type Print = (line: string) => void;
+
+interface CopiedState extends BackupInfo {
+  /** The entries that an archive has after this snapshot. */
+  readonly laterCount: number;
+}
+
+/** Resolves with why the upgrade would fail, or with `undefined` if it passes. Rejects if nothing could be tried. */
+export async function tryUpgrade(
+  program: ProgramOptions,
+  settings: Settings,
+  source: string,
+  write: Print,
+): Promise<string | undefined> {
+  const print = (line: string) => write(visibleText(line));
+  const { version } = versionsOf(program.stateMachine);
+  const copy = new StoreCopy("upgrade");
+  let server: Server | undefined;
+  try {
+    const options = checkServerOptions(copy.serverOptions(program, settings));
+    guardUnreleased(program, lineLogger(settings, process.stderr));
+    const state = await copyState(source, copy.directory, settings, print);
+    describeState(state, print);
+    // At today's time, the timers that were due since the backup would change rows too.
+    const started = new Server({ ...options, timeBehindMs: Math.max(0, Date.now() - state.takenAtUnixMs) });
+    server = started;
+    const rows = new RowComparison(join(copy.directory, "rows"), () => started.inspect());
+    beforeLeading(options.engine, () => rows.recordBefore());
+    const problem = await upgrade(started, program.stateMachine);
+    if (problem !== undefined) return visibleText(problem);
+    if (state.version === version)
+      throw new InvalidArgumentError(`${source} has version ${version} already, so there is no upgrade to try`);
+    if (rows.wasEmpty && state.laterCount > 0)
+      throw new InvalidArgumentError(`the newest snapshot of ${source} has no rows yet: try a file of hawser backup`);
+    for await (const line of rows.report()) print(line);
+    print(`The upgrade from version ${state.version} to ${version} passes with the state of entry ${state.index}.`);
+    return undefined;
+  } finally {
+    await server?.stop();
+    copy.remove();
+  }
+}
+
+async function copyState(source: string, directory: string, settings: Settings, print: Print): Promise<CopiedState> {
+  const fill = (bytes: BackupBytes) => fillFromBackup(lmdbEngine({ directory }), bytes, "trial");
+  print(`Copying ${source} into the temporary directory ${directory}.`);
+  if (!(await isArchive(source))) return { ...(await fill(createReadStream(source))), laterCount: 0 };
+  const archive = new Archive(source, settings.text("backupKey"), (problem) => print(`Trying again: ${problem}`));
+  try {
+    // The advice of a restore is about the entries, which are not read.
+    const state = await withIntactFiles(archive, {}, ignore, async (plan) => {
+      const info = await fill(snapshotBytes(archive, plan));
+      return { ...info, laterCount: (plan.logs.at(-1)?.to ?? info.index) - info.index };
+    });
+    if (state !== undefined) return state;
+    throw new InvalidArgumentError(
+      `${archive.name} has no state of a continuous backup. If it is a data directory, try a file of hawser backup`,
+    );
+  } finally {
+    archive.close();
+  }
+}
+
+async function isArchive(source: string): Promise<boolean> {
+  if (source.includes("://")) return true;
+  try {
+    return (await stat(source)).isDirectory();
+  } catch (cause) {
+    throw new InvalidArgumentError(`${source} cannot be read (${(cause as NodeJS.ErrnoException).code})`, { cause });
+  }
+}
+
+function describeState({ index, takenAtUnixMs, version, laterCount }: CopiedState, print: Print): void {
+  print(`The state is that of entry ${index}, from ${new Date(takenAtUnixMs).toJSON()}, in version ${version}.`);
+  if (laterCount === 0) return;
+  print(
+    `Entries after this snapshot that are left out, because they need the code that wrote them: ${laterCount}. ` +
+      "A file of hawser backup has the present state.",
+  );
+}
+
+/** An engine announces its leader when the state is loaded, and the server may upgrade from then on. */
+function beforeLeading(engine: ConsensusEngine, run: () => void): void {
+  const start = engine.start.bind(engine);
+  engine.start = (application) =>
+    start({
+      ...application,
+      onLeadership(leadership) {
+        if (leadership.role === "leader") run();
+        application.onLeadership(leadership);
+      },
+    });
+}
+
+async function upgrade(server: Server, stateMachine: StateMachine): Promise<string | undefined> {
+  try {
+    // The start activates the oldest version that the code has. Any later one waits for an operator.
+    await server.start();
+    const problem = await problemAfterStart(server, stateMachine);
+    const { version, newestVersion } = server.status();
+    if (problem === undefined && version !== newestVersion) await server.upgrade();
+    return problem;
+  } catch (error) {
+    if (isInconclusive(error)) throw error;
+    return problemOf(error);
+  }
+}
+
+function ignore(): void {}
