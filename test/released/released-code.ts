@@ -77,6 +77,11 @@ export const commit04a4acd8: Release = {
     /httpRefusalsPerSecond|httpRecheckMs|jwtKeysPauseMs|continuousBackup\b|nameOption|server\.(order|inspect)\(/,
   projectClaims: { role: "Admin" },
 };
+export const commit90adba7d: Release = {
+  ...commit04a4acd8,
+  commit: "90adba7d4e8b3e01647d4591aeedb46d859062f2",
+  fixtures: "0.4.0",
+};
 
 const root = join(import.meta.dirname, "../..");
 

@@ -56,8 +56,8 @@ const bugs: readonly Bug[] = [
   },
 ];
 
-/** That release lacks `--roll-back`, and before a manual upgrade its exports have the newer names. */
-const EVENTS_OF_0_3_0 = Object.keys(events).filter((name) => name !== "roll-back" && name !== "export");
+/** That release lacks `--roll-back` and `--try-upgrade`, and before a manual upgrade its exports have the newer names. */
+const EVENTS_OF_0_3_0 = Object.keys(events).filter((name) => !["roll-back", "try-upgrade", "export"].includes(name));
 
 function planOf({ edit }: Bug): Plan {
   return { edits: [{ ...edit, release: 2, by: "migration" }] };
@@ -77,7 +77,7 @@ describeWithReleasedSources(commit04a4acd8, "the oracle on 0.3.0", (sources) => 
 
   test("finds a wrong value in a random history, with all events", async () => {
     await expectViolation(
-      { sources: sources(), plan: randomPlan(1, false), only: EVENTS_OF_0_3_0, steps: 120 },
+      { sources: sources(), plan: randomPlan(1, "0.3.0"), only: EVENTS_OF_0_3_0, steps: 120 },
       /^right /,
     );
   });

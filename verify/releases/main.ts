@@ -8,7 +8,7 @@ import { runNodeForDisk } from "../runs/on-disk.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
 import { events } from "./events/index.ts";
 import type { Plan } from "./history/history.ts";
-import { randomPlan } from "./history/random-plan.ts";
+import { dialects, randomPlan } from "./history/random-plan.ts";
 import { runWorlds } from "./run.ts";
 import { Violation } from "./world/violation.ts";
 
@@ -20,7 +20,7 @@ const help = `npm run verify -- releases [OPTIONS]
 --world N          runs only this world of each history
 --steps N          the events in each world. Default: 120
 --only A,B         draws only these events
---no-conversions   carries out all edits by migrations, to test the sources of 0.3.0
+--dialect VERSION  writes only the keys that 0.3.0 or 0.4.0 knows, to test its sources
 --disk             keeps the state on disk
 --sources FOLDER   tests another checkout of hawser
 
@@ -40,7 +40,7 @@ function parseOptions() {
       steps: text,
       only: text,
       sources: text,
-      "no-conversions": flag,
+      dialect: text,
       disk: flag,
       help: flag,
     },
@@ -49,6 +49,8 @@ function parseOptions() {
   const only = values.only?.split(",");
   const unknown = only?.find((name) => !Object.hasOwn(events, name));
   if (unknown !== undefined) throw new Error(`there is no event "${unknown}"`);
+  const dialect = dialects.find((known) => known === values.dialect);
+  if (dialect !== values.dialect) throw new Error(`--dialect must be ${dialects.join(" or ")}`);
   const allWorlds = Array.from({ length: wholeNumber("--worlds", values.worlds, 4, 1) }, (_, index) => index + 1);
   return {
     firstSeed: wholeNumber("--seed", values.seed, randomInt(1e9)),
@@ -58,15 +60,16 @@ function parseOptions() {
     only,
     isOnDisk: values.disk,
     sources: resolve(values.sources ?? join(import.meta.dirname, "../..")),
-    hasConversions: !values["no-conversions"],
+    dialect,
   };
 }
 
 function fail(plan: Plan, args: string, error: Error, trace: readonly string[] = []): void {
   for (const line of trace) console.log(line.length > TRACE_LINE_MAX ? `${line.slice(0, TRACE_LINE_MAX)}…` : line);
-  for (const { release, kind, slot, by } of plan.edits)
-    console.log(`release ${release}: ${kind} ${slot}${by ? ` by ${by}` : ""}`);
-  if (plan.jobRenamedIn !== undefined) console.log(`release ${plan.jobRenamedIn}: rename the job`);
+  const { edits, ...rest } = plan;
+  for (const { release, kind, slot, ...details } of edits)
+    console.log(`release ${release}: ${kind} ${slot} ${JSON.stringify(details)}`);
+  console.log(JSON.stringify(rest));
   console.log(`FAILED ${args} --seeds 1: ${error instanceof Violation ? error.message : error.stack}\n`);
   process.exitCode = 1;
 }
@@ -81,11 +84,12 @@ if (options?.isOnDisk && process.env["NODE_PATH"] !== (await diskEnvironment()).
 } else if (options !== undefined) {
   const counts = new Map<string, number>();
   for (let seed = options.firstSeed; seed < options.firstSeed + options.seeds; seed++) {
-    const plan = randomPlan(seed, options.hasConversions);
+    const plan = randomPlan(seed, options.dialect);
     try {
       for await (const { number, checked, trace, error } of runWorlds({ ...options, plan, seed })) {
         if (error !== undefined) {
-          fail(plan, `--seed ${seed} --world ${number}`, error, trace);
+          fail(plan, number === 0 ? `--seed ${seed}` : `--seed ${seed} --world ${number}`, error, trace);
+          if (number === 0) continue;
           break;
         }
         for (const name of ["worlds", ...checked]) counts.set(name, (counts.get(name) ?? 0) + 1);

@@ -51,4 +51,23 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
     plan: { edits: [{ release: 2, kind: "scale", slot: "cost", by: "conversion" }] },
     only: ["deploy", "get"],
   },
+  "refused slips": {
+    // The server does not compare the history of its store with its own.
+    file: "runtime/service/short-form/release-changes.ts",
+    original: "if (stored.shortForm === undefined || own.shortForm === undefined) return [];",
+    mutated: "return [];",
+    plan: {
+      edits: [{ release: 2, kind: "scale", slot: "cost", by: "conversion" }],
+      branch: { release: 2, slot: "cost", differsIn: "conversion" },
+    },
+    only: ["deploy", "branch"],
+  },
+  "right trials": {
+    // A trial stops before a manual upgrade.
+    file: "runtime/run/try-upgrade.ts",
+    original: "version !== newestVersion",
+    mutated: "false",
+    plan: migrated("scale", "price", false),
+    only: ["try-upgrade"],
+  },
 };

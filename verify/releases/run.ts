@@ -27,6 +27,7 @@ export interface RunOptions {
 }
 
 export interface WorldResult {
+  /** 0 for a violation of the tools, before any world. */
   readonly number: number;
   readonly checked: readonly string[];
   readonly trace: readonly string[];
@@ -34,19 +35,20 @@ export interface WorldResult {
   readonly error: Error | undefined;
 }
 
-/** Releases a history, and runs worlds on it. Throws if hawser refuses one of its schemas. */
+/** Releases a history, and runs worlds on it. Throws a `Violation` if hawser refuses one of its schemas. */
 export async function* runWorlds(options: RunOptions): AsyncGenerator<WorldResult> {
   const project = new Project(new History(options.plan), options.sources);
   const server = new ServerProcess(options.isOnDisk === true);
   try {
     await project.releaseAll();
+    for (const error of project.violations) yield { number: 0, checked: [], trace: [], error };
     for (const number of options.worlds) {
       const world = new World(project, server, await freePorts(2));
       const seeds = new Random(seedFor(options.seed, `world ${number}`));
       const error = await runWorld(world, seeds, options).catch((thrown: Error) => thrown);
       await world.page?.client.$client.close();
       if (error !== undefined) await server.kill();
-      yield { number, checked: world.checked, trace: world.trace, error };
+      yield { number, checked: [...project.checked.splice(0), ...world.checked], trace: world.trace, error };
     }
   } finally {
     await server.kill();
@@ -57,10 +59,10 @@ export async function* runWorlds(options: RunOptions): AsyncGenerator<WorldResul
 async function runWorld(
   world: World,
   seeds: Random,
-  { steps, only = Object.keys(events) }: RunOptions,
+  { steps, plan, only = Object.keys(events) }: RunOptions,
 ): Promise<undefined> {
   const { deployment } = world;
-  const chosen = only.flatMap((name) => events[name] ?? []);
+  const chosen = only.filter((name) => name !== "try-upgrade" || !plan.isFor040).flatMap((name) => events[name] ?? []);
   world.random = new Random(seeds.below(2 ** 32));
   await openShop(world);
   let formerVersion = 1;
@@ -96,7 +98,7 @@ async function closeShop(world: World): Promise<void> {
   await world.page?.client.$client.close();
   for (let release = deployment.active; release <= world.history.newest; release++) {
     if (deployment.code.release !== release) await deploy(world, { release, upgrade: "at-start" });
-    // No job is left, so only a migration without a choice for `changed` can have been refused.
+    // No job is left, so only a lasting obstacle remains, such as a stored answer of a retired release.
     if (deployment.active < release) break;
     await finishRewrite(world);
     await workByFrames(world, release);

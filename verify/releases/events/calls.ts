@@ -2,7 +2,7 @@ import type { Fields } from "../history/forms.ts";
 import { CUSTOMERS, commands, GUEST, STAFF } from "../service/shop.ts";
 import type { Caller, Outcome } from "../world/callers.ts";
 import { differenceOf } from "../world/difference.ts";
-import { hasGap, isReshaped, isTooRich, mayBeLocked, versionRefusals } from "../world/reasons.ts";
+import { hasGap, isRefusedByUp, isReshaped, isTooRich, mayBeLocked, versionRefusals } from "../world/reasons.ts";
 import { type Answer, Reference } from "../world/reference.ts";
 import { Violation } from "../world/violation.ts";
 import { GLANCE_MS, PATIENCE_MS, type World } from "../world/world.ts";
@@ -54,7 +54,8 @@ function checkNothingLost(
   const lost = [
     ...history
       .editsBetween(name, release, code)
-      .filter(({ kind, slot }) => kind === "remove" && history.misfits(name, args, code).includes(slot)),
+      .filter((edit) => edit.kind === "remove" && history.edition(edit.release) > 0)
+      .filter(({ slot }) => history.misfits(name, args, code).includes(slot)),
     ...history
       .editsBetween(`${name}Result`, release, code)
       .filter(({ kind, slot }) => kind === "split" && history.misfits(`${name}Result`, answer, release).includes(slot)),
@@ -85,7 +86,8 @@ export async function retryWithKey(world: World): Promise<void> {
   const refusals = versionRefusals(world, caller, "Tip", first.args, stored);
   // The server cannot convert from or to a release that its code lacks.
   const isApart = Math.max(release, first.version) > deployment.code.release ? isReshaped : hasGap;
-  if (isApart(history, "Tip", first.version, release)) refusals.push("KeyReused");
+  if (isApart(history, "Tip", first.version, release) || isRefusedByUp(history, "Tip", first.args, 1, history.newest))
+    refusals.push("KeyReused");
   // A rollback lowers stored answers to the active version.
   const storedIn = Math.min(first.version, deployment.active);
   if (isApart(history, "TipResult", storedIn, release) || isTooRich(history, "TipResult", stored, release))

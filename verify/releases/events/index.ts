@@ -4,6 +4,8 @@ import { randomCall, retryWithKey, tipWithKey, visit } from "./calls.ts";
 import { lookAtPage } from "./open-page.ts";
 import { kill, killAndDeploy, randomDeploy, rollBack, switchVersion } from "./operator.ts";
 import { exportRows, importRows } from "./rows.ts";
+import { deployFault, killAndEditUp, switchBranch } from "./slips.ts";
+import { tryAndDeploy } from "./trial.ts";
 import { workByFrames, workByJson } from "./workers.ts";
 
 export interface Event {
@@ -41,5 +43,9 @@ export const events: Readonly<Record<string, Event>> = {
   switch: { weight: 12, run: switchVersion },
   "roll-back": { weight: 3, run: rollBack },
   "kill-and-deploy": { weight: 1, run: killAndDeploy },
+  fault: { weight: 6, run: deployFault },
+  "edit-up": { weight: 2, run: killAndEditUp },
+  branch: { weight: 4, weightAfterChange: 30, run: switchBranch },
+  "try-upgrade": { weight: 2, run: tryAndDeploy },
   kill: { weight: 1, weightAfterChange: 30, run: kill },
 };

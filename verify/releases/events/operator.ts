@@ -101,7 +101,7 @@ export function finishRewrite({ deployment }: World): Promise<void> {
   });
 }
 
-async function prepareChange(world: World): Promise<void> {
+export async function prepareChange(world: World): Promise<void> {
   await finishRewrite(world);
   // A job whose receipt exists is no excuse for a refusal.
   if (world.receipts.awaitsJob) await exportRows(world, "receipts");

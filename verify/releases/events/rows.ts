@@ -59,6 +59,7 @@ function isImportable(
   version: number,
 ): boolean {
   if (version === active) return true;
+  if (version < history.oldest(code.release)) return false;
   if (version > code.release || orders.some((order) => isTooRich(history, "Order", order, active))) return false;
   const isConverted = history.editsBetween("Order", version, active).some(({ by }) => by === "conversion");
   return isConverted && !hasGap(history, "Order", version, active);

@@ -95,6 +95,7 @@ function isJobOwed(world: World, release: number): boolean {
 
 /** Whether a record has a way between a worker, the store and the handlers. */
 function canCross({ history, deployment: { active, code } }: World, record: string, release: number): boolean {
+  if (release < history.oldest(code.release) || active < history.oldest(release)) return false;
   if (release > code.release) return !isReshaped(history, record, active, release);
   return !hasGap(history, record, Math.min(release, active), code.release);
 }

@@ -4,8 +4,15 @@ import { DROPPED_REMARK, slotNamed, standIns } from "./records.ts";
 
 /** A conversion or a migration carries these out. */
 export const computedKinds = ["scale", "split", "merge", "wrap", "enum", "require", "backfill"] as const;
-/** `drop` is a removal that `dropped` declares. `move` gives the slot's table a new key. */
-export const otherKinds = ["add", "rename", "remove", "drop", "move"] as const;
+/**
+ * `drop` is a removal that `dropped` declares. `move` gives the slot's table a new key, and `copy` does so while the old
+ * table stays. `touch` is a migration that changes no field. `respell` gives a number another unit or named type, and keeps
+ * its values.
+ */
+export const otherKinds = ["add", "rename", "remove", "drop", "move", "copy", "touch", "respell"] as const;
+
+/** How a schema says what a number means. `both` is a named type that has a unit. */
+export type Mark = "none" | "unit" | "type" | "both" | "time";
 
 export interface Edit {
   readonly release: number;
@@ -13,6 +20,28 @@ export interface Edit {
   readonly slot: string;
   /** A migration converts only rows. In calls and jobs, its edit removes fields and adds unrelated ones. */
   readonly by?: "conversion" | "migration";
+  /** How the author writes a migration's function, or the handler that replaces it. Default: as a plain function. */
+  readonly style?: "wrapped" | "defaulted" | "versionChanged";
+  /** Whether the conversion's `up` throws for `REFUSED_AMOUNT`. */
+  readonly refusesAmount?: boolean;
+  /** The new mark of a respelt number. */
+  readonly mark?: Mark;
+  /** Whether a respelling lacks its `sameAs`. */
+  readonly isSlip?: boolean;
+}
+
+/** Whether old and new callers need more than other names or a fallback. */
+export function reshapes({ kind }: Edit): boolean {
+  return !["add", "rename", "touch", "respell"].includes(kind);
+}
+
+/** Whether a migration, or `versionChanged` in its place, visits the slot's table. */
+export function migrates({ kind, by }: Edit): boolean {
+  return by === "migration" || kind === "touch";
+}
+
+export function movesRows({ kind }: Edit): boolean {
+  return kind === "move" || kind === "copy";
 }
 
 /** Returns the form after the edit, or `undefined` if the edit makes no sense for the form. */
@@ -49,15 +78,15 @@ export function formAfter({ kind, slot, release, by }: Edit, form: Form): Form |
     case "drop":
       return when(slotKind === "remark", missing(types === "string" ? DROPPED_REMARK : undefined));
     case "move":
+    case "copy":
       return when(slot === "debt", form);
+    case "touch":
+      return when(slot === "sum", form);
+    case "respell":
+      return when(slotKind === "amount", form);
     case "add":
       return undefined;
   }
-}
-
-/** The name of the edit's conversion. */
-export function conversionName({ slot, release }: Edit): string {
-  return `${slot}To${release}`;
 }
 
 const AUDIENCES = { enum: ["Public", "Staff", "Owner"] };

@@ -11,7 +11,9 @@ export interface Form {
   /** The type of each field, as the schema spells it. */
   readonly fields: Readonly<Record<string, string>>;
   /** The named types that the fields use. */
-  readonly types?: Readonly<Record<string, object>> | undefined;
+  readonly types?:
+    | Readonly<Record<string, { readonly fields: Form["fields"] } | { readonly enum: readonly string[] }>>
+    | undefined;
   write(fact: Fact): Fields;
   read(fields: Fields): Fact;
 }

@@ -1,15 +1,36 @@
-import { type Edit, formAfter } from "./edits.ts";
+import { type Edit, formAfter, type Mark, migrates, movesRows } from "./edits.ts";
 import { type Fact, type Fields, type Form, fits } from "./forms.ts";
 import { records, rowOf, slotNamed, slotsWithin, type Table } from "./records.ts";
 
 /** A history as plain data. Its edits are in the order of their releases. */
 export interface Plan {
-  readonly isStrict?: boolean;
+  /** The edition of each release, from the first. Default: 0, which is none. */
+  readonly editions?: readonly number[];
+  /** Whether the schemas do without `edition`, `sameAs` and `fills`, and have `strict` for both editions. */
+  readonly isFor040?: boolean;
+  /** Whether migrations say what they fill. */
+  readonly declaresFills?: boolean;
+  /** The marks of the amounts in release 1, by their slots. */
+  readonly marks?: Readonly<Record<string, Mark>>;
+  /** From `release` on, the releases before `oldest` are retired. */
+  readonly retirement?: { readonly release: number; readonly oldest: number };
+  /** Respellings that an author tries in place of the real release, and that `hawser release` must refuse. */
+  readonly slips?: readonly Edit[];
+  readonly branch?: Branch;
   /** Whether migrations say that `changed` is not called for them. A project of 0.3.0 cannot say that. */
   readonly skipsChanged?: boolean;
   readonly edits: readonly Edit[];
   /** The release that renames the job `Charge`. */
   readonly jobRenamedIn?: number;
+}
+
+/** Another branch has made the same release with the same bytes, but one edit differs in one fact. */
+export interface Branch {
+  readonly release: number;
+  readonly slot: string;
+  readonly differsIn: "table" | "conversion" | "dropped" | "unit";
+  /** Set in the plan of that other branch. */
+  readonly isTaken?: boolean;
 }
 
 /** The shapes of all releases of the shop, and the views between them. */
@@ -20,6 +41,39 @@ export class History {
   constructor(plan: Plan) {
     this.plan = plan;
     this.newest = plan.edits.at(-1)?.release ?? 1;
+  }
+
+  /** The history of the other branch, if there is one. */
+  otherBranch(): History | undefined {
+    const { branch, edits } = this.plan;
+    if (branch === undefined) return undefined;
+    const shared = edits.filter(({ release }) => release <= branch.release);
+    return new History({ ...this.plan, edits: shared, branch: { ...branch, isTaken: true } });
+  }
+
+  /** Whether this is the other branch, and it has its own version of this fact of the edit. */
+  differs({ release, slot }: Edit, fact: Branch["differsIn"]): boolean {
+    const { branch } = this.plan;
+    return branch?.isTaken === true && branch.release === release && branch.slot === slot && branch.differsIn === fact;
+  }
+
+  edition(release: number): number {
+    return this.plan.editions?.[release - 1] ?? 0;
+  }
+
+  /** The oldest release that the code of a release serves. */
+  oldest(release: number): number {
+    const { retirement } = this.plan;
+    return retirement !== undefined && release >= retirement.release ? retirement.oldest : 1;
+  }
+
+  /** The edits whose conversions and migrations the code of a release still has. */
+  editsInCode(release: number): readonly Edit[] {
+    return this.plan.edits.filter((edit) => edit.release > this.oldest(release) && edit.release <= release);
+  }
+
+  conversionName(edit: Edit): string {
+    return `${edit.slot}To${edit.release}${this.differs(edit, "conversion") ? "Too" : ""}`;
   }
 
   form(slot: string, release: number): Form {
@@ -47,7 +101,7 @@ export class History {
 
   /** A table gets a new name each time it moves. */
   tableName(table: Table, release: number): string {
-    const move = this.editsBetween(rowOf[table], 1, release).findLast(({ kind }) => kind === "move");
+    const move = this.editsBetween(rowOf[table], 1, release).findLast(movesRows);
     return `${table}${move?.release ?? ""}`;
   }
 
@@ -57,7 +111,7 @@ export class History {
   }
 
   isMigrated(table: Table, release: number): boolean {
-    return this.editsBetween(rowOf[table], release - 1, release).some(({ by }) => by === "migration");
+    return this.editsBetween(rowOf[table], release - 1, release).some(migrates);
   }
 
   /** The field of the index `byTips`, which a release has only if the tips are an integer. */

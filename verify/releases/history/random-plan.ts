@@ -1,52 +1,146 @@
 import { Random } from "../../shared/random.ts";
-import { computedKinds, type Edit, formAfter, otherKinds } from "./edits.ts";
-import { History, type Plan } from "./history.ts";
-import { slots, tableWith } from "./records.ts";
+import { computedKinds, type Edit, formAfter, type Mark, migrates, movesRows, otherKinds } from "./edits.ts";
+import { type Branch, History, type Plan } from "./history.ts";
+import { meaningOf, needsSameAs } from "./meanings.ts";
+import { slotNamed, slots, tableWith } from "./records.ts";
 
-/** Draws three to five releases. Without `hasConversions`, the plan uses only the keys that 0.3.0 knows. */
-export function randomPlan(seed: number, hasConversions: boolean): Plan {
+/** The releases of hawser whose keys a plan can be limited to. */
+export const dialects = ["0.3.0", "0.4.0"] as const;
+export type Dialect = (typeof dialects)[number];
+
+/** Draws three to five releases. */
+export function randomPlan(seed: number, dialect?: Dialect): Plan {
   const random = new Random(seed);
-  const isStrict = hasConversions && random.oneIn(2);
-  const conversionShare = hasConversions ? random.oneOf(0.2, 0.6, 0.8, 1) : 0;
-  const kinds = [...computedKinds, ...otherKinds].filter((kind) => hasConversions || kind !== "drop");
-  const edits: Edit[] = [];
+  if (dialect === "0.3.0") {
+    const kinds = [...computedKinds, "add", "rename", "remove", "move"] as const;
+    return { edits: drawEdits(random, {}, { kinds, newest: random.wholeBetween(3, 5), conversionShare: 0 }) };
+  }
   const newest = random.wholeBetween(3, 5);
+  const start = { editions: drawEditions(random, newest), marks: drawMarks(random), isFor040: dialect === "0.4.0" };
+  const conversionShare = random.oneOf(0.2, 0.6, 0.8, 1);
+  const edits = drawEdits(random, start, { kinds: [...computedKinds, ...otherKinds], newest, conversionShare });
+  const history = new History({ ...start, edits });
+  const branch = random.pickIfAny(edits.flatMap((edit) => branchesAt(edit, history)));
+  const retiredIn = random.wholeBetween(3, newest);
+  return {
+    ...start,
+    skipsChanged: true,
+    declaresFills: random.oneIn(3),
+    edits: edits.map((edit) => withCode(random, edit, history)),
+    slips: drawSlips(random, history),
+    ...(branch && { branch }),
+    ...(random.oneIn(2) && { jobRenamedIn: random.wholeBetween(2, newest) }),
+    ...(random.oneIn(3) && { retirement: { release: retiredIn, oldest: random.wholeBetween(2, retiredIn - 1) } }),
+  };
+}
+
+function drawEditions(random: Random, newest: number): readonly number[] {
+  const editions = [random.oneOf(0, 0, 1, 2, 2)];
+  for (let edition = editions[0] ?? 0; editions.length < newest; editions.push(edition))
+    if (random.oneIn(4)) edition = random.wholeBetween(edition, 2);
+  return editions;
+}
+
+function drawMarks(random: Random): Readonly<Record<string, Mark>> {
+  return Object.fromEntries(amounts.map((slot) => [slot, random.pick(MARKS)]));
+}
+
+interface Drawing {
+  readonly kinds: readonly Edit["kind"][];
+  readonly newest: number;
+  readonly conversionShare: number;
+}
+
+function drawEdits(random: Random, start: Omit<Plan, "edits">, { kinds, newest, conversionShare }: Drawing): Edit[] {
+  const edits: Edit[] = [];
   for (let release = 2; release <= newest; release++) {
     const count = edits.length + random.wholeBetween(1, 4);
     while (edits.length < count) {
       // Scaling applies to the most slots, so it gets more turns.
       const kind = random.pick<Edit["kind"]>([...kinds, "scale", "scale"]);
-      const by = kind !== "move" && random.happens(conversionShare) ? "conversion" : "migration";
-      const needsCode = kind === "move" || computedKinds.some((computed) => computed === kind);
-      const history = new History({ edits });
+      const isMove = kind === "move" || kind === "copy";
+      const by = !isMove && random.happens(conversionShare) ? "conversion" : "migration";
+      const needsCode = isMove || computedKinds.some((computed) => computed === kind);
+      const details = { ...(needsCode && ({ by } as const)), ...(kind === "respell" && { mark: random.pick(MARKS) }) };
+      const history = new History({ ...start, edits });
       const possible = Object.keys(slots)
-        .map((slot): Edit => ({ release, kind, slot, ...(needsCode && { by }) }))
+        .map((slot): Edit => ({ release, kind, slot, ...details }))
         .filter((edit) => isPossible(edit, history));
       const chained = possible.filter(({ slot }) => edits.some((earlier) => earlier.slot === slot));
       const edit = random.pickIfAny(chained.length > 0 && random.oneIn(2) ? chained : possible);
       if (edit !== undefined) edits.push(edit);
     }
   }
-  const renamesJob = hasConversions && random.oneIn(2);
-  return {
-    isStrict: isStrict || (hasConversions && edits.some(showsEmptyValues)),
-    skipsChanged: hasConversions,
-    edits,
-    ...(renamesJob && { jobRenamedIn: random.wholeBetween(2, newest) }),
-  };
-}
-
-/** Without `strict`, such an edit works as in 0.3.0: old callers read an empty value, and lose their own. */
-function showsEmptyValues({ kind, by }: Edit): boolean {
-  return kind === "remove" || by === "migration";
+  return edits;
 }
 
 function isPossible(edit: Edit, history: History): boolean {
-  const others = history.plan.edits.filter(({ release }) => release === edit.release);
-  if (others.some(({ slot }) => slot === edit.slot)) return false;
+  const { kind, slot, release, by, mark } = edit;
+  const { edits, editions } = history.plan;
+  const others = edits.filter((other) => other.release === release);
+  if (others.some((other) => other.slot === slot)) return false;
   // A table cannot have a conversion and a migration in one release.
-  const table = tableWith(edit.slot);
-  if (table && edit.by && others.some(({ slot, by }) => by && by !== edit.by && tableWith(slot) === table))
+  const table = tableWith(slot);
+  const clashes = (other: Edit) =>
+    by === "conversion" ? migrates(other) : migrates(edit) && other.by === "conversion";
+  if (table && others.some((other) => tableWith(other.slot) === table && clashes(other))) return false;
+  // The table that stays after a copy is the first one, and keeps its fields.
+  const earlier = edits.filter((other) => other.slot === slot);
+  if (earlier.some((other) => other.kind === "copy") || (kind === "copy" && earlier.some(movesRows))) return false;
+  // Without an edition, old callers would read a placeholder, and handlers would get a stand-in for their value.
+  const isStrict = history.edition(release) > 0;
+  if (editions !== undefined && !isStrict && by === "migration" && table === undefined) return false;
+  if (kind === "respell" && (!isStrict || (mark === "none" && meaningOf(history, slot, release).mark === "none")))
     return false;
-  return formAfter(edit, history.form(edit.slot, edit.release - 1)) !== undefined;
+  return formAfter(edit, history.form(slot, release - 1)) !== undefined;
 }
+
+/** Chooses how the author writes the function of an edit. */
+function withCode(random: Random, edit: Edit, history: History): Edit {
+  const { kind, slot, release, by } = edit;
+  // No row and no job has these slots, so only calls meet the refusal.
+  if (by === "conversion" && ["tip", "least"].includes(slot) && random.oneIn(2))
+    return { ...edit, refusesAmount: true };
+  // Without an edition, hawser protects only the tables of a function that names its context.
+  if (by !== "migration" || (kind === "copy" && history.edition(release) === 0)) return edit;
+  // Unlike a step, the handler gets the rows of the running code, so no later release may change them.
+  const isLast = history.plan.edits.findLast((other) => other.slot === slot) === edit;
+  const fillsBans = slot === "debt" && (kind === "copy" || kind === "backfill");
+  if (fillsBans && isLast && history.edition(release) > 0 && random.oneIn(2))
+    return { ...edit, style: "versionChanged" };
+  const style = random.oneOf<Edit["style"]>(undefined, "wrapped", "defaulted");
+  return style === undefined ? edit : { ...edit, style };
+}
+
+function branchesAt(edit: Edit, history: History): readonly Branch[] {
+  const { kind, slot, release, by } = edit;
+  const hasUnit = kind === "scale" && meaningOf(history, slot, release).mark === "unit";
+  const differences: Readonly<Record<Branch["differsIn"], boolean>> = {
+    table: kind === "touch",
+    conversion: by === "conversion",
+    dropped: kind === "drop" && history.form(slot, release).read({}) !== undefined,
+    unit: hasUnit && history.edition(release) > 0,
+  };
+  const branches = Object.entries(differences).filter(([, isPossible]) => isPossible);
+  // Conversions are frequent, so the other differences get more turns.
+  return branches.flatMap(([differsIn]) =>
+    Array(differsIn === "conversion" ? 1 : 5).fill({ release, slot, differsIn }),
+  );
+}
+
+function drawSlips(random: Random, history: History): readonly Edit[] {
+  const slips: Edit[] = [];
+  for (let release = 2; release <= history.newest; release++) {
+    const edits = history.plan.edits.filter((edit) => edit.release < release);
+    const slot = random.pick(amounts);
+    const isInteger = Object.values(history.form(slot, release - 1).fields).includes("int");
+    const mark = random.pick<Mark>(isInteger ? [...MARKS, "time"] : MARKS);
+    const slip: Edit = { release, kind: "respell", slot, mark, isSlip: true };
+    const isChange = mark !== "none" || meaningOf(history, slot, release - 1).mark !== "none";
+    if (isChange && needsSameAs(new History({ ...history.plan, edits: [...edits, slip] }), slip)) slips.push(slip);
+  }
+  return slips;
+}
+
+const MARKS: readonly Mark[] = ["none", "unit", "type", "both"];
+const amounts = Object.keys(slots).filter((slot) => slotNamed(slot).kind === "amount");

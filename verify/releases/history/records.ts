@@ -19,10 +19,11 @@ export interface RecordShape {
 const NO_NOTE = "no note";
 export const EXTRA_FALLBACK = 5;
 export const DROPPED_REMARK = "dropped";
+export const REFUSED_AMOUNT = 90_000;
 
 /** The facts that callers send. */
 export const samples: Readonly<Record<Slot["kind"], readonly Fact[]>> = {
-  amount: [0, 1, 7, 29, 110, 1999, 2000, 90_000],
+  amount: [0, 1, 7, 29, 110, 1999, 2000, REFUSED_AMOUNT],
   name: ["Ann,Lee", "Bo,", "Zoë,van Lee", "Al,Poe", "Cy,Ng", "Mary Ann,Poe"].map((name) => name.split(",")),
   audience: ["Public", "Public", "Staff", "Staff", "Staff", "Owner"],
   note: [NO_NOTE, "", "fragile"],

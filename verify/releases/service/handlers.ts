@@ -1,12 +1,15 @@
-import { conversionName, type Edit } from "../history/edits.ts";
-import type { Fields, Form } from "../history/forms.ts";
+import { isDeepStrictEqual } from "node:util";
+import type { Edit } from "../history/edits.ts";
+import type { Fact, Fields, Form } from "../history/forms.ts";
 import type { History } from "../history/history.ts";
-import { migrationsUpTo } from "./migrations.ts";
+import { REFUSED_AMOUNT } from "../history/records.ts";
+import type { Fault } from "./faults.ts";
+import { migrationsUpTo, versionChangedOf } from "./migrations.ts";
 import { type Context, releaseStore } from "./release-store.ts";
 import { commands, GUEST, type Handler, isAdmitted, isAllowed, orderChanged, queries, receiptWorth } from "./shop.ts";
 
 /** The handlers of a release. Like a team's, they know only that release's shape. */
-export function handlersOf(history: History, release: number): object {
+export function handlersOf(history: History, release: number, fault?: Fault): object {
   const store = (context: Context, request?: Fields) => releaseStore(history, release, context, request);
   const read = (record: string, value: Fields) => history.read(record, value, release);
   const call = (name: string, handler: Handler) => (args: Fields, context: Context) => {
@@ -19,7 +22,8 @@ export function handlersOf(history: History, release: number): object {
     isAllowed(name, args, store(context), context.user);
   const receipt = (ticket: unknown, args: readonly Fields[], context: Context) =>
     store(context).put("receipts", { ticket, worth: receiptWorth(args, store(context)) });
-  const converted = history.plan.edits.filter((edit) => edit.by === "conversion" && edit.release <= release);
+  const converted = history.editsInCode(release).filter((edit) => edit.by === "conversion");
+  const versionChanged = versionChangedOf(history, release);
   return {
     commands: mapHandlers(commands, call),
     queries: mapHandlers(queries, call),
@@ -45,9 +49,12 @@ export function handlersOf(history: History, release: number): object {
     sessionEnded({ user }: { user?: string }, _reason: unknown, context: Context) {
       if (user?.startsWith(GUEST)) receipt(`${user} left`, [], context);
     },
-    migrations: Object.fromEntries(migrationsUpTo(history, release).map(({ name, steps }) => [name, steps])),
+    ...(versionChanged && { versionChanged }),
+    migrations: Object.fromEntries(migrationsUpTo(history, release, fault).map(({ name, steps }) => [name, steps])),
     ...(converted.length > 0 && {
-      conversions: Object.fromEntries(converted.map((edit) => [conversionName(edit), conversionOf(history, edit)])),
+      conversions: Object.fromEntries(
+        converted.map((edit) => [history.conversionName(edit), conversionOf(history, edit, fault)]),
+      ),
     }),
   };
 }
@@ -56,12 +63,19 @@ function mapHandlers(handlers: typeof commands, wrap: (name: string, handler: Ha
   return Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, wrap(name, handler)]));
 }
 
-function conversionOf(history: History, edit: Edit): object {
+function conversionOf(history: History, edit: Edit, anyFault: Fault | undefined): object {
   const { sources, targets } = history.endsOf(edit);
   const older = { form: history.form(edit.slot, edit.release - 1), names: sources };
   const newer = { form: history.form(edit.slot, edit.release), names: targets };
-  const up = converter(older, newer);
-  return edit.kind === "backfill" ? { up } : { up, down: converter(newer, older) };
+  const fault = anyFault?.release === edit.release && anyFault.slot === edit.slot ? anyFault : undefined;
+  const isEdited = fault?.kind === "edited up";
+  const up = converter(older, newer, (fact) => {
+    const isFaulty = fault?.kind === "throwing up" && isDeepStrictEqual(fact, fault.fact);
+    if (isFaulty || (edit.refusesAmount && fact === REFUSED_AMOUNT)) throw new Error(`up refuses ${fact}`);
+    return isEdited ? Number(fact) + 1 : fact;
+  });
+  const down = converter(newer, older, (fact) => (isEdited ? Number(fact) - 1 : fact));
+  return edit.kind === "backfill" ? { up } : { up, down };
 }
 
 interface Side {
@@ -70,10 +84,10 @@ interface Side {
 }
 
 /** A conversion passes one field as its value, and several as an object. */
-function converter(from: Side, to: Side): (value: unknown) => unknown {
+function converter(from: Side, to: Side, pass: (fact: Fact) => Fact): (value: unknown) => unknown {
   return (value) => {
     const given = from.names.length === 1 ? { [String(from.names[0])]: value } : (value as Fields);
-    const fields = to.form.write(from.form.read(given));
+    const fields = to.form.write(pass(from.form.read(given)));
     return to.names.length === 1 ? fields[String(to.names[0])] : fields;
   };
 }

@@ -1,6 +1,8 @@
+import { type Edit, migrates, movesRows } from "../history/edits.ts";
 import { type Fact, type Fields, type Form, renamed } from "../history/forms.ts";
 import { type History, mapSlots } from "../history/history.ts";
-import { rowOf, type Table, tables } from "../history/records.ts";
+import { keyOf, records, rowOf, type Table, tables } from "../history/records.ts";
+import type { Fault } from "./faults.ts";
 import type { Context } from "./release-store.ts";
 
 type Step = (row: Fields, context: Context) => unknown;
@@ -8,52 +10,142 @@ type Step = (row: Fields, context: Context) => unknown;
 export interface Migration {
   readonly name: string;
   readonly table: string;
+  readonly fills?: readonly string[] | undefined;
   readonly steps: { readonly up?: Step; readonly down: Step; readonly changed?: object };
 }
 
 /** The migrations in the code of a release, including those of earlier releases. */
-export function migrationsUpTo(history: History, code: number): readonly Migration[] {
+export function migrationsUpTo(history: History, code: number, fault?: Fault): readonly Migration[] {
   const migrations: Migration[] = [];
-  for (let release = 2; release <= code; release++) {
-    for (const table of tables)
-      if (history.isMigrated(table, release)) migrations.push(...migrationsOf(history, table, release, code));
+  for (let release = history.oldest(code) + 1; release <= code; release++) {
+    for (const table of tables) {
+      const edit = history.editsBetween(rowOf[table], release - 1, release).find(migrates);
+      if (edit === undefined || edit.style === "versionChanged") continue;
+      const ownFault = fault?.release === release ? fault : undefined;
+      migrations.push(...migrationsOf({ history, table, edit, code }, ownFault));
+    }
   }
   return migrations;
 }
 
-function migrationsOf(history: History, table: Table, release: number, code: number): readonly Migration[] {
-  const record = rowOf[table];
-  const convert = (row: Fields, from: number, to: number) => {
-    const form = (slot: string, at: number) => withCurrentNames(history, table, slot, at, code);
-    const facts = mapSlots(record, row, (slot, fields) => ({ [slot]: form(slot, from).read(fields) }));
-    const [misfit] = to < from ? history.misfits(record, facts, to) : [];
-    if (misfit !== undefined) throw new Error(`release ${to} cannot hold this ${misfit}`);
-    return mapSlots(record, facts, (slot, fields) => form(slot, to).write(fields[slot] as Fact));
+/** The handler `versionChanged`, if it does the work of a migration of the bans. */
+export function versionChangedOf(
+  history: History,
+  code: number,
+): ((from: number, context: Context) => void) | undefined {
+  const edit = history.editsInCode(code).find(({ style }) => style === "versionChanged");
+  if (edit === undefined) return undefined;
+  const { release } = edit;
+  return (from, { tables, version = code }) => {
+    if (from < release === version < release) return;
+    const [before, after] = from < release ? [release - 1, release] : [release, release - 1];
+    const [source, target] = [history.tableName("bans", before), history.tableName("bans", after)];
+    for (const row of tables[source]?.range() ?? []) {
+      tables[target]?.put(history.write("Ban", history.read("Ban", row, before), after));
+      if (source !== target) tables[source]?.delete(...keyOfBan(source, row));
+    }
   };
-  const up = (row: Fields) => convert(row, release - 1, release);
-  const down = (row: Fields) => convert(row, release, release - 1);
+}
+
+/** A table in one release. `edit` is the first that migrates it, and `code` the release that has the functions. */
+interface Site {
+  readonly history: History;
+  readonly table: Table;
+  readonly edit: Edit;
+  readonly code: number;
+}
+
+function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[] {
+  const { history, table, edit } = site;
+  const { release, kind, style } = edit;
+  const up = (row: Fields) => convertRow(site, row, release - 1, release);
+  const down = (row: Fields) => convertRow(site, row, release, release - 1);
   const source = history.tableName(table, release - 1);
   const target = history.tableName(table, release);
   const name = `${table}In${release}`;
-  const choice = table === "orders" && history.plan.skipsChanged && { changed: { orders: "skip" } };
-  if (source === target) return [{ name, table: source, steps: { up, down, ...choice } }];
+  const fills = fillsOf(site);
+  if (kind === "touch") {
+    const steps = { up: (row: Fields) => row, down: (row: Fields) => row };
+    return [{ name, table: history.differs(edit, "table") ? "receipts" : source, steps }];
+  }
+  if (source === target) {
+    const choice = table === "orders" && history.plan.skipsChanged && { changed: { orders: "skip" } };
+    return [{ name, table: source, fills, steps: { up: styled(withFault(site, up, fault), style), down, ...choice } }];
+  }
 
   const move: Step = (row, context) => void context.tables[target]?.put(up(row));
   const moveBack: Step = (row, context) => {
+    // A step may overwrite only a row that it has read.
+    if (kind === "copy") context.tables[source]?.get(...keyOfBan(source, row));
     context.tables[source]?.put(down(row));
-    context.tables[target]?.delete(row["scope"], row["user"]);
+    context.tables[target]?.delete(...keyOfBan(target, row));
   };
+  // A second migration would name the new table, and so protect it in any case.
+  const copyBack: Step = (_row, context) => {
+    for (const row of context.tables[target]?.range() ?? []) moveBack(row, context);
+  };
+  if (kind === "copy") return [{ name, table: source, fills, steps: { up: styled(move, style), down: copyBack } }];
   return [
-    { name, table: source, steps: { up: move, down() {} } },
+    { name, table: source, fills, steps: { up: styled(move, style), down() {} } },
     { name: `${name}Back`, table: target, steps: { down: moveBack } },
   ];
+}
+
+function convertRow({ history, table, code }: Site, row: Fields, from: number, to: number): Fields {
+  const record = rowOf[table];
+  const form = (slot: string, at: number) => withCurrentNames(history, table, slot, at, code);
+  const facts = mapSlots(record, row, (slot, fields) => ({ [slot]: form(slot, from).read(fields) }));
+  const [misfit] = to < from ? history.misfits(record, facts, to) : [];
+  if (misfit !== undefined) throw new Error(`release ${to} cannot hold this ${misfit}`);
+  return mapSlots(record, facts, (slot, fields) => form(slot, to).write(fields[slot] as Fact));
+}
+
+/** The first two are what decorators and optional parameters make of a step: a function whose `length` is 1. */
+function styled(step: Step, style: Edit["style"]): Step {
+  if (style === "wrapped") return (row, ...rest) => step(row, ...rest);
+  if (style === "defaulted") return (row, context = {} as Context) => step(row, context);
+  return step;
+}
+
+/** Only the code of the edit's own release has faults, so the fields have the names of that release. */
+function withFault({ history, table }: Site, up: (row: Fields) => Fields, fault: Fault | undefined): Step {
+  if (fault?.kind !== "typo" && fault?.kind !== "no return") return up;
+  const edit = history
+    .editsBetween(rowOf[table], fault.release - 1, fault.release)
+    .find(({ slot }) => slot === fault.slot);
+  if (edit === undefined) return up;
+  const [target = ""] = history.endsOf(edit).targets;
+  return (row) => {
+    if (row[keyOf[table]] !== fault.key) return up(row);
+    if (fault.kind === "no return") return undefined;
+    return mapSlots(rowOf[table], row, (slot, given) => {
+      const fields = history.form(slot, fault.release).write(history.form(slot, fault.release - 1).read(given));
+      // An author spreads the given row, so the real field keeps its fallback.
+      return slot === fault.slot ? { ...fields, [target]: given[target], [`${target}x`]: fields[target] } : fields;
+    });
+  };
+}
+
+/** The tables and fields that a migration fills, if the plan declares them and they are not within records. */
+function fillsOf({ history, table, edit, code }: Site): readonly string[] | undefined {
+  if (!history.plan.declaresFills || history.plan.isFor040 || history.edition(code) === 0 || code > edit.release)
+    return undefined;
+  const name = history.tableName(table, edit.release);
+  if (movesRows(edit)) return [name];
+  const edits = history.editsBetween(rowOf[table], edit.release - 1, edit.release).filter(migrates);
+  if (!edits.every(({ slot }) => records[rowOf[table]]?.slots?.includes(slot))) return undefined;
+  return edits.flatMap((own) => history.endsOf(own).targets.map((field) => `${name}.${field}`));
+}
+
+function keyOfBan(tableName: string, { scope, user }: Fields): readonly unknown[] {
+  return tableName === "bans" ? [user] : [scope, user];
 }
 
 /** A migration sees the fields of its own releases under the names that they have in the running code. */
 function withCurrentNames(history: History, table: Table, slot: string, release: number, code: number): Form {
   let form = history.form(slot, release);
   for (const edit of history.editsBetween(rowOf[table], release, code).filter((edit) => edit.slot === slot)) {
-    if (edit.kind === "move") break;
+    if (movesRows(edit)) break;
     const { sources, targets } = history.endsOf(edit);
     if (edit.kind === "rename") form = renamed(form, String(sources[0]), String(targets[0]));
   }

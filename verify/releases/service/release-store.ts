@@ -28,18 +28,17 @@ interface RealTable {
 
 /** The real tables, as the handlers of one release use them. `request` has the cursor of a page. */
 export function releaseStore(history: History, release: number, context: Context, request: Fields = {}): Store {
-  const real = (table: Table) => context.tables[history.tableName(table, release)] as RealTable;
+  // A release that only adds data runs beside its predecessor, so its commands and events must check the version.
+  const pending = (table: Table) =>
+    history.editsBetween(rowOf[table], context.version ?? release, release).find((edit) => edit.release === release);
+  const nameOf = (table: Table) => history.tableName(table, pending(table)?.kind === "copy" ? release - 1 : release);
+  const real = (table: Table) => context.tables[nameOf(table)] as RealTable;
   const readOrder = (row: Fields) => history.read("Order", row, release);
   const tipsForm = history.form("tips", release);
   return {
     get(table, key) {
-      const hasMoved = history.tableName(table, release) !== table;
-      const row = hasMoved ? real(table).get(BAN_SCOPE, key) : real(table).get(key);
-      // A release that only adds data runs beside its predecessor, so its commands and events must check the version.
-      const pending = history.editsBetween(rowOf[table], context.version ?? release, release);
-      const awaitsBackfill = pending.some(
-        (edit) => edit.kind === "backfill" && edit.by === "migration" && edit.release === release,
-      );
+      const row = nameOf(table) === table ? real(table).get(key) : real(table).get(BAN_SCOPE, key);
+      const awaitsBackfill = pending(table)?.kind === "backfill" && pending(table)?.by === "migration";
       return row && history.read(rowOf[table], row, awaitsBackfill ? release - 1 : release);
     },
     put: (table, row) => real(table).put(history.write(rowOf[table], row, release)),

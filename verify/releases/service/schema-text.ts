@@ -1,6 +1,7 @@
 import { stringify } from "yaml";
-import { conversionName, type Edit } from "../history/edits.ts";
+import { type Edit, movesRows } from "../history/edits.ts";
 import type { History } from "../history/history.ts";
+import { meaningOf } from "../history/meanings.ts";
 import {
   EXTRA_FALLBACK,
   keyOf,
@@ -26,7 +27,8 @@ export function schemaText(history: History, release: number): string {
   const schema = {
     service: "shop",
     release: release > 1 ? release - 1 : undefined,
-    strict: history.plan.isStrict || undefined,
+    ...editionOf(history, release),
+    oldest: history.oldest(release) > 1 ? history.oldest(release) : undefined,
     caller: { isStaff: "boolean" },
     types: {
       Buyer: { fields: fields("Buyer") },
@@ -34,7 +36,7 @@ export function schemaText(history: History, release: number): string {
       Payment: { cases: { Card: fields("Card"), Cash: {} } },
       ...section(Object.keys(slots).flatMap((slot) => typesOf(history, release, slot))),
     },
-    tables: section(tables.map((table) => [history.tableName(table, release), tableOf(history, release, table)])),
+    tables: section(tables.flatMap((table) => tablesOf(history, release, table))),
     timers: { reminder: "string" },
     commands: section(Object.keys(commands).map((name) => [name, call(name)])),
     queries: section(Object.keys(queries).map((name) => [name, call(name)])),
@@ -44,7 +46,9 @@ export function schemaText(history: History, release: number): string {
         was: release === history.plan.jobRenamedIn ? "Charge" : undefined,
       },
     },
-    migrations: section(migrationsUpTo(history, release).map(({ name, table }) => [name, table])),
+    migrations: section(
+      migrationsUpTo(history, release).map(({ name, table, fills }) => [name, fills ? { table, fills } : table]),
+    ),
     dropped: section(droppedIn(history, release)),
   };
   return stringify(schema, { aliasDuplicateObjects: false });
@@ -56,17 +60,70 @@ function section(entries: readonly Entry[]): object | undefined {
   return entries.length > 0 ? Object.fromEntries(entries) : undefined;
 }
 
+function editionOf(history: History, release: number): object {
+  const edition = history.edition(release);
+  if (edition === 0) return {};
+  return edition === 1 || history.plan.isFor040 ? { strict: true } : { edition };
+}
+
 function typesOf(history: History, release: number, slot: string): Entry[] {
-  const former = history.form(slot, release - 1).types ?? {};
-  const types = Object.entries(history.form(slot, release).types ?? {});
+  const former = namedTypesOf(history, release - 1, slot);
+  const types = Object.entries(namedTypesOf(history, release, slot));
   return types.map(([name, type]) => [name, name in former ? type : { ...type, was: null }]);
 }
 
-function tableOf(history: History, release: number, table: Table): object {
-  const name = history.tableName(table, release);
+function namedTypesOf(history: History, release: number, slot: string): Readonly<Record<string, object>> {
+  const types: Record<string, object> = {};
+  for (const [name, type] of Object.entries(history.form(slot, release).types ?? {}))
+    types[name] = "fields" in type ? { fields: withMeanings(history, release, slot, type.fields) } : type;
+  const { typeName, unit } = meaningOf(history, slot, release);
+  if (typeName === undefined) return types;
+  const sameAs =
+    typeName === meaningOf(history, slot, release - 1).typeName ? sameAsOf(history, release, slot) : undefined;
+  return { ...types, [typeName]: { type: numberTypeOf(history, release, slot), unit, sameAs } };
+}
+
+/** Gives the number among a slot's fields its unit or named type. */
+function withMeanings(
+  history: History,
+  release: number,
+  slot: string,
+  fields: Readonly<Record<string, string>>,
+): Record<string, object> {
+  const { mark, typeName, unit } = meaningOf(history, slot, release);
+  const keepsType = typeName !== undefined && typeName === meaningOf(history, slot, release - 1).typeName;
+  const sameAs = keepsType ? undefined : sameAsOf(history, release, slot);
+  const define = (type: string) => {
+    if (type !== "int" && type !== "number") return { type };
+    return typeName ? { type: typeName, sameAs } : { type: mark === "time" ? mark : type, unit, sameAs };
+  };
+  return Object.fromEntries(Object.entries(fields).map(([name, type]) => [name, define(type)]));
+}
+
+function sameAsOf(history: History, release: number, slot: string): string | undefined {
+  const edit = history.plan.edits.find((edit) => edit.slot === slot && edit.release === release);
+  if (edit?.kind !== "respell" || edit.isSlip || history.plan.isFor040) return undefined;
+  const { unit, typeName } = meaningOf(history, slot, release - 1);
+  return unit ?? typeName ?? numberTypeOf(history, release, slot);
+}
+
+function numberTypeOf(history: History, release: number, slot: string): string {
+  const isScaled = history.plan.edits.some(
+    (edit) => edit.slot === slot && edit.kind === "scale" && edit.release <= release,
+  );
+  return isScaled ? "int" : Object.values(slotNamed(slot).form.fields).join();
+}
+
+function tablesOf(history: History, release: number, table: Table): Entry[] {
+  const isCopied = history.editsBetween(rowOf[table], 1, release).find(movesRows)?.kind === "copy";
+  const names = [...(isCopied ? [table] : []), history.tableName(table, release)];
+  return names.map((name) => [name, tableOf(history, release, table, name)]);
+}
+
+function tableOf(history: History, release: number, table: Table, name: string): object {
   const indexed = table === "orders" ? history.indexedField(release) : undefined;
   return {
-    was: name === history.tableName(table, release - 1) ? undefined : null,
+    was: name === table || name === history.tableName(table, release - 1) ? undefined : null,
     row: name.replace(table, rowOf[table]),
     fields: fieldsOf(history, release, rowOf[table]),
     key: name === table ? keyOf[table] : ["scope", keyOf[table]],
@@ -80,11 +137,12 @@ function fieldsOf(history: History, release: number, record: string): object {
   for (const [name, [how, inner]] of Object.entries(nested))
     fields[name] = { one: inner, list: `list<${inner}>`, map: `map<${inner}>`, case: "Payment" }[how];
   for (const slot of own) {
-    Object.assign(fields, history.form(slot, release).fields);
+    const defined = withMeanings(history, release, slot, history.form(slot, release).fields);
+    Object.assign(fields, defined);
     const edit = history.plan.edits.find((edit) => edit.slot === slot && edit.release === release);
     if (edit === undefined) continue;
     for (const name of history.endsOf(edit).targets)
-      fields[name] = { type: fields[name], ...originOf(history, edit, name) };
+      fields[name] = { ...defined[name], ...originOf(history, edit, name) };
   }
   return fields;
 }
@@ -96,7 +154,7 @@ function originOf(history: History, edit: Edit, field: string): object {
   if (edit.kind === "add") return { was: null, fallback: EXTRA_FALLBACK };
   if (edit.by === "conversion") {
     const from = sources.length === 1 ? sources[0] : sources;
-    return { from: from === field ? undefined : from, via: conversionName(edit) };
+    return { from: from === field ? undefined : from, via: history.conversionName(edit) };
   }
   // An old call can lack a note or an extra. It then loses nothing and rightly gets the fallback, which must be true.
   const { kind, form } = slotNamed(edit.slot);
@@ -108,7 +166,7 @@ function droppedIn(history: History, release: number): Entry[] {
   const drops = history.plan.edits.filter((edit) => edit.kind === "drop" && edit.release === release);
   return drops.flatMap((edit) => {
     const [field] = history.endsOf(edit).sources;
-    const shown = history.form(edit.slot, release).read({}) ?? null;
+    const shown = history.differs(edit, "dropped") ? "gone" : (history.form(edit.slot, release).read({}) ?? null);
     const owners = Object.keys(records).filter((record) => records[record]?.slots?.includes(edit.slot));
     return owners.map((record): Entry => [`${history.recordName(record, release)}.${field}`, shown]);
   });

@@ -2,15 +2,17 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Fields } from "../history/forms.ts";
-import type { Project } from "../service/project.ts";
+import { BRANCH, type Project } from "../service/project.ts";
 import {
   type Code,
   type Order,
   type Reply,
-  runRollBack,
+  runTask,
   type ServerProcess,
   type StartOrder,
+  type TaskOutcome,
 } from "./server-process.ts";
+import { Violation } from "./violation.ts";
 
 /** One store on LMDB and its addresses, on which releases take turns. */
 export class Deployment {
@@ -53,8 +55,16 @@ export class Deployment {
     return error;
   }
 
-  rollBack(): Promise<Reply["error"]> {
-    return runRollBack(this.#startOrder(this.code));
+  async rollBack(): Promise<Reply["error"]> {
+    return (await runTask(this.#startOrder(this.code), ["--roll-back"])).error;
+  }
+
+  /** Takes a backup, and runs the code with `--try-upgrade` on it. That code has the settings of the running server. */
+  async tryUpgrade(code: Code): Promise<TaskOutcome> {
+    const backup = `${this.#data}.backup`;
+    const outcome = await this.hawser("backup", "--out", backup);
+    if (typeof outcome === "string") throw new Violation("confirmed refusals", `a backup fails: ${outcome}`);
+    return runTask(this.#startOrder(code), ["--try-upgrade", backup]);
   }
 
   kill(): Promise<void> {
@@ -62,7 +72,7 @@ export class Deployment {
   }
 
   /** Runs a command of operators, and returns its error or the JSON lines that it has printed. */
-  async hawser(command: "rows" | "jobs", ...args: readonly string[]): Promise<Fields[] | string> {
+  async hawser(command: "rows" | "jobs" | "backup", ...args: readonly string[]): Promise<Fields[] | string> {
     const tokenFile = `${this.#data}.token`;
     writeFileSync(tokenFile, operatorToken, { mode: 0o600 });
     const target = [this.#adminUrl, "--token-file", tokenFile];
@@ -72,7 +82,10 @@ export class Deployment {
   }
 
   #startOrder(code: Code): StartOrder {
-    const { sources, folder, history } = this.#project;
+    const { sources } = this.#project;
+    const other = code.isOtherBranch ? this.#project.history.otherBranch() : undefined;
+    const history = other ?? this.#project.history;
+    const folder = join(this.#project.folder, other === undefined ? "" : BRANCH);
     const addresses = { address: "tcp://127.0.0.1:0", httpAddress: this.url, adminAddress: this.#adminUrl };
     const storage = this.#server.isOnDisk && ({ stateStorage: "disk" } as const);
     const settings = { ...addresses, ...storage, data: this.#data, operatorToken };

@@ -17,7 +17,7 @@ export async function programOf({ folder, plan, code }: StartOrder): Promise<Omi
   const { service } = await importFrom<Generated>(folder, `release-${code.release}/server.ts`);
   const { api } = await importFrom<{ api: ApiDefinition }>(folder, `release-${code.release}/http.ts`);
   return {
-    stateMachine: service(handlersOf(new History(plan), code.release), { upgrade: code.upgrade }),
+    stateMachine: service(handlersOf(new History(plan), code.release, code.fault), { upgrade: code.upgrade }),
     api,
     webSocket: true,
     // A rewrite then lasts long enough for calls and kills to meet it.

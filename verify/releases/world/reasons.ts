@@ -1,8 +1,8 @@
 /** The only reasons for which the service may refuse. Without them, a service that refuses everything would pass. */
-import type { Edit } from "../history/edits.ts";
+import { type Edit, migrates, movesRows, reshapes } from "../history/edits.ts";
 import type { Fields } from "../history/forms.ts";
 import type { History } from "../history/history.ts";
-import { records, rowOf, slotNamed, type Table, tables } from "../history/records.ts";
+import { REFUSED_AMOUNT, records, rowOf, slotNamed, type Table, tables } from "../history/records.ts";
 import { commands } from "../service/shop.ts";
 import type { Caller } from "./callers.ts";
 import type { Answer } from "./reference.ts";
@@ -10,12 +10,26 @@ import type { World } from "./world.ts";
 
 /** Whether a message has a field between two releases for which the author has written no way across. */
 export function hasGap(history: History, record: string, from: number, to: number): boolean {
-  return history.editsBetween(record, from, to).some(({ kind, by }) => kind === "remove" || by === "migration");
+  const lacksWay = (edit: Edit) =>
+    edit.by === "migration" || (edit.kind === "remove" && !hasPlaceholder(history, edit));
+  return history.editsBetween(record, from, to).some(lacksWay);
+}
+
+/** Whether a removal certainly works as in 0.3.0: old callers read an empty value, and what they send is lost. */
+function hasPlaceholder(history: History, { release }: Edit): boolean {
+  const mayReplace = (other: Edit) => other.release === release && (other.by !== undefined || other.kind === "add");
+  return history.edition(release) === 0 && !history.plan.edits.some(mayReplace);
+}
+
+/** Whether an `up` between two releases throws for one of these facts. */
+export function isRefusedByUp(history: History, record: string, facts: Fields, from: number, to: number): boolean {
+  const refusing = history.editsBetween(record, from, to).filter(({ refusesAmount }) => refusesAmount);
+  return refusing.some(({ slot }) => facts[slot] === REFUSED_AMOUNT);
 }
 
 /** Whether a record loses or converts a field between two releases. Only the newer service can bridge that. */
 export function isReshaped(history: History, record: string, from: number, to: number): boolean {
-  return history.editsBetween(record, from, to).some(({ kind }) => kind !== "rename" && kind !== "add");
+  return history.editsBetween(record, from, to).some(reshapes);
 }
 
 /** Whether a release would lose a fact other than a remark. */
@@ -29,10 +43,11 @@ export function isTooRich(history: History, record: string, facts: Answer, relea
 /** Whether a table may be locked, because it waits for its migration or is in the middle of it. */
 export function mayBeLocked({ history, deployment }: World, table: Table): boolean {
   const { code, active, rewritingFrom = active } = deployment;
-  const needsStep = ({ kind, by }: Edit) => by === "migration" || kind === "remove" || kind === "drop";
-  // A migration of any table may fill an added field.
+  const needsStep = (edit: Edit) => migrates(edit) || edit.kind === "remove" || edit.kind === "drop";
+  // A migration of any table may fill an added field, and so may `versionChanged`.
+  const mayFill = (edit: Edit) => edit.style === "versionChanged" || (migrates(edit) && edit.release === code.release);
   const gainsField = history.editsBetween(rowOf[table], active, code.release).some(({ kind }) => kind === "add");
-  const mayBeUnfilled = gainsField && tables.some((other) => history.isMigrated(other, code.release));
+  const mayBeUnfilled = gainsField && history.editsInCode(code.release).some(mayFill);
   const awaitsUpgrade = mayBeUnfilled || hasGap(history, rowOf[table], active, code.release);
   return awaitsUpgrade || history.editsBetween(rowOf[table], rewritingFrom, active).some(needsStep);
 }
@@ -55,6 +70,12 @@ export function versionRefusals(
   const result = `${name}Result`;
   const isCommand = name in commands;
   const refusals: string[] = [];
+  if (release < history.oldest(code)) refusals.push("Outdated");
+  // A client cannot fall back to a release that its own schema has retired.
+  if (active < history.oldest(release)) refusals.push("Ahead");
+  // A newer caller's command is first converted to the active release.
+  if (isRefusedByUp(history, name, args, isCommand ? Math.min(release, active) : release, Math.max(release, code)))
+    refusals.push(release > active ? "Ahead" : "Outdated");
   if (release < code) {
     const mayLoseAnswer = isCommand && isTooRich(history, result, answer, release);
     if (hasGap(history, name, release, code) || hasGap(history, result, release, code) || mayLoseAnswer)
@@ -79,15 +100,19 @@ function lacksChoice(history: History, from: number, to: number): boolean {
 function skipsTooMuch(history: History, from: number, to: number): boolean {
   const edits = tables.flatMap((table) => history.editsBetween(rowOf[table], from, to));
   const skips = ({ release }: Edit) => history.plan.skipsChanged && history.isMigrated("orders", release);
-  return edits.some(skips) && edits.some((edit) => edit.kind === "move" && !skips(edit));
+  return edits.some(skips) && edits.some((edit) => movesRows(edit) && !skips(edit));
 }
 
 /** Why the code of a release may refuse to upgrade the store. */
 export function upgradeObstacle(
-  { history, deployment, reference, receipts }: World,
+  { history, deployment, reference, receipts, keyedCalls }: World,
   release: number,
 ): string | undefined {
   const { active } = deployment;
+  const oldest = history.oldest(release);
+  if (active < oldest) return "the active release is retired";
+  if (keyedCalls.some(({ version, release: caller }) => Math.min(version, caller) < oldest))
+    return "a stored answer has a retired release";
   if (reference.charges.size > 0 && hasGap(history, "Charge", active, release))
     return "a waiting job would lose a value";
   if (receipts.awaitsJob && ["Charge", "ChargeResult"].some((record) => hasGap(history, record, active, release)))
@@ -95,7 +120,10 @@ export function upgradeObstacle(
   if (lacksChoice(history, active, release)) return "changed would read a stand-in";
   if (skipsTooMuch(history, active, release)) return "changed would miss another release's migration";
   for (const table of tables) {
-    const ways = history.editsBetween(rowOf[table], active, release).map(({ by }) => by);
+    const edits = history.editsBetween(rowOf[table], active, release);
+    const ways = edits.map((edit) => (migrates(edit) ? "migration" : edit.by));
+    if (edits.some(({ style }) => style === "versionChanged") && ways.indexOf("migration") < ways.length - 1)
+      return "versionChanged needs a skipped migration";
     if (ways.includes("migration") && ways.indexOf("migration") < ways.lastIndexOf("conversion"))
       return "a conversion follows a skipped migration";
   }

@@ -3,10 +3,13 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { sourceFlags } from "../../../test/support/node-flags.ts";
 import type { Plan } from "../history/history.ts";
+import type { Fault } from "../service/faults.ts";
 
 export interface Code {
   readonly release: number;
   readonly upgrade: "at-start" | "manual";
+  readonly fault?: Fault;
+  readonly isOtherBranch?: boolean;
 }
 
 export interface StartOrder {
@@ -57,14 +60,27 @@ export class ServerProcess {
   }
 }
 
-/** Runs `roll-back.child.ts`, and returns its error. */
-export function runRollBack(order: StartOrder): Promise<Reply["error"]> {
-  const args = [...sourceFlags, join(import.meta.dirname, "roll-back.child.ts"), JSON.stringify(order)];
+export interface TaskOutcome {
+  readonly error: Reply["error"];
+  readonly exitCode: unknown;
+  readonly stdout: string;
+}
+
+/** Runs `task.child.ts` with these flags. */
+export function runTask(order: StartOrder, flags: readonly string[]): Promise<TaskOutcome> {
+  const args = [...sourceFlags, join(import.meta.dirname, "task.child.ts"), JSON.stringify(order), ...flags];
   return new Promise((resolve) => {
-    execFile(process.execPath, args, { timeout: REPLY_TIMEOUT_MS, killSignal: "SIGKILL" }, (error, stdout, stderr) => {
-      const text = stderr.trim() || (stdout.trim().split("\n").at(-1) ?? "");
-      resolve(error === null ? undefined : { code: /ERR_\w+/.exec(text)?.[0] ?? `exit code ${error.code}`, text });
-    });
+    execFile(
+      process.execPath,
+      args,
+      { timeout: REPLY_TIMEOUT_MS, killSignal: "SIGKILL" },
+      (failure, stdout, stderr) => {
+        const text = (stderr.trim() || stdout.trim()).split("\n").at(-1) ?? "";
+        const exitCode = failure === null ? 0 : failure.code;
+        const code = text.match(/ERR_\w+/g)?.at(-1) ?? `exit code ${exitCode}`;
+        resolve({ error: failure === null ? undefined : { code, text }, exitCode, stdout });
+      },
+    );
   });
 }
 

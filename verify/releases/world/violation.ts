@@ -5,7 +5,9 @@ export type Check =
   | "right rows"
   | "right jobs"
   | "right events"
-  | "confirmed refusals";
+  | "confirmed refusals"
+  | "refused slips"
+  | "right trials";
 
 export class Violation extends Error {
   readonly check: Check;

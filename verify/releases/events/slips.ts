@@ -1,0 +1,127 @@
+/** Deploys code with an ordinary mistake. The mistake must not reach the data. */
+import { join } from "node:path";
+import type { Edit } from "../history/edits.ts";
+import type { Fact } from "../history/forms.ts";
+import { mapSlots } from "../history/history.ts";
+import { keyOf, rowOf, slotNamed, slotsWithin, type Table, tables, tableWith } from "../history/records.ts";
+import type { Fault } from "../service/faults.ts";
+import { BRANCH } from "../service/project.ts";
+import { commands, queries, STAFF } from "../service/shop.ts";
+import { Callers } from "../world/callers.ts";
+import type { Code } from "../world/server-process.ts";
+import { Violation } from "../world/violation.ts";
+import { PATIENCE_MS, type World } from "../world/world.ts";
+import { checkedCall, describe } from "./calls.ts";
+import { deploy, finishRewrite, prepareChange, restart, stop } from "./operator.ts";
+import { randomFacts } from "./random-facts.ts";
+import { exportRows } from "./rows.ts";
+
+/** The upgrade to the next release must fail, and change nothing. */
+export async function deployFault(world: World): Promise<void> {
+  const { deployment } = world;
+  const { active } = deployment;
+  const fault = world.random.pickIfAny(faultsOfNextRelease(world));
+  if (fault === undefined) return;
+  // Code that cannot read a row could not serve before a manual upgrade either.
+  const upgrade = fault.kind === "throwing up" ? "at-start" : world.random.oneOf("at-start", "manual");
+  await prepareChange(world);
+  await stop(world);
+  const refusal = await deployment.start({ release: fault.release, upgrade, fault });
+  const error = refusal ?? (await deployment.send({ type: "activate", version: fault.release }));
+  world.log(`deploy with ${JSON.stringify(fault)}, upgrade ${upgrade} -> ${error?.text}`);
+  if (error === undefined) throw new Violation("refused slips", `an upgrade with the fault "${fault.kind}" has passed`);
+  if (error.code !== "ERR_STATE_MACHINE_VERSION" || deployment.active !== active)
+    throw new Violation("refused slips", `the dry run has not refused the fault "${fault.kind}": ${error.text}`);
+  if (refusal === undefined) await deploy(world, { release: fault.release, upgrade });
+  else await restart(world);
+  await exportRows(world, tableWith(fault.slot) as Table);
+  world.checked.push(`refused faults "${fault.kind}"`);
+}
+
+/** The faults that would meet a stored value. */
+export function faultsOfNextRelease(world: World): readonly Fault[] {
+  const { history, reference } = world;
+  const release = world.deployment.active + 1;
+  return history.plan.edits.flatMap((edit) => {
+    const { slot, by } = edit;
+    const table = tableWith(slot);
+    // The reference does not follow which rows still have their remarks.
+    if (edit.release !== release || table === undefined || slotNamed(slot).kind === "remark") return [];
+    return reference.rows(table).flatMap((row) => {
+      const facts: Fact[] = [];
+      mapSlots(rowOf[table], row, (other, fields) => {
+        if (other === slot) facts.push(fields[slot] as Fact);
+        return {};
+      });
+      if (by === "conversion") return facts.map((fact): Fault => ({ release, slot, kind: "throwing up", fact }));
+      const kinds = facts.length > 0 && history.edition(release) > 0 ? stepFaultsOf(edit) : [];
+      return kinds.map((kind): Fault => ({ release, slot, kind, key: row[keyOf[table]] }));
+    });
+  });
+}
+
+function stepFaultsOf({ kind, by, style }: Edit): readonly ("typo" | "no return")[] {
+  if (by !== "migration" || kind === "move" || kind === "copy" || style === "versionChanged") return [];
+  // A backfill replaces no field, so a step may leave a row as it is.
+  return kind === "backfill" ? ["typo"] : ["typo", "no return"];
+}
+
+/** Kills the server right after it has converted an old caller's order, and starts it with another `up`. */
+export async function killAndEditUp(world: World): Promise<void> {
+  const { deployment, history } = world;
+  const { code, active } = deployment;
+  const isScaled = ({ kind, by, slot }: Edit) => kind === "scale" && by === "conversion" && slot === "price";
+  const edit = history.editsInCode(active).findLast(isScaled);
+  if (edit === undefined || code.release !== active || history.edition(active) === 0) return;
+  // After a clean restart the order is the only entry to replay, so no later digest covers it.
+  await deploy(world, code);
+  const release = edit.release - 1;
+  const order = randomFacts(world, "Place", release);
+  if ((await checkedCall(world, { release, user: STAFF, way: "json" }, "Place", order)) === undefined) return;
+  await deployment.kill();
+  const error = await deployment.start({
+    ...code,
+    fault: { release: edit.release, slot: edit.slot, kind: "edited up" },
+  });
+  world.log(`kill -9, and start with another up -> ${error?.text}`);
+  if (error === undefined) await stop(world);
+  deployment.code = code;
+  await restart(world);
+  await exportRows(world, "orders");
+  world.checked.push("edited conversions");
+}
+
+/** Neither the server nor a client of the other branch may take its release for the active one. */
+export async function switchBranch(world: World): Promise<void> {
+  const { deployment, history } = world;
+  const { branch } = history.plan;
+  if (branch === undefined || deployment.active !== branch.release) return;
+  await finishRewrite(world);
+  const { slot, release, differsIn } = branch;
+  // Clients are compared once every served release has the rule.
+  const comparesUnits = history.edition(history.oldest(deployment.code.release)) >= 2;
+  if (differsIn === "unit" && comparesUnits) await callFromBranch(world, slot, release);
+  // A store is refused only for the units of data that it has.
+  const table = tables.find((table) => table === tableWith(slot) && world.reference.rows(table).length > 0);
+  if (differsIn === "unit" && table === undefined) return;
+  await stop(world);
+  const code: Code = { release, upgrade: world.random.oneOf("at-start", "manual"), isOtherBranch: true };
+  const error = await deployment.start(code);
+  world.log(`deploy the other branch, upgrade ${code.upgrade} -> ${error?.text}`);
+  if (error === undefined) throw new Violation("refused slips", `a branch with another ${differsIn} serves the store`);
+  await restart(world);
+  world.checked.push(`refused branches with another ${differsIn}`);
+}
+
+async function callFromBranch(world: World, slot: string, release: number): Promise<void> {
+  const hasSlot = (name: string) => [name, `${name}Result`].flatMap(slotsWithin).includes(slot);
+  const name = world.random.pickIfAny(Object.keys({ ...commands, ...queries }).filter(hasSlot));
+  if (name === undefined) return;
+  const callers = new Callers(join(world.project.folder, BRANCH), world.deployment.url);
+  const args = world.history.write(name, randomFacts(world, name, release), release);
+  const outcome = await callers.call({ release, user: STAFF, way: "frames" }, name, args, { timeoutMs: PATIENCE_MS });
+  world.log(`a client of the other branch: ${name} -> ${describe(outcome)}`);
+  if (outcome.answer !== "Outdated")
+    throw new Violation("refused slips", `a client with another unit is served: ${name}`);
+  world.checked.push("refused clients of a branch");
+}
