@@ -52,10 +52,10 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
     only: ["deploy", "get"],
   },
   "refused slips": {
-    // The server does not compare the history of its store with its own.
-    file: "runtime/service/short-form/release-changes.ts",
-    original: "if (stored.shortForm === undefined || own.shortForm === undefined) return [];",
-    mutated: "return [];",
+    // Nothing compares the conversions of two branches.
+    file: "runtime/release/compare-records.ts",
+    original: "known.changes && own.changes ?",
+    mutated: "false ?",
     plan: {
       edits: [{ release: 2, kind: "scale", slot: "cost", by: "conversion" }],
       branch: { release: 2, slot: "cost", differsIn: "conversion" },

@@ -88,7 +88,8 @@ async function openShop(world: World): Promise<void> {
     const user = world.random.pick([STAFF, ...CUSTOMERS]);
     await checkedCall(world, { release: 1, user, way: "json" }, "Place", { ...randomFacts(world, "Place", 1), id });
   }
-  await checkedCall(world, { release: 1, user: STAFF, way: "json" }, "Suspend", { user: "eve", cents: 300 });
+  for (const [user, cents] of Object.entries({ ada: 0, eve: 300 }))
+    await checkedCall(world, { release: 1, user: STAFF, way: "json" }, "Suspend", { user, cents });
   await exportRows(world, "orders");
 }
 

@@ -33,7 +33,10 @@ export async function checkedCall(
   const refusals = versionRefusals(world, caller, name, args, expected);
   if (isLocked) refusals.push("Migrating", ...(isCommand ? [] : ["Waiting"]));
   const outcome = await send(world, caller, name, args, key, refusals.includes("Waiting") ? GLANCE_MS : PATIENCE_MS);
-  if (!judge(world, `${name}Result`, outcome, expected, caller.release, refusals)) return undefined;
+  // The server answers in the active version, which the caller's schema may have retired. The command is applied then.
+  const isRetired = world.deployment.active < world.history.oldest(caller.release);
+  const isUnread = isCommand && isRetired && outcome.answer === "Unreadable";
+  if (!isUnread && !judge(world, `${name}Result`, outcome, expected, caller.release, refusals)) return undefined;
   if (isCommand && typeof expected !== "string") {
     checkNothingLost(world, name, args, expected, caller.release);
     world.commit(reference);

@@ -4,6 +4,7 @@ import { type History, mapSlots } from "../history/history.ts";
 import { keyOf, records, rowOf, type Table, tables } from "../history/records.ts";
 import type { Fault } from "./faults.ts";
 import type { Context } from "./release-store.ts";
+import { BAN_SCOPE } from "./shop.ts";
 
 type Step = (row: Fields, context: Context) => unknown;
 
@@ -42,7 +43,7 @@ export function versionChangedOf(
     const [source, target] = [history.tableName("bans", before), history.tableName("bans", after)];
     for (const row of tables[source]?.range() ?? []) {
       tables[target]?.put(history.write("Ban", history.read("Ban", row, before), after));
-      if (source !== target) tables[source]?.delete(...keyOfBan(source, row));
+      if (source !== target && after < before) tables[source]?.delete(row["scope"], row["user"]);
     }
   };
 }
@@ -75,15 +76,11 @@ function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[
 
   const move: Step = (row, context) => void context.tables[target]?.put(up(row));
   const moveBack: Step = (row, context) => {
-    // A step may overwrite only a row that it has read.
-    if (kind === "copy") context.tables[source]?.get(...keyOfBan(source, row));
     context.tables[source]?.put(down(row));
-    context.tables[target]?.delete(...keyOfBan(target, row));
+    context.tables[target]?.delete(row["scope"], row["user"]);
   };
-  // A second migration would name the new table, and so protect it in any case.
-  const copyBack: Step = (_row, context) => {
-    for (const row of context.tables[target]?.range() ?? []) moveBack(row, context);
-  };
+  // A second migration would name the new table, and so protect it in any case. Both tables have a row for each customer.
+  const copyBack: Step = ({ user }, context) => moveBack(context.tables[target]?.get(BAN_SCOPE, user) ?? {}, context);
   if (kind === "copy") return [{ name, table: source, fills, steps: { up: styled(move, style), down: copyBack } }];
   return [
     { name, table: source, fills, steps: { up: styled(move, style), down() {} } },
@@ -135,10 +132,6 @@ function fillsOf({ history, table, edit, code }: Site): readonly string[] | unde
   const edits = history.editsBetween(rowOf[table], edit.release - 1, edit.release).filter(migrates);
   if (!edits.every(({ slot }) => records[rowOf[table]]?.slots?.includes(slot))) return undefined;
   return edits.flatMap((own) => history.endsOf(own).targets.map((field) => `${name}.${field}`));
-}
-
-function keyOfBan(tableName: string, { scope, user }: Fields): readonly unknown[] {
-  return tableName === "bans" ? [user] : [scope, user];
 }
 
 /** A migration sees the fields of its own releases under the names that they have in the running code. */

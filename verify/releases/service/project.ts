@@ -35,7 +35,8 @@ export class Project {
       const other = release === branch?.release ? this.history.otherBranch() : undefined;
       if (other !== undefined) await this.#release(this.#fork(BRANCH), other, release);
       await this.#release(this.folder, this.history, release);
-      if (other !== undefined) await this.#tryMerge();
+      // A lock only warns of another unit.
+      if (other !== undefined && branch?.differsIn !== "unit") await this.#tryMerge();
     }
   }
 
