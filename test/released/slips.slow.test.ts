@@ -51,7 +51,7 @@ const bugs: readonly Bug[] = [
   {
     name: "an edited up changes an answered value",
     plan: planOf({ kind: "scale", slot: "price", by: "conversion" }, { editions: [1, 1] }),
-    only: ["deploy", "edit-up"],
+    only: ["edit-up"],
     violation: /^right rows: Order.priceR2 is /,
   },
   {
@@ -92,6 +92,37 @@ const bugs: readonly Bug[] = [
     violation: /hawser release refuses release 2:\n.*unit/,
   },
 ];
+
+const knownBugs: readonly Bug[] = [
+  {
+    name: "an edited up changes the last command before a kill",
+    plan: planOf({ kind: "scale", slot: "price", by: "conversion" }, { meetsKnownBugs: true }),
+    only: ["edit-up"],
+    violation: /^right rows: Order.priceR2 is /,
+  },
+  {
+    name: "a newer caller's retry gets an answer without the replaced value",
+    plan: planOf({ kind: "scale", slot: "due", by: "migration" }, { meetsKnownBugs: true }),
+    only: ["key", "key", "key", "retry", "retry", "deploy"],
+    violation: /^right answers: TipResult.dueR2 is (undefined|-7)/,
+  },
+  {
+    name: "oldest cannot pass a release that has replaced all fields of a list's items",
+    plan: {
+      edits: [
+        { release: 2, kind: "scale", slot: "cost", by: "conversion" },
+        { release: 3, kind: "add", slot: "age" },
+      ],
+      retirement: { release: 3, oldest: 2 },
+    },
+    only: ["deploy"],
+    violation: /refuses release 3:\n.*A001/,
+  },
+];
+
+test.each(knownBugs)("it is a known bug that $name", async ({ plan, only, violation }) => {
+  await expectViolation({ sources: root, plan, only, steps: 20 }, violation);
+});
 
 test.each(bugs)("with today's code it is no longer true that $name", async ({ plan, only }) => {
   const results = [];

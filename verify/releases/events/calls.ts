@@ -86,6 +86,9 @@ export async function retryWithKey(world: World): Promise<void> {
   const caller: Caller = { release, user: STAFF, way: random.oneOf("frames", "json") };
   const stored =
     typeof first.answer === "string" ? first.answer : history.narrow("TipResult", first.answer, first.version);
+  // A known bug: a newer caller gets the fallback of a field that a migration's release has replaced in the answer.
+  const gainsField = history.editsBetween("TipResult", first.version, release).some(({ by }) => by === "migration");
+  if (gainsField && first.version < release && !history.plan.meetsKnownBugs) return;
   const refusals = versionRefusals(world, caller, "Tip", first.args, stored);
   // The server cannot convert from or to a release that its code lacks.
   const isApart = Math.max(release, first.version) > deployment.code.release ? isReshaped : hasGap;

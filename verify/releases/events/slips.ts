@@ -54,7 +54,9 @@ export function faultsOfNextRelease(world: World): readonly Fault[] {
         return {};
       });
       if (by === "conversion") return facts.map((fact): Fault => ({ release, slot, kind: "throwing up", fact }));
-      const kinds = facts.length > 0 && history.edition(release) > 0 ? stepFaultsOf(edit) : [];
+      // A row whose optional field is absent has nothing to lose.
+      const hasValue = (fact: Fact) => Object.values(history.form(slot, release - 1).write(fact))[0] !== undefined;
+      const kinds = facts.some(hasValue) && history.edition(release) > 0 ? stepFaultsOf(edit) : [];
       return kinds.map((kind): Fault => ({ release, slot, kind, key: row[keyOf[table]] }));
     });
   });
@@ -66,25 +68,32 @@ function stepFaultsOf({ kind, by, style }: Edit): readonly ("typo" | "no return"
   return kind === "backfill" ? ["typo"] : ["typo", "no return"];
 }
 
-/** Kills the server right after it has converted an old caller's order, and starts it with another `up`. */
+/** Kills the server right after it has answered with a converted price, and starts it with another `up`. */
 export async function killAndEditUp(world: World): Promise<void> {
   const { deployment, history } = world;
-  const { code, active } = deployment;
-  const isScaled = ({ kind, by, slot }: Edit) => kind === "scale" && by === "conversion" && slot === "price";
-  const edit = history.editsInCode(active).findLast(isScaled);
-  if (edit === undefined || code.release !== active || history.edition(active) === 0) return;
-  // After a clean restart the order is the only entry to replay, so no later digest covers it.
+  const release = deployment.active + 1;
+  const edits = history.editsBetween("Order", deployment.active, release);
+  const edit = edits.find(({ kind, by }) => kind === "scale" && by === "conversion");
+  if (edit === undefined || history.edition(release) === 0) return;
+  const code: Code = { release, upgrade: "at-start" };
   await deploy(world, code);
-  const release = edit.release - 1;
-  const order = randomFacts(world, "Place", release);
-  if ((await checkedCall(world, { release, user: STAFF, way: "json" }, "Place", order)) === undefined) return;
+  if (deployment.active !== release) return;
+  let id = world.reference.rows("orders").at(-1)?.["id"];
+  if (history.plan.meetsKnownBugs) {
+    // After a clean restart an old caller's order is the only entry to replay, so no later digest covers it.
+    await deploy(world, code);
+    const order = randomFacts(world, "Place", release - 1);
+    await checkedCall(world, { release: release - 1, user: STAFF, way: "json" }, "Place", order);
+    id = order["id"];
+  }
+  await checkedCall(world, { release, user: STAFF, way: "json" }, "Quote", { id });
   await deployment.kill();
-  const error = await deployment.start({
-    ...code,
-    fault: { release: edit.release, slot: edit.slot, kind: "edited up" },
-  });
+  const error = await deployment.start({ ...code, fault: { release, slot: edit.slot, kind: "edited up" } });
   world.log(`kill -9, and start with another up -> ${error?.text}`);
-  if (error === undefined) await stop(world);
+  if (error === undefined) {
+    await finishRewrite(world);
+    await stop(world);
+  }
   deployment.code = code;
   await restart(world);
   await exportRows(world, "orders");

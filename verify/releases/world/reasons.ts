@@ -17,8 +17,8 @@ export function hasGap(history: History, record: string, from: number, to: numbe
 
 /** Whether a removal certainly works as in 0.3.0: old callers read an empty value, and what they send is lost. */
 function hasPlaceholder(history: History, { release }: Edit): boolean {
-  const mayReplace = (other: Edit) => other.release === release && (other.by !== undefined || other.kind === "add");
-  return history.edition(release) === 0 && !history.plan.edits.some(mayReplace);
+  const converts = (other: Edit) => other.release === release && other.by === "conversion";
+  return history.edition(release) === 0 && !history.plan.edits.some(converts);
 }
 
 /** Whether an `up` between two releases throws for one of these facts. */
@@ -48,7 +48,10 @@ export function mayBeLocked({ history, deployment }: World, table: Table): boole
   const mayFill = (edit: Edit) => edit.style === "versionChanged" || (migrates(edit) && edit.release === code.release);
   const gainsField = history.editsBetween(rowOf[table], active, code.release).some(({ kind }) => kind === "add");
   const mayBeUnfilled = gainsField && history.editsInCode(code.release).some(mayFill);
-  const awaitsUpgrade = mayBeUnfilled || hasGap(history, rowOf[table], active, code.release);
+  // It may also need a field that the release removes.
+  const losesField = history.editsBetween(rowOf[table], active, code.release).some(needsStep);
+  const mayBeReadOnly = losesField && tables.some((other) => history.isMigrated(other, code.release));
+  const awaitsUpgrade = mayBeUnfilled || mayBeReadOnly || hasGap(history, rowOf[table], active, code.release);
   return awaitsUpgrade || history.editsBetween(rowOf[table], rewritingFrom, active).some(needsStep);
 }
 
