@@ -94,6 +94,9 @@ export async function retryWithKey(world: World): Promise<void> {
   const isApart = Math.max(release, first.version) > deployment.code.release ? isReshaped : hasGap;
   if (isApart(history, "Tip", first.version, release) || isRefusedByUp(history, "Tip", first.args, 1, history.newest))
     refusals.push("KeyReused");
+  // Neither side can compare or decode the bytes of a release that its schema has retired.
+  if (release < history.oldest(deployment.code.release)) refusals.push("KeyReused");
+  if (Math.min(first.version, deployment.active) < history.oldest(release)) refusals.push("Unreadable");
   // A rollback lowers stored answers to the active version.
   const storedIn = Math.min(first.version, deployment.active);
   if (isApart(history, "TipResult", storedIn, release) || isTooRich(history, "TipResult", stored, release))

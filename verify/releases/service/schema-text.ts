@@ -80,7 +80,10 @@ function namedTypesOf(history: History, release: number, slot: string): Readonly
   if (typeName === undefined) return types;
   const sameAs =
     typeName === meaningOf(history, slot, release - 1).typeName ? sameAsOf(history, release, slot) : undefined;
-  return { ...types, [typeName]: { type: numberTypeOf(history, release, slot), unit, sameAs } };
+  const type = numberTypeOf(history, release, slot);
+  // A field that was released without an edition may hold NaN, and a new named type must still allow that.
+  const finite = type === "number" && history.edition(1) === 0 && history.edition(release) > 0 ? false : undefined;
+  return { ...types, [typeName]: { type, unit, sameAs, finite } };
 }
 
 /** Gives the number among a slot's fields its unit or named type. */
