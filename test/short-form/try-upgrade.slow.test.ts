@@ -1,14 +1,21 @@
 /** `--try-upgrade` as a team runs it: on the service's own program, with the settings of production. */
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
+import { connect } from "hawser/client";
+import { startServer } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
+import { service } from "hawser/service";
 import { expect, onTestFinished, test } from "vitest";
 import { DEFAULTS } from "../../runtime/run/options.ts";
 import { Settings } from "../../runtime/run/settings.ts";
+import { tryUpgrade } from "../../runtime/run/try-upgrade.ts";
+import { buildService } from "../support/build-service.ts";
 import { freePort } from "../support/child-server.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithS3, s3Server } from "../support/s3-server.ts";
-import { Project } from "../support/short-project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 
 const schema = `service: club
 strict: true
@@ -267,6 +274,59 @@ test("an archive whose rows are all in later entries does not pass", { timeout: 
   await releaseSplit(project);
   await writeServer(project, splitting());
   expect(await attempt(project, {}, "archive")).toMatchObject(ending(2, /has no rows yet/));
+});
+
+const LONG_FORM = `protocol: bank
+versions: { 1: { status: draft }, 2: { status: draft } }
+frame: { version: u8, tag: u8 }
+types:
+  Account: { struct: { id: u64, cents: u32, bonus: { type: u32, since: 2, default: 0 } } }
+tables:
+  accounts: { tag: 1, row: Account, key: [id] }
+messages:
+  command:
+    Open: { tag: 1, fields: {} }
+  result:
+    Opened: { tag: 1, fields: {} }
+flows:
+  open: { ask: Open, answer: [Opened] }
+`;
+
+test("a service in the long form, without system tables, is upgraded too", async () => {
+  const { definition } = await buildService(LONG_FORM);
+  const id = 2n ** 60n;
+  const handlers: Untyped = {
+    commands: {
+      Open(_: unknown, { tables }: Untyped) {
+        for (const more of [0n, 1n]) tables.accounts.put({ id: id + more, cents: 5, bonus: 0 });
+        return { type: "Opened" };
+      },
+    },
+    versionChanged(_: unknown, { tables }: Untyped) {
+      tables.accounts.delete(id);
+      tables.accounts.put({ id: id + 1n, cents: 5, bonus: 7 });
+    },
+  };
+  const first = service(definition, handlers, { version: 1 });
+  const address = "tcp://127.0.0.1:0";
+  const server = await startServer({ memberId: "a", address, engine: memoryEngine(), stateMachine: first });
+  onTestFinished(() => server.stop());
+  const client = await connect({ addresses: [server.address] });
+  await client.submit(definition.codecs.command?.encode({ type: "Open" }, 1) as Uint8Array);
+  await client.close();
+  const backup = new Project("").path("bank.backup");
+  await writeFile(backup, server.backup());
+
+  const lines: string[] = [];
+  const stateMachine = service(definition, handlers, { oldestVersion: 1 });
+  const settings = Settings.of({ logLevel: "error" }, DEFAULTS);
+  expect(await tryUpgrade({ stateMachine }, settings, backup, (line) => lines.push(line))).toBeUndefined();
+  expect(lines.slice(2, 6)).toEqual([
+    "accounts: 2 rows before, 1 after; 1 changed, 0 added, 1 deleted",
+    `  ["${id + 1n}"]`,
+    "    before  bonus: 0",
+    "    after   bonus: 7",
+  ]);
 });
 
 test("the flag takes one source, and no other task", () => {
