@@ -55,6 +55,12 @@ const bugs: readonly Bug[] = [
     violation: /^right rows: Order.priceR2 is /,
   },
   {
+    name: "an edited up changes the last command before a kill",
+    plan: planOf({ kind: "scale", slot: "price", by: "conversion" }, { editions: [1, 1] }),
+    only: ["place-and-edit-up"],
+    violation: /^right rows: Order.priceR2 is /,
+  },
+  {
     name: "a branch whose migration has another table is served",
     plan: touch,
     only: ["deploy", "branch"],
@@ -94,12 +100,6 @@ const bugs: readonly Bug[] = [
 ];
 
 const knownBugs: readonly Bug[] = [
-  {
-    name: "an edited up changes the last command before a kill",
-    plan: planOf({ kind: "scale", slot: "price", by: "conversion" }, { meetsKnownBugs: true }),
-    only: ["edit-up"],
-    violation: /^right rows: Order.priceR2 is /,
-  },
   {
     name: "a newer caller's retry gets an answer without the replaced value",
     plan: planOf({ kind: "scale", slot: "due", by: "migration" }, { meetsKnownBugs: true }),

@@ -65,7 +65,7 @@ function planOf({ edit }: Bug): Plan {
 
 test.each(bugs)("with today's code it is no longer true that $name", async (bug) => {
   // Without `strict` a service keeps the results of 0.3.0, with a warning. Only its rules of access fail closed.
-  const plan = { ...planOf(bug), isStrict: bug.edit.kind !== "move" };
+  const plan = { ...planOf(bug), editions: bug.edit.kind === "move" ? [] : [1, 1] };
   const options = { sources: root, plan, only: bug.only, seed: 1, worlds: [1, 2], steps: 40 };
   for await (const { error, trace } of runWorlds(options)) expect(error, trace.join("\n")).toBeUndefined();
 });

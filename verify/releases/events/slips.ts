@@ -69,7 +69,7 @@ function stepFaultsOf({ kind, by, style }: Edit): readonly ("typo" | "no return"
 }
 
 /** Kills the server right after it has answered with a converted price, and starts it with another `up`. */
-export async function killAndEditUp(world: World): Promise<void> {
+export async function killAndEditUp(world: World, after: "upgrade" | "command"): Promise<void> {
   const { deployment, history } = world;
   const release = deployment.active + 1;
   const edits = history.editsBetween("Order", deployment.active, release);
@@ -79,7 +79,7 @@ export async function killAndEditUp(world: World): Promise<void> {
   await deploy(world, code);
   if (deployment.active !== release) return;
   let id = world.reference.rows("orders").at(-1)?.["id"];
-  if (history.plan.meetsKnownBugs) {
+  if (after === "command") {
     // After a clean restart an old caller's order is the only entry to replay, so no later digest covers it.
     await deploy(world, code);
     const order = randomFacts(world, "Place", release - 1);
