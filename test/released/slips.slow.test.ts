@@ -97,15 +97,6 @@ const bugs: readonly Bug[] = [
     only: ["deploy", "export"],
     violation: /hawser release refuses release 2:\n.*unit/,
   },
-];
-
-const knownBugs: readonly Bug[] = [
-  {
-    name: "a newer caller's retry gets an answer without the replaced value",
-    plan: planOf({ kind: "scale", slot: "due", by: "migration" }, { meetsKnownBugs: true }),
-    only: ["key", "key", "key", "retry", "retry", "deploy"],
-    violation: /^right answers: TipResult.dueR2 is (undefined|-7)/,
-  },
   {
     name: "oldest cannot pass a release that has replaced all fields of a list's items",
     plan: {
@@ -117,6 +108,15 @@ const knownBugs: readonly Bug[] = [
     },
     only: ["deploy"],
     violation: /refuses release 3:\n.*A001/,
+  },
+];
+
+const knownBugs: readonly Bug[] = [
+  {
+    name: "a newer caller's retry gets an answer without the replaced value",
+    plan: planOf({ kind: "scale", slot: "due", by: "migration" }, { meetsKnownBugs: true }),
+    only: ["key", "key", "key", "retry", "retry", "deploy"],
+    violation: /^right answers: TipResult.dueR2 is (undefined|-7)/,
   },
 ];
 

@@ -311,7 +311,7 @@ test("a service in the long form, without system tables, is upgraded too", async
   const address = "tcp://127.0.0.1:0";
   const server = await startServer({ memberId: "a", address, engine: memoryEngine(), stateMachine: first });
   onTestFinished(() => server.stop());
-  const client = await connect({ addresses: [server.address] });
+  const client = await connect({ members: { a: server.address } });
   await client.submit(definition.codecs.command?.encode({ type: "Open" }, 1) as Uint8Array);
   await client.close();
   const backup = new Project("").path("bank.backup");

@@ -23,8 +23,6 @@ export function randomPlan(seed: number, dialect?: Dialect): Plan {
   const branch = random.pickIfAny(edits.flatMap((edit) => branchesAt(edit, history)));
   const retiredIn = random.wholeBetween(3, newest);
   const retirement = { release: retiredIn, oldest: random.wholeBetween(2, retiredIn - 1) };
-  // A known bug: `oldest` cannot pass the release that has replaced all first fields of a list's items.
-  const canRetire = Object.hasOwn(history.form("cost", retirement.oldest).fields, "cost");
   return {
     ...start,
     skipsChanged: true,
@@ -33,7 +31,7 @@ export function randomPlan(seed: number, dialect?: Dialect): Plan {
     slips: drawSlips(random, history),
     ...(branch && { branch }),
     ...(random.oneIn(2) && { jobRenamedIn: random.wholeBetween(2, newest) }),
-    ...(random.oneIn(2) && canRetire && { retirement }),
+    ...(random.oneIn(2) && { retirement }),
   };
 }
 
