@@ -285,9 +285,9 @@ tables:
   accounts: { tag: 1, row: Account, key: [id] }
 messages:
   command:
-    Open: { tag: 1, fields: {} }
+    Open: { tag: 1 }
   result:
-    Opened: { tag: 1, fields: {} }
+    Opened: { tag: 1 }
 flows:
   open: { ask: Open, answer: [Opened] }
 `;
@@ -307,7 +307,7 @@ test("a service in the long form, without system tables, is upgraded too", async
       tables.accounts.put({ id: id + 1n, cents: 5, bonus: 7 });
     },
   };
-  const first = service(definition, handlers, { version: 1 });
+  const first = service(definition, handlers, { version: 1, schemaVersionOf: () => 1 });
   const address = "tcp://127.0.0.1:0";
   const server = await startServer({ memberId: "a", address, engine: memoryEngine(), stateMachine: first });
   onTestFinished(() => server.stop());

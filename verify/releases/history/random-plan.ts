@@ -76,7 +76,7 @@ function drawEdits(random: Random, start: Omit<Plan, "edits">, { kinds, newest, 
 }
 
 function isPossible(edit: Edit, history: History): boolean {
-  const { kind, slot, release, by, mark } = edit;
+  const { kind, slot, release, by } = edit;
   const { edits, editions } = history.plan;
   const others = edits.filter((other) => other.release === release);
   if (others.some((other) => other.slot === slot)) return false;
@@ -91,8 +91,8 @@ function isPossible(edit: Edit, history: History): boolean {
   // Without an edition, a migration works as in 0.3.0: callers and handlers can get its stand-ins.
   const isStrict = history.edition(release) > 0;
   if (editions !== undefined && !isStrict && by === "migration") return false;
-  if (kind === "respell" && (!isStrict || (mark === "none" && meaningOf(history, slot, release).mark === "none")))
-    return false;
+  // A respelling that needs no `sameAs` is no release of its own.
+  if (kind === "respell" && !isAsked(edit, history.plan)) return false;
   return formAfter(edit, history.form(slot, release - 1)) !== undefined;
 }
 
@@ -135,10 +135,16 @@ function drawSlips(random: Random, history: History): readonly Edit[] {
     const isInteger = Object.values(history.form(slot, release - 1).fields).includes("int");
     const mark = random.pick<Mark>(isInteger ? [...MARKS, "time"] : MARKS);
     const slip: Edit = { release, kind: "respell", slot, mark, isSlip: true };
-    const isChange = mark !== "none" || meaningOf(history, slot, release - 1).mark !== "none";
-    if (isChange && needsSameAs(new History({ ...history.plan, edits: [...edits, slip] }), slip)) slips.push(slip);
+    if (isAsked(slip, { ...history.plan, edits })) slips.push(slip);
   }
   return slips;
+}
+
+/** Whether a respelling after the plan's edits changes something, and needs `sameAs` for that. */
+function isAsked(edit: Edit, plan: Plan): boolean {
+  const history = new History({ ...plan, edits: [...plan.edits, edit] });
+  const isChange = edit.mark !== "none" || meaningOf(history, edit.slot, edit.release - 1).mark !== "none";
+  return isChange && needsSameAs(history, edit);
 }
 
 const MARKS: readonly Mark[] = ["none", "unit", "type", "both"];
