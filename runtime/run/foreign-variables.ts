@@ -1,5 +1,6 @@
 import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
+import { rulesOf } from "../release/rules.ts";
 import { type SettingName, settingOf } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
 
@@ -14,7 +15,7 @@ export function ignoreForeignVariables(settings: Settings, stateMachine: StateMa
     // Only a service can keep its state on disk.
     const isForOther = name === "stateStorage" && value === "disk" && migratorOf(stateMachine) === undefined;
     if (settings.nameOf(name) !== variable || (form.test(value) && !isForOther)) continue;
-    if (migratorOf(stateMachine)?.rules.has("ownVariables")) return;
+    if (rulesOf(migratorOf(stateMachine)).has("ownVariables")) return;
     settings.ignore(name);
     // The value is not shown, because it may be a URL with a password.
     settings.warnings.push(`${variable} is ignored, because its value does not fit that setting; --help describes it`);

@@ -1,4 +1,5 @@
 import type { JobDecisions, LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import { rulesOf } from "../../release/rules.ts";
 import { hasServiceState } from "../replicated/format-features.ts";
 import type { IndexPort } from "../replicated/index-port.ts";
 import type { LogFormat } from "../replicated/log-formats.ts";
@@ -46,7 +47,7 @@ export class EntryMaker {
     this.#clock = clock;
     this.#endpoint = endpoint;
     this.#reportReserve = new ReportReserve(replicated, migrator);
-    this.#seedSince = migrator?.rules.since("contextRandom") ?? Number.POSITIVE_INFINITY;
+    this.#seedSince = rulesOf(migrator).since("contextRandom");
     this.#aheadCode = migrator?.ahead;
     this.#indexes = migrator?.indexes;
     this.#epoch = newEpoch();

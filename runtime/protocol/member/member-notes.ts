@@ -1,6 +1,7 @@
 import { decodeStoreMessage, encodeStoreMessage } from "../../../generated/log/codec.ts";
 import type { MemberNote } from "../../../generated/log/messages.ts";
 import type { MemberId } from "../../../generated/protocol/messages.ts";
+import { rulesOf } from "../../release/rules.ts";
 import { WireError } from "../../wire/index.ts";
 import { hasStateOnDisk } from "../replicated/format-features.ts";
 import { migratorOf } from "../replicated/migrator.ts";
@@ -45,7 +46,7 @@ export class MemberNotes {
 
   /** Programs for hawser 0.3.0 upgrade without notes, and are not strict. Their operators must deploy to all members first. */
   get blocksUpgrades(): boolean {
-    return this.areMissing && migratorOf(this.#member.options.stateMachine)?.rules.has("checkedMembers") === true;
+    return this.areMissing && rulesOf(migratorOf(this.#member.options.stateMachine)).has("checkedMembers");
   }
 
   /** Whether the log may have other members. */

@@ -11,6 +11,7 @@ import type { ReplicatedState } from "../../protocol/replicated/replicated-state
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { hasReached } from "../../protocol/shared/history.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { rulesOf } from "../../release/rules.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { limits } from "../limits.ts";
 import type { Archive } from "./archive.ts";
@@ -36,7 +37,7 @@ import {
 /** What the shipper needs of its member. */
 export interface ShippingMember extends Pick<KeepingMember, "dataDirectory" | "time"> {
   readonly replicated: ReplicatedState;
-  readonly migrator: Pick<Migrator, "rules" | "ahead"> | undefined;
+  readonly migrator: Pick<Migrator, "strictSince" | "editionsSince" | "ahead"> | undefined;
   /** The newest version that the code has. */
   readonly codeVersion: number;
   readonly refusesEntries: boolean;
@@ -78,7 +79,7 @@ export class Shipper {
     this.#options = options;
     this.#member = member;
     this.#hasSkipped = member.refusesEntries;
-    const reusesSnapshot = options.reuseSnapshot ?? member.migrator?.rules.has("reusedSnapshots");
+    const reusesSnapshot = options.reuseSnapshot ?? rulesOf(member.migrator).has("reusedSnapshots");
     this.#program = reusesSnapshot ? programDigest(options.key) : undefined;
   }
 

@@ -11,7 +11,6 @@ import {
 } from "../../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "../../protocol/replicated/system-port.ts";
-import { type Rules, rulesOf } from "../../release/rules.ts";
 import { observePlatform } from "../../shell/platform.ts";
 import type { StoredState, TableStorage } from "../../state/stored-state.ts";
 import type { FamilyCodec } from "../definition.ts";
@@ -49,7 +48,8 @@ export interface CurrentState {
 export class ServiceMigrator implements Migrator {
   readonly system: SystemPort | undefined;
   readonly guard: Migrator["guard"];
-  readonly rules: Rules;
+  readonly strictSince: Migrator["strictSince"];
+  readonly editionsSince: Migrator["editionsSince"];
   readonly ahead: Migrator["ahead"];
   readonly hasConversions: boolean;
   readonly convertedCalls: { readonly count: number };
@@ -86,7 +86,8 @@ export class ServiceMigrator implements Migrator {
     const { code, system } = present.calls;
     this.#code = code;
     this.guard = code.guard;
-    this.rules = rulesOf(code.definition);
+    this.strictSince = code.definition.strictSince;
+    this.editionsSince = code.definition.editionsSince;
     this.ahead = code.definition.migrationPlans?.ahead;
     this.hasConversions = Boolean(code.definition.conversionPlan?.converted.length);
     this.convertedCalls = code.messages.converted;
