@@ -183,7 +183,8 @@ async function unreleasedReport({ document, short }: LoadedSchema): Promise<stri
   if (short.history === undefined || historyText(short.history) === historyText(asReleased(document))) return undefined;
   const { notesText, releaseNotes } = await import("../../codegen/evolution/release-notes.ts");
   const notes = releaseNotes(short.history, document);
-  return status === "draft" || notes.length > 0 ? `Not released yet:\n${notesText(notes)}` : undefined;
+  if (notes.length > 0) return `Not released yet:\n${notesText(notes)}`;
+  return status === "draft" ? `Release ${newest} is not released yet.` : undefined;
 }
 
 /** The problems that appear when the codec of a schema is generated and run. */

@@ -154,6 +154,9 @@ class Notes {
         failure,
       );
     }
+    const [formerUnit, unit] = [was.definition.unit, is.definition.unit];
+    if (formerUnit !== undefined && unit !== undefined && formerUnit !== unit)
+      this.#add(`~ ${label(name)} had the unit ${formerUnit} and has ${unit}`, "Its values stay as they are.");
     if (this.#hasOtherNamedType(was, is)) {
       // Scripts for hawser 0.3.0 have released this without --yes. Their services are not strict.
       const effect = rulesIn(this.#after).has("fixedUnits") ? "NOT CONVERTED" : "not converted";
@@ -271,8 +274,14 @@ class Notes {
     const [before, after] = [this.#before, this.#after];
     for (const [name, { table }] of this.#newMigrations())
       this.#add(`+ migration ${name}`, `It runs for each row of ${table}.`);
-    for (const [name, { isDropped, since }] of Object.entries(after.shortForm?.migrations ?? {})) {
-      if (isDropped && own(before.shortForm?.migrations, name)?.isDropped === undefined)
+    for (const [name, { isDropped, since, fills }] of Object.entries(after.shortForm?.migrations ?? {})) {
+      const known = own(before.shortForm?.migrations, name);
+      if (known !== undefined && since === Object.keys(after.versions).length && fills?.join() !== known.fills?.join())
+        this.#add(
+          `~ migration ${name} fills ${listText(fills ?? []) || "nothing"}`,
+          "If its upgrade is pending, stop all members cleanly to deploy this.",
+        );
+      if (isDropped && known?.isDropped === undefined)
         this.#add(
           `- migration ${name}`,
           `A store or backup from before release ${since} needs the code of that release first.`,

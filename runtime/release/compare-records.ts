@@ -63,8 +63,9 @@ function compareChanges(known: readonly Change[], own: readonly Change[]): reado
   return differences;
 }
 
+/** `fills` is left out, because it has no effect on the data of a store that has run the migration. */
 function changedFact(was: Change, is: Change): string | undefined {
-  return (["table", "fills", "fields", "value"] as const).find(
+  return (["table", "fields", "value"] as const).find(
     (fact) => was[fact] !== undefined && is[fact] !== undefined && !isEqual(was[fact], is[fact]),
   );
 }

@@ -49,7 +49,8 @@ export class Settings {
     this.asksForReplay = "replay-archive" in flags;
     this.asksForRollback = "roll-back" in flags;
     this.acceptsLoss = "accept-loss" in flags;
-    if (this.acceptsLoss && !this.asksForRollback) throw new InvalidArgumentError("--accept-loss needs --roll-back");
+    if (this.acceptsLoss && !this.asksForRollback && !("try-upgrade" in flags))
+      throw new InvalidArgumentError("--accept-loss needs --roll-back or --try-upgrade");
     const tasks = ["roll-back", "replay-archive", "try-upgrade"].filter((flag) => flag in flags);
     if (tasks.length > 1) throw new InvalidArgumentError(`--${tasks.join(" and --")} exclude each other`);
     const [source, another] = flags["try-upgrade"] ?? [];

@@ -54,7 +54,7 @@ export async function tryUpgrade(
     server = started;
     const rows = new RowComparison(join(copy.directory, "rows"), () => started.inspect());
     beforeLeading(options.engine, () => rows.recordBefore());
-    const problem = await upgrade(started, program.stateMachine);
+    const problem = await upgrade(started, program.stateMachine, settings.acceptsLoss);
     if (problem !== undefined) return visibleText(problem);
     if (state.version === version)
       throw new InvalidArgumentError(`${source} has version ${version} already, so there is no upgrade to try`);
@@ -120,13 +120,13 @@ function beforeLeading(engine: ConsensusEngine, run: () => void): void {
     });
 }
 
-async function upgrade(server: Server, stateMachine: StateMachine): Promise<string | undefined> {
+async function upgrade(server: Server, stateMachine: StateMachine, acceptLoss: boolean): Promise<string | undefined> {
   try {
     // The start activates the oldest version that the code has. Any later one waits for an operator.
     await server.start();
     const problem = await problemAfterStart(server, stateMachine);
     const { version, newestVersion } = server.status();
-    if (problem === undefined && version !== newestVersion) await server.upgrade();
+    if (problem === undefined && version !== newestVersion) await server.upgrade({ acceptLoss });
     return problem;
   } catch (error) {
     if (isInconclusive(error)) throw error;

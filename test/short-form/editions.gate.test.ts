@@ -101,6 +101,40 @@ describe("editions", () => {
   });
 });
 
+describe("a history without records, as hawser 0.4.0 has written it", () => {
+  async function released(price: string): Promise<Project> {
+    const project = await Project.released(
+      shop(FIRST, price)
+        .replace(/^queries.*/m, "")
+        .replace(`, price: ${price} } } }`, " } } }"),
+    );
+    project.write(project.read("schema.history.yaml").replace(/^ {2}records:[\s\S]*/m, ""), "schema.history.yaml");
+    return project;
+  }
+
+  test.each([
+    ["Euros", "Cents"],
+    ["{ type: int, unit: kg }", "{ type: int, unit: g }"],
+  ])("protects a row's %s", async (before, after) => {
+    const project = await released(before);
+    const { stderr } = await project.edit(`price: ${before}`, `price: ${after}`).run("release", "--yes");
+    expect(stderr).toMatch(/H004.*Item.price was released/);
+  });
+
+  test("lets a row's unit be respelt, and the store start", async () => {
+    const [project, deployment] = [await released("{ type: int, unit: kg }"), new Deployment()];
+    const Put = ({ id }: Untyped, { tables }: Untyped) => void tables.items.put({ id, price: 7 });
+    const first = await project.build();
+    await deploy(deployment, first, { commands: { Put }, queries: {} });
+    await (await connect(first, deployment)).put({ id: 1 });
+    expect(await project.edit("unit: kg", "unit: kilo, sameAs: kg").release()).toContain(
+      "had the unit kg and has kilo",
+    );
+    await deploy(deployment, await project.build(), { commands: { Put }, queries: {} });
+    expect(deployment.server.status().version).toBe(2);
+  });
+});
+
 describe("editions in the long form", () => {
   const long = (editions: string) => `protocol: shop
 doc: A shop.
@@ -135,7 +169,7 @@ describe("the meaning of a number", () => {
   test.each([
     ["int", "time", "was released as int, so its old values could be misread as time"],
     ["list<int>", "list<time>", "was released as int, so its old values could be misread as time"],
-    ["time", "int", "was released as ms, so its old values could be misread as int"],
+    ["time", "int", "was released with the unit ms, so its old values would be misread as int"],
     ["Euros", "int", "was released as Euros, so its old values could be misread as int"],
     ["int", "Cents?", "was released as int, so its old values could be misread as Cents"],
     ["{ type: int, unit: '%' }", "{ type: int, unit: percent }", "was released with the unit %"],
@@ -259,6 +293,17 @@ jobs: { Sms: { args: { phone: string? } } }
     const project = await Project.released(club(SECOND));
     project.edit("Sms: { args: { phone: string?", `Sms: { args: { ${RENAMED}`);
     expect((await project.run("check")).stderr).toContain("Sms.phone is now mobile, but Member.phone is not");
+  });
+
+  test("it also asks if a migration replaces the field", async () => {
+    const project = await Project.released(club(SECOND));
+    project.edit(
+      "phone: string?",
+      "mobile: { type: string?, was: null }",
+      "jobs:",
+      "migrations: { copy: members }\njobs:",
+    );
+    expect((await project.run("check")).stderr).toContain("Member.phone is now mobile, but Sms.phone is not");
   });
 
   test("edition 1 warns", async () => {

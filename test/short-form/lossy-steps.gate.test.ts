@@ -42,6 +42,7 @@ test("a strict service refuses a step that would lose a value, and no other", as
     /migrations.split .*\[ 1 \] .*returns firstname, which a row of members/,
   );
   await expect(upgrade((row: Untyped) => ({ ...row, city: "Oslo" }))).rejects.toThrow("returns city");
+  await expect(upgrade((row: Untyped) => ({ ...row, type: row.name }))).rejects.toThrow("returns type");
   const nested = (row: Untyped) => ({ ...row, places: [{ city: "Oslo", zpi: "1" }] });
   await expect(upgrade(nested)).rejects.toThrow("returns zpi, which a record in a row of members lacks");
   const putting = ({ id, name }: Untyped, { tables }: Untyped) => void tables.cards.put({ id, lable: name });

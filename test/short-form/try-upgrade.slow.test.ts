@@ -336,3 +336,11 @@ test("the flag takes one source, and no other task", () => {
   expect(() => parse("--try-upgrade=a", "--try-upgrade=b")).toThrow("needs one backup or archive");
   expect(() => parse("--try-upgrade=a", "--roll-back")).toThrow("--roll-back and --try-upgrade exclude each other");
 });
+
+test("a manual upgrade that loses values on purpose is tried with --accept-loss", { timeout: TIMEOUT_MS }, async () => {
+  const project = await served();
+  await releaseSplit(project);
+  await writeServer(project, splitting("() => {}"), '{ upgrade: "manual" }');
+  expect(await attempt(project)).toMatchObject(ending(1, /returns and writes nothing/));
+  expect(await runServer(project, ["--try-upgrade", "club.backup", "--accept-loss"])).toMatchObject(PASSES);
+});

@@ -87,9 +87,21 @@ test("fills is checked, and follows renames in the history", async () => {
   expect((await project.run("check")).stderr).toMatch(/orders has no field nte.*there is no table ban/s);
   await project.edit("orders.nte, ban", "orders.note, bans").release();
   project.edit("note: string?", "remark: { type: string?, was: note }");
-  expect((await project.run("check")).stderr).toContain("write fill: users, because the history has them");
+  expect((await project.run("check")).stderr).toContain("orders has no field note");
   await project.edit("{ table: users, fills: [orders.note, bans] }", "users").release();
   expect(project.read("schema.history.yaml")).toContain("fills: [ bans, orders.remark ]");
+});
+
+test.each([
+  ["a step", { migrations: { fill } }],
+  ["versionChanged", { migrations: { fill: { down() {} } }, versionChanged }],
+])("fills that omits what %s fills fails the dry run, and can be corrected", async (_, own) => {
+  const edits = [...additions, ...declared("{ table: users, fills: [] }")];
+  const { project, second } = await twoReleases(`${schema}edition: 2`, ...edits);
+  await expect(outcomes(second, own)).rejects.toThrow("it fills bans, but no migration of release 2 lists it");
+  expect(await project.edit("fills: []", "fills: [bans]").release()).toMatch(/keeps its number.*fill fills bans/s);
+  expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
+  expect(await outcomes(await project.build(), own)).toEqual(["Migrating", "Migrating", "answered"]);
 });
 
 test("without strict, a spread and a total of a pending field work as under hawser 0.3.0, with a warning", async () => {

@@ -79,7 +79,9 @@ export class DeclaredMeanings {
       former,
       current: becomesTime ? "time" : (is.unit ?? types.find((type) => !was.types.includes(type)) ?? shortType(plain)),
       becomesTime,
-      isExcused: holders.some(({ sameAs }) => sameAs === former),
+      isExcused: holders.some(
+        ({ sameAs = "" }) => sameAs === former || (was.unit === undefined && sameAs === was.types[0]),
+      ),
     };
   }
 
@@ -94,10 +96,10 @@ export class DeclaredMeanings {
   }
 
   #refuse(change: NumberChange): void {
-    const { label, at, was, is, former, current } = change;
+    const { label, at, was, former, current } = change;
     if (!this.#isFirst(at)) return;
     const text =
-      was.unit !== undefined && is.unit !== undefined
+      was.unit !== undefined
         ? `${label} was released with the unit ${former}, so its old values would be misread as ${current}`
         : `${label} was released as ${former}, so its old values could be misread as ${current}`;
     const value =

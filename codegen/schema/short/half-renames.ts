@@ -33,7 +33,7 @@ export function checkHalfRenames(history: SchemaDocument, today: Declarations, n
     if (next.rules.has("wholeRenames")) next.ask(at, text, hint, [choice]);
     else next.warn(at, text, hint);
   };
-  for (const renamed of rows.flatMap((row) => renamedIn(row, history, next)))
+  for (const renamed of rows.flatMap((row) => [...renamedIn(row, history, next), ...migratedIn(row, history, next)]))
     for (const [record, kept] of stillNamed(renamed.former, receivers))
       if (isOptional(kept) && !has(record, renamed.field.name)) report(renamed, record, kept);
   for (const renamed of receivers.flatMap((receiver) => renamedIn(receiver, history, next)))
@@ -41,7 +41,7 @@ export function checkHalfRenames(history: SchemaDocument, today: Declarations, n
       if (isOptional(renamed.field) && !has(record, renamed.field.name)) report(renamed, record, kept);
 }
 
-/** A field that takes the place of `former`, by a rename or a conversion. */
+/** A field that takes the place of `former`, by a rename, a conversion or a migration. */
 interface Renamed {
   readonly owner: string;
   readonly field: Field;
@@ -54,6 +54,18 @@ function renamedIn(record: DeclaredRecord, history: SchemaDocument, next: NextRe
     const sources = hasNewConversion(field, history) ? field.from : next.renames.get(owner)?.get(field.name);
     return listOf(sources).flatMap((former) => (has(record, former) ? [] : { owner, field, former }));
   });
+}
+
+/** In a release with a migration, each new field of a row may replace each removed one. */
+function migratedIn(
+  { owner, fields, released }: DeclaredRecord,
+  history: SchemaDocument,
+  next: NextRelease,
+): readonly Renamed[] {
+  const { migrations = {} } = next.file.document;
+  if (Object.keys(migrations).every((name) => own(history.shortForm?.migrations, name))) return [];
+  const added = fields.filter(({ name }) => own(released, name) === undefined);
+  return next.goneFrom(released, fields).flatMap((former) => added.map((field) => ({ owner, field, former })));
 }
 
 function stillNamed(name: string, records: readonly DeclaredRecord[]): readonly [DeclaredRecord, Field][] {

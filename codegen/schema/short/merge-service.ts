@@ -196,11 +196,13 @@ export class ServiceMerger {
       const { removed = this.#next.number } = own(tables, table) ?? { removed: 0 };
       if (old?.isDropped) refuse(`release ${old.since} has had a migration ${name}`, "choose another name");
       else if (old !== undefined && old.table !== table)
-        refuse(`${name} has run in release ${old.since}, for the table ${old.table}`, `write ${name}: ${old.table}`);
-      else if (old !== undefined && fills !== undefined && !isDeepStrictEqual(fills.toSorted(), old.fills))
-        refuse(`${name} was released with other fills`, `write ${name}: ${table}, because the history has them`);
-      if (old !== undefined) return [name, old];
-      for (const [at, filled] of (fills ?? []).entries()) this.#checkFilled(`${now.at}/fills/${at}`, filled);
+        refuse(
+          `${name} has run in release ${old.since}, for the table ${old.table}`,
+          `if this is another migration, as after a merge, give it a new name. Otherwise write ${name}: ${old.table}`,
+        );
+      const hasOtherFills = fills !== undefined && !isDeepStrictEqual(fills.toSorted(), old?.fills);
+      if (hasOtherFills) for (const [at, filled] of fills.entries()) this.#checkFilled(`${now.at}/fills/${at}`, filled);
+      if (old !== undefined) return [name, hasOtherFills ? { ...old, fills: fills.toSorted() } : old];
       if (this.#next.number === 1) refuse("nothing is released, so no rows need a migration", "remove it");
       else if (removed < this.#next.number)
         refuse(`there is no table ${table}`, "name the table whose rows the migration gets");

@@ -413,6 +413,7 @@ export function withFields(fields: FieldDefinitions): { readonly fields?: FieldD
 }
 
 export function valueText(value: SchemaValue | undefined): string {
+  if (typeof value === "bigint") return String(value);
   return JSON.stringify(value ?? null, (_, one) => (typeof one === "bigint" ? Number(one) : one));
 }
 

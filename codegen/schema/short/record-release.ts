@@ -1,4 +1,5 @@
 /** Adds the records of its releases to a valid short file's long form, and checks the file against the last of them. */
+
 import { isDeepStrictEqual } from "node:util";
 import { lastingChanges, newestChanges } from "../../../runtime/release/changes.ts";
 import { compareRecords } from "../../../runtime/release/compare-records.ts";
@@ -6,11 +7,15 @@ import { oldestServed } from "../../../runtime/release/history.ts";
 import { type ReleaseRecord, readRecords, storedRecords } from "../../../runtime/release/record.ts";
 import { releaseLayouts, unrecordedMeaning } from "../../layouts/release-layouts.ts";
 import { lowerSchema } from "../../model/lower.ts";
+import { withClaimsMessage } from "../caller-claims.ts";
 import { isLibrary, type SchemaDocument } from "../document.ts";
+import { withSharedAnswers } from "../shared-answers.ts";
+import { withRowMessages } from "../table-rows.ts";
 import type { Declarations } from "./declarations.ts";
 import { DeclaredMeanings } from "./declared-meanings.ts";
 import type { NextRelease } from "./next-release.ts";
 import { rolePriorities } from "./role-priorities.ts";
+import { own } from "./short-document.ts";
 
 export interface Recorded {
   readonly document: SchemaDocument;
@@ -49,7 +54,8 @@ export function recordRelease(
       changes: newestChanges(document, next.number),
       priorities,
     });
-  else if (last !== undefined && !isFinal) records.set(next.number - 1, { ...last, layouts });
+  else if (last !== undefined)
+    records.set(next.number - 1, { ...withCurrentFills(last, document), ...(!isFinal && { layouts }) });
   for (const [release, record] of records)
     if (release < oldestServed(document)) records.set(release, { layouts: [], changes: record.changes });
 
@@ -66,8 +72,19 @@ export function recordRelease(
   };
 }
 
+/** `fills` only guards the time before an upgrade, and a release whose list is wrong cannot be activated, so it may be corrected. */
+function withCurrentFills(record: ReleaseRecord, { shortForm }: SchemaDocument): ReleaseRecord {
+  const changes = record.changes.map((change) => {
+    const fills = change.kind === "migration" ? own(shortForm?.migrations, change.name)?.fills : undefined;
+    return fills === undefined ? change : { ...change, fills };
+  });
+  return { ...record, changes };
+}
+
 /** A release without a record gets what the rest of the history says about it. */
-function completeRecords(history: SchemaDocument): Map<number, ReleaseRecord> {
+function completeRecords(written: SchemaDocument): Map<number, ReleaseRecord> {
+  // A history leaves out the messages that the loader derives, such as those of rows.
+  const history = withClaimsMessage(withRowMessages(withSharedAnswers(written)));
   const records = readRecords(history.shortForm?.records);
   const missing = Object.keys(history.versions)
     .map(Number)

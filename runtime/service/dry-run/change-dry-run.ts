@@ -9,6 +9,7 @@ import { migrationStepsOf } from "../system/migration-steps.ts";
 import { StepDryRun } from "../system/step-dry-run.ts";
 import type { Database } from "../tables/database.ts";
 import { Transactions } from "../transactions/transactions.ts";
+import { plansBetween } from "../unfilled/plans.ts";
 import { CarriedRows } from "../upgrades/carried-rows.ts";
 import { Findings, lineOfFault } from "../upgrades/findings.ts";
 import { findStranded, type RowTarget } from "../upgrades/row-fit.ts";
@@ -81,6 +82,8 @@ class ChangeDryRun implements VersionDryRun {
     if (from !== input.from) return [`version ${from} was activated during the dry run`];
     const { problems: ofSteps = [], growth = 0 } = steps?.finish() ?? {};
     const copy = calls.database.copyForDryRun(input.heap);
+    if (copy.unfilled !== undefined)
+      copy.unfilled.listed = plansBetween(copy.definition.migrationPlans, from, input.to);
     try {
       rows.moveTo(copy);
       queued.moveTo(copy);

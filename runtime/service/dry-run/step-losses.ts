@@ -28,6 +28,8 @@ export class StepLosses {
   /** A step may spread what it has read into what it writes, so the names of the old rows are no slip. */
   readonly #ownNames: OldNames;
   readonly #namesOfAllTables: OldNames;
+  /** The value of a union has such a name in `type`, and a step may spread it. */
+  readonly #caseNames: ReadonlySet<unknown>;
   readonly #report: (problem: string) => void;
   #hasWritten = false;
 
@@ -37,6 +39,9 @@ export class StepLosses {
     this.#shapes = definition.catalog === undefined ? {} : stateJsonOf(definition).shapes;
     this.#ownNames = this.#oldNames([step.table]);
     this.#namesOfAllTables = this.#oldNames(definition.tables);
+    this.#caseNames = new Set(
+      Object.values(this.#shapes).flatMap((shape) => (shape.kind === "union" ? Object.keys(shape.cases) : [])),
+    );
     this.#report = (problem) => report(`${problem}; ${ACCEPT_LOSS}`);
   }
 
@@ -69,7 +74,9 @@ export class StepLosses {
     this.#visit(table, row, (record, fields) => {
       const oldNames = record === row ? old.inRow : old.nested;
       const isKnown = (name: string) =>
-        name === "type" || oldNames.has(name) || fields.some((one) => one.name === name);
+        (name === "type" && this.#caseNames.has(record[name])) ||
+        oldNames.has(name) ||
+        fields.some((one) => one.name === name);
       const unknown = Object.keys(record).find((name) => record[name] !== undefined && !isKnown(name));
       if (unknown === undefined) return;
       const place = record === row ? "a row" : "a record in a row";

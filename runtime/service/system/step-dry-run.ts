@@ -163,8 +163,8 @@ export class StepDryRun implements BackgroundCheck {
     this.#tried = new Transactions(this.#code, this.#seen.source.copyForDryRun(this.#change.heap));
     this.heapProblem = undefined;
     const { unfilled, definition } = this.#tried.database;
-    if (unfilled !== undefined)
-      unfilled.tried = plansBetween(definition.migrationPlans, this.#change.from, this.#change.to);
+    const plans = plansBetween(definition.migrationPlans, this.#change.from, this.#change.to);
+    if (unfilled !== undefined) [unfilled.tried, unfilled.listed] = [plans, plans];
     this.#findings = new Findings();
     this.#growth = 0;
     // The jobs and timers of an earlier run would count against the limits.

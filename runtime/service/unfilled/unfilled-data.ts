@@ -56,6 +56,8 @@ interface Host {
 export class UnfilledData {
   /** Set on the copy on which a dry run tries the migrations of these releases. */
   tried: readonly ReleasePlan[] = [];
+  /** Set on each copy of a dry run, also on the one that only calls `versionChanged`. */
+  listed: readonly ReleasePlan[] = [];
   /** Set if an unfilled field was read after its handler had returned. It explains why an answer cannot be encoded. */
   answerError: Error | undefined;
   readonly #plans: MigrationPlans;
@@ -109,11 +111,11 @@ export class UnfilledData {
 
   /** Fails a dry run that stores new data which `fills` leaves out, because rules may read such data before the upgrade. */
   checkListed({ definition: { name, message } }: StoredTable, row: Row): void {
-    const plan = this.tried.find(({ release }) => release === this.#host.meter?.context?.version);
+    const plan = this.listed.find(({ release }) => release === this.#host.meter?.context?.version);
     const unlisted = plan?.unlisted.get(name);
     if (plan === undefined || unlisted === undefined) return;
     const refuse = (what: string) => {
-      const advice = `no migration of release ${plan.release} lists it in fills, so handlers could read it unfilled`;
+      const advice = `no migration of release ${plan.release} lists it in fills, so handlers could read it unfilled: add it there, and run hawser release`;
       return this.#host.failCall(new Error(`it fills ${what}, but ${advice}`));
     };
     if (unlisted === "rows") throw refuse(name);
