@@ -1,5 +1,5 @@
 service: seats
-strict: true
+edition: 2
 tables:
   holds: { fields: { seat: string, user: string }, key: seat }
 timers: { holdEnds: string }

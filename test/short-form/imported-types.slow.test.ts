@@ -127,7 +127,7 @@ test("a release changes neither what a blank cell means, nor which files can be 
   onTestFinished(() => void vi.unstubAllEnvs());
   const fields = "title: string, cost: int";
   const project = await Project.released(
-    `service: things\ntables:\n  things: { fields: { id: id, at: time, ${fields} } }\ncommands:\n  Run: {}\n`,
+    `service: things\nstrict: true\ntables:\n  things: { fields: { id: id, at: time, ${fields} } }\ncommands:\n  Run: {}\n`,
   );
   const deploy = async () =>
     serveThings(
