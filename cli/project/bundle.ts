@@ -75,7 +75,12 @@ function loadsOf(modules: Modules, manifest: Manifest): readonly (readonly strin
   const withoutTrees = [...closureOf(modules, BARE_SERVER)].filter(
     (path) => !closureOf(modules, [path]).has(HEAP_TREE),
   );
-  return [...alone, withoutTrees, ...SERVERS, check, check.filter((path) => path !== PROOF)];
+  const loads = [...alone, withoutTrees, ...SERVERS, check, check.filter((path) => path !== PROOF)];
+  const families = FAMILIES.map((family) => [...modules.keys()].filter((path) => family.test(path)));
+  return loads.map((load) => {
+    const needed = closureOf(modules, load);
+    return [...load, ...families.filter((family) => family.some((path) => needed.has(path))).flat()];
+  });
 }
 
 function isPortable(modules: Modules, paths: readonly string[]): boolean {
@@ -113,6 +118,8 @@ function describeModules(compiled: Compiled, manifest: Manifest): Modules {
 
 const inRuntime = (...paths: readonly string[]) => paths.map((path) => `dist/runtime/${path}.js`);
 const ALONE = [...inRuntime("react/index", "security/index", "service/index"), "dist/cli/main.js"];
+/** Small modules without imports of packages. Each load needs other ones of a family, which would give each its own file. */
+const FAMILIES = [/^dist\/runtime\/release\//, /^dist\/runtime\/shell\/(alarm|deferred|next-turn|with-timeout)\.js$/];
 const BARE_SERVER = inRuntime("server/index", "engine/lmdb/index", "telemetry/prometheus", "http/index", "admin/index");
 /** The test kit needs these, but not the packages of a service or of `run`. */
 const OF_TEST_KIT = inRuntime("app/options", "shell/traps");

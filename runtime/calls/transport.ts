@@ -36,7 +36,7 @@ export function connectTransport<Types extends CallTypes>(
       send: (frame) => connection.send(frame),
       close: () => flushAndClose(connection, events),
       waitingBytes: () => connection.waitingBytes,
-      isEstablished: () => connection.wasEverOpen ?? true,
+      isEstablished: () => connection.wasOpen ?? true,
       setReading: connection.setReading?.bind(connection),
       confirm: connection.confirmClose?.bind(connection),
     };

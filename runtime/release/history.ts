@@ -41,6 +41,11 @@ interface ConversionSite {
   readonly to: readonly string[];
 }
 
+/** The `schema` of a catalog is JSON, except that it writes NaN and infinities as YAML does. No caller needs those values. */
+export function historyIn(schema: string): History {
+  return JSON.parse(schema.replace(/("(?:[^"\\]|\\.)*")|-?\.inf|\.nan/g, (_, text) => text ?? "null"));
+}
+
 export function definitionOf(written: Definition | string): Definition {
   return typeof written === "string" ? { type: written } : written;
 }

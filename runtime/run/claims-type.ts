@@ -1,8 +1,8 @@
+import { historyIn } from "../release/history.ts";
 import { readRecords } from "../release/record.ts";
 import { rulesOf } from "../release/rules.ts";
 import type { Message, ServiceDefinition } from "../service/definition.ts";
 import { hasFallback } from "../service/short-form/claim-fallbacks.ts";
-import { historyIn } from "../service/upgrades/layouts.ts";
 import { jsonCodec } from "../wire/index.ts";
 import type { JsonField, JsonRecordShape, JsonShape, JsonShapes } from "../wire/json/shapes.ts";
 

@@ -90,7 +90,7 @@ class MemoryConnection implements ClientConnection {
     return this.#lane.waitingBytes;
   }
 
-  get wasEverOpen(): boolean {
+  get wasOpen(): boolean {
     return this.#listener !== undefined;
   }
 

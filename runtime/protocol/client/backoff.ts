@@ -28,7 +28,7 @@ export class Backoff {
 
   /** The next delay, in whole milliseconds. */
   next(): number {
-    const { minMs, maxMs, repeats, factor = FACTOR } = this.#options;
+    const { minMs, maxMs, repeats, factor = 2 } = this.#options;
     const steps = Math.floor(this.#attempts / repeats);
     this.#attempts += 1;
     return this.jittered(Math.min(minMs * factor ** steps, maxMs));
@@ -46,10 +46,7 @@ export class Backoff {
 
   /** Returns the given delay with jitter applied, in whole milliseconds. */
   jittered(delayMs: number): number {
-    const { jitter = JITTER, random } = this.#options;
+    const { jitter = 0.25, random } = this.#options;
     return Math.round(delayMs * (1 + jitter * (2 * random() - 1)));
   }
 }
-
-const FACTOR = 2;
-const JITTER = 0.25;

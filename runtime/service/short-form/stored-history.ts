@@ -1,10 +1,9 @@
 import { lastingChanges } from "../../release/changes.ts";
 import { compareRecords, type Difference, replacesUnit } from "../../release/compare-records.ts";
-import { type History, oldestServed } from "../../release/history.ts";
+import { type History, historyIn, oldestServed } from "../../release/history.ts";
 import { withMeanings } from "../../release/meanings.ts";
 import { type RecordedLayout, type ReleaseRecord, readRecords } from "../../release/record.ts";
 import { rulesIn } from "../../release/rules.ts";
-import { historyIn } from "../upgrades/layouts.ts";
 
 /**
  * Compares the releases that a store has run with those of this code. `hawser release` protects its own history, but a store may

@@ -1,4 +1,4 @@
-import type { History } from "../../release/history.ts";
+import { historyIn } from "../../release/history.ts";
 import type { Renames } from "../../release/pair-values.ts";
 import { treeOf, type Value } from "../../release/value-tree.ts";
 
@@ -18,11 +18,6 @@ export interface ServiceCatalog {
 /** Whether the `schema` of a catalog comes from the short form. */
 export function isShortForm(schema: string): boolean {
   return historyIn(schema).shortForm !== undefined;
-}
-
-/** The `schema` of a catalog is JSON, except that it writes NaN and infinities as YAML does. No caller needs those values. */
-export function historyIn(schema: string): History {
-  return JSON.parse(schema.replace(/("(?:[^"\\]|\\.)*")|-?\.inf|\.nan/g, (_, text) => text ?? "null"));
 }
 
 /** How a row, a job, a job's result or the key of a timer is stored. */

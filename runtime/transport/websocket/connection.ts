@@ -35,7 +35,7 @@ export class WebSocketConnection implements ClientConnection {
   /** @internal */
   dialedWebSocket: Socket | undefined;
   /** @internal */
-  wasEverOpen = false;
+  wasOpen = false;
   readonly #handlers: ConnectionHandlers;
   readonly #tokens: Tokens;
   readonly #ended: Promise<void>;
@@ -107,7 +107,7 @@ export class WebSocketConnection implements ClientConnection {
     socket.binaryType = "arraybuffer";
     let failure: string | undefined;
     socket.onopen = () => {
-      this.wasEverOpen = true;
+      this.wasOpen = true;
       this.#opened(socket);
     };
     socket.onmessage = ({ data }: { readonly data: ArrayBuffer | string }) => {
@@ -117,7 +117,7 @@ export class WebSocketConnection implements ClientConnection {
     socket.onerror = ({ message, error }: SocketError) => {
       failure = message?.trim() || error?.code;
       // The event `close` should follow, but Node 22 leaves it out if the socket was never open.
-      if (!this.wasEverOpen)
+      if (!this.wasOpen)
         this.#loseSoon(socket.failure || failure || "the WebSocket did not open; a browser's console says why");
     };
     socket.onclose = ({ code, reason }: { readonly code: number; readonly reason: string }) => {

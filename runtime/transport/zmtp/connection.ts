@@ -52,7 +52,7 @@ export class ZmtpConnection implements ClientConnection {
     return this.#socket.waitingBytes;
   }
 
-  get wasEverOpen(): boolean {
+  get wasOpen(): boolean {
     return this.#socket.isReady;
   }
 
