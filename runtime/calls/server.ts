@@ -179,7 +179,7 @@ export class ServedConnection implements LinkEvents {
   readonly #peer: CallPeer<CallTypes>;
   readonly #abort = new AbortController();
   readonly #alarm = new Alarm((asOf) => this.#step(() => this.#core.deadline(asOf)));
-  /** Of the handlers with a deadline that have asked for their signal, or whose time is over. */
+  /** A handler with a deadline gets a controller only when it asks for its signal or its time is over, because signals are costly. */
   readonly #ownAborts = new WeakMap<Request, AbortController>();
   #version = 0;
   #hasPeerLeft = false;

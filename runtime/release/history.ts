@@ -28,7 +28,7 @@ export interface Definition {
   readonly before?: object;
   readonly removed?: number;
   readonly dropped?: { readonly since: number; readonly value: unknown };
-  /** Of an answer that several families share: the family that defines it. */
+  /** A shared answer names the family that defines its fields, because a stored schema has them only there. */
   readonly from?: string;
   readonly struct?: ByName<Definition | string>;
   readonly fields?: ByName<Definition | string>;

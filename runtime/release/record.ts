@@ -35,12 +35,13 @@ export interface Meaning {
 export interface Change {
   readonly kind: "migration" | "conversion" | "dropped field";
   readonly name: string;
-  /** Of a migration: the tag of its table, and the tables and fields that it fills. */
+  /** A migration names its table by the tag, because a later release may rename the table. */
   readonly table?: number;
+  /** The tables and fields that a migration fills. */
   readonly fills?: readonly string[] | "all";
-  /** The fields that a conversion computes, with their sources; or the dropped field with its record. */
+  /** A conversion lists the fields that it computes, with their sources. A dropped field lists itself, with its record. */
   readonly fields?: readonly string[];
-  /** Of a dropped field: what old callers read there, as JSON. */
+  /** Old callers read this value in a dropped field. It is a JSON text, because the lock cannot hold every number. */
   readonly value?: string;
 }
 

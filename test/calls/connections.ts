@@ -33,6 +33,13 @@ export type Ability = "serverPause" | "clientPause" | "evidence" | "disconnect" 
 
 const hidden = "libzmq hides its connections";
 const unbounded = "libzmq reads on by itself";
+const lacksOfLibzmq = {
+  serverPause: unbounded,
+  clientPause: unbounded,
+  evidence: hidden,
+  disconnect: hidden,
+  answerLimit: "it sends any size",
+};
 
 type KindName = "tcp" | "tls" | "memory" | "zmtp" | "ws" | "webSocket" | "zeromq" | "dealer" | "router";
 
@@ -61,13 +68,7 @@ export const kinds: Record<KindName, Kind> = {
   },
   zeromq: {
     place: () => transportPlace("tcp", zeromq),
-    lacks: {
-      serverPause: unbounded,
-      clientPause: unbounded,
-      evidence: hidden,
-      disconnect: hidden,
-      answerLimit: "it sends any size",
-    },
+    lacks: lacksOfLibzmq,
   },
   dealer: {
     async place() {
@@ -84,13 +85,7 @@ export const kinds: Record<KindName, Kind> = {
       const address = `tcp://${host}:${await freePort()}`;
       return { serve: (handlers, options) => serveRouter(address, handlers, options), dial: dealerClient(address) };
     },
-    lacks: {
-      serverPause: unbounded,
-      clientPause: unbounded,
-      evidence: hidden,
-      disconnect: hidden,
-      answerLimit: "it sends any size",
-    },
+    lacks: lacksOfLibzmq,
   },
 };
 

@@ -60,6 +60,14 @@ test("a strict service refuses a step that would lose a value, and no other", as
   expect((await upgrade(misspelt, { acceptLoss: true })).members.get(1).first).toBeUndefined();
 });
 
+// docs/reference/known-bugs.md lists these two.
+test.fails.each([
+  ["has no up", { down() {} }],
+  ["writes another row and forgets return", ({ id }: Untyped, { tables }: Untyped) => void tables.cards.put({ id })],
+])("a migration that %s fails the dry run", async (_, split) => {
+  await expect((await upgrader())(split)).rejects.toThrow();
+});
+
 test("fills says that a new field replaces nothing, and the dry run holds the step to it", async () => {
   const upgrade = await upgrader("{ table: members, fills: [] }");
   expect((await upgrade(() => {})).members.size).toBe(2);

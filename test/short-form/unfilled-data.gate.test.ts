@@ -81,6 +81,16 @@ test("a release of hawser 0.4.0 keeps the outcomes in its log, and its queries f
   expect(await outcomes(build, { migrations: { fill: wrapped } })).toEqual(["answered", "Migrating", "Migrating"]);
 });
 
+// docs/reference/known-bugs.md lists this.
+test.fails("a rule does not read a table that a wrong fills leaves out", async () => {
+  const edits = [...additions, ...declared("{ table: users, fills: [] }")];
+  const { second } = await twoReleases(`${schema}edition: 2`, ...edits);
+  const make = () => second.service({ ...handlers, migrations: { fill } }, { upgrade: "manual" });
+  const machine: Untyped = await testService(make, { version: 1, rows: { users: [{ id: 1, isBanned: true }] } });
+  const eve = await machine.session({ claims: { id: 1 } });
+  await expect(eve.submit({ type: "Buy" })).rejects.toThrow();
+});
+
 test("fills is checked, and follows renames in the history", async () => {
   const project = await Project.released(schema);
   project.edit(...additions, ...declared("{ table: users, fills: [orders.nte, ban] }"));

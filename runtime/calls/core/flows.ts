@@ -50,7 +50,7 @@ export interface Flow {
   readonly versions: readonly number[];
   readonly ask: string;
   readonly answers: readonly string[];
-  /** Those of the answers that do not end the flow. Absent if the flow has a single answer. */
+  /** The answers after which the server sends more. A flow with a single answer has no such list. */
   readonly partial?: readonly string[];
   /** The field with the id, which an answer repeats. */
   readonly match?: string;
