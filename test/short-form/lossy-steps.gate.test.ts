@@ -65,7 +65,7 @@ test.fails.each([
   ["has no up", { down() {} }],
   ["writes another row and forgets return", ({ id }: Untyped, { tables }: Untyped) => void tables.cards.put({ id })],
 ])("a migration that %s fails the dry run", async (_, split) => {
-  await expect((await upgrader())(split)).rejects.toThrow();
+  await expect((await upgrader())(split)).rejects.toThrow("cannot be activated");
 });
 
 test("fills says that a new field replaces nothing, and the dry run holds the step to it", async () => {

@@ -88,7 +88,7 @@ test.fails("a rule does not read a table that a wrong fills leaves out", async (
   const make = () => second.service({ ...handlers, migrations: { fill } }, { upgrade: "manual" });
   const machine: Untyped = await testService(make, { version: 1, rows: { users: [{ id: 1, isBanned: true }] } });
   const eve = await machine.session({ claims: { id: 1 } });
-  await expect(eve.submit({ type: "Buy" })).rejects.toThrow();
+  await expect(eve.submit({ type: "Buy" })).rejects.toMatchObject({ cause: "Migrating" });
 });
 
 test("fills is checked, and follows renames in the history", async () => {
