@@ -13,7 +13,7 @@ import { fileOf, type SelectedStore, selectedStore, storeOptions, storeUsage } f
 export const restoreCommand: Command = {
   name: "restore",
   summary: "check a backup, and fill an empty store from it",
-  usage: `Fills an empty store of any engine from a backup, or from the archive of a continuous backup.
+  usage: `Fills an empty store of any engine from a backup, a member's snapshots, or the archive of a continuous backup.
 Start the servers afterwards. All sessions then end, because their clients may have seen more than the backup has.
 If a restore fails or is killed, servers refuse the store until you have repeated it.
 
@@ -24,6 +24,7 @@ Usage:
   hawser restore ARCHIVE (--data DIR | --etcd URL,URL | --check) [--at TIME|ENTRY] [--chain NAME]
   hawser restore ARCHIVE (--list | --verify)
 
+FILE is a backup, the directory SNAPSHOTS of a cluster's member, or the file ….manifest of one snapshot in it.
 ARCHIVE is the directory or the s3:// address of BACKUP_TO. HAWSER_BACKUP_KEY or HAWSER_BACKUP_KEY_FILE has its key.
 
 Options:
@@ -130,11 +131,14 @@ async function hasData(store: SelectedStore): Promise<boolean> {
 async function isArchive(source: string, values: Values): Promise<boolean> {
   if (/^\w{2,}:\//.test(source)) return true;
   if (values["if-archived"] && !existsSync(source)) return true;
-  if ((await stat(source)).isDirectory()) return true;
+  const { isMemberSource } = await import("../../runtime/engine/inspection/index.ts");
+  const isMember = await isMemberSource(source);
+  if (!isMember && (await stat(source)).isDirectory()) return true;
   const stray = (["at", "accept-end", "chain", "list", "verify", "if-archived"] as const).find(
     (name) => values[name] !== undefined,
   );
-  if (stray !== undefined) throw usageError("restore", `--${stray} needs an archive, and ${source} is a file`);
+  const kind = isMember ? "has a member's snapshots" : "is a file";
+  if (stray !== undefined) throw usageError("restore", `--${stray} needs an archive, and ${source} ${kind}`);
   return false;
 }
 
@@ -146,11 +150,11 @@ async function restoreFile(
 ): Promise<ExitCode> {
   const { verifyBackup } = await import("../../runtime/server/backup/backup-file.ts");
   const { restoreBackup } = await import("../../runtime/server/backup/restore.ts");
-  const file = await stat(path);
+  const { content, totalBytes, isPipe } = await backupAt(path);
   // A pipe can be read only once, so damage in its data is found during the restore, which then stays unfinished.
-  const checksFirst = file.isFile() || engine === undefined;
+  const checksFirst = !isPipe || engine === undefined;
   const read = <Info>(step: string, use: (bytes: AsyncIterable<Uint8Array>) => Promise<Info>) =>
-    withByteProgress(output, { step, totalBytes: file.isFile() ? file.size : undefined }, contentOf(path), use);
+    withByteProgress(output, { step, totalBytes }, content(), use);
   if (checksFirst) {
     const info = await read("checking", verifyBackup);
     output.print(`${path} is an intact ${describeBackup(info)}`);
@@ -172,6 +176,16 @@ async function restoreFile(
     `The store is filled. Start the servers now; ${move ? "the sessions continue" : "all sessions then end"}.`,
   );
   return 0;
+}
+
+async function backupAt(path: string) {
+  const { isMemberSource } = await import("../../runtime/engine/inspection/index.ts");
+  if (await isMemberSource(path)) {
+    const { memberBackup } = await import("./member-backup.ts");
+    return { content: () => memberBackup(path), totalBytes: undefined, isPipe: false };
+  }
+  const file = await stat(path);
+  return { content: () => contentOf(path), totalBytes: file.isFile() ? file.size : undefined, isPipe: !file.isFile() };
 }
 
 async function* contentOf(path: string): AsyncGenerator<Uint8Array> {

@@ -3,8 +3,10 @@ import { stat } from "node:fs/promises";
 import { reasonOf } from "../../codegen/output.ts";
 import {
   chunksWithoutRows,
+  isMemberSource,
   mayChangeState,
   openDirectorySource,
+  openMemberSource,
   readLog,
   readSnapshot,
   type SnapshotRecord,
@@ -62,8 +64,8 @@ async function reading<Result>(
   read: (records: AsyncIterable<SnapshotRecord>) => Promise<Result>,
 ): Promise<Result> {
   try {
-    const isDirectory = (await stat(path)).isDirectory();
-    const records = isDirectory ? directoryRecords(path, rows, output) : backupRecords(path);
+    const isStore = (await stat(path)).isDirectory() || (await isMemberSource(path));
+    const records = isStore ? directoryRecords(path, rows, output) : backupRecords(path);
     return await read(records);
   } catch (cause) {
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
@@ -136,7 +138,8 @@ async function* directoryRecords(
   rows: RowFiles | undefined,
   output: CommandOutput,
 ): AsyncGenerator<SnapshotRecord> {
-  const source = await openDirectorySource(directory);
+  const isMember = await isMemberSource(directory);
+  const source = await (isMember ? openMemberSource : openDirectorySource)(directory);
   try {
     const { snapshot } = source;
     const chunks = chunksWithoutRows(snapshot);
@@ -148,6 +151,7 @@ async function* directoryRecords(
       if (record.type === "Start") index = record.appliedIndex;
       yield record;
     }
+    if (isMember) output.printError(`This is the state after entry ${index}. Any later entries are only in etcd.`);
     for await (const item of readLog(source, index + 1, Number.MAX_SAFE_INTEGER))
       if (item.type === "gone") count += item.to - item.from + 1;
       else if (mayChangeState(item.entry)) count += 1;

@@ -4,6 +4,7 @@ import type { OwnFunctions } from "../../codegen/interpret/functions.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { reasonOf } from "../../codegen/output.ts";
 import type { SnapshotRecord } from "../../runtime/engine/inspection/index.ts";
+import type { LogSource } from "../../runtime/engine/inspection/log-source.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { ownFunctions } from "../schema/own-functions.ts";
@@ -27,12 +28,12 @@ export const logCommand: Command = {
 servers may run meanwhile. The command changes nothing.
 
 A log begins after its last snapshot, and a clean stop takes one. --snapshot prints that instead: the sessions, their
-stored answers, the jobs, timers, idempotency keys and the state. A backup consists of a snapshot.
+stored answers, the jobs, timers, idempotency keys and the state. A backup and a member's SNAPSHOTS have only that.
 
 The snapshot of a service with system tables has its schema, so commands, rows and admin commands need no --schema.
 
 Usage:
-  hawser log DIR|BACKUP [--schema FILE] [--from INDEX] [--to INDEX] [--snapshot] [--json]
+  hawser log DIR|SNAPSHOTS|BACKUP [--schema FILE] [--from INDEX] [--to INDEX] [--snapshot] [--json]
   hawser log --etcd URL,URL …
 
 Options:
@@ -61,7 +62,7 @@ Example:
       json: { type: "boolean" },
     });
     const source = await sourceOf(selectedStore(values), positionals);
-    const showsSnapshot = values.snapshot === true || source.kind === "backup";
+    const showsSnapshot = values.snapshot === true || source.kind === "backup" || source.kind === "member";
     const range = rangeOf(values.from, values.to, showsSnapshot);
     const { schema, family } = values;
     if (schema === undefined && family !== undefined) throw new CommandError("--family needs --schema");
@@ -76,7 +77,8 @@ Example:
   },
 };
 
-type Source = SelectedStore | { readonly kind: "backup"; readonly path: string };
+type Store = SelectedStore | { readonly kind: "member"; readonly path: string };
+type Source = Store | { readonly kind: "backup"; readonly path: string };
 type Range = { readonly from: number; readonly to: number } | "snapshot";
 /** Chooses the reader of payloads. `records` is the store's snapshot, if that can be read in advance. */
 type ReaderChoice = (records: AsyncIterable<SnapshotRecord> | undefined) => Promise<PayloadReader>;
@@ -91,6 +93,8 @@ async function sourceOf(store: SelectedStore | undefined, operands: readonly str
     const hint = path.includes("://") ? ". hawser log takes a data directory or a backup file, not a URL" : "";
     throw new CommandError(`cannot read ${path}: ${reasonOf(cause)}${hint}`, { cause });
   });
+  const { isMemberSource } = await import("../../runtime/engine/inspection/index.ts");
+  if (await isMemberSource(path)) return { kind: "member", path };
   return stats.isDirectory() ? { kind: "directory", directory: path } : { kind: "backup", path };
 }
 
@@ -167,13 +171,17 @@ async function readerOf(model: Model, commands: string, functions: OwnFunctions)
 
 // The readers need generated code. They are imported late, because the other commands must run without that code.
 
-async function* storeLines(store: SelectedStore, range: Range, readerFor: ReaderChoice): AsyncIterable<LogLine> {
+async function openStore(store: Store): Promise<LogSource> {
+  const { openDirectorySource, openMemberSource } = await import("../../runtime/engine/inspection/index.ts");
+  if (store.kind === "directory") return openDirectorySource(store.directory);
+  if (store.kind === "member") return openMemberSource(store.path);
+  return (await import("../../runtime/engine/inspection/etcd-source.ts")).openEtcdSource(store.options);
+}
+
+async function* storeLines(store: Store, range: Range, readerFor: ReaderChoice): AsyncIterable<LogLine> {
   const inspection = await import("../../runtime/engine/inspection/index.ts");
-  const { chunksWithoutRows, openDirectorySource, readLog, readSnapshot } = inspection;
-  const source =
-    store.kind === "directory"
-      ? await openDirectorySource(store.directory)
-      : await (await import("../../runtime/engine/inspection/etcd-source.ts")).openEtcdSource(store.options);
+  const { chunksWithoutRows, readLog, readSnapshot } = inspection;
+  const source = await openStore(store);
   try {
     const { snapshot } = source;
     const chunks = snapshot?.chunks;
@@ -186,7 +194,7 @@ async function* storeLines(store: SelectedStore, range: Range, readerFor: Reader
     }
     if (snapshot === undefined) throw new CommandError("the store has no snapshot yet: leave --snapshot out");
     if (records === undefined) {
-      throw new CommandError("the snapshots are on the disks of the members: take a backup, and print that");
+      throw new CommandError("the snapshots are on the disks of the members: give a member's SNAPSHOTS, or a backup");
     }
     yield* linesOfSnapshot(records(), read, inspection);
   } finally {

@@ -4,6 +4,7 @@ export { extensionIn, extensionMessageIn } from "../../protocol/replicated/jobs/
 export { EngineError } from "../consensus.ts";
 export { openDirectorySource } from "./directory-source.ts";
 export { chunksWithoutRows } from "./log-source.ts";
+export { isMemberSource, openMemberSource } from "./member-source.ts";
 export {
   hasData,
   type LogItem,

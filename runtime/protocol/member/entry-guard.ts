@@ -4,7 +4,7 @@ import { migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry } from "../replicated/replicated-state.ts";
 import { identityIn } from "../replicated/store-identity.ts";
 import { OPERATOR_SESSION } from "../replicated/system-port.ts";
-import { ROLL_BACK_COMMAND, STOP_NEEDS_SNAPSHOT } from "../shared/snapshot-advice.ts";
+import { RESTORE_CLUSTER, ROLL_BACK_COMMAND, STOP_NEEDS_SNAPSHOT } from "../shared/snapshot-advice.ts";
 import { aheadCodeOf, foreignEntryError } from "./code-ahead.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { MemberContext } from "./member-context.ts";
@@ -125,7 +125,7 @@ export class EntryGuard {
     const objection = incompatibilityOf(this.#member.replicated, entry, this.#member.options.versions);
     if (objection === undefined) return undefined;
     if (objection.type === "restoring") {
-      const advice = "restore again, or if the backup went onto the disk of one member, start that member first";
+      const advice = `restore again, or if the backup went onto the disk of one member, start that member first. ${RESTORE_CLUSTER}`;
       return new EngineError("ERR_RESTORE_UNFINISHED", `a restore into this store has not finished: ${advice}`);
     }
     const own = oldestVersion === version ? `version ${version}` : `the versions ${oldestVersion} to ${version}`;

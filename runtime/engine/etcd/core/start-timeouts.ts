@@ -1,3 +1,4 @@
+import { RESTORE_CLUSTER } from "../../../protocol/shared/snapshot-advice.ts";
 import { EngineError } from "../../consensus.ts";
 import { limits } from "../limits.ts";
 
@@ -37,7 +38,7 @@ export class StartTimeouts {
     if (nowMs - (this.#advancedAtMs ?? nowMs) < limits.etcdStartTimeoutMs) return;
     if (isOwnDisk) throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", problem);
     const advice = "Start one of these members, or copy the files of its directory, or of a backup, into this member's";
-    throw new EngineError("ERR_SNAPSHOT_MISSING", `${problem}. ${advice}`);
+    throw new EngineError("ERR_SNAPSHOT_MISSING", `${problem}. ${advice}. ${RESTORE_CLUSTER}`);
   }
 
   /** Notes that a need is not met, with the reason. `sinceMs`: when that began, unless an earlier failure was noted. */

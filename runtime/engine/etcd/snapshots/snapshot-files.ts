@@ -518,7 +518,7 @@ async function headOf(path: string, parts: readonly Part[]): Promise<Head> {
   }
 }
 
-async function* chunksOf(handle: FileHandle, parts: readonly Part[], path: string): AsyncGenerator<Uint8Array> {
+export async function* chunksOf(handle: FileHandle, parts: readonly Part[], path: string): AsyncGenerator<Uint8Array> {
   let position = 0;
   for (const part of parts) {
     const bytes = await readPart(handle, part, position);
@@ -529,7 +529,7 @@ async function* chunksOf(handle: FileHandle, parts: readonly Part[], path: strin
   }
 }
 
-function decodeManifest(bytes: Uint8Array, digest: string): SnapshotManifest {
+export function decodeManifest(bytes: Uint8Array, digest: string): SnapshotManifest {
   const actual = digestOf(bytes);
   if (actual !== digest) throw new DamagedSnapshotError(`the manifest has the digest ${actual}, not ${digest}`);
   const { message } = decodeFileMessage(bytes);

@@ -1,0 +1,106 @@
+/** Reads the snapshots that a cluster's member keeps on its disk. It needs no etcd, takes no lock, and changes no file. */
+import { open, readdir, readFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import type { SnapshotManifest } from "../../../generated/member-snapshots/messages.ts";
+import { ignoreMissing, STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
+import { checkpointOf, readCheckpoint, withRows } from "../../state/files/with-rows.ts";
+import { EngineError } from "../consensus.ts";
+import { unusableDirectory } from "../data-directory.ts";
+import { DamagedSnapshotError } from "../etcd/snapshots/snapshot-errors.ts";
+import { chunksOf, decodeManifest } from "../etcd/snapshots/snapshot-files.ts";
+import { dataFile } from "../lmdb/lmdb-data-file.ts";
+import type { LogSource, SourceSnapshot } from "./log-source.ts";
+
+/** One snapshot of a member. The entries after it are only in etcd. */
+export interface MemberSource extends LogSource {
+  readonly snapshot: SourceSnapshot & { chunks(): AsyncIterable<Uint8Array> };
+  readonly manifestPath: string;
+}
+
+interface FoundSnapshot {
+  readonly path: string;
+  /** `undefined` if it is damaged. */
+  readonly manifest: SnapshotManifest | undefined;
+}
+
+/** Whether a path is a member's `SNAPSHOTS`, or the manifest of one snapshot in it. */
+export async function isMemberSource(path: string): Promise<boolean> {
+  if (isManifest(path)) return true;
+  // The other readers explain a path that cannot be listed.
+  const names = await readdir(path).catch((): string[] => []);
+  return names.some(isManifest) && !names.includes(dataFile);
+}
+
+/** Opens the snapshot of a manifest, or the newest one in a directory. Throws `EngineError`. */
+export async function openMemberSource(path: string): Promise<MemberSource> {
+  try {
+    return await openSnapshot(isManifest(path) ? await readManifest(path) : await newestIn(path));
+  } catch (error) {
+    throw explained(error, path);
+  }
+}
+
+async function openSnapshot({ path, manifest }: FoundSnapshot): Promise<MemberSource> {
+  if (manifest === undefined) throw new DamagedSnapshotError(`${path} is damaged`);
+  const { index, parts } = manifest;
+  const partsPath = path.replace(/manifest$/, "parts");
+  const opened = await open(partsPath).catch(ignoreMissing);
+  if (opened === undefined) throw new DamagedSnapshotError(`${partsPath} is missing`);
+  const stored = async function* (): AsyncGenerator<Uint8Array> {
+    try {
+      yield* chunksOf(opened, parts, partsPath);
+    } catch (error) {
+      throw explained(error, dirname(path));
+    }
+  };
+  try {
+    const first = await chunksOf(opened, parts, partsPath).next();
+    const checkpoint = first.done ? undefined : checkpointOf(first.value);
+    const stateDirectory = join(dirname(path), STATE_FOLDER);
+    const onDisk = checkpoint && { chunks: stored, open: () => readCheckpoint(stateDirectory, checkpoint) };
+    return {
+      manifestPath: path,
+      snapshot: { index, chunks: () => withRows(stored(), stateDirectory), ...(onDisk && { onDisk }) },
+      lastIndex: index,
+      entriesFrom: async () => [],
+      close: () => opened.close(),
+    };
+  } catch (error) {
+    await opened.close();
+    throw error;
+  }
+}
+
+/** A member keeps the files of its former stores, whose indexes say nothing about which state is newer. */
+async function newestIn(directory: string): Promise<FoundSnapshot> {
+  const names = (await readdir(directory)).filter(isManifest);
+  const found = await Promise.all(names.map((name) => readManifest(join(directory, name))));
+  const stores = new Set(found.map(({ manifest }) => manifest?.storeId));
+  const [newest] = found.sort((a, b) => (b.manifest?.index ?? 0) - (a.manifest?.index ?? 0));
+  if (newest !== undefined && stores.size === 1) return newest;
+  const choices = found.map(({ path, manifest }) => `${path}${manifest === undefined ? " (damaged)" : ""}`);
+  const reason = stores.has(undefined) ? "a damaged manifest" : "snapshots of several stores";
+  const advice = "Give one of these files instead; hawser restore FILE --check shows its time";
+  throw new EngineError(
+    "ERR_DATA_DIRECTORY_UNUSABLE",
+    `${directory} has ${reason}, so the newest state is unknown. ${advice}: ${choices.join(", ")}`,
+  );
+}
+
+async function readManifest(path: string): Promise<FoundSnapshot> {
+  try {
+    return { path, manifest: decodeManifest(await readFile(path), basename(path, ".manifest")) };
+  } catch (error) {
+    if (error instanceof DamagedSnapshotError) return { path, manifest: undefined };
+    throw error;
+  }
+}
+
+function isManifest(path: string): boolean {
+  return /^[0-9a-f]{64}\.manifest$/.test(basename(path));
+}
+
+function explained(cause: unknown, path: string): unknown {
+  if (cause instanceof DamagedSnapshotError) return new EngineError("ERR_STORE_CORRUPT", cause.message, { cause });
+  return cause instanceof Error && "syscall" in cause ? unusableDirectory(path, cause) : cause;
+}
