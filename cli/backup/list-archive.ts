@@ -23,6 +23,11 @@ export async function listArchive(archive: Archive, output: CommandOutput): Prom
     output.print(lines.filter((line) => line !== "").join("\n  "));
   }
   if (listed.length === 0) output.print(`${archive.name} has no chain.`);
+  const { owner } = await archive.ownerRecord();
+  if (owner !== undefined)
+    output.print(
+      `The owner is the deployment ${owner.deployment}, since entry ${owner.index}, ${timeOf(owner.atUnixMs)}.`,
+    );
   return 0;
 }
 
@@ -70,5 +75,5 @@ const REASONS: Readonly<Record<ChainOrigin["cause"], string>> = {
   Gap: "because entries were dropped",
   Repair: "because files were lost, damaged or put back",
   Rival: "while another server wrote to the archive",
-  Takeover: "after another server had stopped writing",
+  Takeover: "after another server had stopped writing, or by BACKUP_TAKE_OVER",
 };

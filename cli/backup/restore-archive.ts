@@ -1,9 +1,13 @@
 /** The part of `hawser restore` that reads the archive of a continuous backup. */
 
+import { cleaned } from "../../runtime/run/variables.ts";
 import { Archive } from "../../runtime/server/archive/archive.ts";
+import type { OwnerRecord } from "../../runtime/server/archive/history/ownership.ts";
 import { ArchiveEndsError } from "../../runtime/server/archive/history/refusals.ts";
 import type { Wanted } from "../../runtime/server/archive/history/restore-plan.ts";
+import { checkOwner } from "../../runtime/server/archive/options.ts";
 import { restoreState } from "../../runtime/server/archive/restore-run.ts";
+import { type TakeOver, takingOver } from "../../runtime/server/archive/take-over.ts";
 import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { PART_KEYS_WARNING, sizeOf, timeOf } from "../describe.ts";
@@ -16,6 +20,7 @@ interface Choices {
   readonly at?: string | undefined;
   readonly "accept-end"?: boolean | undefined;
   readonly chain?: string | undefined;
+  readonly "take-over"?: boolean | undefined;
   readonly list?: boolean | undefined;
   readonly verify?: boolean | undefined;
   readonly "if-archived"?: boolean | undefined;
@@ -35,9 +40,14 @@ export async function restoreArchive(
   const withBytesRead = <Result>(work: () => Promise<Result>) =>
     withProgress(output, () => `read ${sizeOf(archive.readBytes)}`, work);
   try {
+    if (choices["take-over"] && target === undefined) throw new CommandError("--take-over needs a store to fill");
     if (choices.list) return await withBytesRead(() => listArchive(archive, output));
     if (choices.verify) return await verifyArchive(archive, output);
-    const reached = await withBytesRead(() => restoreState(archive, wanted, target, output.print));
+    const record = await archive.ownerRecord();
+    const takeOver = choices["take-over"] ? takeOverOf(archive, record) : undefined;
+    const reached = await withBytesRead(() =>
+      restoreState(archive, wanted, target && { ...target, takeOver }, output.print),
+    );
     if (reached === undefined) {
       const problem = `${archive.name} has no state of a continuous backup`;
       if (!choices["if-archived"])
@@ -58,6 +68,7 @@ export async function restoreArchive(
       );
     else
       output.print(`The store has ${state}. Start the servers now, with the code of that time; all sessions then end.`);
+    if (target !== undefined && record.number > 0) output.print(takeOver === undefined ? IS_FORK : IS_OWNER);
     return 0;
   } catch (error) {
     if (!(error instanceof ArchiveEndsError) || (wanted.atUnixMs ?? 0) <= Date.now()) throw error;
@@ -65,6 +76,14 @@ export async function restoreArchive(
   } finally {
     archive.close();
   }
+}
+
+/** An archive without an owner needs no record, because any restored store takes it over. */
+function takeOverOf(archive: Archive, record: OwnerRecord): TakeOver | undefined {
+  const deployment = cleaned(process.env["BACKUP_OWNER"] ?? "") || record.owner?.deployment;
+  if (deployment !== undefined) return takingOver(archive, record, checkOwner("BACKUP_OWNER", deployment));
+  if (record.number === 0) return undefined;
+  throw new CommandError("the record of the archive's owner is damaged, so --take-over needs BACKUP_OWNER");
 }
 
 /** A time must name its zone, because a wrong guess would restore a state that is hours away. */
@@ -81,3 +100,7 @@ function wantedAt(text: string | undefined): Wanted {
     `--at is ${JSON.stringify(text)}, it must be an entry, or a time with a zone such as 2026-01-01T12:00:00Z`,
   );
 }
+
+const IS_OWNER = "It has taken over the archive, so the former store no longer starts with it.";
+const IS_FORK =
+  "It has not taken over the archive. Start a copy with BACKUP_TO=off; with the archive, the start says how to take over.";

@@ -34,6 +34,8 @@ Options:
   --at TIME|ENTRY         an earlier state: 2026-01-01T12:00:00Z, or the number of the last entry to keep
   --accept-end            a time after the end of the archive gives its last state, as is right for an idle service
   --chain NAME            choose a history by its last chain, if several stores have written to the archive
+  --take-over             make the restored store the archive's owner, so that it may start with BACKUP_TO. The former
+                          store then stops. The deployment keeps its name, unless BACKUP_OWNER gives another
   --list                  show the chains of the archive, with the entries and times that each has
   --verify                read all files of the archive, and show the times whose files are complete. It does not run
                           your code: the flag --replay-archive of your server does
@@ -70,6 +72,7 @@ const options = {
   at: { type: "string" },
   "accept-end": { type: "boolean" },
   chain: { type: "string" },
+  "take-over": { type: "boolean" },
   list: { type: "boolean" },
   verify: { type: "boolean" },
   "if-empty": { type: "boolean" },
@@ -134,7 +137,7 @@ async function isArchive(source: string, values: Values): Promise<boolean> {
   const { isMemberSource } = await import("../../runtime/engine/inspection/index.ts");
   const isMember = await isMemberSource(source);
   if (!isMember && (await stat(source)).isDirectory()) return true;
-  const stray = (["at", "accept-end", "chain", "list", "verify", "if-archived"] as const).find(
+  const stray = (["at", "accept-end", "chain", "take-over", "list", "verify", "if-archived"] as const).find(
     (name) => values[name] !== undefined,
   );
   const kind = isMember ? "has a member's snapshots" : "is a file";

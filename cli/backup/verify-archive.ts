@@ -2,9 +2,12 @@
 
 import type { Archive } from "../../runtime/server/archive/archive.ts";
 import { checkChain, type Damage } from "../../runtime/server/archive/check-chain.ts";
+import { crossesRelease, REPAIR_ADVICE } from "../../runtime/server/archive/history/code-changes.ts";
+import type { ArchiveView } from "../../runtime/server/archive/history/ownership.ts";
 import { restorableSpans, type Span } from "../../runtime/server/archive/history/restorable-spans.ts";
 import { planRestore, type RestorePlan } from "../../runtime/server/archive/history/restore-plan.ts";
 import type { HistoryTree } from "../../runtime/server/archive/history/tree.ts";
+import { ownerPath } from "../../runtime/server/archive/names.ts";
 import type { ListedChain } from "../../runtime/server/archive/old-formats/guessed-origins.ts";
 import { listChains, treeOf } from "../../runtime/server/archive/read-tree.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
@@ -35,10 +38,25 @@ export async function verifyArchive(archive: Archive, output: CommandOutput): Pr
   const lacksEntries = spans.some(
     ({ refusal }) => refusal && "code" in refusal && refusal.code === "ERR_BACKUP_DAMAGED",
   );
-  const isComplete = damages.length === 0 && !lacksEntries && !(newest instanceof Error);
+  const obstacle =
+    newest instanceof Error ? undefined : obstacleTo(newest, { tree, record: await archive.ownerRecord() });
+  if (obstacle !== undefined) output.print(obstacle);
+  const isComplete = damages.length === 0 && obstacle === undefined && !lacksEntries && !(newest instanceof Error);
   output.print(ONLY_FILES_CHECKED);
   output.print(isComplete ? "The archive is intact." : "The archive is damaged or incomplete.");
   return isComplete ? 0 : 1;
+}
+
+/** Why a restore may fail although its files are intact. */
+function obstacleTo(plan: RestorePlan, { tree, record }: ArchiveView): string | undefined {
+  if (record.number > 0 && record.owner === undefined)
+    return `damaged: ${ownerPath(record.number)}. AUTO_RESTORE needs BACKUP_TAKE_OVER until the leader has replaced it`;
+  const change = plan.leaderChanges.find(({ isCovered }) => !isCovered);
+  const isRelease = crossesRelease(tree, plan);
+  // Within one release the code has seldom changed. That doubt fails only an archive with an owner, as in `hawser status`.
+  if (change === undefined || (!isRelease && record.number === 0)) return undefined;
+  const cause = isRelease ? "Another release began" : "The code or its files may have changed";
+  return `${cause} at entry ${change.index}, and the archive has no snapshot since. A running server uploads one. If it is lost, ${REPAIR_ADVICE}.`;
 }
 
 async function readAll(archive: Archive, output: CommandOutput) {

@@ -103,6 +103,11 @@ export const ruleTable = {
     from: "deploy",
     text: "After a restart with the same code, the continuous backup uploads no new snapshot.",
   },
+  stopSnapshots: {
+    edition: 1,
+    from: "deploy",
+    text: "A clean stop uploads a snapshot to the continuous backup, so that a restore does not need the former code.",
+  },
   announcedLayouts: {
     edition: 1,
     from: "served",
@@ -127,6 +132,11 @@ export const ruleTable = {
     edition: 2,
     from: "schema",
     text: "`hawser generate` refuses a schema that its lock refuses. Other schemas get a warning.",
+  },
+  provenSnapshots: {
+    edition: 2,
+    from: "deploy",
+    text: "The continuous backup no longer assumes that the same program gives the same outcomes. A start uploads a snapshot, unless it has replayed all entries since the archive's.",
   },
   rolePriority: {
     edition: 2,

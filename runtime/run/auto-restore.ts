@@ -5,8 +5,10 @@ import { EngineError } from "../engine/consensus.ts";
 import { hasData, openDirectorySource } from "../engine/inspection/index.ts";
 import { Archive } from "../server/archive/archive.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
-import { readEnds } from "../server/archive/read-tree.ts";
+import { refusedRestore, takeOverCode } from "../server/archive/owner-refusals.ts";
+import { readEnds, readView } from "../server/archive/read-tree.ts";
 import { restoreState } from "../server/archive/restore-run.ts";
+import { type TakeOver, takingOver } from "../server/archive/take-over.ts";
 import type { RestoreTarget } from "../server/backup/fill-store.ts";
 import { limits } from "../server/limits.ts";
 import type { Logger } from "../telemetry/logging.ts";
@@ -23,9 +25,9 @@ export interface RestoringServer {
   readonly oldestVersion: number;
 }
 
-/** Resolves when the server may start. A store with data is left alone, and the archive is not read. */
+/** Resolves when the server may start. A store with data is left alone. */
 export async function autoRestore(
-  { to, key }: ContinuousBackupOptions,
+  backup: ContinuousBackupOptions,
   { settings, certificates, log, signal, oldestVersion }: RestoringServer,
 ): Promise<void> {
   const target = targetOf(settings, certificates);
@@ -33,16 +35,17 @@ export async function autoRestore(
   // store.
   if (await target.hasData().catch((error) => mustExist(settings) || Promise.reject(error))) return;
   const say = (text: string) => log.info({ event: "restoring" }, text);
-  const archive = new Archive(to, key, (problem) => say(`Trying again: ${problem}`));
+  const archive = new Archive(backup.to, backup.key, (problem) => say(`Trying again: ${problem}`));
   signal.addEventListener("abort", () => archive.close());
   try {
+    const takeOver = await takeOverFor(archive, backup);
     const sign = await signOfLife(archive, settings);
     if (sign !== undefined) {
       if (await target.hasData()) return;
       const advice = "Correct DATA, ETCD or ETCD_PREFIX. If this server is to be a copy, give it no BACKUP_TO";
       throw new EngineError("ERR_STORE_REPLACED", `the store has no data, but the service runs: ${sign}. ${advice}`);
     }
-    const reached = await restoreState(archive, {}, { ...target, oldestVersion }, say);
+    const reached = await restoreState(archive, {}, { ...target, oldestVersion, takeOver }, say);
     if (reached === undefined) return say(`The store has no data, and ${archive.name} has no state.`);
     const fields = { event: "restored", index: reached.index, at: new Date(reached.atUnixMs).toJSON() };
     log.warn(fields, "the store had no data, and was restored from the archive");
@@ -53,6 +56,19 @@ export async function autoRestore(
   } finally {
     archive.close();
   }
+}
+
+/** Only the recorded deployment restores by itself. Resolves with `undefined` if the archive has no owner and gets none. */
+async function takeOverFor(
+  archive: Archive,
+  { owner, takeOver }: ContinuousBackupOptions,
+): Promise<TakeOver | undefined> {
+  const view = await readView(archive);
+  const { record, tree } = view;
+  if (tree.live.length === 0 || (owner === undefined && record.number === 0)) return undefined;
+  const isAllowed = record.owner?.deployment === owner || takeOver === takeOverCode(view, owner);
+  if (owner === undefined || !isAllowed) throw refusedRestore(view, owner);
+  return takingOver(archive, record, owner);
 }
 
 function targetOf(settings: Settings, certificates: Certificates): RestoreTarget {

@@ -20,6 +20,9 @@ Lists have commas between their items.
 With --replay-archive it serves nothing. It restores BACKUP_TO into a temporary directory, starts this code on that
 copy, and exits: with 0 if a restore starts, 1 if it fails, and 2 if the test could not run.
 
+With --repair-archive it stores the snapshot that BACKUP_TO lacks between the entries of this code and those of newer
+code, and exits likewise.
+
 With --try-upgrade SOURCE it serves nothing. It upgrades a temporary copy of a backup file or an archive, shows rows
 before and after, and exits: with 0 if the upgrade passes, 1 if it fails, and 2 if it could not be tried.
 

@@ -63,8 +63,10 @@ function applies(name: SettingName, settings: Settings, program: ProgramOptions)
 const LATER_SETTINGS: readonly SettingName[] = [
   "acceptDealers",
   "adminLocalOnly",
+  "backupOwner",
   "backupReuseSnapshot",
   "backupSameDisk",
+  "backupTakeOver",
   "backupVerifyRate",
   "createUntil",
   "stateStorage",

@@ -14,7 +14,8 @@ import { prepareService, type RunningService } from "./start-service.ts";
 /**
  * Runs one server, and takes over the process for it. The server reads its settings from flags and environment
  * variables, which `--help` lists; logs JSON; serves probes, metrics, backups and the admin page; and handles signals
- * and systemd. With `--replay-archive` it only tests a restore of the continuous backup, with `--try-upgrade` it only
+ * and systemd. With `--replay-archive` it only tests a restore of the continuous backup, with `--repair-archive` it only
+ * stores a missing snapshot there, with `--try-upgrade` it only
  * upgrades a copy of a backup, and with `--roll-back` it only activates the previous release. It then exits.
  *
  * Resolves when the server serves, and never rejects. The process exits when the server stops: with code 0 after a
@@ -36,6 +37,7 @@ export async function runService(options: RunOptions & AppOptions): Promise<Runn
     ignoreForeignVariables(settings, program.stateMachine);
     checkNearMisses(settings, program);
     if (settings.asksForReplay) return await replay(program, settings);
+    if (settings.asksForRepair) return await repair(program, settings);
     if (settings.upgradeSource !== undefined) return await tryAndExit(program, settings, settings.upgradeSource);
     if (settings.asksForRollback) return await rollBackAndExit(program, settings);
     const { current } = development;
@@ -73,6 +75,14 @@ async function replay(options: ProgramOptions, settings: Settings): Promise<neve
   const problem = await settings.naming(() => replayArchive(options, settings, print));
   if (problem === undefined) return exit(0, process.stdout);
   return exit(1, process.stderr, `A restore with this code fails: ${problem}`);
+}
+
+async function repair(options: ProgramOptions, settings: Settings): Promise<never> {
+  exitAtSignals();
+  const { repairArchive } = await import("./repair-archive.ts");
+  const problem = await settings.naming(() => repairArchive(options, settings, print));
+  if (problem === undefined) return exit(0, process.stdout);
+  return exit(1, process.stderr, `The archive was not repaired: ${problem}`);
 }
 
 async function tryAndExit(options: ProgramOptions, settings: Settings, source: string): Promise<never> {

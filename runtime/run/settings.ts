@@ -29,7 +29,8 @@ export class Settings {
   readonly asksForHelp: boolean;
   /** `--replay-archive` has no variable, because a server that inherited it would never serve. */
   readonly asksForReplay: boolean;
-  /** `--roll-back` and `--accept-loss` have none either. */
+  /** `--repair-archive`, `--roll-back` and `--accept-loss` have none either. */
+  readonly asksForRepair: boolean;
   readonly asksForRollback: boolean;
   readonly acceptsLoss: boolean;
   /** The backup or archive of `--try-upgrade`, which has none either. */
@@ -47,11 +48,12 @@ export class Settings {
     const flags = parseFlags(args);
     this.asksForHelp = "help" in flags;
     this.asksForReplay = "replay-archive" in flags;
+    this.asksForRepair = "repair-archive" in flags;
     this.asksForRollback = "roll-back" in flags;
     this.acceptsLoss = "accept-loss" in flags;
     if (this.acceptsLoss && !this.asksForRollback && !("try-upgrade" in flags))
       throw new InvalidArgumentError("--accept-loss needs --roll-back or --try-upgrade");
-    const tasks = ["roll-back", "replay-archive", "try-upgrade"].filter((flag) => flag in flags);
+    const tasks = ["roll-back", "replay-archive", "repair-archive", "try-upgrade"].filter((flag) => flag in flags);
     if (tasks.length > 1) throw new InvalidArgumentError(`--${tasks.join(" and --")} exclude each other`);
     const [source, another] = flags["try-upgrade"] ?? [];
     if (source === "" || another !== undefined)
@@ -219,6 +221,7 @@ function parseFlags(args: readonly string[]): Readonly<Record<string, readonly u
     const options = {
       ...Object.fromEntries(flags),
       help: { type: "boolean", short: "h", multiple: true },
+      "repair-archive": { type: "boolean", multiple: true },
       "replay-archive": { type: "boolean", multiple: true },
       "roll-back": { type: "boolean", multiple: true },
       "try-upgrade": { type: "string", multiple: true },
@@ -262,6 +265,7 @@ const OPTIONS: OptionNames = {
   acceptDealers: "acceptDealers",
   address: "address",
   "continuousBackup.to": "backupTo",
+  "continuousBackup.owner": "backupOwner",
   "continuousBackup.key": "backupKey",
   "continuousBackup.keepDays": "backupKeepDays",
   curve: "curveKeys",

@@ -177,6 +177,7 @@ function chooseMembership(
 async function restoreIfLost(server: Server, restoring: Omit<RestoringServer, "signal">): Promise<void> {
   const { settings } = restoring;
   const backup = continuousBackupOf(settings);
+  if (backup !== undefined && backup.owner === undefined) restoring.log.warn({ event: "backupOwnerMissing" }, NO_OWNER);
   if (!settings.isOn("autoRestore") || backup === undefined) return;
   const { autoRestore } = await import("./auto-restore.ts");
   const stopping = new AbortController();
@@ -257,6 +258,8 @@ function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undef
   return {
     to,
     key: settings.text("backupKey"),
+    owner: settings.text("backupOwner"),
+    takeOver: settings.text("backupTakeOver"),
     keepDays: settings.number("backupKeepDays"),
     verifyBytesPerSecond: settings.number("backupVerifyRate"),
     allowSameDisk: settings.isOn("backupSameDisk"),
@@ -280,5 +283,7 @@ async function stopAndThrow(stop: () => Promise<void>, error: unknown): Promise<
   throw error;
 }
 
+const NO_OWNER =
+  "any restored copy with these settings can take over the archive: set BACKUP_OWNER to a name that only this deployment has, as docs/operating/archive-owner.md shows";
 const UNRELEASED =
   "the schema has changes that are not released, so a later edit can make this store unreadable: run hawser release, and commit its files";

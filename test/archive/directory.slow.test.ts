@@ -287,13 +287,7 @@ test("an old copy of the store does not become the newest state, also if the sto
     await stop();
     if (command === "b") cpSync(at("new"), at("copy"), { recursive: true });
   }
-  for (const data of ["data", "copy"]) {
-    const { server, stop } = await start(data);
-    await expect
-      .poll(() => server.status().continuousBackup?.problem)
-      .toContain("this store lacks entries of the chain");
-    await stop();
-  }
+  for (const data of ["data", "copy"]) await expect(start(data)).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
   expect(await restored()).toBe("a,b,c");
 });
 

@@ -92,6 +92,45 @@ describeWithS3("behind a faulty proxy", (kind) => {
     vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
   });
 
+  const claimant = { deployment: "shop", storeId: "store", index: 1, epoch: 1, deposed: [] };
+
+  test("a takeover loses to one that has written between its check and its write", async () => {
+    const archive = archiveAt((await bucket()).to);
+    const before = await archive.ownerRecord();
+    fault = async ({ method }, _, relay) => {
+      if (method !== "PUT") return relay();
+      fault = undefined;
+      await archive.replaceOwner(before, { ...claimant, deployment: "faster" });
+      return relay();
+    };
+    await expect(archive.replaceOwner(before, claimant)).rejects.toMatchObject({ code: "ERR_ARCHIVE_NOT_OWNED" });
+    expect(await archive.ownerRecord()).toMatchObject({ number: 1, owner: { deployment: "faster" } });
+  });
+
+  test.each(["lacks conditional writes", "loses an answer"])("a takeover works if the provider %s", async (flaw) => {
+    const archive = archiveAt((await bucket()).to);
+    const before = await archive.ownerRecord();
+    fault = ({ headers }, response, relay) => {
+      if (headers["if-none-match"] === undefined) return relay();
+      if (flaw === "lacks conditional writes") return refuse(response, 501, "NotImplemented");
+      fault = undefined;
+      return relay((_, to) => to.destroy());
+    };
+    const record = await archive.replaceOwner(before, claimant);
+    await expect(archive.replaceOwner(before, claimant)).rejects.toMatchObject({ code: "ERR_ARCHIVE_NOT_OWNED" });
+    expect(await archive.ownerRecord()).toEqual(record);
+  });
+
+  test("a server starts although its archive does not answer", async () => {
+    const { to } = await bucket();
+    await (await run(to, "a", { owner: "shop" })).stop();
+    Object.assign(limits, { archiveStartTimeoutMs: 50, archiveRequestTimeoutMs: 600_000, archiveStopTimeoutMs: 50 });
+    fault = () => {};
+    const { reports, client } = await start("data", { continuousBackup: { to, owner: "shop" } });
+    await order(client, "b");
+    expect(reports).toContainEqual({ type: "engineProblem", problem: expect.stringContaining("has not answered") });
+  });
+
   test("old chains go from a bucket with versions, however many empty folders it lists", async () => {
     const { Bucket, to } = await bucket();
     await admin.send(new sdk.PutBucketVersioningCommand({ Bucket, VersioningConfiguration: { Status: "Enabled" } }));

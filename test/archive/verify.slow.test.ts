@@ -208,10 +208,12 @@ test("a member that saw the store begin warns of an empty archive when it first 
     migrator: undefined,
     codeVersion: 1,
     refusesEntries: false,
+    fail: (error) => expect.fail(error.message),
     confirm: async () => {},
     backup: () => Readable.from([]),
     report: (report) => reports.push(report),
     dataDirectory: undefined,
+    isSingleMember: true,
     time: () => ({ unixMs, differs: false }),
   });
   cleanup(() => shipper.setLeading(false));
@@ -280,7 +282,13 @@ test("the last intact snapshot outlives its retention while the later ones are d
   const options = { to: at("archive"), keepDays: 1, allowSameDisk: true, verifyBytesPerSecond: 1 };
   const checked = checkContinuousBackup(options) as NonNullable<ReturnType<typeof checkContinuousBackup>>;
   const time = () => ({ unixMs: Date.now() + 5 * 86_400_000, differs: false });
-  const keeper = new ArchiveKeeper(checked, { dataDirectory: undefined, time, warn() {}, damaged() {} });
+  const keeper = new ArchiveKeeper(checked, {
+    dataDirectory: undefined,
+    isSingleMember: true,
+    time,
+    warn() {},
+    damaged() {},
+  });
   cleanup(() => keeper.end());
   Object.assign(limits, { archiveClockDoubtMs: 0 });
   const [chains, before] = [await checked.archive.chains(), files()];

@@ -79,7 +79,17 @@ async function podsOf(name: string) {
       ADDRESS: `tcp://127.0.0.1:${port}`,
       HTTP_ADDRESS: "http://127.0.0.1:0",
     };
-    for (const { name, value = `my-service-${at}` } of container.env) {
+    const references: Record<string, string> = {
+      "metadata.name": `my-service-${at}`,
+      "metadata.namespace": "production",
+      "metadata.labels['app']": spec.template.metadata.labels.app,
+      "my-service-cluster": "5d1c0a52",
+    };
+    for (const {
+      name,
+      valueFrom,
+      value = references[valueFrom.fieldRef?.fieldPath ?? valueFrom.configMapKeyRef.name],
+    } of container.env) {
       env[name] = (name === "ETCD" ? etcd : `${value}`)
         .replace("/etc/my-service", secrets)
         .replace(/^\/state/, join(folder, `volume-${at}`))

@@ -128,7 +128,7 @@ export class Machines implements AsyncDisposable {
   #commandOfUnit(machine: string, name: string): string {
     const file = this.#here(`/etc/systemd/system/${name}.service`);
     if (!existsSync(file)) throw new Error(`${machine} has no unit ${name}`);
-    const text = readFileSync(file, "utf8").replaceAll("%p", name);
+    const text = readFileSync(file, "utf8").replaceAll("%p", name).replaceAll("%m", machine);
     const entry = (key: string) =>
       this.#here(this.#onMachine(machine, new RegExp(`^${key}=(.*)$`, "m").exec(text)?.[1] ?? ""));
     const ports = this.#here(`ADDRESS=tcp://${machine}:7000 ADMIN_ADDRESS=http://${machine}:7001`);

@@ -1,15 +1,18 @@
 /** Draws the life of a service, and writes its archive with the real decisions of leaders and the real files, in memory. */
+
 import type { Cause } from "../../generated/chain-origin/messages.ts";
 import { readLogEntry } from "../../runtime/engine/log-reading.ts";
 import { encodeEntry } from "../../runtime/protocol/replicated/entry-format.ts";
 import { EPOCHS_MAX } from "../../runtime/protocol/shared/history.ts";
 import { Archive } from "../../runtime/server/archive/archive.ts";
+import { objectionTo } from "../../runtime/server/archive/history/ownership.ts";
 import type { RestorePlan } from "../../runtime/server/archive/history/restore-plan.ts";
 import { expiredChains, unneeded } from "../../runtime/server/archive/history/retention.ts";
 import { type Chain, chainOf, logPath, partPath, snapshotPath } from "../../runtime/server/archive/names.ts";
 import { type Opening, openingOf } from "../../runtime/server/archive/opening.ts";
+import { refusalOf } from "../../runtime/server/archive/owner-refusals.ts";
 import type { Place } from "../../runtime/server/archive/place.ts";
-import { readEnds } from "../../runtime/server/archive/read-tree.ts";
+import { readView } from "../../runtime/server/archive/read-tree.ts";
 
 export interface Entry {
   readonly index: number;
@@ -187,7 +190,12 @@ export class ArchiveModel {
     const chain = chainOf((chains[0]?.number ?? 0) + 1, this.#now, STORE_ID, writer);
     const log = { appliedAfter: store.loadedIndex, queuedAfter: (store.queue[0]?.index ?? history.index + 1) - 1 };
     const leader = { writer, cause, atUnixMs: this.#now, history, copyIndex, code };
-    return openingOf(await readEnds(archive, chains), chain, leader, this.#faults.noReuse ? undefined : log);
+    const view = await readView(archive);
+    const unnamed = { deployment: undefined, admittedUnder: undefined, isRestorePending: false };
+    const candidate = { ...unnamed, storeId: STORE_ID, history, writer, newestUnixMs: this.#now };
+    const objection = objectionTo(candidate, view);
+    if (objection !== undefined) throw refusalOf(objection, candidate, view, archive.address);
+    return openingOf(view.tree, chain, leader, this.#faults.noReuse ? undefined : log);
   }
 
   async #open(store: Store, cause: Cause): Promise<void> {
@@ -323,6 +331,7 @@ function placeOf(files: Map<string, Uint8Array>): Place {
       if (files.has(path)) throw new Error(`${path} is written twice`);
       files.set(path, bytes);
     },
+    create: () => Promise.reject(new Error("the model has no owner")),
     read: async (path) => files.get(path),
     folders: async () => [...new Set(pathsAt("").map((path) => path.slice(0, path.indexOf("/"))))],
     files: async (folder, prefix = "") => pathsAt(`${folder}/${prefix}`).map((path) => path.slice(folder.length + 1)),

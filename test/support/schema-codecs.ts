@@ -7,6 +7,7 @@ import { loadSchema } from "../../codegen/schema/load.ts";
 import * as counter from "../../examples/counter/generated/codec.ts";
 import * as keyValue from "../../examples/key-value/generated/codec.ts";
 import * as appLink from "../../generated/app-link/codec.ts";
+import * as archiveOwner from "../../generated/archive-owner/codec.ts";
 import * as clientSession from "../../generated/client-session/codec.ts";
 import * as log from "../../generated/log/codec.ts";
 import * as memberSnapshots from "../../generated/member-snapshots/codec.ts";
@@ -85,6 +86,7 @@ export const codecs: readonly Codec[] = [
   ...codecsOf("schema/client-session.yaml", clientSession),
   ...codecsOf("schema/message-head.yaml", messageHead),
   ...codecsOf("schema/app-link.yaml", appLink),
+  ...codecsOf("schema/archive-owner.yaml", archiveOwner),
   ...codecsOf("schema/suspect-call.yaml", suspectCall),
   ...codecsOf("schema/page-cursor.yaml", pageCursor),
   ...codecsOf("schema/work-extension.yaml", workExtension),

@@ -78,6 +78,7 @@ const schemas: readonly SchemaFiles[] = [
   { schema: "schema/messages.yaml", codec: "generated/protocol/codec.ts" },
   { schema: "schema/log.yaml", codec: "generated/log/codec.ts" },
   { schema: "schema/backup.yaml", codec: "generated/backup/codec.ts" },
+  { schema: "schema/archive-owner.yaml", codec: "generated/archive-owner/codec.ts" },
   { schema: "schema/chain-origin.yaml", codec: "generated/chain-origin/codec.ts" },
   { schema: "schema/state.yaml", codec: "generated/state/codec.ts" },
   { schema: "schema/archive.yaml", codec: "generated/archive/codec.ts" },

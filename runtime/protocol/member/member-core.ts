@@ -129,6 +129,10 @@ export class MemberCore {
     return this.#queries.pendingCount;
   }
 
+  get hasFailed(): boolean {
+    return this.#member.failure !== undefined;
+  }
+
   get hasSnapshotFailed(): boolean {
     return this.#parts.snapshots.hasFailed;
   }

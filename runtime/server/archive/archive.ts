@@ -1,31 +1,42 @@
 import type { ContentMessage } from "../../../generated/archive/messages.ts";
+import { decodeOwnerMessage, encodeOwnerMessage } from "../../../generated/archive-owner/codec.ts";
+import type { Owner } from "../../../generated/archive-owner/messages.ts";
+import { decodeOriginMessage, encodeOriginMessage } from "../../../generated/chain-origin/codec.ts";
 import type { Origin } from "../../../generated/chain-origin/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { errorCodeOf } from "../../engine/data-directory.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { directoryPlace } from "./directory-place.ts";
+import type { OwnerRecord } from "./history/ownership.ts";
 import {
   type Chain,
   type ChainFiles,
   chainsIn,
   filesIn,
+  lastOwnerNumberIn,
+  newEpoch,
   ORIGIN,
+  OWNER_FOLDER,
   originPath,
+  ownerPath,
   PART_PREFIX,
+  REPAIR_ATTEMPT,
   SNAPSHOT_PREFIX,
   type SnapshotFile,
 } from "./names.ts";
 import type { OnRetry, Place } from "./place.ts";
 import { S3Error, statusOf } from "./s3-connection.ts";
 import { s3Place } from "./s3-place.ts";
-import { DamagedFileError, isForeign, seal, sealOrigin, unseal, unsealOrigin } from "./sealing.ts";
+import { DamagedFileError, isForeign, seal, sealPlain, unseal, unsealPlain } from "./sealing.ts";
 
 /**
  * The chains and files of a continuous backup. A failure of the backing storage rejects with `ERR_STORE_UNAVAILABLE`.
  */
 export class Archive {
   readonly name: string;
+  /** What `hawser restore` needs to find the archive. It has no secret. */
+  readonly address: string;
   readonly #place: Place;
   readonly #key: string | undefined;
   /** The chains without a file. A versioned bucket keeps listing their folders. */
@@ -40,6 +51,7 @@ export class Archive {
     this.#place = typeof address === "string" ? placeAt(address, onRetry) : address;
     this.#key = key;
     this.name = this.#place.name;
+    this.address = typeof address === "string" && address.includes("://") ? address : this.name;
   }
 
   /** Newest first. Empty folders of another store than `storeId`, or than that of the newest chain, are left out. */
@@ -75,12 +87,33 @@ export class Archive {
       .read(path)
       .catch((cause) => (isForbidden(cause) ? undefined : this.#unavailable(cause, `cannot give ${path}`)));
     this.readBytes += bytes?.length ?? 0;
-    return bytes && unsealOrigin(path, bytes);
+    return bytes && unsealPlain(path, bytes, decodeOriginMessage);
   }
 
   async writeOrigin(chain: Chain, origin: Origin): Promise<void> {
     const path = originPath(chain);
-    await this.#place.write(path, sealOrigin(path, origin)).catch(this.#unavailable);
+    await this.#place.write(path, sealPlain(path, encodeOriginMessage(origin))).catch(this.#unavailable);
+  }
+
+  async ownerRecord(): Promise<OwnerRecord> {
+    const number = lastOwnerNumberIn(await this.#place.files(OWNER_FOLDER).catch(this.#unavailable));
+    return { number, owner: number === 0 ? undefined : await this.#ownerIn(ownerPath(number)) };
+  }
+
+  async hasOwnerRecord(number: number): Promise<boolean> {
+    return (await this.#place.read(ownerPath(number)).catch(this.#unavailable)) !== undefined;
+  }
+
+  /** Writes the record after `before`. Rejects with `ERR_ARCHIVE_NOT_OWNED` if another writer was faster. */
+  async replaceOwner(before: OwnerRecord, store: Omit<Owner, "type" | "atUnixMs" | "nonce">): Promise<OwnerRecord> {
+    const number = before.number + 1;
+    const path = ownerPath(number);
+    const owner: Owner = { ...store, type: "Owner", atUnixMs: Date.now(), nonce: newEpoch() };
+    await this.#place.create(path, sealPlain(path, encodeOwnerMessage(owner))).catch(this.#unavailable);
+    // The write's own result would not do: its retry fails at the file of its first try.
+    if ((await this.#ownerIn(path))?.nonce === owner.nonce) return { number, owner };
+    const problem = `another store has just taken over ${this.name}: hawser restore --list shows the owner`;
+    throw new EngineError("ERR_ARCHIVE_NOT_OWNED", problem);
   }
 
   async snapshotOf(chain: Chain): Promise<SnapshotFile | undefined> {
@@ -124,14 +157,26 @@ export class Archive {
     return names.length > 0;
   }
 
+  /** Removes the parts that a leader has uploaded. Those of a repair stay, because it may still be running. */
   async removeParts(chain: Chain): Promise<void> {
-    const names = await this.#place.files(chain.name, PART_PREFIX).catch(this.#unavailable);
+    const all = await this.#place.files(chain.name, PART_PREFIX).catch(this.#unavailable);
+    const names = all.filter((name) => !name.startsWith(`${PART_PREFIX}${REPAIR_ATTEMPT}-`));
     // An empty folder must stay, because a log may be about to be written into it.
     if (names.length > 0) await this.#removeNamed(chain, names);
   }
 
   close(): void {
     this.#place.close();
+  }
+
+  /** Resolves with `undefined` for a damaged record, which the owner's leader replaces. */
+  async #ownerIn(path: string): Promise<Owner | undefined> {
+    const bytes = await this.#place.read(path).catch((cause) => this.#unavailable(cause, `cannot give ${path}`));
+    try {
+      return bytes && unsealPlain(path, bytes, decodeOwnerMessage);
+    } catch {
+      return undefined;
+    }
   }
 
   /** All files of a chain have one key and format, so a single file that differs is damaged. */

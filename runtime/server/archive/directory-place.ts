@@ -1,4 +1,5 @@
-import { open, readdir, readFile, rename, rm, rmdir, stat } from "node:fs/promises";
+import { randomUUID } from "node:crypto";
+import { lchown, link, open, readdir, readFile, rename, rm, rmdir, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { errorCodeOf, makeDirectory, syncDirectory } from "../../engine/data-directory.ts";
 import type { Place } from "./place.ts";
@@ -15,18 +16,22 @@ export function directoryPlace(directory: string): Place {
     async write(path, bytes) {
       const target = join(root, path);
       const draft = `${target}.new`;
-      await makeDirectory(dirname(target));
-      const file = await open(draft, "w", 0o600);
-      try {
-        await file.writeFile(bytes);
-        await file.sync();
-      } catch (error) {
-        await rm(draft, { force: true });
-        throw error;
-      } finally {
-        await file.close();
-      }
+      await writeFlushed(draft, bytes, "w");
       await rename(draft, target);
+      await syncDirectory(dirname(target));
+    },
+    async create(path, bytes) {
+      const target = join(root, path);
+      const draft = `${target}.${randomUUID()}.new`;
+      await writeFlushed(draft, bytes, "w");
+      try {
+        // A link never replaces a file. A file system without links gets the file in place, where a crash can leave it damaged.
+        await link(draft, target).catch(() => writeFlushed(target, bytes, "wx"));
+      } catch (error) {
+        if (errorCodeOf(error) !== "EEXIST") throw error;
+      } finally {
+        await rm(draft, { force: true });
+      }
       await syncDirectory(dirname(target));
     },
     read: (path) => readFile(join(root, path)).catch(ifMissing(undefined)),
@@ -39,6 +44,31 @@ export function directoryPlace(directory: string): Place {
     device: () => stat(root).then(({ dev }) => dev, ifMissing(undefined)),
     close() {},
   };
+}
+
+async function writeFlushed(path: string, bytes: Uint8Array, flags: "w" | "wx"): Promise<void> {
+  await makeDirectory(dirname(path));
+  const file = await open(path, flags, 0o600);
+  try {
+    await file.writeFile(bytes);
+    await file.sync();
+    await inheritOwner(path);
+  } catch (error) {
+    await rm(path, { force: true });
+    throw error;
+  } finally {
+    await file.close();
+  }
+}
+
+/** Operators take over and repair as root, and the server's user must be able to read those files and add more. */
+async function inheritOwner(path: string): Promise<void> {
+  if (process.getuid?.() !== 0) return;
+  const folder = dirname(path);
+  const { uid, gid } = await stat(dirname(folder));
+  if (uid === 0) return;
+  // A file system that maps root to another user refuses this, and needs none.
+  for (const created of [folder, path]) await lchown(created, uid, gid).catch(() => {});
 }
 
 function ifMissing<Value>(value: Value): (error: unknown) => Value {

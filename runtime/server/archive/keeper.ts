@@ -12,6 +12,7 @@ import { type BackupWarning, BackupWarnings } from "./warnings.ts";
 export interface KeepingMember {
   /** The directory of the store, if it is on this machine. */
   readonly dataDirectory: string | undefined;
+  readonly isSingleMember: boolean;
   /** The service's time, and whether this machine's clock disagrees with it. */
   time(): { readonly unixMs: number; readonly differs: boolean };
   warn(warning: BackupWarning): void;
@@ -31,6 +32,9 @@ export class ArchiveKeeper {
   /** The chains whose snapshots were found damaged before a removal, and the last one that was found intact. */
   readonly #unsound = new Set<string>();
   #sound: string | undefined;
+  /** The chains without a snapshot whose parts were removed. */
+  readonly #cleaned = new Set<string>();
+  #hasChecked = false;
   #isChecking = false;
   #emptyAt = Number.NEGATIVE_INFINITY;
   /** The service's time minus the monotonic one, and since when it has stayed so. */
@@ -56,12 +60,15 @@ export class ArchiveKeeper {
   }
 
   /** Call this regularly while the leader's chain is complete. `chains` are all, newest first. */
-  async check({ chain: own, origin, tree, reused }: Opening, chains: readonly Chain[]): Promise<void> {
+  async check(opening: Opening, chains: readonly Chain[]): Promise<void> {
+    const { chain: own, origin, tree, reused } = opening;
     const { archive, keepMs } = this.#options;
     this.#beginChecking(reused?.snapshot.chain);
     this.#warnings.keepDamagesOf(new Set(chains.map(({ name }) => name)));
     if (performance.now() - this.#emptyAt > EMPTY_SHOWN_MS) this.#warnings.set("was_empty", undefined);
     await this.#compareDisks();
+    await this.removeAbandonedParts(opening);
+    this.#hasChecked = true;
     const { unixMs, differs } = this.#member.time();
     const time = { unixMs, isSteady: this.#steadyMs(unixMs, differs) >= limits.archiveClockDoubtMs };
     // Beside a rival, the older chains may be all that is left of the real service.
@@ -74,6 +81,26 @@ export class ArchiveKeeper {
       if (await archive.remove(chain)) removedCount += 1;
       // One check removes only a few chains, so that a new snapshot does not wait for a long clean-up.
       if (removedCount === CHAINS_REMOVED_MAX) break;
+    }
+  }
+
+  /** Removes what earlier chains have of snapshots that never got complete. Never rejects. */
+  async removeAbandonedParts({ chain: own, origin, tree, watched }: Opening): Promise<void> {
+    const { archive } = this.#options;
+    if (origin.cause === "Rival") return;
+    // A leader that has handed over may still complete its snapshot, so its parts stay until the second check.
+    const mayStillWrite = (chain: Chain) => watched.has(chain) && !this.#member.isSingleMember && !this.#hasChecked;
+    for (const { chain, snapshot, origin: other } of tree.nodes) {
+      if (chain === own || snapshot !== undefined || other.base !== undefined) continue;
+      // A chain with a guessed origin might vanish with its parts, and would then seem lost.
+      if (other.code === undefined || mayStillWrite(chain) || this.#cleaned.has(chain.name)) continue;
+      try {
+        if ((await archive.snapshotOf(chain)) === undefined) await archive.removeParts(chain);
+        this.#cleaned.add(chain.name);
+      } catch {
+        // Storage that forbids deleting must still get its snapshot. The retention reports that problem.
+        return;
+      }
     }
   }
 

@@ -8,6 +8,7 @@
  *       part-ATTEMPT-000001 …                         the snapshot
  *       snapshot-INDEX-EPOCH-TIME-ATTEMPT-PARTS       its marker, written when all parts of that attempt are stored
  *       log-FIRST-LAST-BEFORE-EPOCH-FIRSTTIME-TIME    entries of one epoch; BEFORE is the epoch of the entry before them
+ *     owner/000001 …                                  which store is the service; the highest number counts
  *
  * Two stores with the same epoch at an index have the same entries up to there. So the names alone say which files
  * continue each other, and files of two histories never fit together.
@@ -88,6 +89,15 @@ export function originPath(chain: Chain): string {
   return `${chain.name}/${ORIGIN}`;
 }
 
+export function ownerPath(number: number): string {
+  return `${OWNER_FOLDER}/${padded(number, 6)}`;
+}
+
+/** The highest number among the names in the owner's folder, or 0. */
+export function lastOwnerNumberIn(names: readonly string[]): number {
+  return names.reduce((last, name) => (/^\d{6,15}$/.test(name) ? Math.max(last, Number(name)) : last), 0);
+}
+
 export function logPath(file: LogFile): string {
   const numbers = [file.index, file.epochBefore, file.epoch, file.firstAtUnixMs, file.atUnixMs];
   return `${file.chain.name}/log-${padded(file.firstIndex, 12)}-${numbers.join("-")}`;
@@ -115,7 +125,8 @@ export function filesIn(chain: Chain, names: readonly string[]): ChainFiles {
     if (!numbers.every((number) => Number.isSafeInteger(number))) continue;
     if (/^snapshot(-\d+){4}-\d{1,6}$/.test(name)) {
       const [index = 0, epoch = 0, atUnixMs = 0, attempt = 0, partCount = 0] = numbers;
-      snapshot = { chain, index, epoch, atUnixMs, attempt, partCount };
+      // A repair beside a running leader leaves two snapshots.
+      if (index >= (snapshot?.index ?? 0)) snapshot = { chain, index, epoch, atUnixMs, attempt, partCount };
     } else if (/^log(-\d+){6}$/.test(name)) {
       const [firstIndex = 0, index = 0, epochBefore = 0, epoch = 0, firstAtUnixMs = 0, atUnixMs = 0] = numbers;
       if (firstIndex <= index) logs.push({ chain, firstIndex, index, epochBefore, epoch, firstAtUnixMs, atUnixMs });
@@ -124,6 +135,9 @@ export function filesIn(chain: Chain, names: readonly string[]): ChainFiles {
   return { chain, snapshot, logs: logs.sort((a, b) => a.firstIndex - b.firstIndex || a.index - b.index) };
 }
 
+/** The attempt of `--repair-archive`. Leaders count theirs from 1. */
+export const REPAIR_ATTEMPT = 0;
+export const OWNER_FOLDER = "owner";
 export const ORIGIN = "origin";
 export const SNAPSHOT_PREFIX = "snapshot-";
 export const PART_PREFIX = "part-";

@@ -19,7 +19,7 @@ export interface Opening {
   readonly watched: ReadonlyMap<Chain, number>;
 }
 
-/** Without `log`, the chain gets a snapshot in any case. Throws `ERR_STORE_NOT_EMPTY`. */
+/** Without `log`, the chain gets a snapshot in any case. */
 export function openingOf(before: HistoryTree, chain: Chain, leader: Successor, log: OwnLog | undefined): Opening {
   const own = originOf(before, leader);
   const reused = log && reusableTrail(before, own, log);

@@ -16,10 +16,17 @@ export interface ContinuousBackupOptions {
   /** Whether the archive may be on the disk of the data without a warning, as when another program copies it away. Default: false. */
   readonly allowSameDisk?: boolean | undefined;
   /**
-   * Whether a restart of an unchanged program continues from the archive's snapshot. Turn it off if handlers depend on a file of
-   * settings. Default: true for a strict service, otherwise false.
+   * Whether a restart of an unchanged program continues from the archive's snapshot, which is wrong if handlers read a file that
+   * has changed. Default: true only in edition 1. If you set it to true, a stop uploads no snapshot either.
    */
   readonly reuseSnapshot?: boolean | undefined;
+  /**
+   * The name of this deployment, which is the same for all members, and which no copy may have. The archive records it with the
+   * store, and other deployments and restores must then take over explicitly. Default: any restored store takes over.
+   */
+  readonly owner?: string | undefined;
+  /** The code from `ERR_STORE_OUTDATED` or `ERR_ARCHIVE_NOT_OWNED`, which makes this store the service. It works once. */
+  readonly takeOver?: string | undefined;
 }
 
 export interface CheckedContinuousBackup {
@@ -29,13 +36,15 @@ export interface CheckedContinuousBackup {
   readonly allowSameDisk: boolean;
   readonly reuseSnapshot: boolean | undefined;
   readonly key: string | undefined;
+  readonly owner: string | undefined;
+  readonly takeOver: string | undefined;
 }
 
 /** Throws `InvalidArgumentError`. */
 export function checkContinuousBackup(options: ContinuousBackupOptions): CheckedContinuousBackup {
   checkKeys(
     options,
-    ["to", "key", "keepDays", "verifyBytesPerSecond", "allowSameDisk", "reuseSnapshot"],
+    ["to", "key", "keepDays", "verifyBytesPerSecond", "allowSameDisk", "reuseSnapshot", "owner", "takeOver"],
     "continuousBackup",
   );
   const { key } = options;
@@ -51,12 +60,29 @@ export function checkContinuousBackup(options: ContinuousBackupOptions): Checked
   if (typeof (reuseSnapshot ?? false) !== "boolean")
     throw wrongOption("continuousBackup.reuseSnapshot", "must be true or false");
   const to = text("continuousBackup.to", options.to);
+  const owner = options.owner === undefined ? undefined : checkOwner("continuousBackup.owner", options.owner);
+  const takeOver = options.takeOver === undefined ? undefined : text("continuousBackup.takeOver", options.takeOver);
   try {
-    return { archive: new Archive(to, key), keepMs, verifyBytesPerSecond, allowSameDisk, reuseSnapshot, key };
+    return {
+      archive: new Archive(to, key),
+      keepMs,
+      verifyBytesPerSecond,
+      allowSameDisk,
+      reuseSnapshot,
+      key,
+      owner,
+      takeOver,
+    };
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
     throw wrongOption("continuousBackup.to", `cannot be used: ${error.message}`);
   }
+}
+
+/** A placeholder that was not expanded, such as `%m` or `$(NAME)`, would give every copy the same name. */
+export function checkOwner(option: string, name: string): string {
+  if (typeof name === "string" && /^[\w.:/@-]{1,255}$/.test(name)) return name;
+  throw wrongOption(option, "must have 1 to 255 letters, digits or characters of . : / @ _ -");
 }
 
 const KEY_CHARACTERS_MIN = 32;

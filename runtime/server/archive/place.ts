@@ -4,6 +4,8 @@ export interface Place {
   readonly name: string;
   /** Stores a whole file durably, or nothing. A write that rejects may have stored it, or may yet do so. */
   write(path: string, bytes: Uint8Array): Promise<void>;
+  /** Like `write`, but leaves an existing file as it is. Read the file to learn which of several writers has won. */
+  create(path: string, bytes: Uint8Array): Promise<void>;
   /** Resolves with `undefined` if there is no such file. */
   read(path: string): Promise<Uint8Array | undefined>;
   /** The names of the folders. A place that was never written has none. */

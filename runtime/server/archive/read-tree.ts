@@ -1,6 +1,7 @@
 /** Reads the names and origins of an archive, from which `historyTree` answers all questions. */
 import { ahead } from "./ahead.ts";
 import type { Archive } from "./archive.ts";
+import type { ArchiveView } from "./history/ownership.ts";
 import { type HistoryTree, historyTree } from "./history/tree.ts";
 import type { Chain } from "./names.ts";
 import { type ListedChain, withGuessedOrigins } from "./old-formats/guessed-origins.ts";
@@ -44,6 +45,12 @@ export async function readEnds(archive: Archive, chains: readonly Chain[]): Prom
     return isNeeded ? { ...head, ...(await archive.filesOf(head.chain)) } : head;
   });
   return historyTree(withGuessedOrigins(listed, new Map()));
+}
+
+/** `storeId` is as for `Archive.chains`. */
+export async function readView(archive: Archive, storeId?: string): Promise<ArchiveView> {
+  const record = await archive.ownerRecord();
+  return { record, tree: await readEnds(archive, await archive.chains(storeId)) };
 }
 
 /** A damaged origin must not stop a backup or a restore. Verification reports it. */

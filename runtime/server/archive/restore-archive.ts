@@ -1,7 +1,7 @@
 /** Reads the files of a plan, and fills a store with them. */
 
 import type { LogEntry, SnapshotRecord } from "../../../generated/log/messages.ts";
-import { EngineError } from "../../engine/consensus.ts";
+import { type ConsensusEngine, EngineError } from "../../engine/consensus.ts";
 import { readLogEntry } from "../../engine/log-reading.ts";
 import { encodeChunk, encodeEntry } from "../../protocol/replicated/entry-format.ts";
 import { hasJobParts } from "../../protocol/replicated/format-features.ts";
@@ -14,12 +14,17 @@ import { readBackup } from "../backup/backup-file.ts";
 import { fillStore, type RestoreTarget } from "../backup/fill-store.ts";
 import { ahead } from "./ahead.ts";
 import type { Archive } from "./archive.ts";
+import { REPAIR_ADVICE } from "./history/code-changes.ts";
 import type { RestorePlan } from "./history/restore-plan.ts";
 import { logPath, newEpoch, type Point, partPathsOf, snapshotPath } from "./names.ts";
 import { DamagedFileError } from "./sealing.ts";
+import type { TakeOver } from "./take-over.ts";
 
 /** The last entry that a plan has given. */
 export type Reached = Moment & { readonly hasPartKeys: boolean };
+
+/** Without `takeOver`, the store is a fork that cannot write to an archive with an owner. */
+export type ArchiveTarget = RestoreTarget & { readonly takeOver?: TakeOver | undefined };
 
 type Moment = Pick<Point, "index" | "atUnixMs">;
 
@@ -41,7 +46,7 @@ export async function verifyPlan(archive: Archive, plan: RestorePlan, say: Print
  * sessions and skips ids. Its new epoch makes the store a history of its own.
  */
 export async function restorePlan(
-  target: RestoreTarget,
+  target: ArchiveTarget,
   archive: Archive,
   plan: RestorePlan,
   say: Print,
@@ -51,23 +56,29 @@ export async function restorePlan(
     // The store is not touched before the key is known to fit.
     const first = (await chunks.next()).value as Chunk;
     const course = new Course(plan, first.service, target.oldestVersion, say);
+    // This machine's clock may be behind.
+    const idGapAt = (unixMs: number) =>
+      (first.service?.owedGap ?? 0) + idGapSince(course.reached.atUnixMs, Math.max(unixMs, plan.newestUnixMs));
+    // A new release can load the snapshot of the last stop, but cannot end sessions in its version. So its leader ends them
+    // after the upgrade, as after a restore from a file.
+    const isOwed = plan.logs.length === 0 && (first.service?.version ?? 1) < (target.oldestVersion ?? 0);
     async function* bytes(): AsyncGenerator<Uint8Array> {
-      yield first.bytes;
-      for await (const chunk of chunks) yield chunk.bytes;
+      yield first.encode(isOwed ? idGapAt(Date.now()) : undefined);
+      for await (const chunk of chunks) yield chunk.encode();
     }
     async function* payloads(): AsyncGenerator<Uint8Array> {
       for await (const entry of entriesOf(archive, plan)) {
         course.add(entry);
         yield entry.payload;
       }
-      const proposedAt = course.timeAt(Date.now());
-      // This machine's clock may be behind.
-      const gap = idGapSince(course.reached.atUnixMs, Math.max(proposedAt, plan.newestUnixMs));
-      const service = [{ type: "EndSessions", idGap: (first.service?.owedGap ?? 0) + gap }] as const;
-      yield encodeEntry(
-        { type: "LogEntry", proposedAt, records: [], service, epoch: newEpoch(), ahead: course.codeAhead },
-        2,
-      );
+      const [proposedAt, epoch, index] = [course.timeAt(Date.now()), newEpoch(), course.reached.index + 1];
+      const ending = {
+        service: [{ type: "EndSessions", idGap: idGapAt(proposedAt) }],
+        ahead: course.codeAhead,
+      } as const;
+      yield encodeEntry({ type: "LogEntry", proposedAt, records: [], epoch, ...(!isOwed && ending) }, 2);
+      const { storeId } = plan.snapshot.chain;
+      await target.takeOver?.({ storeId, index, epoch, restoreIndex: isOwed ? undefined : index });
     }
     await fillStore(await target.engine(), bytes(), payloads(), target.hasData);
     return course.reached;
@@ -76,8 +87,20 @@ export async function restorePlan(
   }
 }
 
+/** Gives a store that never serves the snapshot and the entries, and nothing more. */
+export async function copyPlan(engine: ConsensusEngine, archive: Archive, plan: RestorePlan): Promise<void> {
+  async function* bytes(): AsyncGenerator<Uint8Array> {
+    for await (const chunk of chunksOf(archive, plan)) yield chunk.encode();
+  }
+  async function* payloads(): AsyncGenerator<Uint8Array> {
+    for await (const { payload } of entriesOf(archive, plan)) yield payload;
+  }
+  await fillStore(engine, bytes(), payloads());
+}
+
 interface Chunk {
-  readonly bytes: Uint8Array;
+  /** With `owedGap`, the store's first leader ends the sessions and skips as many ids. */
+  encode(owedGap?: number): Uint8Array;
   /** Only the first chunk has it. */
   readonly service: (SnapshotRecord & { readonly type: "Service" }) | undefined;
 }
@@ -90,6 +113,8 @@ class Course {
   readonly #version: number;
   readonly #oldestVersion: number | undefined;
   readonly #print: Print;
+  /** Whether an entry so far has called the state machine. */
+  #hasCalls = false;
   #limits: Readonly<Record<string, number>> | undefined;
 
   constructor(
@@ -115,13 +140,16 @@ class Course {
     for (const record of service) {
       if (record.type === "Limits") this.#limits = record.values;
       if (record.type !== "Version" || record.version === this.#version) continue;
+      // New code can load an older snapshot and upgrade it, as it does at a deploy.
+      if (record.version > this.#version && !this.#hasCalls) continue;
       const versions = `${Math.min(record.version, this.#version)} and ${Math.max(record.version, this.#version)}`;
-      const problem = `Entry ${index} changes the version after the snapshot, so only code with both versions ${versions} can start this state. Set oldestVersion (in the short form, upgrade: "manual"), or restore the state before it with --at ${index - 1}.`;
+      const problem = `Entry ${index} changes the version after the snapshot, so only code with both versions ${versions} can start this state. If none has (by oldestVersion), ${REPAIR_ADVICE}. --at ${index - 1} gives the state before the change, and loses the later entries.`;
       // Fails before the store is filled, because a filled store is not restored again, and neither release could start
       // it.
       if (this.#version < (this.#oldestVersion ?? 0)) throw new EngineError("ERR_STATE_MACHINE_VERSION", problem);
       this.#print(problem);
     }
+    this.#hasCalls ||= records.length > 0 || service.some(({ type }) => CALLING_RECORDS.has(type));
   }
 
   /** The time that a server would give its first entry. It allows for a clock that the log has noted as ahead. */
@@ -150,9 +178,12 @@ async function* chunksOf(archive: Archive, plan: RestorePlan): AsyncGenerator<Ch
   for await (const { records, format, info } of readBackup(snapshotBytes(archive, plan))) {
     if (info.index !== snapshot.index)
       throw new DamagedFileError(snapshotPath(snapshot), "has the parts of another snapshot");
-    const own = records.map((record) => (record.type === "Service" ? { ...record, isRetired: false } : record));
     yield {
-      bytes: encodeChunk(own, laterFormat(format, 2)),
+      encode(owedGap) {
+        const changes = { isRetired: false, ...(owedGap !== undefined && { owedGap }) };
+        const own = records.map((record) => (record.type === "Service" ? { ...record, ...changes } : record));
+        return encodeChunk(own, laterFormat(format, 2));
+      },
       service: records[1]?.type === "Service" ? records[1] : undefined,
     };
   }
@@ -179,5 +210,6 @@ async function* entriesOf(archive: Archive, plan: RestorePlan): AsyncGenerator<A
   }
 }
 
+const CALLING_RECORDS: ReadonlySet<string> = new Set(["EndSessions", "Wake", "Version"]);
 const PARTS_AHEAD = 4;
 const LOGS_AHEAD = 16;

@@ -5,12 +5,12 @@
 
 import { NotLeaderError } from "../../engine/consensus.ts";
 import { hasReached } from "../../protocol/shared/history.ts";
-import type { RestoreTarget } from "../backup/fill-store.ts";
 import type { Archive } from "./archive.ts";
+import { REPAIR_ADVICE } from "./history/code-changes.ts";
 import { planRestore, type RestorePlan, upTo, type Wanted } from "./history/restore-plan.ts";
 import type { HistoryTree } from "./history/tree.ts";
 import { readEnds, readTree } from "./read-tree.ts";
-import { type Reached, restorePlan, verifyPlan } from "./restore-archive.ts";
+import { type ArchiveTarget, type Reached, restorePlan, verifyPlan } from "./restore-archive.ts";
 import { DamagedFileError, isForeign } from "./sealing.ts";
 
 export interface RestoredState extends Reached {
@@ -26,7 +26,7 @@ export interface RestoredState extends Reached {
 export async function restoreState(
   archive: Archive,
   wanted: Wanted,
-  target: RestoreTarget | undefined,
+  target: ArchiveTarget | undefined,
   say: (line: string) => void,
 ): Promise<RestoredState | undefined> {
   return withIntactFiles(archive, wanted, say, async (plan, damagedCount) => {
@@ -59,7 +59,7 @@ export async function withIntactFiles<Result>(
   if (plan !== undefined) sayWhatIsLeftOut(tree, wanted, say);
   let keyError: Error | undefined;
   for (let lostClaimCount = 0; plan !== undefined; ) {
-    announce(tree, plan, say);
+    announce(plan, say);
     try {
       return await read(plan, damaged.size);
     } catch (error) {
@@ -106,15 +106,12 @@ function sayWhatIsLeftOut(tree: HistoryTree, { chain, index, atUnixMs }: Wanted,
   }
 }
 
-function announce({ nodes }: HistoryTree, { snapshot, logs }: RestorePlan, say: (line: string) => void): void {
+function announce({ snapshot, logs, leaderChanges }: RestorePlan, say: (line: string) => void): void {
   say(`Reading the snapshot of entry ${snapshot.index} in ${snapshot.chain.name}; files of entries: ${logs.length}.`);
-  // The leaders that have stored or reused the snapshot had code that can replay the entries after it.
-  const fitting = nodes.filter(({ chain, origin }) => (origin.base ?? chain.name) === snapshot.chain.name);
-  const epochs = new Set(fitting.flatMap(({ history }) => history.epochs.map(({ epoch }) => epoch)));
-  const start = logs.find(({ file }) => !epochs.has(file.epoch));
-  if (start === undefined) return;
-  const advice = `If that was a release, no code may start this store; --at ${start.from - 1} then gives the state before it.`;
-  say(`A new leader began at entry ${start.from}, and its snapshot is missing. ${advice}`);
+  const change = leaderChanges.find(({ isCovered }) => !isCovered);
+  if (change === undefined) return;
+  const advice = `If the code or a file that it reads has changed there, ${REPAIR_ADVICE}. --at ${change.index - 1} gives the state before it.`;
+  say(`A new leader began at entry ${change.index}, and its snapshot is missing. ${advice}`);
 }
 
 const CLAIMS_MAX = 5;

@@ -2,7 +2,7 @@ import { createHash, getFips } from "node:crypto";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { optionalPackage, requireInstalled } from "../../shell/optional-package.ts";
 import type { OnRetry, Place } from "./place.ts";
-import { S3Connection, S3Error, type Sdk } from "./s3-connection.ts";
+import { S3Connection, S3Error, type Sdk, statusOf } from "./s3-connection.ts";
 import { S3Reader } from "./s3-reader.ts";
 
 /**
@@ -16,17 +16,27 @@ export function s3Place(address: string, onRetry?: OnRetry): Place {
   );
   const connection = new S3Connection(sdk, endpoint, region);
   const reader = new S3Reader(connection, { sdk, Bucket, prefix }, onRetry);
+  const put = async (path: string, Body: Uint8Array, IfNoneMatch?: "*") => {
+    const input = { Bucket, Key: prefix + path, Body, IfNoneMatch, ...checksumOf(Body) };
+    const isConfirmed = await connection.request(async ({ client, options, watch, hadBody }) => {
+      const { ETag } = await client.send(watch(new sdk.PutObjectCommand(input)), options);
+      return Boolean(ETag) && !hadBody();
+    });
+    // S3 answers with an ETag and no body. Any other success may be a proxy's, and counts only if the file is there.
+    if (!isConfirmed && !(await reader.list("", path, "files")).includes(path))
+      throw new S3Error("an upload was acknowledged but not stored, as by a proxy or a wrong endpoint", true);
+  };
   return {
     name: `s3://${Bucket}/${prefix}`,
-    async write(path, Body) {
-      const input = { Bucket, Key: prefix + path, Body, ...checksumOf(Body) };
-      const isConfirmed = await connection.request(async ({ client, options, watch, hadBody }) => {
-        const { ETag } = await client.send(watch(new sdk.PutObjectCommand(input)), options);
-        return Boolean(ETag) && !hadBody();
+    write: put,
+    async create(path, bytes) {
+      // Some providers ignore the condition. With this check, only writes at the same moment can overwrite each other there.
+      if ((await reader.read(path)) !== undefined) return;
+      await put(path, bytes, "*").catch(async (error: S3Error) => {
+        const cause = (error.cause ?? error) as Error;
+        if (statusOf(cause) === NOT_IMPLEMENTED || cause.name === "NotImplemented") await put(path, bytes);
+        else if (statusOf(cause) !== PRECONDITION_FAILED) throw error;
       });
-      // S3 answers with an ETag and no body. Any other success may be a proxy's, and counts only if the file is there.
-      if (!isConfirmed && !(await reader.list("", path, "files")).includes(path))
-        throw new S3Error("an upload was acknowledged but not stored, as by a proxy or a wrong endpoint", true);
     },
     read: (path) => reader.read(path),
     folders: () => reader.list("", "", "folders"),
@@ -69,3 +79,5 @@ function partsOf(
 }
 
 const DELETIONS_AT_ONCE = 16;
+const PRECONDITION_FAILED = 412;
+const NOT_IMPLEMENTED = 501;

@@ -10,8 +10,6 @@ import {
   encodeFileMessage,
 } from "../../../generated/archive/codec.ts";
 import type { ContentMessage, FileMessage } from "../../../generated/archive/messages.ts";
-import { decodeOriginMessage, encodeOriginMessage } from "../../../generated/chain-origin/codec.ts";
-import type { Origin } from "../../../generated/chain-origin/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { WireError } from "../../wire/index.ts";
@@ -19,7 +17,7 @@ import { WireError } from "../../wire/index.ts";
 /** The path is sealed with the content, so a file that was renamed or replaced by another one is noticed. */
 export async function seal(path: string, content: ContentMessage, key: string | undefined): Promise<Uint8Array> {
   const body = await promisify(brotliCompress)(encodeContentMessage(content), COMPRESSION);
-  if (key === undefined) return encodeFileMessage({ type: "Plain", digest: digestOf(path, body), body });
+  if (key === undefined) return sealPlain(path, body);
   const salt = randomBytes(32);
   const cipher = createCipheriv(CIPHER, ...secretsOf(key, salt)).setAAD(Buffer.from(path));
   const encrypted = cipher.update(body);
@@ -37,15 +35,15 @@ export async function unseal(path: string, bytes: Uint8Array, key: string | unde
   }
 }
 
-export function sealOrigin(path: string, origin: Origin): Uint8Array {
-  const body = encodeOriginMessage(origin);
+/** For origins and records of the owner, which every key must be able to read. */
+export function sealPlain(path: string, body: Uint8Array): Uint8Array {
   return encodeFileMessage({ type: "Plain", digest: digestOf(path, body), body });
 }
 
 /** Throws `ERR_BACKUP_DAMAGED`. */
-export function unsealOrigin(path: string, bytes: Uint8Array): Origin {
+export function unsealPlain<Content>(path: string, bytes: Uint8Array, decode: (body: Uint8Array) => Content): Content {
   try {
-    return decodeOriginMessage(bodyOf(path, decodeFileMessage(bytes), undefined));
+    return decode(bodyOf(path, decodeFileMessage(bytes), undefined));
   } catch (cause) {
     throw changed(path, cause);
   }

@@ -4,7 +4,6 @@ import type { Cause, Code } from "../../../generated/chain-origin/messages.ts";
 import type { LogEntry } from "../../../generated/log/messages.ts";
 import type { Position } from "../../../generated/protocol/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
-import { readSnapshotChunk } from "../../engine/log-reading.ts";
 import { hasServiceState } from "../../protocol/replicated/format-features.ts";
 import type { Migrator } from "../../protocol/replicated/migrator.ts";
 import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
@@ -13,29 +12,34 @@ import { hasReached } from "../../protocol/shared/history.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { rulesOf } from "../../release/rules.ts";
 import { Alarm } from "../../shell/alarm.ts";
+import { withTimeout } from "../../shell/with-timeout.ts";
 import { limits } from "../limits.ts";
 import type { Archive } from "./archive.ts";
 import { ArchiveProbe } from "./archive-probe.ts";
+import { isReplayable, releaseOf } from "./history/code-changes.ts";
+import type { ArchiveView } from "./history/ownership.ts";
 import { ArchiveKeeper, type KeepingMember } from "./keeper.ts";
-import { type Chain, chainOf, logPath, originPath, type Point, partPath, partPathsOf, snapshotPath } from "./names.ts";
+import { type Chain, chainOf, logPath, originPath, partPathsOf, type SnapshotFile, snapshotPath } from "./names.ts";
 import { hasLoss, hasRival, type Opening, openingOf } from "./opening.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
+import { OwnerGuard } from "./owner-guard.ts";
+import { OwnershipError } from "./owner-refusals.ts";
 import { programDigest } from "./program-digest.ts";
-import { readEnds } from "./read-tree.ts";
+import { readView } from "./read-tree.ts";
 import { idOf } from "./sealing.ts";
 import type { ShippedEntry } from "./shipped-entries.ts";
 import {
   type ContinuousBackupStatus,
   type Finding,
-  PART_BYTES,
   ShipperCore,
   type ShipperEvent,
   type StoredParts,
   type Task,
 } from "./shipper-core.ts";
+import { type BackupSource, uploadParts } from "./snapshot-upload.ts";
 
 /** What the shipper needs of its member. */
-export interface ShippingMember extends Pick<KeepingMember, "dataDirectory" | "time"> {
+export interface ShippingMember extends Pick<KeepingMember, "dataDirectory" | "isSingleMember" | "time"> {
   readonly replicated: ReplicatedState;
   readonly migrator: Pick<Migrator, "strictSince" | "editionsSince" | "ahead"> | undefined;
   /** The newest version that the code has. */
@@ -43,13 +47,15 @@ export interface ShippingMember extends Pick<KeepingMember, "dataDirectory" | "t
   readonly refusesEntries: boolean;
   /** Resolves if the member still leads, when its store has an identity. */
   confirm(): Promise<unknown>;
-  /** Yields the bytes of a backup, and shows each chunk of its snapshot to `see`. */
-  backup(see: (chunk: Uint8Array) => void): AsyncIterable<Uint8Array>;
+  readonly backup: BackupSource;
+  /** Stops the server. */
+  fail(error: Error): void;
   report(report: ServerReport): void;
 }
 
 /** Connects `ShipperCore` with a member and an archive. No command ever waits for it. */
 export class Shipper {
+  readonly guard: OwnerGuard;
   readonly #archive: Archive;
   readonly #options: CheckedContinuousBackup;
   readonly #member: ShippingMember;
@@ -71,6 +77,10 @@ export class Shipper {
   #hasSkipped: boolean;
   /** The paths of the files that were stored since the last chain began. */
   #written: string[] = [];
+  /** The last chain of this leadership, and the entry of the snapshot that completes it. */
+  #current: { readonly opening: Opening; snapshotIndex: number | undefined } | undefined;
+  /** Set until this leadership has a snapshot, if this code may be unable to replay the archive's entries of that release. */
+  #formerRelease: number | undefined;
   /** Called after each step. */
   readonly #waiters = new Set<() => void>();
 
@@ -79,14 +89,24 @@ export class Shipper {
     this.#options = options;
     this.#member = member;
     this.#hasSkipped = member.refusesEntries;
-    const reusesSnapshot = options.reuseSnapshot ?? rulesOf(member.migrator).has("reusedSnapshots");
+    this.guard = new OwnerGuard(options, member.replicated);
+    const rules = rulesOf(member.migrator);
+    const reusesSnapshot = options.reuseSnapshot ?? (rules.has("reusedSnapshots") && !rules.has("provenSnapshots"));
     this.#program = reusesSnapshot ? programDigest(options.key) : undefined;
   }
 
   get status(): ContinuousBackupStatus | undefined {
     if (this.#probe?.problem !== undefined) return { ageMs: 0, problem: this.#probe.problem };
     const [status, warnings = []] = [this.#core.status(performance.now()), this.#keeper?.warnings];
-    return status && { ...status, ...(warnings.length > 0 && { warnings }) };
+    const problem = status?.problem ?? this.#restoreProblem();
+    return status && { ...status, ...(problem && { problem }), ...(warnings.length > 0 && { warnings }) };
+  }
+
+  /** Within one release the code has seldom changed. That doubt is a problem only with an owner, or older checks would fail. */
+  #restoreProblem(): string | undefined {
+    if (this.#formerRelease === undefined) return undefined;
+    const isSameRelease = this.#formerRelease === releaseOf(this.#code());
+    return isSameRelease && this.#options.owner === undefined ? undefined : LACKS_SNAPSHOT;
   }
 
   /** Call this before an entry is applied, because the state machine may change its bytes. Call the result afterwards. */
@@ -133,15 +153,18 @@ export class Shipper {
     }
     if (isLeading === (this.#writer !== undefined)) return;
     this.#writer = isLeading ? randomBytes(6).toString("hex") : undefined;
+    this.#current = undefined;
+    this.#formerRelease = undefined;
     this.#keeper?.end();
     this.#keeper = isLeading ? this.#newKeeper() : undefined;
     this.#step({ type: "role", isLeading });
   }
 
   #newKeeper(): ArchiveKeeper {
-    const { dataDirectory, time, report } = this.#member;
+    const { dataDirectory, isSingleMember, time, report } = this.#member;
     return new ArchiveKeeper(this.#options, {
       dataDirectory,
+      isSingleMember,
       time,
       warn: ({ kind, text }) => report({ type: "backupWarning", kind, problem: text }),
       damaged: (chain) => this.#step({ type: "damaged", chain }),
@@ -151,7 +174,7 @@ export class Shipper {
   /** Resolves when the archive has a snapshot from after the rollback, or has failed. A failure is reported. */
   rolledBack(): Promise<void> {
     this.#step({ type: "rolledBack" });
-    return this.#until(() => this.status?.problem !== undefined || (this.#core.isSettled && !this.#core.wantsChain));
+    return this.#until(() => this.#isFailing || (this.#core.isSettled && !this.#core.wantsChain));
   }
 
   /**
@@ -163,11 +186,26 @@ export class Shipper {
     return this.#until(() => !this.#core.awaitsSnapshot, Math.min(limits.archiveStopTimeoutMs, SNAPSHOT_WAIT_MS));
   }
 
-  /** Ships what waits, for at most `archiveStopTimeoutMs`. */
-  async stop(): Promise<void> {
+  /**
+   * Ships what waits, and then `lastState` as a snapshot, for at most `archiveStopTimeoutMs`. The next start may have other
+   * code or files, with which a restore could not replay this leader's entries.
+   */
+  async stop(lastState?: Promise<BackupSource | undefined>): Promise<void> {
+    const endsAt = performance.now() + limits.archiveStopTimeoutMs;
+    const wasFailing = this.#isFailing;
     this.#step({ type: "stop" });
     await this.#until(() => this.#core.isSettled, limits.archiveStopTimeoutMs);
-    const ageMs = this.status?.ageMs ?? 0;
+    let ageMs = this.status?.ageMs ?? 0;
+    if (lastState !== undefined && !wasFailing && this.#core.isSettled) {
+      try {
+        const isStored = await withTimeout(this.#storeLastState(lastState), Math.max(1, endsAt - performance.now()));
+        if (isStored === undefined) throw new Error(`it takes more than ${limits.archiveStopTimeoutMs} ms`);
+        if (isStored) ageMs = 0;
+      } catch (error) {
+        const problem = `the snapshot of this stop was not uploaded (${textOfThrown(error)}), so a restore needs this code until the next start has uploaded one`;
+        this.#member.report({ type: "backupFailed", problem });
+      }
+    }
     if (ageMs > 0)
       this.#member.report({
         type: "backupFailed",
@@ -176,6 +214,26 @@ export class Shipper {
     this.setLeading(false);
     this.#alarm.clear();
     this.#archive.close();
+  }
+
+  /** Resolves with whether it has stored a snapshot. */
+  async #storeLastState(lastState: Promise<BackupSource | undefined>): Promise<boolean> {
+    const [source, current] = [await lastState, this.#current];
+    if (source === undefined || current === undefined) return false;
+    if (current.snapshotIndex === this.#member.replicated.appliedIndex) return false;
+    const { storeId, writer } = current.opening.chain;
+    const view = await readView(this.#archive, storeId);
+    // A stopped member cannot confirm its leadership, and must not number a chain above those of a successor.
+    if (view.tree.nodes[0]?.chain.writer !== writer || writer !== this.#writer) return false;
+    const opening = await this.#openOn(view, { storeId, writer }, "Routine");
+    await this.#storeOrigin(opening);
+    const { snapshot } = await this.#storeParts({ chain: opening.chain, attempt: 1 }, source);
+    await this.#storeMark(snapshot);
+    return true;
+  }
+
+  get #isFailing(): boolean {
+    return this.#core.status(performance.now())?.problem !== undefined;
   }
 
   #until(isDone: () => boolean, timeoutMs?: number): Promise<void> {
@@ -202,9 +260,11 @@ export class Shipper {
   }
 
   async #perform(task: Task): Promise<void> {
-    this.#step(
-      await this.#outcomeOf(task).catch((error) => ({ type: "failed", task, problem: textOfThrown(error) }) as const),
-    );
+    const failed = (error: unknown): ShipperEvent => {
+      if (error instanceof OwnershipError) this.#member.fail(error);
+      return { type: "failed", task, problem: textOfThrown(error) };
+    };
+    this.#step(await this.#outcomeOf(task).catch(failed));
   }
 
   async #outcomeOf(task: Task): Promise<ShipperEvent> {
@@ -215,10 +275,9 @@ export class Shipper {
         await this.#storeOrigin(task.opening);
         return { type: "originStored", task };
       case "storeParts":
-        return { type: "partsStored", task, ...(await this.#storeParts(task)) };
+        return { type: "partsStored", task, ...(await this.#storeParts(task, this.#member.backup)) };
       case "storeMark":
-        await this.#write(snapshotPath(task.snapshot), { type: "BackupComplete" });
-        this.#chainIsComplete(task.snapshot.chain);
+        await this.#storeMark(task.snapshot);
         return { type: "markStored", task };
       case "look":
         return { type: "looked", task, finding: await this.#check(task.opening) };
@@ -232,13 +291,22 @@ export class Shipper {
     const writer = this.#writer ?? "";
     const identity = () => this.#member.replicated.service.identity?.storeId;
     if (identity() === undefined) await this.#member.confirm();
-    const chains = await this.#archive.chains(identity());
-    const isOwn = (chain: Chain) => chain.storeId === identity();
-    const tree = await readEnds(this.#archive, chains.filter(isOwn));
+    const view = await readView(this.#archive, identity());
     // Confirms the leadership, because a former leader must not number a chain above those of its successor.
     await this.#member.confirm();
     const storeId = identity();
     if (storeId === undefined) throw new Error("a log in format 1 cannot be archived: run hawser upgrade");
+    return this.#openOn(view, { storeId, writer }, cause);
+  }
+
+  async #openOn(
+    view: ArchiveView,
+    { storeId, writer }: Pick<Chain, "storeId" | "writer">,
+    cause: Cause,
+  ): Promise<Opening> {
+    await this.guard.admit(view, writer);
+    const { tree } = view;
+    const chains = tree.nodes.map(({ chain }) => chain);
     const foreign = chains.find((chain) => chain.storeId !== storeId);
     if (foreign !== undefined) {
       const advice = "if this server should have its data, stop it and restore; otherwise give it another place";
@@ -256,7 +324,13 @@ export class Shipper {
     // Without verification, a damaged snapshot would be reused unnoticed.
     const mayReuse = !this.#hasSkipped && this.#options.verifyBytesPerSecond > 0;
     const queuedAfter = (this.#core.firstQueuedIndex ?? history.index + 1) - 1;
-    return openingOf(tree, chain, leader, mayReuse ? { appliedAfter: this.#loadedIndex, queuedAfter } : undefined);
+    const log = { appliedAfter: this.#loadedIndex, queuedAfter };
+    const opening = openingOf(tree, chain, leader, mayReuse ? log : undefined);
+    if (cause === "Leader" && opening.reused === undefined && !isReplayable(tree, opening.origin, log)) {
+      const former = tree.nodes.find(({ snapshot }) => snapshot !== undefined)?.origin.code;
+      this.#formerRelease = former && releaseOf(former);
+    }
+    return opening;
   }
 
   #code(): Code {
@@ -267,50 +341,64 @@ export class Shipper {
     return { version, exclusiveVersion, keyId: key && idOf(key).toString("hex"), program: this.#program };
   }
 
-  async #storeOrigin({ chain, origin, reused }: Opening): Promise<void> {
+  async #storeOrigin(opening: Opening): Promise<void> {
+    const { chain, origin, reused } = opening;
     await this.#archive.writeOrigin(chain, origin);
     this.#written = [originPath(chain)];
-    if (reused !== undefined) this.#chainIsComplete(chain);
+    if (chain.writer === this.#writer) this.#current = { opening, snapshotIndex: undefined };
+    if (reused !== undefined) this.#chainIsComplete(chain, reused.snapshot);
   }
 
-  #chainIsComplete({ name }: Chain): void {
+  async #storeMark(snapshot: SnapshotFile): Promise<void> {
+    await this.#write(snapshot.chain, snapshotPath(snapshot), { type: "BackupComplete" });
+    this.#chainIsComplete(snapshot.chain, snapshot);
+  }
+
+  #chainIsComplete(chain: Chain, snapshot: SnapshotFile): void {
     this.#newStoreUnixMs = undefined;
-    this.#member.report({ type: "backupBegan", chain: name });
+    if (this.#current?.opening.chain === chain) {
+      this.#current.snapshotIndex = snapshot.index;
+      this.#formerRelease = undefined;
+    }
+    this.#member.report({ type: "backupBegan", chain: chain.name });
   }
 
-  async #storeParts({ chain, attempt }: Task & { readonly type: "storeParts" }): Promise<StoredParts> {
-    // Removes the parts of failed attempts, which would fill the storage.
+  async #storeParts(upload: Pick<SnapshotFile, "chain" | "attempt">, source: BackupSource): Promise<StoredParts> {
+    const { chain, attempt } = upload;
+    // Parts are removed before the upload, so that attempts and restarts which keep failing do not fill the storage.
     if (attempt > 1) await this.#archive.removeParts(chain);
-    let point: Point | undefined;
-    let [partCount, byteLength] = [0, 0];
-    const bytes = this.#member.backup((chunk) => {
-      point ??= pointOf(chunk);
-    });
-    for await (const part of inParts(bytes)) {
+    if (this.#current !== undefined) await this.#keeper?.removeAbandonedParts(this.#current.opening);
+    const stored = await uploadParts(this.#archive, upload, source, () => {
       if (chain.writer !== this.#writer) throw new Error("this member no longer leads");
-      partCount += 1;
-      byteLength += part.length;
-      await this.#archive.write(partPath({ chain, attempt }, partCount), { type: "BackupPart", bytes: part });
-    }
-    const snapshot = { ...(point as Point), chain, attempt, partCount };
-    this.#written.push(...partPathsOf(snapshot));
-    return { snapshot, byteLength };
+    });
+    this.#written.push(...partPathsOf(stored.snapshot));
+    return stored;
   }
 
   #storeLog(chain: Chain, entries: readonly ShippedEntry[]): Promise<void> {
     const [first, last] = [entries[0], entries.at(-1)] as [ShippedEntry, ShippedEntry];
     const start = { firstIndex: first.index, firstAtUnixMs: first.atUnixMs, epochBefore: first.epochBefore };
     const payloads = entries.map(({ payload }) => payload);
-    return this.#write(logPath({ ...last, ...start, chain }), { type: "Entries", payloads });
+    return this.#write(chain, logPath({ ...last, ...start, chain }), { type: "Entries", payloads });
   }
 
-  async #write(path: string, content: ContentMessage): Promise<void> {
+  /** Asks again whether this store is the owner. A former leader may only lag behind, so it must not judge that. */
+  async #readmit({ storeId, writer }: Chain): Promise<void> {
+    const view = await readView(this.#archive, storeId);
+    await this.#member.confirm();
+    await this.guard.admit(view, writer);
+  }
+
+  async #write(chain: Chain, path: string, content: ContentMessage): Promise<void> {
+    // One more entry of a replaced store would make its history live again.
+    if (await this.guard.hasNewerRecord()) await this.#readmit(chain);
     await this.#archive.write(path, content);
     this.#written.push(path);
   }
 
   async #check(opening: Opening): Promise<Finding> {
     const own = opening.chain;
+    if (await this.guard.hasRecordChanged()) await this.#readmit(own);
     const written = this.#written.filter((path) => path.startsWith(own.name));
     if (await hasLoss(this.#archive, opening, written)) return "loss";
     const chains = await this.#archive.chains(own.storeId);
@@ -332,26 +420,8 @@ export class Shipper {
   }
 }
 
-/** The point of a snapshot, from its first chunk. */
-function pointOf(chunk: Uint8Array): Point {
-  const [start, service] = readSnapshotChunk(chunk, 0).records;
-  if (start?.type !== "Start" || service?.type !== "Service") throw new Error("the snapshot is in format 1");
-  return { index: start.appliedIndex, epoch: service.epochs?.at(-1)?.epoch ?? 0, atUnixMs: service.newestAt };
-}
-
-async function* inParts(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  let [waiting, bytes]: [Uint8Array[], number] = [[], 0];
-  for await (const piece of pieces) {
-    if (bytes + piece.length > PART_BYTES) {
-      yield Buffer.concat(waiting);
-      [waiting, bytes] = [[], 0];
-    }
-    waiting.push(piece);
-    bytes += piece.length;
-  }
-  yield Buffer.concat(waiting);
-}
-
+const LACKS_SNAPSHOT =
+  "the archive has no snapshot since this start yet, so a restore may fail or need the former code: keep this server and its disk until the upload ends";
 /** The first entry may have the time of another member. */
 const CLOCKS_APART_MS = 10_000;
 const SNAPSHOT_WAIT_MS = 1_000;

@@ -93,7 +93,7 @@ export class MemberApplication {
 
   #roleChanged(role: Leadership): void {
     const { options, state, storage, supervision, commitProblems, backups } = this.#parts;
-    const error = role.role === "leader" ? storage?.wrongLog() : undefined;
+    const error = role.role === "leader" ? (storage?.wrongLog() ?? backups.shipper?.guard.refusalAtStart()) : undefined;
     if (error !== undefined) {
       this.#shell.step({ type: "failed", error });
       return;

@@ -1,8 +1,13 @@
+import type { Member } from "../../../generated/protocol/messages.ts";
 import { NotLeaderError, UnavailableError } from "../../engine/consensus.ts";
 import type { MemberCore } from "../../protocol/member/member-core.ts";
 import type { Answers, MemberState } from "../../protocol/member/member-events.ts";
+import { readNotes } from "../../protocol/member/member-notes.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { rulesOf } from "../../release/rules.ts";
 import { Shipper } from "../archive/shipper.ts";
+import type { BackupSource } from "../archive/snapshot-upload.ts";
 import { backupFrames } from "../backup/backup-file.ts";
 import { spooled } from "../backup/spool.ts";
 import { limits } from "../limits.ts";
@@ -15,6 +20,7 @@ interface Parts {
   readonly options: CheckedServerOptions;
   readonly state: MemberState;
   readonly core: MemberCore;
+  readonly members: readonly Member[];
   readonly storage: StateStorage | undefined;
   readonly reader: SnapshotReader;
 }
@@ -30,6 +36,7 @@ export class MemberBackups {
   readonly #copier: SnapshotReader;
   readonly #copies = new Map<number, Store>();
   #lastCopyId = 0;
+  #idleReader: SnapshotReader | undefined;
 
   constructor(parts: Parts, shell: Stepper) {
     const { options, state, core, storage, reader } = parts;
@@ -45,7 +52,9 @@ export class MemberBackups {
         refusesEntries: options.refuseEntries.length > 0,
         confirm: () => shell.call({ type: "confirm" }),
         backup: (see) => this.backup(see),
+        fail: (error) => shell.step({ type: "failed", error }),
         report: options.onReport,
+        isSingleMember: options.engine.isSingleMember === true,
         dataDirectory: options.engine.home?.directory,
         time: () => ({ unixMs: core.serviceUnixMs, differs: core.timeAheadMs !== undefined }),
       });
@@ -70,6 +79,33 @@ export class MemberBackups {
     return index;
   }
 
+  /** The bytes of a backup of the present state, for a member that neither serves calls nor gets entries. */
+  readonly idleBackup: BackupSource = (see) => {
+    const reader = new SnapshotReader(this.#parts.state, () => {});
+    this.#idleReader = reader;
+    const copy = (write: (bytes: Uint8Array) => Promise<void>) =>
+      reader.read(async (chunks) => {
+        for await (const frame of backupFrames(chunks, Date.now(), see)) await write(frame);
+      }, false);
+    return spooled(copy, limits.backupSpoolBytesMax);
+  };
+
+  /** Reads the archive before the store is loaded. An outage of the archive must not become one of the service. */
+  async readArchive(): Promise<void> {
+    await this.shipper?.guard.readAtStart().catch((error) => {
+      const problem = `the server starts without knowing whether its store is outdated, because the archive was not read: ${textOfThrown(error)}`;
+      if (this.#parts.core.phase === "starting") this.#parts.options.onReport({ type: "engineProblem", problem });
+    });
+  }
+
+  /** Why a follower must not serve its loaded store. One that cannot tell how far it lags is checked when it leads. */
+  async refusalAsFollower(): Promise<Error | undefined> {
+    const guard = this.shipper?.guard;
+    if (guard?.refusalAtStart() === undefined) return undefined;
+    const caughtUp = await this.#parts.options.engine.followerBarrier?.().catch(() => undefined);
+    return caughtUp && guard.refusalAtStart();
+  }
+
   /** Performs the core's request `copyState`. */
   copyState(copyId: number): Promise<unknown> {
     return this.#copier.read(this.#copies.get(copyId) as Store, false);
@@ -84,9 +120,31 @@ export class MemberBackups {
     this.shipper.setLeading(options.engine.leadership.role === "leader" && !this.isShipperHeld);
   }
 
-  stop(): Promise<unknown> | undefined {
+  /** Whether the stop may read the state once more, for the archive's last snapshot. */
+  get uploadsAtStop(): boolean {
+    const { options, state, core } = this.#parts;
+    const hasRule = rulesOf(migratorOf(state.stateMachine)).has("stopSnapshots");
+    const isWanted = hasRule && options.snapshotAtStop && options.continuousBackup?.reuseSnapshot !== true;
+    const isSound = !core.hasFailed && core.divergedIndex === undefined && !state.replicated.service.isRetired;
+    return isWanted && isSound && this.shipper?.status !== undefined;
+  }
+
+  async stop(): Promise<void> {
     this.#copier.stop();
-    return this.shipper?.stop();
+    await this.shipper?.stop(this.uploadsAtStop ? this.#lastState() : undefined);
+    this.#idleReader?.stop();
+  }
+
+  /** Only the last member of a cluster uploads its state, because any other has a successor with the same code. */
+  async #lastState(): Promise<BackupSource | undefined> {
+    const { engine, memberId } = this.#parts.options;
+    if (engine.isSingleMember) return this.idleBackup;
+    const notes = await engine.notes
+      ?.read()
+      .then(readNotes)
+      .catch(() => undefined);
+    const isLast = this.#parts.members.every(({ memberId: id }) => id === memberId || notes?.get(id)?.isStopped);
+    return isLast && notes !== undefined ? this.idleBackup : undefined;
   }
 
   #termAsLeader(): number {

@@ -99,8 +99,11 @@ export class MemberParts {
     this.indexBuilder?.stop();
     this.reader.stop();
     this.loading.ended();
+    const { uploadsAtStop } = this.backups;
     const shipped = this.backups.stop();
     await this.connections.close();
+    // The engine keeps other processes from the state while it is read.
+    if (uploadsAtStop) await shipped;
     await this.supervision.close();
     if (stopsEngine) await this.options.engine.stop();
     await shipped;

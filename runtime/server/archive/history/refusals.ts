@@ -1,5 +1,4 @@
-/** The errors of a restore that cannot be planned, and of a store that may not write. */
-import { EngineError } from "../../../engine/consensus.ts";
+/** The errors of a restore that cannot be planned. */
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
 import { damagedArchive } from "../sealing.ts";
 import type { Period, Timeline } from "./timeline.ts";
@@ -54,19 +53,6 @@ export function broken({ lastKnown, lacking }: BrokenTrail, goal: string): Error
   if (lastKnown === 0) return damagedArchive(`it lacks a snapshot up to ${goal}. --list shows what it has`);
   return damagedArchive(
     `it lacks entry ${lacking} and all back to ${lastKnown + 1}, and any snapshot from there up to ${goal}. --at ${lastKnown} gives the state before them`,
-  );
-}
-
-export function lacksEntries({ nodes }: Branch): Error {
-  const start = nodes.find(({ origin }) => origin.cause === "Copy" || origin.cause === "Restore");
-  const doubt = start
-    ? `. A copied or restored store began that history with ${start.chain.name}: if that was a test, do not restore it`
-    : "";
-  const advice =
-    "if this store is a copy, give it no such backup. If it is the service, as after a restore of etcd, the archive has more: stop it and restore from the archive, or give it another place";
-  return new EngineError(
-    "ERR_STORE_NOT_EMPTY",
-    `this store lacks entries of the chain ${nodes[0].chain.name}: ${advice}${doubt}`,
   );
 }
 

@@ -2,6 +2,7 @@
 import type { Position } from "../../../../generated/chain-origin/messages.ts";
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
 import { lastFileOf } from "../names.ts";
+import { type LeaderChange, leaderChangesIn } from "./code-changes.ts";
 import { ambiguous, broken, endsEarlier, flawed, noSuchState, severalLive, sharedTime } from "./refusals.ts";
 import { claiming, type Period, timelinesOf } from "./timeline.ts";
 import { type Trail, trailsIn } from "./trail.ts";
@@ -20,6 +21,7 @@ export interface Wanted {
 export interface RestorePlan extends Trail {
   /** Describes the code that has stored the snapshot. */
   readonly code: ChainOrigin["code"];
+  readonly leaderChanges: readonly LeaderChange[];
   /** Entries after this time are left out of the last file. */
   readonly untilUnixMs: number;
   /** The time of the archive's newest state. The old store has used ids at least until then. */
@@ -45,7 +47,13 @@ export function planRestore(
   const trail = trailsIn(whole.nodes, unusable)(end, (period?.start ?? end).index);
   if ("lacking" in trail) throw broken(trail, period ? "that time" : `entry ${end.index}`);
   const code = whole.nodes.find(({ snapshot }) => snapshot === trail.snapshot)?.origin.code;
-  return { ...trail, code, untilUnixMs: wanted.atUnixMs ?? Number.POSITIVE_INFINITY, newestUnixMs: newest.atUnixMs };
+  return {
+    ...trail,
+    code,
+    leaderChanges: leaderChangesIn(whole, trail),
+    untilUnixMs: wanted.atUnixMs ?? Number.POSITIVE_INFINITY,
+    newestUnixMs: newest.atUnixMs,
+  };
 }
 
 /** The tree in which this chain is the newest, and its branch is the only live one. */

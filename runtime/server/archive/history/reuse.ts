@@ -18,7 +18,10 @@ export function reusableTrail(tree: HistoryTree, origin: Origin, log: OwnLog): T
   if (cause !== "Leader" || last === undefined || last !== tree.live[0]?.nodes[0]) return undefined;
   if (continues === undefined || log.queuedAfter > continues.index) return undefined;
 
-  const baseName = last.origin.base ?? last.chain.name;
+  // A routine snapshot, such as that of a stop, may not have arrived. Its leader's earlier chain is still sound.
+  const sound = tree.nodes.find((node) => node.snapshot !== undefined || node.origin.cause !== "Routine");
+  if (sound?.chain.writer !== last.chain.writer) return undefined;
+  const baseName = sound.snapshot === undefined ? sound.origin.base : sound.chain.name;
   const run = tree.nodes.slice(0, tree.nodes.findIndex(({ chain }) => chain.name === baseName) + 1);
   const isAlike = run.every(
     ({ origin: { code: other } }) =>

@@ -1,8 +1,7 @@
-/** Decides whether a store may add a chain to an archive, and what the chain's origin says. */
-import type { Cause, Code, Origin } from "../../../../generated/chain-origin/messages.ts";
+/** Decides what the origin of a leader's new chain says. */
+import type { Cause, Code, Origin, Position } from "../../../../generated/chain-origin/messages.ts";
 import type { History } from "../../../../generated/protocol/messages.ts";
 import { hasReached, positionOf } from "../../../protocol/shared/history.ts";
-import { lacksEntries } from "./refusals.ts";
 import { type Branch, type ChainNode, epochAt, type HistoryTree } from "./tree.ts";
 
 /** What a leader knows about itself. */
@@ -17,13 +16,11 @@ export interface Successor {
   readonly code: Code;
 }
 
-/** Throws `ERR_STORE_NOT_EMPTY` if the archive has entries that the store lacks, or an old copy would become the newest state. */
+/** Call this only for a store to which `objectionTo` has no objection, or which takes over. */
 export function originOf(tree: HistoryTree, leader: Successor): Origin {
   const { history, copyIndex, atUnixMs, code } = leader;
   const isReached = (node: ChainNode) => hasReached(history, positionOf(node.history));
-  const parent =
-    tree.branches.find(({ nodes }) => nodes.some(({ chain }) => chain.writer === leader.writer)) ??
-    tree.live.find(({ nodes }) => isReached(nodes[0]));
+  const parent = parentOf(tree, leader);
   const cause = causeOf(tree, parent, leader);
   const branchIndex = Math.max(history.restoreIndex, copyIndex, parent?.firstIndex ?? 0);
 
@@ -38,7 +35,7 @@ export function originOf(tree: HistoryTree, leader: Successor): Origin {
   }
 
   const restoredFrom = { epoch: epochAt(history, branchIndex - 1) ?? 0, index: branchIndex - 1 };
-  const archived = parent?.end && hasReached(history, parent.end) ? parent.end : undefined;
+  const archived = lastArchived(tree, parent, history);
   const continues = cause === "Restore" ? restoredFrom : archived && { epoch: archived.epoch, index: archived.index };
   const known = [epochAt(history, history.restoreIndex) ?? [], ...tree.nodes.map(({ origin }) => origin.restores)];
   const restores = [...new Set(known.flat())].slice(0, RESTORES_MAX);
@@ -46,25 +43,43 @@ export function originOf(tree: HistoryTree, leader: Successor): Origin {
   return { type: "Origin", cause, atUnixMs, index, epochs, branchIndex, continues, replaces, restores, code };
 }
 
+/** The branch that a store continues: that of its own chains, or a live one of which it has every entry. */
+export function parentOf(
+  tree: HistoryTree,
+  { writer, history }: { readonly writer: string | undefined; readonly history: History },
+): Branch | undefined {
+  return (
+    tree.branches.find(({ nodes }) => nodes.some(({ chain }) => chain.writer === writer)) ??
+    tree.live.find(({ nodes }) => hasReached(history, positionOf(nodes[0].history)))
+  );
+}
+
+function lastArchived(tree: HistoryTree, parent: Branch | undefined, history: History): Position | undefined {
+  if (parent !== undefined) return parent.end && hasReached(history, parent.end) ? parent.end : undefined;
+  // An older copy that takes over may end within another branch.
+  const own = positionOf(history);
+  return tree.nodes.some((node) => hasReached(node.history, own)) ? own : undefined;
+}
+
 function causeOf(tree: HistoryTree, parent: Branch | undefined, leader: Successor): Cause {
   const { writer, cause, history, copyIndex } = leader;
   const [live] = tree.live;
   if (live === undefined) return "First";
-  if (cause === "Leader" && parent === undefined) {
-    if (isNewlyRestored(tree, history)) return "Restore";
-    throw lacksEntries(live);
-  }
+  // A store that continues no branch replaces them all. Unless it was restored, an operator has chosen it.
+  if (cause === "Leader" && parent === undefined) return isNewlyRestored(tree, history) ? "Restore" : "Takeover";
+  // The leader has seen no sign of its rival for long enough.
   if (cause === "Takeover") return cause;
   const isForeign = (branch: Branch) => branch !== parent || !hasReached(history, positionOf(branch.nodes[0].history));
   if (tree.live.some(isForeign)) return "Rival";
   // A leader that found the archive empty takes its predecessors for rivals when their deleted chains come back.
   const foundEmpty = ({ chain, origin }: ChainNode) => chain.writer === writer && origin.cause === "First";
   if (cause === "Rival" && live.nodes.slice(0, -1).some(foundEmpty)) return "Repair";
+  // A copy begins a branch of its own, because the original may have served in the meantime.
   return copyIndex > live.nodes[0].history.index ? "Copy" : cause;
 }
 
 /** A restore may replace any history, but only once: an old copy of the restored store must not do it again. */
-function isNewlyRestored({ nodes, live }: HistoryTree, history: History): boolean {
+export function isNewlyRestored({ nodes, live }: HistoryTree, history: History): boolean {
   const epoch = epochAt(history, history.restoreIndex);
   // A store that has forgotten the epoch of its restore may only replace a history that it contains.
   if (epoch === undefined)

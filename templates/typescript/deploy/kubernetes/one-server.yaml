@@ -52,6 +52,14 @@ spec:
             # Lost data is restored from BACKUP_TO, and never results in an empty service.
             - { name: AUTO_RESTORE, value: "1" }
             - { name: MUST_EXIST, value: "1" }
+            # The archive's owner comes from where the pod runs, so a copy of this file and the secrets cannot take it over.
+            - name: OWNER_CLUSTER
+              valueFrom: { configMapKeyRef: { name: my-service-cluster, key: id } }
+            - name: OWNER_NAMESPACE
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+            - name: OWNER_APP
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['app']" } }
+            - { name: BACKUP_OWNER, value: "$(OWNER_NAMESPACE)/$(OWNER_APP)@$(OWNER_CLUSTER)" }
             # An ingress or a gateway does TLS.
             - { name: HTTP_PROXIES, value: "1" }
             - { name: HTTP_USERS, value: /etc/my-service/users }

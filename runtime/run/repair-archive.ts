@@ -1,0 +1,111 @@
+/**
+ * `--repair-archive`: stores the snapshot that an archive lacks between the entries of this code and those of later code.
+ * A first replay finds how far this code gives the recorded outcomes. A second one ends at the last change of the leader up
+ * to there, and its state is uploaded. A restore then begins after the entries that need this code.
+ */
+import { type ConsensusEngine, EngineError } from "../engine/consensus.ts";
+import { lmdbEngine } from "../engine/lmdb/index.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { Archive } from "../server/archive/archive.ts";
+import type { RestorePlan } from "../server/archive/history/restore-plan.ts";
+import { REPAIR_ATTEMPT, snapshotPath } from "../server/archive/names.ts";
+import { copyPlan } from "../server/archive/restore-archive.ts";
+import { withIntactFiles } from "../server/archive/restore-run.ts";
+import { uploadParts } from "../server/archive/snapshot-upload.ts";
+import { createServer, type Server } from "../server/server.ts";
+import type { ProgramOptions } from "./options.ts";
+import { problemOf } from "./process-control.ts";
+import type { Settings } from "./settings.ts";
+import { optionsFrom } from "./start-service.ts";
+import { isInconclusive, StoreCopy } from "./store-copy.ts";
+
+interface Repair {
+  readonly program: ProgramOptions;
+  readonly settings: Settings;
+  readonly archive: Archive;
+}
+
+/** Resolves with why this code cannot supply a snapshot, or with `undefined` if it has, or need not. */
+export async function repairArchive(
+  program: ProgramOptions,
+  settings: Settings,
+  print: (line: string) => void,
+): Promise<string | undefined> {
+  const { continuousBackup: backup } = optionsFrom(settings, program);
+  if (backup === undefined) throw new InvalidArgumentError("--repair-archive needs BACKUP_TO or --backup-to");
+  const archive = new Archive(backup.to, backup.key, (problem) => print(`Trying again: ${problem}`));
+  try {
+    const summary = await withIntactFiles(archive, {}, print, (plan) => repairBy(plan, { program, settings, archive }));
+    if (summary === undefined) throw new InvalidArgumentError(`${archive.name} has no state of a continuous backup`);
+    print(summary);
+    return undefined;
+  } catch (error) {
+    if (isInconclusive(error)) throw error;
+    return problemOf(error);
+  } finally {
+    archive.close();
+  }
+}
+
+async function repairBy(plan: RestorePlan, repair: Repair): Promise<string> {
+  const { archive } = repair;
+  const failedIndex = await withServerOn(plan, repair, firstFailedEntry);
+  const change = plan.leaderChanges.findLast(({ index }) => index <= (failedIndex ?? index));
+  if (change?.chain === undefined) {
+    if (failedIndex === undefined)
+      return "This code replays all entries, so a restore starts with it. Nothing was stored.";
+    const problem = `this code cannot replay entry ${Math.max(failedIndex, plan.snapshot.index + 1)}`;
+    const advice = "use the code, files and settings that wrote it; hawser restore --list shows its time";
+    throw new EngineError("ERR_DIVERGED", `${problem}, and no snapshot is missing before it: ${advice}`);
+  }
+  const { index, chain } = change;
+  const before = { ...plan, logs: plan.logs.filter(({ from }) => from < index) };
+  const { snapshot } = await withServerOn(before, repair, async (server) => {
+    await server.start();
+    return uploadParts(archive, { chain, attempt: REPAIR_ATTEMPT }, server.idleBackup);
+  });
+  await archive.write(snapshotPath(snapshot), { type: "BackupComplete" });
+  return `Stored the snapshot of entry ${snapshot.index} in ${chain.name}. Now restore into an empty store, and start the newer code.`;
+}
+
+async function firstFailedEntry(server: Server): Promise<number | undefined> {
+  try {
+    await server.start();
+    return server.status().divergedIndex;
+  } catch (error) {
+    const isOfCode = error instanceof EngineError && ["ERR_DIVERGED", "ERR_STATE_MACHINE_VERSION"].includes(error.code);
+    if (!isOfCode) throw error;
+    return server.status().divergedIndex ?? server.appliedIndex + 1;
+  }
+}
+
+/** Calls `use` with a server that has not started, on a temporary store that has exactly the plan's entries. */
+async function withServerOn<Result>(
+  plan: RestorePlan,
+  { program, settings, archive }: Repair,
+  use: (server: Server) => Promise<Result>,
+): Promise<Result> {
+  const copy = new StoreCopy("repair");
+  let server: Server | undefined;
+  try {
+    await copyPlan(lmdbEngine({ directory: copy.directory }), archive, plan);
+    const options = copy.serverOptions(program, settings);
+    // A state that has diverged must never become the archive's snapshot.
+    server = createServer({
+      ...options,
+      acceptDivergence: undefined,
+      engine: neverLeading(options.engine),
+    });
+    return await use(server);
+  } finally {
+    await server?.stop();
+    copy.remove();
+  }
+}
+
+/** A leader would add entries, for example for timers that are due. */
+function neverLeading(engine: ConsensusEngine): ConsensusEngine {
+  const start = engine.start.bind(engine);
+  engine.start = (application) => start({ ...application, onLeadership() {} });
+  return engine;
+}

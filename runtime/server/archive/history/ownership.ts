@@ -1,0 +1,87 @@
+/**
+ * Decides whether a store is the service of an archive.
+ *
+ * A restore after a lost volume and a staging server with production's settings cause the same events, so no rule can tell
+ * them apart. The archive therefore records a deployment's name and its store. A copy that was put back has both, and only
+ * the chains show that it is outdated. Without a name and a record only that second check applies, and any restore takes over.
+ */
+import type { Owner } from "../../../../generated/archive-owner/messages.ts";
+import type { History } from "../../../../generated/protocol/messages.ts";
+import { hasReached } from "../../../protocol/shared/history.ts";
+import { isNewlyRestored, parentOf } from "./succession.ts";
+import type { HistoryTree } from "./tree.ts";
+
+/** The newest record of an archive. `number` is 0 if there is none; otherwise a missing `owner` means damage. */
+export interface OwnerRecord {
+  readonly number: number;
+  readonly owner: Owner | undefined;
+}
+
+export interface ArchiveView {
+  readonly record: OwnerRecord;
+  readonly tree: HistoryTree;
+}
+
+/** A store that wants to serve and to write. */
+export interface Candidate {
+  readonly deployment: string | undefined;
+  /** `undefined` if the store is empty. */
+  readonly storeId: string | undefined;
+  readonly history: History;
+  readonly newestUnixMs: number;
+  /** Whether the store was restored, and its log does not say so yet. */
+  readonly isRestorePending: boolean;
+  /** The name of its leadership, if it leads. */
+  readonly writer: string | undefined;
+  /** The record under which this process was last admitted. */
+  readonly admittedUnder: OwnerRecord | undefined;
+}
+
+/** `outdated`: the store lacks entries. `replaced`: another store has taken over. `fork`: a restore has not taken over. */
+export type Objection = "otherDeployment" | "otherStore" | "empty" | "fork" | "replaced" | "outdated";
+
+export function objectionTo(store: Candidate, { record, tree }: ArchiveView): Objection | undefined {
+  const { owner } = record;
+  const isOwned = store.deployment !== undefined || record.number > 0;
+  if (tree.nodes.some(({ chain }) => chain.storeId !== store.storeId)) {
+    // Without an owner such a store serves, and only its backup fails.
+    if (!isOwned) return undefined;
+    const isOwnDeployment = !isOfOtherDeployment(record, store.deployment);
+    return store.storeId === undefined && isOwnDeployment ? "empty" : "otherStore";
+  }
+  if (isOfOtherDeployment(record, store.deployment)) return "otherDeployment";
+  if (store.writer !== undefined && owner?.deposed.includes(store.writer)) return "replaced";
+  if (tree.live.length === 0) return undefined;
+
+  const continues = parentOf(tree, store) !== undefined;
+  const isRestored = store.isRestorePending || (!continues && isNewlyRestored(tree, store.history));
+  // An accepted divergence looks like a restore in the log. It comes after the admission, which stays valid.
+  const isAdmitted = isSameRecord(store.admittedUnder, record) || (owner !== undefined && describes(owner, store));
+  if (isOwned && !isAdmitted) {
+    if (isRestored) return "fork";
+    if (owner !== undefined) return "replaced";
+  }
+  // A store that has taken over may stop before its first chain replaces the other histories.
+  const hasTakenOver = liveWriters(tree).every((writer) => owner?.deposed.includes(writer));
+  return continues || isRestored || hasTakenOver ? undefined : "outdated";
+}
+
+/** The number alone does not tell, because storage without conditional writes can overwrite a record. */
+export function isSameRecord(known: OwnerRecord | undefined, { number, owner }: OwnerRecord): boolean {
+  return known?.number === number && known.owner?.nonce === owner?.nonce;
+}
+
+/** A damaged record still shows that the archive's deployment has a name. */
+export function isOfOtherDeployment({ number, owner }: OwnerRecord, deployment: string | undefined): boolean {
+  return owner === undefined ? number > 0 && deployment === undefined : owner.deployment !== deployment;
+}
+
+/** Whether the record is that of this store, or of a copy of it that was not restored since. */
+export function describes(owner: Owner, { storeId, history, isRestorePending }: Candidate): boolean {
+  if (owner.storeId !== storeId || !hasReached({ ...history, restoreIndex: 0 }, owner)) return false;
+  return owner.restoreIndex === undefined || (!isRestorePending && owner.restoreIndex === history.restoreIndex);
+}
+
+export function liveWriters({ live }: HistoryTree): readonly string[] {
+  return live.map(({ nodes }) => nodes[0].chain.writer);
+}

@@ -1,0 +1,119 @@
+import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
+import { positionOf } from "../../protocol/shared/history.ts";
+import { withTimeout } from "../../shell/with-timeout.ts";
+import { limits } from "../limits.ts";
+import {
+  type ArchiveView,
+  type Candidate,
+  describes,
+  isSameRecord,
+  liveWriters,
+  type Objection,
+  type OwnerRecord,
+  objectionTo,
+} from "./history/ownership.ts";
+import type { CheckedContinuousBackup } from "./options.ts";
+import { type OwnershipError, ownerProblem, refusalOf, takeOverCode } from "./owner-refusals.ts";
+import { readView } from "./read-tree.ts";
+
+/** Keeps a server from serving and from writing while its store is not the service of its archive. */
+export class OwnerGuard {
+  readonly #options: CheckedContinuousBackup;
+  readonly #replicated: ReplicatedState;
+  /** The archive as it was before the store was loaded, until the store has passed. */
+  #atStart: ArchiveView | undefined;
+  #admittedUnder: OwnerRecord | undefined;
+
+  constructor(options: CheckedContinuousBackup, replicated: ReplicatedState) {
+    this.#options = options;
+    this.#replicated = replicated;
+  }
+
+  /**
+   * Reads the archive. Call this before the store is loaded, because a running leader adds entries to both. Rejects if the
+   * archive cannot be read in time.
+   */
+  async readAtStart(): Promise<void> {
+    const { archive } = this.#options;
+    // An archive that answers gets more time, because a long one has many files to list.
+    const hasAnswered = (await withTimeout(archive.chains(), limits.archiveStartTimeoutMs)) !== undefined;
+    if (hasAnswered) this.#atStart = await withTimeout(readView(archive), limits.archiveRequestTimeoutMs);
+    if (this.#atStart === undefined) throw new Error(`${archive.name} has not answered in time`);
+  }
+
+  /** Why the loaded store must not serve. The result is certain only if the member has applied all committed entries. */
+  refusalAtStart(): OwnershipError | undefined {
+    const view = this.#atStart;
+    // A retired store serves no calls, and its successor has the newer entries.
+    if (view === undefined || this.#replicated.service.isRetired) return undefined;
+    const store = this.#candidate(undefined);
+    const objection = objectionTo(store, view);
+    if (objection === undefined) this.#admittedUnder = view.record;
+    else if (!this.#overrules(objection, view)) return refusalOf(objection, store, view, this.#options.archive.address);
+    this.#atStart = undefined;
+    return undefined;
+  }
+
+  /** Lets a leader begin a chain, and records its store unless the archive has that record. Rejects with `OwnershipError`. */
+  async admit(view: ArchiveView, writer: string): Promise<void> {
+    const { archive, owner: deployment } = this.#options;
+    const store = this.#candidate(writer);
+    const objection = objectionTo(store, view);
+    if (objection !== undefined && !this.#overrules(objection, view)) throw this.#errorOf(objection, store, view);
+    const { owner } = view.record;
+    const { storeId = "", history } = store;
+    const isRecorded = objection === undefined && owner?.restoreIndex !== undefined && describes(owner, store);
+    let { record } = view;
+    if (deployment !== undefined && !isRecorded) {
+      const deposed = objection === undefined ? (owner?.deposed ?? []) : liveWriters(view.tree);
+      const { restoreIndex } = history;
+      record = await archive.replaceOwner(record, {
+        deployment,
+        storeId,
+        ...positionOf(history),
+        restoreIndex,
+        deposed,
+      });
+    }
+    this.#admittedUnder = record;
+  }
+
+  /** Whether a newer record exists. This costs one request, so it can precede each upload. */
+  async hasNewerRecord(): Promise<boolean> {
+    const { archive, owner } = this.#options;
+    return owner !== undefined && archive.hasOwnerRecord((this.#admittedUnder?.number ?? 0) + 1);
+  }
+
+  /** Whether the record was replaced, lost or damaged. */
+  async hasRecordChanged(): Promise<boolean> {
+    return !isSameRecord(this.#admittedUnder, await this.#options.archive.ownerRecord());
+  }
+
+  #overrules(objection: Objection, view: ArchiveView): boolean {
+    const { takeOver, owner } = this.#options;
+    // The chains of two unrelated stores cannot share an archive.
+    if (objection === "otherStore" || objection === "empty") return false;
+    return takeOver !== undefined && takeOver === takeOverCode(view, owner);
+  }
+
+  #errorOf(objection: Objection, store: Candidate, view: ArchiveView): Error {
+    const { owner } = view.record;
+    // A cluster gets its name in a rolling restart. A member that still lacks it must not write, but may serve.
+    const awaitsName = store.deployment === undefined && owner?.deposed.length === 0 && describes(owner, store);
+    if (awaitsName && this.#admittedUnder?.number === 0) return new Error(ownerProblem(view.record, undefined));
+    return refusalOf(objection, store, view, this.#options.archive.address);
+  }
+
+  #candidate(writer: string | undefined): Candidate {
+    const { service, history, newestUnixMs } = this.#replicated;
+    return {
+      deployment: this.#options.owner,
+      storeId: service.identity?.storeId,
+      history,
+      newestUnixMs,
+      isRestorePending: service.owedGap !== undefined,
+      writer,
+      admittedUnder: this.#admittedUnder,
+    };
+  }
+}

@@ -1,0 +1,239 @@
+/** Which store may serve with an archive. Each test follows the advice that the refusal prints. */
+import { cpSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { connect } from "hawser/client";
+import { startService } from "hawser/run";
+import { limits } from "hawser/server";
+import { beforeEach, describe, expect, test } from "vitest";
+import { Archive } from "../../runtime/server/archive/archive.ts";
+import { cleanup } from "../support/admin-stage.ts";
+import { freePort } from "../support/child-server.ts";
+import { bytes, desk, text } from "../support/desk.ts";
+import { order } from "../support/operator-stage.ts";
+import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import { until } from "../support/until.ts";
+import { at, files, freshStage, restore, restored, saying } from "./stage.ts";
+
+beforeEach(freshStage);
+
+const UNNAMED = { backupOwner: undefined };
+const STAGING = { backupOwner: "staging" };
+
+async function launch(settings: object, more: object = {}) {
+  const usual = { address: "tcp://127.0.0.1:0", adminAddress: "off", backupTo: at("archive"), backupSameDisk: true };
+  const events: unknown[] = [];
+  const note = ({ event }: { event?: unknown }) => void events.push(event);
+  const started = await startService({
+    stateMachine: desk({ version: 1 }),
+    logger: { debug: note, info: note, warn: note, error: note },
+    settings: { ...usual, autoRestore: true, backupOwner: "production", ...settings },
+    ...more,
+  });
+  cleanup(() => started.stop());
+  return { ...started, events };
+}
+
+/** Sends a command, waits for the archive, and returns all commands of the store. */
+async function ship({ address, server }: Awaited<ReturnType<typeof launch>>, command: string): Promise<string> {
+  await using client = await connect({ members: { [server.status().memberId]: address } });
+  await order(client, command);
+  await until(() => server.status().continuousBackup?.ageMs === 0);
+  return text(await client.query(bytes("")));
+}
+
+async function serveOnce(data: string, command: string, settings: object = {}): Promise<string> {
+  await using started = await launch({ data: at(data), ...settings });
+  return await ship(started, command);
+}
+
+/** Expects a refused start that leaves the archive as it was. */
+async function refused(data: string, code: string, settings: object = {}) {
+  const before = files();
+  const error = await launch({ data: at(data), ...settings }).catch((thrown) => thrown);
+  expect(error.code).toBe(code);
+  expect(files()).toEqual(before);
+  const backupTakeOver = /BACKUP_TAKE_OVER=([\w-]+)/.exec(error.message)?.[1];
+  return { message: error.message as string, takingOver: { ...settings, backupTakeOver } };
+}
+
+const copy = (from: string, to: string) => cpSync(at(from), at(to), { recursive: true });
+
+describe.each([
+  ["with an owner", {}],
+  ["without an owner", UNNAMED],
+])("%s", (_, named) => {
+  async function putBack() {
+    await serveOnce("data", "a", named);
+    copy("data", "old");
+    copy("data", "also-old");
+    await serveOnce("data", "b", named);
+    return refused("old", "ERR_STORE_OUTDATED", named);
+  }
+
+  test("an older copy does not serve, and the printed restore continues the archive's history", async () => {
+    const { message } = await putBack();
+    expect(message).toMatch(/This store ends with entry \d+ of .*the archive ends with entry \d+ of .*chain 000002/);
+    const args = /hawser restore (.*--take-over)/.exec(message)?.[1]?.replace("NEW_DIR", at("new")).split(" ") ?? [];
+    expect(await restore(...args)).toMatchObject({ code: 0 });
+    expect(await serveOnce("new", "c", named)).toBe("a,b,c");
+    await refused("data", "ERR_STORE_OUTDATED", named);
+  });
+
+  test("the printed code continues the copy's history, and works only once", async () => {
+    const { takingOver } = await putBack();
+    expect(await serveOnce("old", "c", takingOver)).toBe("a,c");
+    for (const data of ["data", "also-old"]) await refused(data, "ERR_STORE_OUTDATED", takingOver);
+    expect(await serveOnce("old", "d", takingOver)).toBe("a,c,d");
+    expect(await restored()).toBe("a,c,d");
+    expect(await restored("--chain", "2")).toBe("a,b");
+  });
+
+  test("a volume that was not mounted once is outdated when it returns", async () => {
+    await serveOnce("volume", "a", named);
+    expect(await serveOnce("root-disk", "b", named)).toBe("a,b");
+    await refused("volume", "ERR_STORE_OUTDATED", named);
+    expect(await serveOnce("root-disk", "c", named)).toBe("a,b,c");
+  });
+
+  test("with an unreachable archive a server starts, and stops when it learns that it is outdated", async () => {
+    await putBack();
+    renameSync(at("archive"), at("away"));
+    writeFileSync(at("archive"), "");
+    const { server, events } = await launch({ data: at("old"), ...named });
+    await until(() => events.includes("backupFailed"));
+    rmSync(at("archive"));
+    renameSync(at("away"), at("archive"));
+    await expect(server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
+    expect(await restored()).toBe("a,b");
+  });
+});
+
+test("another deployment neither restores itself nor starts from a copy, until it takes over", async () => {
+  await serveOnce("data", "a");
+  copy("data", "clone");
+  for (const data of ["empty", "clone"])
+    for (const other of [STAGING, UNNAMED]) await refused(data, "ERR_ARCHIVE_NOT_OWNED", other);
+  expect(await serveOnce("data", "b")).toBe("a,b");
+  const { takingOver } = await refused("empty", "ERR_ARCHIVE_NOT_OWNED", STAGING);
+  await refused("empty", "ERR_ARCHIVE_NOT_OWNED", { ...takingOver, backupOwner: "third" });
+  expect(await serveOnce("empty", "c", takingOver)).toBe("a,b,c");
+  await refused("data", "ERR_ARCHIVE_NOT_OWNED");
+  expect(await restore(at("archive"), "--list")).toEqual(saying(0, "The owner is the deployment staging"));
+});
+
+test("an empty store does not become a second service", async () => {
+  await serveOnce("data", "a");
+  await refused("empty", "ERR_STORE_OUTDATED", { autoRestore: false });
+  expect(await serveOnce("empty", "b")).toBe("a,b");
+});
+
+test.each(["archive", "file"])("a restore from the %s is a fork until it takes over", async (source) => {
+  const started = await launch({ data: at("data") });
+  await ship(started, "a");
+  await writeFile(at("file"), started.server.backup());
+  await started.stop();
+  for (const data of ["fork", "other-fork"]) await restore(at(source), "--data", at(data));
+  const { takingOver } = await refused("fork", "ERR_ARCHIVE_NOT_OWNED");
+  expect(await serveOnce("fork", "b", takingOver)).toBe("a,b");
+  expect(await serveOnce("fork", "c")).toBe("a,b,c");
+  await refused("other-fork", "ERR_ARCHIVE_NOT_OWNED");
+  await refused("data", "ERR_STORE_OUTDATED");
+});
+
+test("a server that still runs after a takeover stops, and uploads nothing more", async () => {
+  const old = await launch({ data: at("data") });
+  const client = await connect({ members: { a: old.address } });
+  cleanup(() => client.close());
+  await ship(old, "a");
+  await restore(at("archive"), "--data", at("new"), "--take-over");
+  order(client, "late").catch(() => {});
+  await expect(old.server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
+  expect(await restored()).toBe("a");
+  expect(await serveOnce("new", "b")).toBe("a,b");
+});
+
+test("a deployment without a name is told to add one, which then needs no takeover", async () => {
+  const started = await launch({ data: at("data"), ...UNNAMED });
+  await ship(started, "a");
+  await started.stop();
+  expect(started.events).toContain("backupOwnerMissing");
+  expect(existsSync(at("archive/owner"))).toBe(false);
+  await refused("empty", "ERR_ARCHIVE_NOT_OWNED", STAGING);
+  await serveOnce("data", "b");
+  await serveOnce("data", "c");
+  expect(readdirSync(at("archive/owner"))).toEqual(["000001"]);
+});
+
+test("a damaged record fails the verification, and the owner replaces it", async () => {
+  await serveOnce("data", "a");
+  writeFileSync(at("archive/owner/000001"), "junk");
+  expect(await restore(at("archive"), "--verify")).toEqual(saying(1, "damaged: owner/000001"));
+  await refused("empty", "ERR_ARCHIVE_NOT_OWNED");
+  await serveOnce("data", "b");
+  expect(await restore(at("archive"), "--verify")).toMatchObject({ code: 0 });
+  expect(await serveOnce("empty", "c")).toBe("a,b,c");
+});
+
+test("the owner stays the owner after it has accepted a divergence", async () => {
+  const first = await launch({ data: at("data") }, { snapshotAtStop: false });
+  await ship(first, "a");
+  await first.stop();
+  const changed = () => ({ stateMachine: { ...desk({ version: 1 }), apply: () => bytes("{}") } });
+  const { message } = await launch({ data: at("data") }, changed()).catch((error) => error);
+  const acceptDivergence = Number(/ACCEPT_DIVERGENCE=(\d+)/.exec(message)?.[1]);
+  const second = await launch({ data: at("data"), acceptDivergence }, changed());
+  await ship(second, "ignored");
+  await second.stop();
+  expect(await serveOnce("data", "b")).toBe("b");
+});
+
+test("of several takeovers at once, one wins", async () => {
+  const archive = new Archive(at("archive"), undefined);
+  const before = await archive.ownerRecord();
+  const store = { deployment: "production", storeId: "store", index: 1, epoch: 1, deposed: [] };
+  const outcomes = await Promise.allSettled(Array.from({ length: 8 }, () => archive.replaceOwner(before, store)));
+  const won = outcomes.filter((outcome) => outcome.status === "fulfilled");
+  expect(won.map(({ value }) => value)).toEqual([await archive.ownerRecord()]);
+  expect(readdirSync(at("archive/owner"))).toEqual(["000001"]);
+});
+
+test.each(["shop@%m", "$(NAMESPACE)/shop"])("the unexpanded name %s is refused", async (backupOwner) => {
+  await refused("data", "ERR_INVALID_ARGUMENT", { backupOwner });
+});
+
+test("the parts of a snapshot that never got complete leave the archive", async () => {
+  for (const command of "ab") await serveOnce("data", command);
+  rmSync(files().find((path) => /000002-.*\/snapshot-/.test(path)) ?? "");
+  await serveOnce("data", "c");
+  expect(files().flatMap((path) => /archive\/0*(\d+)-.*\/part-/.exec(path)?.[1] ?? [])).toEqual(["1", "3"]);
+  expect(await restore(at("archive"), "--verify")).toMatchObject({ code: 0 });
+});
+
+describeWithEtcd("a cluster", () => {
+  test("gets its name in a rolling restart, and no member serves after a takeover", async () => {
+    Object.assign(limits, { archiveLookMs: 20 });
+    const etcd = (await startEtcd(1)).endpoints.join();
+    const addresses = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
+    const members = `a=${addresses.a},b=${addresses.b}`;
+    const join = (member: "a" | "b", more = {}) =>
+      launch({ etcd, members, member, address: addresses[member], ...more });
+    const unnamed = await join("a", UNNAMED);
+    await ship(unnamed, "a");
+    const named = await join("b");
+    await unnamed.server.moveLeadership();
+    await ship(named, "b");
+    await named.server.moveLeadership();
+    await expect.poll(() => unnamed.server.status().continuousBackup?.problem).toContain("no BACKUP_OWNER");
+    expect(unnamed.server.status().phase).toBe("serving");
+    await unnamed.stop();
+    await until(() => named.server.leadership.role === "leader");
+    await ship(named, "c");
+    await expect(join("a", STAGING)).rejects.toMatchObject({ code: "ERR_ARCHIVE_NOT_OWNED" });
+    const follower = await join("a");
+    await restore(at("archive"), "--data", at("new"), "--take-over");
+    for (const { server } of [named, follower])
+      await expect(server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
+    await expect(join("b")).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
+    expect(await serveOnce("new", "d")).toBe("a,b,c,d");
+  });
+});
