@@ -57,6 +57,12 @@ test("a damaged state is loaded only if no other member promises one", () => {
   expect(stepWith({ ...inputs, copies: [own, held("a", 11, true)] })).toMatchObject({ type: "file" });
 });
 
+test("a fetch makes no space by deleting older snapshots if the promised one is lost", () => {
+  const begun = { memberId: "c", record: { type: "fetch", index: 11 }, isBeside: true, revision: 1 } as const;
+  const copies = [held("a", 11), held("c", 12, true), begun];
+  expect(stepWith({ copies })).toMatchObject({ type: "fetch", promised: undefined });
+});
+
 test("the log waits for the oldest snapshot within its window", () => {
   const window = new LogWindow(16_000);
   for (let index = 1; index <= 100; index++) window.logged(index, 1_000);

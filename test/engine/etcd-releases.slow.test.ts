@@ -231,7 +231,7 @@ describeWithEtcd("releases on a cluster", () => {
     expect(await leader.upgrade({ version: 1 })).toMatchObject({ version: 1 });
   });
 
-  test("a member that stopped before the others is refused once, and then gets another one's snapshot", async () => {
+  test("a member that stopped before the others gets another one's snapshot", async () => {
     const cluster = await newCluster("disks");
     const [first, ...others] = await Promise.all(NAMES.map((name) => cluster.start(name, till({ version: 1 }))));
     await first?.stop();
@@ -241,7 +241,6 @@ describeWithEtcd("releases on a cluster", () => {
     await Promise.all(others.map((server) => server.stop()));
     await Promise.all(["b", "c"].map((name) => cluster.start(name, till({ version: 2 }))));
     const machine = till({ version: 2 });
-    await expect(cluster.start("a", till({ version: 2 }))).rejects.toMatchObject({ code: "ERR_STATE_MACHINE_VERSION" });
     await cluster.start("a", machine);
     expect(totalOf(machine)).toBe("10");
   });

@@ -16,9 +16,9 @@ import { fetchSnapshot, probeSnapshot } from "../../runtime/engine/etcd/snapshot
 import type { SnapshotCopy } from "../../runtime/engine/etcd/store/copy-records.ts";
 import { limits } from "../../runtime/limits.ts";
 import { Certificates } from "../support/certificates.ts";
+import { type DiskCall, disturbDisk } from "../support/disk-faults.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { TcpProxy } from "../support/proxy.ts";
-import { type DiskCall, disturbDisk } from "./etcd-disk-faults.ts";
 import { rejectionOf } from "./recorder.ts";
 
 // Tests a member's files of snapshots, and how they get to another member.

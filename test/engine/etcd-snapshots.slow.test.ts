@@ -7,9 +7,9 @@ import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-
 import type { LoadProgress } from "../../runtime/engine/consensus.ts";
 import { decodeCopyRecord } from "../../runtime/engine/etcd/store/copy-records.ts";
 import { limits } from "../../runtime/limits.ts";
+import { type DiskCall, disturbDisk } from "../support/disk-faults.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 import { payloadsOf } from "./data-directory.ts";
-import { type DiskCall, disturbDisk } from "./etcd-disk-faults.ts";
 import { leaderOf, leading, type StartedMember, startMember } from "./etcd-members.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 

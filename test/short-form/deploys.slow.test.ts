@@ -247,7 +247,7 @@ describeWithEtcd("a cluster", () => {
     TIMEOUT_MS,
   );
 
-  test.each(["in etcd", "on the members"])(
+  test.each(["in etcd", "on the members", "only on the members"])(
     "with snapshots %s is rolled back once its members have stopped",
     async (place) => {
       const shop = Shop.released();
@@ -257,6 +257,7 @@ describeWithEtcd("a cluster", () => {
         `${shop.folder}/${name}`,
         "--snapshots-address",
         `http://127.0.0.1:${await freePort()}`,
+        ...(place === "only on the members" ? ["--snapshots-in-etcd=false"] : []),
       ];
       const flagsOf = async (name: "a" | "b") => [
         ...members[name],

@@ -76,10 +76,7 @@ export class EtcdEngine implements ConsensusEngine {
   readonly #survey: EndpointSurvey;
   readonly #ending: AbortController = new AbortController();
   readonly #alarm: Alarm = new Alarm(() => this.#step({ type: "deadline" }));
-  readonly #delivery: EntryDelivery = new EntryDelivery(
-    (entry) => this.#apply(entry),
-    (error) => this.#step({ type: "broken", error: errorOf(error) }),
-  );
+  #delivery: EntryDelivery = this.#newDelivery();
   readonly #proposals: PendingAnswers<LogPosition> = new PendingAnswers();
   readonly #barriers: PendingAnswers<{ readonly index: number }> = new PendingAnswers();
   readonly #watches: Map<number, EtcdWatch> = new Map();
@@ -395,6 +392,18 @@ export class EtcdEngine implements ConsensusEngine {
     this.#alarm.set(atMs);
   }
 
+  #newDelivery(): EntryDelivery {
+    return new EntryDelivery(
+      (entry) => this.#apply(entry),
+      (error) => this.#loadFailed(this.#delivery.deliveredIndex, error),
+    );
+  }
+
+  /** `index`: the first entry that the application cannot reach because of the error. */
+  #loadFailed(index: number, error: unknown): void {
+    this.#step(needsOtherCode(error) ? { type: "refused", index, error } : { type: "broken", error: errorOf(error) });
+  }
+
   #apply(entry: Entry): void | Promise<void> {
     this.#storageMonitor.logged(entry.payload.length);
     this.#logWindow.logged(entry.index, entry.payload.length);
@@ -517,7 +526,7 @@ export class EtcdEngine implements ConsensusEngine {
     try {
       await ("digest" in snapshot ? this.#restoreFile(snapshot) : this.#restoreFromEtcd(snapshot));
     } catch (error) {
-      this.#step({ type: "broken", error: errorOf(error) });
+      this.#loadFailed(snapshot.index + 1, error);
     }
   }
 
@@ -548,6 +557,8 @@ export class EtcdEngine implements ConsensusEngine {
     this.#snapshotIndex = snapshot.index;
     this.#lastIndex = snapshot.index;
     this.#logWindow.restored();
+    // A refused entry has ended the former delivery.
+    if (this.#state === "starting") this.#delivery = this.#newDelivery();
     this.#delivery.restored(snapshot.index);
     this.#step({ type: "restored" });
   }
@@ -765,6 +776,13 @@ function replacedCluster(endpoints: readonly string[]): EngineError {
   const advice =
     "If etcd was restored, start the member again to use the current store. Otherwise correct the endpoints";
   return new EngineError("ERR_STORE_REPLACED", `${problem}. ${advice}`);
+}
+
+/** Whether an entry or a snapshot is intact, but belongs to another release of the service or of hawser. */
+function needsOtherCode(error: unknown): error is EngineError {
+  return (
+    error instanceof EngineError && (error.code === "ERR_STATE_MACHINE_VERSION" || error.code === "ERR_STORE_VERSION")
+  );
 }
 
 function errorOf(error: unknown): Error {

@@ -356,10 +356,7 @@ async function stopAndDeploy(testbed: Testbed, release: "old" | "new"): Promise<
     server.release = release;
     server.start();
   }
-  // A follower's own snapshot is older than the leader's last entries, so it fetches one at its second start.
-  for (const server of followers) server.mayFailWith = "ERR_STATE_MACHINE_VERSION";
   await testbed.recover();
-  for (const server of followers) server.mayFailWith = undefined;
 
   // No code replays the entries of both releases, so a restore past a damaged snapshot needs two from after the deploy.
   const snapshotAfter = (former: string | undefined) =>

@@ -233,6 +233,9 @@ export class EtcdCore {
       case "broken":
         this.#fail(event.error);
         return;
+      case "refused":
+        this.#follower.refused(event);
+        return;
       case "deadline":
         return;
       case "pauseExpected":
@@ -272,6 +275,10 @@ export class EtcdCore {
       case "fileLost":
         this.#lastResorts.delete(event.digest);
         this.#keeper?.lost(event.digest);
+        return;
+      case "fileUnreadable":
+        this.#lastResorts.set(event.file.digest, event.file);
+        this.#keeper?.lost(event.file.digest);
         return;
       case "readFailed":
         this.#follower.readFailed(event.failure, event.isOwnDisk);

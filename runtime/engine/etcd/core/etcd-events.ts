@@ -1,6 +1,7 @@
 import type { Member } from "../../../protocol/index.ts";
 import type {
   AmbiguousCommitError,
+  EngineError,
   Entry,
   Leadership,
   LogPosition,
@@ -53,6 +54,12 @@ export type EtcdEvent =
    * ends with `fatal`, which carries the same error.
    */
   | { readonly type: "broken"; readonly error: Error }
+  /**
+   * The application's code cannot use the snapshot or the entry that it has received last, so it needs a snapshot that contains
+   * the entry `index`. The shell has dropped the entries that waited. Once in a start, the member then loads the newest snapshot
+   * of the cluster. Otherwise, or if none is recent enough, this has the effect of `broken`.
+   */
+  | ({ readonly type: "refused" } & Refusal)
   /** The instant `nextDeadline` has come. Early or unnecessary events of this type do no harm. */
   | { readonly type: "deadline" }
   /**
@@ -97,8 +104,16 @@ export type DiskEvent =
    * for example for lack of file descriptors. Otherwise `fileLost` has come before. The member loads again.
    */
   | { readonly type: "readFailed"; readonly failure: string; readonly isOwnDisk: boolean }
+  /** The disk has failed while it read this file. The file stays, but the copy of another member is better. */
+  | { readonly type: "fileUnreadable"; readonly file: SnapshotFile }
   /** The outcome of a `probe`. `failure`: why the snapshot does not count. Each probe gets exactly one. */
   | { readonly type: "probed"; readonly probeId: number; readonly failure: string | undefined };
+
+/** See the event `refused`. */
+export interface Refusal {
+  readonly index: number;
+  readonly error: EngineError;
+}
 
 /**
  * An action that the shell performs for a member. The shell performs all effects of a step, in this order, before the

@@ -11,7 +11,7 @@ export interface KnowledgeMark {
 export class KnownStore {
   /** The store's identity, once it is known. */
   storeId: string | undefined;
-  /** Index of the newest entry that was delivered. All earlier entries were delivered too. */
+  /** Index of the newest entry that was delivered. All earlier entries were delivered too. Only the event `refused` lowers it. */
   committedIndex = 0;
   /** Index of the newest entry that the application has handled. */
   appliedIndex = 0;

@@ -12,6 +12,7 @@ import {
   type StoreView,
   viewOf,
 } from "../store/store-transactions.ts";
+import type { Refusal } from "./etcd-events.ts";
 import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LogWatch } from "./log-watch.ts";
@@ -181,6 +182,21 @@ export class LogFollower {
     this.#state = { type: "loading", goal, isAsking: false };
   }
 
+  /** Looks for a snapshot that lets the start continue after what the application has refused, or throws the refusal. */
+  refused(refusal: Refusal): void {
+    const finder = this.#finder;
+    // A second search would never end, because a busy cluster always has a newer snapshot.
+    if (finder === undefined || finder.refusal !== undefined || this.hasStarted) throw refusal.error;
+    finder.refusal = refusal;
+    this.#watch.end();
+    this.#waiting.clear();
+    this.#waitingBytes = 0;
+    this.#known.committedIndex = this.#known.appliedIndex;
+    if (this.#state.type === "finding") return;
+    this.#state = { type: "finding" };
+    finder.begin();
+  }
+
   /** Notes that the transfer of another member's snapshot is making progress. */
   fetching(): void {
     this.#patience?.advanced(this.#output.now);
@@ -331,7 +347,15 @@ export class LogFollower {
     const obstacle = isOwnDisk ? "ownDisk" : "holders";
     if (obstacle !== this.#obstacle) this.#output.push({ type: "snapshotMissing", problem });
     this.#obstacle = obstacle;
-    this.#patience?.lacksSnapshot(problem, isOwnDisk, this.#output.now);
+    try {
+      this.#patience?.lacksSnapshot(problem, isOwnDisk, this.#output.now);
+    } catch (cause) {
+      const refused = this.#finder?.refusal?.error;
+      if (refused === undefined || isOwnDisk) throw cause;
+      // No snapshot is lost, and the code may be the wrong one, so the refusal remains the error.
+      const advice = `Start such a member first. If that is not possible: ${refused.message}`;
+      throw new EngineError(refused.code, `${problem}. ${advice}`);
+    }
   }
 
   #found(way: FinalRecoveryStep, result: TransactionResult): void {
@@ -453,9 +477,11 @@ export class LogFollower {
 
   /** Sends a transaction. If the call fails, calls `again` after a pause. */
   #ask(transaction: Transaction, again: () => void, then: (result: TransactionResult) => void): void {
+    const refusal = this.#finder?.refusal;
     this.#state = { type: "asking" };
     this.#output.call(transaction, (reply) => {
-      if (this.#state.type === "over") return;
+      // A refusal ends the load to which this answer belongs.
+      if (this.#state.type === "over" || refusal !== this.#finder?.refusal) return;
       if (reply.type === "failed") {
         this.#unmet("answers", reply.failure.message);
         this.#pause(again);

@@ -1,10 +1,17 @@
 import type { RequestFailure, TransactionResult } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import type { SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
-import { copiesOf, type StoreTransactions, type StoreView, viewOf } from "../store/store-transactions.ts";
+import {
+  copiesOf,
+  type SeenCopy,
+  type StoreTransactions,
+  type StoreView,
+  viewOf,
+} from "../store/store-transactions.ts";
+import type { Refusal } from "./etcd-events.ts";
 import type { EtcdOutput, Reply } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
-import { type FetchSource, nextRecoveryStep, type RecoveryStep } from "./snapshot-search.ts";
+import { type FetchSource, nextRecoveryStep, type RecoveryStep, usableCopies } from "./snapshot-search.ts";
 
 /** Options of `SnapshotFinder`. */
 export interface SnapshotFinderOptions {
@@ -39,6 +46,8 @@ export type FinalRecoveryStep = Exclude<RecoveryStep, { readonly type: "fetch" |
  * either there already, or is fetched from another member. After a fetch the search restarts and finds it on the disk.
  */
 export class SnapshotFinder {
+  /** What the application has refused at this start. */
+  refusal: Refusal | undefined;
   readonly #options: SnapshotFinderOptions;
   /** The holders that have failed since all were last asked, with the reason. */
   readonly #avoided = new Map<string, string>();
@@ -50,6 +59,8 @@ export class SnapshotFinder {
   /** The record of that copy. */
   #wanted: SnapshotCopy | undefined;
   #fetched: SnapshotCopy | undefined;
+  /** See `SearchInputs`. */
+  #neededIndex: number | undefined;
 
   constructor(options: SnapshotFinderOptions) {
     this.#options = options;
@@ -102,9 +113,11 @@ export class SnapshotFinder {
     const copies = copiesOf(result, transactions.keys);
     const { committedIndex, storeId = "" } = known;
     const grounds = { view, copies, memberId, files: files.values(), committedIndex, avoided: this.#avoided };
+    if (this.refusal !== undefined) this.#neededIndex ??= this.#newestIndex(this.refusal, view, copies);
     const way = nextRecoveryStep({
       ...grounds,
       refusedIndex: this.#options.refusedIndex,
+      neededIndex: this.#neededIndex,
       lastResorts: this.#options.lastResorts.values(),
       source: this.#options.source?.(),
       fetched: this.#fetched,
@@ -146,6 +159,18 @@ export class SnapshotFinder {
         this.#fetched = undefined;
         found(way, result);
     }
+  }
+
+  /** After a release or a rollback, only the snapshot of the member that stopped last is sure to fit the code. */
+  #newestIndex({ index, error }: Refusal, view: StoreView, copies: readonly SeenCopy[]): number {
+    const newestIndex = Math.max(
+      view.snapshot?.index ?? 0,
+      ...usableCopies(copies, 0).map(({ record }) => record.index),
+    );
+    if (newestIndex < index) throw error;
+    const problem = `this code cannot continue from this member's state (${error.code}), so it tries the cluster's snapshot of entry ${newestIndex}`;
+    this.#options.output.push({ type: "engineProblem", problem });
+    return newestIndex;
   }
 
   #whenAnswered(reply: Reply, then: (result: TransactionResult) => void): void {

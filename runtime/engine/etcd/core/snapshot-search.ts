@@ -18,6 +18,8 @@ export interface SearchInputs {
   readonly committedIndex: number;
   /** An entry that an earlier process of this member could not apply, or 0. */
   readonly refusedIndex: number;
+  /** The entry that the snapshot must contain, because this process has refused something before it. */
+  readonly neededIndex?: number | undefined;
   /** Members whose copy could not be fetched, with the reason. */
   readonly avoided: ReadonlyMap<string, string>;
 }
@@ -40,7 +42,7 @@ export type RecoveryStep =
   | { readonly type: "etcd"; readonly snapshot: SeenSnapshot }
   /** Load a file of this member's disk. */
   | { readonly type: "file"; readonly file: SnapshotFile; readonly formerIndex: number }
-  /** Fetch the snapshot of another member. `promised`: the digest in this member's own record. */
+  /** Fetch the snapshot of another member. `promised`: the digest that this member promises. */
   | { readonly type: "fetch"; readonly from: HeldCopy; readonly promised: string | undefined }
   /** Record first that this member fetches the snapshot of entry `index`. `revision`: the revision of this member's record. */
   | { readonly type: "announce"; readonly revision: number; readonly index: number }
@@ -56,7 +58,7 @@ export type RecoveryStep =
  */
 export function nextRecoveryStep(grounds: SearchInputs): RecoveryStep {
   const { view, copies, memberId, committedIndex } = grounds;
-  const goneIndex = Math.max(goneIndexOf(view), skippedIndex(grounds));
+  const goneIndex = Math.max(goneIndexOf(view), skippedIndex(grounds), grounds.neededIndex ?? 0);
   const files = [...grounds.files];
   const own = ownRecord(copies, memberId);
   const correction = correctionOf(own, files);
@@ -120,11 +122,14 @@ function stepFromOtherMembers(grounds: SearchInputs, goneIndex: number, own: See
       ...(had.length > 0 ? [lost] : []),
     ];
     const reason = reasons.length > 0 ? reasons.join("; ") : "etcd names no member that has one";
-    return { type: "none", problem: `the log begins after a snapshot of entry ${goneIndex}, and ${reason}` };
+    const need = goneIndex === grounds.neededIndex ? "this code needs" : "the log begins after";
+    return { type: "none", problem: `${need} a snapshot of entry ${goneIndex}, and ${reason}` };
   }
   const { index } = from.record;
   if (index !== begunIndex) return { type: "announce", revision: own?.revision ?? 0, index };
-  return { type: "fetch", from, promised: own?.record.type === "copy" ? own.record.digest : undefined };
+  // A fetch deletes the snapshots before the promised one. If that one is lost, they may be the last intact copies.
+  const promised = own?.record.type === "copy" && !own.record.isLost ? own.record.digest : undefined;
+  return { type: "fetch", from, promised };
 }
 
 /** The record under a member's main key. */

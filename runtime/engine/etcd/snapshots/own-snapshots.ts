@@ -2,7 +2,7 @@ import { type CheckpointRef, findDamage, REFETCH_ADVICE } from "../../../state/f
 import { hasBinding } from "../../../state/files/rocks-binding.ts";
 import { withRows } from "../../../state/files/with-rows.ts";
 import { type Application, EngineError, type LoadProgress, type SharedCheckpoints } from "../../consensus.ts";
-import { syncDirectory, unusableDirectory } from "../../data-directory.ts";
+import { errorCodeOf, syncDirectory, unusableDirectory } from "../../data-directory.ts";
 import type { DiskEvent, EtcdEffect, MemberSnapshots } from "../core/etcd-events.ts";
 import { limits } from "../limits.ts";
 import type { CheckedSnapshotOptions } from "../options.ts";
@@ -154,6 +154,8 @@ export class OwnSnapshots implements SharedCheckpoints {
       const failure = `the snapshot of entry ${file.index} in ${directory} is damaged or gone; check the disk`;
       this.#owner.step({ type: "readFailed", failure, isOwnDisk: false });
     } catch (error) {
+      // Other errors, such as a lack of descriptors or of rights, would hit a fetched file too.
+      if (errorCodeOf(error) === "EIO") this.#owner.step({ type: "fileUnreadable", file });
       this.#owner.step({ type: "readFailed", failure: unreadable(directory, file, error), isOwnDisk: true });
     }
     return undefined;
@@ -170,6 +172,7 @@ export class OwnSnapshots implements SharedCheckpoints {
         },
         onCheckpoint: owner.stateStorage === "disk" ? () => this.repair.fetchesFrom(holder) : undefined,
       });
+      await this.#files.dropRefused(promised, file);
       owner.step({ type: "fetched", file });
     } catch (error) {
       const isOwnDisk = !isHoldersFault(error);

@@ -141,6 +141,17 @@ export class SnapshotFiles {
     await this.#discard();
   }
 
+  /** Deletes what earlier starts have fetched and refused, so that the restarts of wrong code do not fill the disk. */
+  async dropRefused(promisedDigest: string, fetched: SnapshotFile): Promise<void> {
+    const own = this.#stored.get(promisedDigest);
+    // Once this process has promised a snapshot, `keep` decides about all files.
+    if (own === undefined || this.#promised !== "") return;
+    this.#retire(
+      ({ storeId, file }) => storeId === own.storeId && file.index > own.file.index && file.index < fetched.index,
+    );
+    await this.freeSpace(promisedDigest);
+  }
+
   /** Deletes the snapshots of a store except these. The first one is promised to the other members. */
   async keep(storeId: string, digests: readonly string[]): Promise<void> {
     this.#promised = digests[0] ?? "";
