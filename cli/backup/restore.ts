@@ -5,6 +5,7 @@ import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
 import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
 import { cleaned } from "../../runtime/run/variables.ts";
 import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
+import type { LoadTables } from "../../runtime/state/stored-state.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
 import { asCommandError, describeBackup, PART_KEYS_WARNING, sizeOf } from "../describe.ts";
 import { withByteProgress } from "../progress.ts";
@@ -29,6 +30,9 @@ ARCHIVE is the directory or the s3:// address of BACKUP_TO. HAWSER_BACKUP_KEY or
 
 Options:
   --check                 only check the backup, and say what it contains
+  --on-disk               for a service with STATE_STORAGE=disk: write the rows straight into their files. Otherwise the
+                          first start converts them, and the disk needs space for the uncompressed backup too
+  --functions FILE        with --on-disk: the module with the schema's own functions, if it has one
   --move                  keep the sessions. Needs a backup from hawser backup --final
   --end-sessions          restore a final backup like any other. Use it if a store has served since the move
   --at TIME|ENTRY         an earlier state: 2026-01-01T12:00:00Z, or the number of the last entry to keep
@@ -77,6 +81,8 @@ const options = {
   verify: { type: "boolean" },
   "if-empty": { type: "boolean" },
   "if-archived": { type: "boolean" },
+  "on-disk": { type: "boolean" },
+  functions: { type: "string" },
   move: { type: "boolean" },
   "end-sessions": { type: "boolean" },
   snapshots: { type: "string" },
@@ -105,7 +111,9 @@ async function restore(args: readonly string[], output: CommandOutput): Promise<
   if (values.move && values["end-sessions"])
     throw usageError("restore", "give either --move or --end-sessions, not both");
   const engine = onlyReads || store === undefined ? undefined : await engineOf(store, values);
-  const target = engine && store && { engine: () => engineOf(store, values), hasData: () => hasData(store) };
+  const loadTables = await loaderOf(engine, values);
+  const target = engine &&
+    store && { engine: () => engineOf(store, values), hasData: () => hasData(store), loadTables };
   const skip = (): ExitCode => {
     output.print("The store has data, so nothing is restored.");
     return 0;
@@ -113,7 +121,7 @@ async function restore(args: readonly string[], output: CommandOutput): Promise<
   // The archive is not read, so that a server can restart while the archive is unreachable.
   if (values["if-empty"] && (await target?.hasData())) return skip();
   try {
-    if (!(await isArchive(source, values))) return await restoreFile(source, engine, values, output);
+    if (!(await isArchive(source, values))) return await restoreFile(source, engine, loadTables, values, output);
     if (values.move) throw usageError("restore", "--move needs a file from hawser backup --final");
     const { restoreArchive } = await import("./restore-archive.ts");
     return await restoreArchive(source, target, values, output);
@@ -122,6 +130,12 @@ async function restore(args: readonly string[], output: CommandOutput): Promise<
     if (values["if-empty"] && (error as { code?: unknown }).code === "ERR_STORE_NOT_EMPTY") return skip();
     throw error;
   }
+}
+
+async function loaderOf(engine: ConsensusEngine | undefined, values: Values): Promise<LoadTables | undefined> {
+  if (values["on-disk"]) return (await import("./catalog-loader.ts")).catalogLoader(engine, values.functions);
+  if (values.functions !== undefined) throw usageError("restore", "--functions needs --on-disk");
+  return undefined;
 }
 
 async function hasData(store: SelectedStore): Promise<boolean> {
@@ -148,11 +162,12 @@ async function isArchive(source: string, values: Values): Promise<boolean> {
 async function restoreFile(
   path: string,
   engine: ConsensusEngine | undefined,
+  loadTables: LoadTables | undefined,
   { move = false, "end-sessions": endsSessions = false }: Values,
   output: CommandOutput,
 ): Promise<ExitCode> {
   const { verifyBackup } = await import("../../runtime/server/backup/backup-file.ts");
-  const { restoreBackup } = await import("../../runtime/server/backup/restore.ts");
+  const { fillFromBackup } = await import("../../runtime/server/backup/restore.ts");
   const { content, totalBytes, isPipe } = await backupAt(path);
   // A pipe can be read only once, so damage in its data is found during the restore, which then stays unfinished.
   const checksFirst = !isPipe || engine === undefined;
@@ -166,7 +181,7 @@ async function restoreFile(
   }
   if (engine === undefined) return 0;
   const { timeRepair, lacksPartKeys } = await read("restoring", (bytes) =>
-    restoreBackup(engine, bytes, { keepSessions: move }),
+    fillFromBackup(engine, bytes, move ? "move" : "restore", loadTables),
   );
   if (lacksPartKeys && !move) output.print(PART_KEYS_WARNING);
   if (timeRepair !== undefined) {

@@ -23,12 +23,13 @@ export interface RestoringServer {
   readonly signal: AbortSignal;
   /** The oldest version of the state machine that this code has. */
   readonly oldestVersion: number;
+  readonly loadTables: RestoreTarget["loadTables"];
 }
 
 /** Resolves when the server may start. A store with data is left alone. */
 export async function autoRestore(
   backup: ContinuousBackupOptions,
-  { settings, certificates, log, signal, oldestVersion }: RestoringServer,
+  { settings, certificates, log, signal, oldestVersion, loadTables }: RestoringServer,
 ): Promise<void> {
   const target = targetOf(settings, certificates);
   // The server's own start waits longer for an unreachable store, and gives a better error. But that start must not create a
@@ -45,7 +46,7 @@ export async function autoRestore(
       const advice = "Correct DATA, ETCD or ETCD_PREFIX. If this server is to be a copy, give it no BACKUP_TO";
       throw new EngineError("ERR_STORE_REPLACED", `the store has no data, but the service runs: ${sign}. ${advice}`);
     }
-    const reached = await restoreState(archive, {}, { ...target, oldestVersion, takeOver }, say);
+    const reached = await restoreState(archive, {}, { ...target, oldestVersion, loadTables, takeOver }, say);
     if (reached === undefined) return say(`The store has no data, and ${archive.name} has no state.`);
     const fields = { event: "restored", index: reached.index, at: new Date(reached.atUnixMs).toJSON() };
     log.warn(fields, "the store had no data, and was restored from the archive");

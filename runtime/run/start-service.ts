@@ -11,6 +11,7 @@ import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { createServer, type Server } from "../server/server.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
+import { tableStorageOf } from "../state/stored-state.ts";
 import { type Logger, safeLogger } from "../telemetry/logging.ts";
 import { checkObservation } from "../telemetry/options.ts";
 import { prometheus } from "../telemetry/prometheus.ts";
@@ -139,7 +140,9 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
       for (const problem of settings.warnings) log.warn({ member, event: "settingUnused" }, problem);
       void credentials.fetchKeys();
       const { oldestVersion } = versionsOf(options.stateMachine);
-      await restoreIfLost(server, { settings, certificates: credentials.certificates, log, oldestVersion });
+      const isOnDisk = optionsFrom(settings, options).stateStorage === "disk";
+      const loadTables = isOnDisk ? tableStorageOf(options.stateMachine)?.loadTables : undefined;
+      await restoreIfLost(server, { settings, certificates: credentials.certificates, log, oldestVersion, loadTables });
       await settings.naming(() => server.start());
       const listeners = { addresses: server.addresses, http: web?.endpoint, adminAddress };
       logEndpoints({ program: options, settings, isDev, ...listeners }, member, log);

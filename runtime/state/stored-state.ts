@@ -18,6 +18,9 @@ export class StoredState {
   }
 }
 
+/** Puts the rows in a state machine's chunks into an empty store, with their indexes, and describes them for a checkpoint. */
+export type LoadTables = (chunks: AsyncIterableIterator<Uint8Array>, stored: StoredState) => Promise<TablesSummary>;
+
 /** The part of a service's `Migrator` that puts its tables into a store. */
 export interface TableStorage {
   /** Whether a wrapper has replaced the methods for snapshots. A checkpoint would lose what they add. */
@@ -26,6 +29,8 @@ export interface TableStorage {
   startIn(stored: StoredState): void;
   /** Makes the next `restore` use this store, with the rows that it has. */
   restoreInto(stored: StoredState): void;
+  /** Leaves the state machine's own tables as they are. */
+  readonly loadTables: LoadTables;
   /** The state machine's snapshot without its rows, and their summary. */
   withoutRows(version: number): { readonly chunks: readonly Uint8Array[]; readonly summary: TablesSummary };
 }

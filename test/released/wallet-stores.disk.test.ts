@@ -6,4 +6,6 @@ describe.each([
   ["disk-killed", "disk"],
   ["disk-killed", "memory"],
   ["killed", "disk"],
+  ["backup", "disk"],
+  ["archive", "disk"],
 ] as const)("wallet-%s, opened with the storage %s", walletTests);

@@ -38,7 +38,8 @@ export function walletTests(kind: string, stateStorage: ServerOptions["stateStor
   });
 
   async function open() {
-    const { directory, content } = await prepareStore<WalletContent>(`0.4.0/wallet-${kind}`);
+    const flags = stateStorage === "disk" ? ["--on-disk"] : [];
+    const { directory, content } = await prepareStore<WalletContent>(`0.4.0/wallet-${kind}`, ...flags);
     const reports: ServerReport[] = [];
     const engine = lmdbEngine({ directory, mustExist: true });
     const bank = await openBank({ engine, stateStorage, onReport: (report) => reports.push(report) });

@@ -80,7 +80,7 @@ export async function restorePlan(
       const { storeId } = plan.snapshot.chain;
       await target.takeOver?.({ storeId, index, epoch, restoreIndex: isOwed ? undefined : index });
     }
-    await fillStore(await target.engine(), bytes(), payloads(), target.hasData);
+    await fillStore(await target.engine(), bytes(), payloads(), target.hasData, target.loadTables);
     return course.reached;
   } finally {
     await chunks.return(undefined);

@@ -1,9 +1,13 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { encodeLogMessage } from "../../../generated/log/codec.ts";
+import { decodeSnapshotMessage, encodeLogMessage } from "../../../generated/log/codec.ts";
 import { type ConsensusEngine, EngineError, NotLeaderError } from "../../engine/consensus.ts";
 import { isEmptyEntry, readLogEntry } from "../../engine/log-reading.ts";
+import { hasStateOnDisk } from "../../protocol/replicated/format-features.ts";
+import { formatOfSnapshot } from "../../protocol/replicated/log-formats.ts";
+import type { LoadTables } from "../../state/stored-state.ts";
 import { limits } from "../limits.ts";
 import { checkpointsBeforeStart } from "../storage/system-checks.ts";
+import { isUnfinished, markFinished, removeUnfinished, restoreCheckpoint } from "./restored-checkpoint.ts";
 
 /** A store that can be filled in several attempts. */
 export interface RestoreTarget {
@@ -13,18 +17,21 @@ export interface RestoreTarget {
   hasData(): Promise<boolean>;
   /** The oldest version of the state machine in the code that will start the store, if that is known. */
   readonly oldestVersion?: number;
+  /** Given if the state belongs on disk. */
+  readonly loadTables?: LoadTables | undefined;
 }
 
 /**
  * Gives an empty store a snapshot and the entries after it, and stops the engine. The log begins with a marker entry
  * that servers refuse. The snapshot is stored last and replaces the marker, so a restore takes effect at once or not at
- * all.
+ * all. With `loadTables` the rows and keys go into a checkpoint, unless a server would store full snapshots there too.
  */
 export async function fillStore(
   engine: ConsensusEngine,
   chunks: AsyncIterable<Uint8Array>,
   payloads: AsyncIterable<Uint8Array> | readonly Uint8Array[] = [],
   hasData?: RestoreTarget["hasData"],
+  loadTables?: LoadTables,
 ): Promise<void> {
   await refuseRows(engine);
   let failure: Error | undefined;
@@ -68,9 +75,11 @@ export async function fillStore(
     // A store that was there before has no marker yet. The snapshot replaces the markers and names its own index, and
     // servers add the difference, because engines count from 1.
     const { index } = await engine.propose(mark);
+    const snapshot = await prepareSnapshot(engine, chunks, loadTables);
     for await (const payload of payloads) await engine.propose(payload);
     await engine.readBarrier();
-    await engine.saveSnapshot(index, chunks);
+    await engine.saveSnapshot(index, snapshot.chunks);
+    await snapshot.onSaved?.();
   } catch (error) {
     if (failure === undefined && error instanceof NotLeaderError) error.message = lostClaim(error);
     throw failure ?? error;
@@ -79,10 +88,38 @@ export async function fillStore(
   }
 }
 
+async function prepareSnapshot(
+  { stateHome: home }: ConsensusEngine,
+  chunks: AsyncIterable<Uint8Array>,
+  loadTables: LoadTables | undefined,
+): Promise<{ readonly chunks: AsyncIterable<Uint8Array>; onSaved?(): Promise<void> }> {
+  if (home === undefined) return { chunks };
+  await removeUnfinished(home.directory);
+  if (loadTables === undefined || !home.takesCheckpoints) return { chunks };
+  const { format, all } = await peekFormat(chunks);
+  // An older format admits members that can only fetch full snapshots.
+  if (home.shared !== undefined && !hasStateOnDisk(format)) return { chunks: all };
+  const checkpoint = await restoreCheckpoint(home.directory, all, loadTables);
+  return { chunks: checkpoint.chunks, onSaved: () => markFinished(home.directory, checkpoint.name) };
+}
+
+async function peekFormat(chunks: AsyncIterable<Uint8Array>) {
+  const rest = chunks[Symbol.asyncIterator]();
+  const first: Uint8Array = (await rest.next()).value;
+  async function* all(): AsyncGenerator<Uint8Array> {
+    yield first;
+    yield* { [Symbol.asyncIterator]: () => rest };
+  }
+  const service = decodeSnapshotMessage(first).message.records.find((record) => record.type === "Service");
+  return { format: formatOfSnapshot(service), all: all() };
+}
+
 /** Rows on disk whose log is missing may be newer than the backup, and the restored server would delete them. */
 async function refuseRows({ isSingleMember, stateHome }: ConsensusEngine): Promise<void> {
   if (!isSingleMember || stateHome === undefined) return;
-  if ((await checkpointsBeforeStart(stateHome)).length > 0) throw notEmpty(`it has rows in ${stateHome.directory}`);
+  const { directory } = stateHome;
+  const found = await checkpointsBeforeStart(stateHome);
+  if (found.some(({ name }) => !isUnfinished(directory, name))) throw notEmpty(`it has rows in ${directory}`);
 }
 
 function lostClaim({ leader }: NotLeaderError): string {

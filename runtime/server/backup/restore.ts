@@ -4,6 +4,7 @@ import { encodeChunk } from "../../protocol/replicated/entry-format.ts";
 import { laterFormat } from "../../protocol/replicated/log-formats.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, flag, withMethods } from "../../shell/check-options.ts";
+import type { LoadTables } from "../../state/stored-state.ts";
 import { type BackupBytes, type BackupInfo, type BackupPart, readBackup } from "./backup-file.ts";
 import { fillStore } from "./fill-store.ts";
 import { restoredHead } from "./restored-head.ts";
@@ -45,6 +46,7 @@ export async function fillFromBackup(
   engine: ConsensusEngine,
   backup: BackupBytes,
   purpose: "restore" | "move" | "trial",
+  loadTables?: LoadTables,
 ): Promise<BackupInfo> {
   const keepSessions = purpose !== "restore";
   const parts: AsyncGenerator<BackupPart, BackupInfo | undefined> = readBackup(backup);
@@ -75,7 +77,7 @@ export async function fillFromBackup(
       for (; next.done !== true; next = await parts.next()) yield chunkOf(next.value.records.map(counted));
       info = next.value as BackupInfo;
     }
-    await fillStore(engine, chunks());
+    await fillStore(engine, chunks(), [], undefined, loadTables);
     return { ...info, ...(repair && { timeRepair: repair }) };
   } finally {
     await parts.return(undefined);

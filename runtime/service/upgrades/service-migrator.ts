@@ -25,6 +25,7 @@ import { ServiceCallVersions } from "../messages/call-versions.ts";
 import type { ServiceMessages } from "../messages/service-messages.ts";
 import { withSortedMaps } from "../messages/sorted-maps.ts";
 import type { ServiceCode } from "../service-code.ts";
+import { tableLoader } from "../snapshots/load-tables.ts";
 import { viewOf } from "../snapshots/table-snapshots.ts";
 import { summaryOf } from "../snapshots/table-summaries.ts";
 import { rowsLeftIn } from "../system/change-checks.ts";
@@ -64,6 +65,7 @@ export class ServiceMigrator implements Migrator {
     restoreInto: (stored) => {
       this.#current.nextStore = stored;
     },
+    loadTables: (chunks, stored) => tableLoader(this.#code.definition)(chunks, stored),
     withoutRows: (service) => {
       const version = { service, schema: this.#code.schemaVersionOf(service) };
       return {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../../examples/cluster/etcd-process.ts";
 import { describeWithEtcd, newPrefix } from "../../support/real-etcd.ts";
 import { runHawser } from "../../support/run-hawser.ts";
-import { Cluster, flipBit, largestFileIn, NAMES } from "../cluster.ts";
+import { Cluster, checkpointsIn, flipBit, largestFileIn, NAMES } from "../cluster.ts";
 import { newDirectory } from "../shelf.ts";
 import { contentOf } from "./files.ts";
 
@@ -44,8 +44,10 @@ describeWithEtcd("a member's snapshots", () => {
       "--snapshots-address",
       "http://127.0.0.1:0",
     ];
+    if (stateStorage === "disk") member.push("--on-disk");
     expect(await runHawser(["restore", saved, ...store, ...member])).toMatchObject({ exitCode: 0, stderr: "" });
     expect(contentOf(saved)).toEqual(before);
+    expect(checkpointsIn(cluster.directoryOf("a"))).toHaveLength(stateStorage === "disk" ? 1 : 0);
     await cluster.startAll({ stateStorage });
     await cluster.expectRows();
 

@@ -1,0 +1,31 @@
+import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
+import { type Catalog, StateChunks } from "../../runtime/engine/inspection/index.ts";
+import { tableLoader } from "../../runtime/service/snapshots/load-tables.ts";
+import { loadBinding } from "../../runtime/state/files/rocks-binding.ts";
+import type { LoadTables } from "../../runtime/state/stored-state.ts";
+import { CommandError, usageError } from "../command.ts";
+import { storedDefinition } from "../state/stored-definition.ts";
+
+/** Loads the tables of a backup by the schema in its catalog, for `--on-disk`. */
+export function catalogLoader(engine: ConsensusEngine | undefined, functions: string | undefined): LoadTables {
+  if (engine?.stateHome === undefined)
+    throw usageError("restore", "--on-disk needs --data, or --etcd with --snapshots");
+  loadBinding();
+  return async (chunks, stored) => {
+    const definition = await storedDefinition(await takeCatalog(chunks), functions);
+    return tableLoader(definition)(chunks, stored);
+  };
+}
+
+async function takeCatalog(chunks: AsyncIterator<Uint8Array>): Promise<Catalog> {
+  const reader = new StateChunks();
+  for (let next = await chunks.next(); !next.done; next = await chunks.next()) {
+    const message = reader.read(next.value);
+    if (message?.type === "Catalog") return message;
+    if (message?.type !== "Part") break;
+  }
+  throw new CommandError(
+    "--on-disk needs the backup's schema, which it has only if systemTables were active: " +
+      "repeat the restore without that flag, or let the server restore its archive by AUTO_RESTORE",
+  );
+}
