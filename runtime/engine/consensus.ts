@@ -135,8 +135,18 @@ export interface StateHome {
   readonly directory: string;
   /** Whether a snapshot may name a checkpoint in place of its rows and keys. */
   readonly takesCheckpoints: boolean;
+  /** See `EngineFigures`. */
+  unusedBytes?(): number | undefined;
   /** Given in a cluster, from the engine's first call of the application on. */
   readonly shared?: SharedCheckpoints | undefined;
+  /** Given in a cluster. */
+  readonly marks?: StorageMarks | undefined;
+}
+
+/** @internal Records which members should not take over the leadership, because their storage is short of space or damaged. */
+export interface StorageMarks {
+  post(isMarked: boolean): Promise<void>;
+  read(): Promise<readonly MemberId[]>;
 }
 
 /** @internal The checkpoints of a cluster's member. Only the engine deletes them, because other members rely on them. */
@@ -253,6 +263,10 @@ export interface EngineFigures {
   readonly storageBytes?: number | undefined;
   /** The size at which the store refuses commands: its quota, or its size and the free space of its disk together. */
   readonly storageQuotaBytes?: number | undefined;
+  /** @internal The free space that the server keeps for itself, and that `storageQuotaBytes` leaves out. */
+  readonly reserveBytes?: number | undefined;
+  /** @internal The space within the store's file that only `hawser compact` returns to the disk. */
+  readonly unusedBytes?: number | undefined;
   /** Whether the store refuses writes for lack of space, as far as this member knows, whether or not it leads. */
   readonly isStorageFull?: boolean | undefined;
   /** How long the current write has lasted; 0 if there is none. */

@@ -74,7 +74,11 @@ export class SingleMemberEngine implements ConsensusEngine {
     this.#store = store;
     this.home = home;
     if (home?.directory !== undefined)
-      this.stateHome = { directory: join(home.directory, STATE_FOLDER), takesCheckpoints: true };
+      this.stateHome = {
+        directory: join(home.directory, STATE_FOLDER),
+        takesCheckpoints: true,
+        unusedBytes: () => this.figures().unusedBytes,
+      };
     if (store.hasReserve) this.proposeFromReserve = (payload) => this.#propose(payload, true);
   }
 

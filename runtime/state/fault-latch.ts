@@ -7,13 +7,16 @@ import { type Cursor, NoSpaceError, type OrderedReader, type OrderedStore } from
 export class FaultLatch {
   error: Error | undefined;
   readonly #explain: (cause: unknown) => Error;
+  readonly #parent: FaultLatch | undefined;
 
-  /** `explain` is called once, and returns the error for all later calls. */
-  constructor(explain: (cause: unknown) => Error) {
+  /** `explain` is called once, and returns the error for all later calls. An error of `parent` counts here too. */
+  constructor(explain: (cause: unknown) => Error, parent?: FaultLatch) {
     this.#explain = explain;
+    this.#parent = parent;
   }
 
   check(): void {
+    this.#parent?.check();
     if (this.error !== undefined) throw this.error;
   }
 

@@ -20,7 +20,6 @@ test("what each checkpoint copies does not grow with the time since the start, a
     directory: newDirectory(),
     memoryBytes: 2 ** 20,
     changesMax: 1_000,
-    isFull: never,
     isNearlyFull: never,
   };
   const working = await WorkingStore.open({ ...options, onFault: (cause) => cause as Error });

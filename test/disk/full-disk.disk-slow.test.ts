@@ -1,11 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { cpSync, rmSync, statfsSync, writeFileSync } from "node:fs";
+import { cpSync, rmSync, statfsSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
 import { openRocksStore } from "../../runtime/state/files/rocks-store.ts";
 import { NoSpaceError } from "../../runtime/state/ordered-store.ts";
+import { runHawser } from "../support/run-hawser.ts";
 import { Project } from "../support/short-project.ts";
+import { problemsOfServer } from "./cluster.ts";
 import { newDirectory, startLedger } from "./ledger.ts";
 import { filledShelf, shelfHandlers, shelfSchema, startShelf } from "./shelf.ts";
 
@@ -45,6 +47,55 @@ test("a service that has filled its disk refuses growth, and answers queries and
   await expect(grow(second)).rejects.toThrow(/more disk space/);
   expect(await second.submit({ type: "Delete", count: size - 100 }, "with a key")).toBe(100);
   expect(await second.add(100)).toBe(200);
+});
+
+test.for([600, 7_500])(
+  "the alarm names the reserve, and ends when rows of %i bytes are deleted",
+  async (rowBytes, context) => {
+    const { data, leave } = smallDisk(context);
+    leave(120 * MiB);
+    const { server, add, submit } = await startLedger(data);
+    const grow = async () => {
+      for (;;)
+        await Promise.all(
+          Array.from({ length: 100 }, () => add(1, undefined, randomBytes(rowBytes).toString("base64"))),
+        );
+    };
+    await expect(grow()).rejects.toThrow(/disk space/);
+    await server.snapshot();
+    await expect
+      .poll(() => problemsOfServer(server)["storage_fills_up"])
+      .toMatch(/left beyond the server's reserve of \d\d+ MiB/);
+    const fileBytes = server.status().stateOnDisk?.bytes ?? 0;
+    while ((await submit({ type: "Delete", count: 2_000 })) > 0);
+    await expect.poll(() => problemsOfServer(server)).toEqual({});
+    expect(server.status().stateOnDisk?.bytes).toBeLessThan(fileBytes / 2);
+  },
+);
+
+test("after a kill, a server starts on a disk without a free byte", async (context) => {
+  const { data, leave } = smallDisk(context);
+  const original = newDirectory();
+  await (await startLedger(original)).add(1_000);
+  await expect.poll(() => statSync(join(original, "state/space-for-start")).size).toBe(7 * MiB);
+  // The server runs in this process, so it writes nothing during the copy.
+  cpSync(original, data, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  leave(0);
+  expect(await (await startLedger(data)).count()).toBe(1_000);
+});
+
+test("a store whose old snapshot has taken the space names hawser compact, which cures it", async (context) => {
+  const { data, leave } = smallDisk(context);
+  const inMemory = await startLedger(data, { stateStorage: "memory" });
+  await inMemory.add(3_000, undefined, "x".repeat(10_000));
+  await inMemory.stop();
+  const { server, add, stop } = await startLedger(data);
+  leave(60 * MiB);
+  await expect.poll(() => problemsOfServer(server)["tables_full"]).toContain("run hawser compact");
+  await expect(add(1)).rejects.toThrow("run hawser compact");
+  await stop();
+  expect(await runHawser(["compact", data])).toMatchObject({ exitCode: 0 });
+  expect(await (await startLedger(data)).add(1)).toBe(3_001);
 });
 
 test("a disk that another program has filled to the last byte stops nothing for good", async (context) => {

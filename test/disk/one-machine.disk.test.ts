@@ -1,9 +1,12 @@
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { Readable } from "node:stream";
 import { httpApi } from "hawser/http";
 import { restoreBackup, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { FileCheck } from "../../runtime/server/storage/file-check.ts";
+import { flipBit as flipRowBit, largestFileIn, problemsOfServer } from "./cluster.ts";
 import { checkpointsIn, ledger, ledgerApi, newDirectory, startLedger } from "./ledger.ts";
 
 async function filled() {
@@ -133,6 +136,28 @@ test.for(["query", "command"])("a %s that catches an error of the disk is never 
   expect(await (await startLedger(directory)).submit({ type: "Audit" }, "audit")).toBe(3_000);
 });
 
+test("damage that only backups read fails them, is reported, and stops nothing", async () => {
+  const { directory } = await filled();
+  // The check in the background must not be the one that finds it.
+  const check = vi.spyOn(FileCheck.prototype, "start").mockReturnValue();
+  onTestFinished(() => check.mockRestore());
+  const first = await startLedger(directory);
+  await first.add(20_000, undefined, "a memo that makes the rows fill many blocks");
+  await first.stop();
+  const path = largestFileIn(directory);
+  flipRowBit(path);
+  const { server, reports, add, stop } = await startLedger(directory, { continuousBackup: { to: newDirectory() } });
+  await expect.poll(() => problemsOfServer(server)["backup_fails"]).toContain(basename(path));
+  await expect(Readable.from(server.backup()).toArray()).rejects.toMatchObject({ code: "ERR_STORE_FAILED" });
+  expect(problemsOfServer(server)["state_damaged"]).toContain(basename(path));
+  expect(reports.filter(({ type }) => type === "engineProblem")).toHaveLength(1);
+  expect(await add(1)).toBe(23_001);
+  flipRowBit(path);
+  await expect.poll(() => problemsOfServer(server)).not.toHaveProperty("state_damaged");
+  await stop();
+  await server.stopped;
+});
+
 test("an HTTP query that meets an error of the disk is told to ask another member", async () => {
   const { directory, file } = await filled();
   flipBit(file(/\.sst$/));
@@ -177,10 +202,12 @@ test("a state behind a symbolic link is refused, because a copy of the directory
 
 test("a server whose state was deleted says how to save it, and can still read it", async () => {
   const { directory } = await filled();
-  const { reports, count } = await startLedger(directory);
+  const { server, reports, count, add } = await startLedger(directory);
   await expect.poll(() => readdirSync(join(directory, "state"))).toContain("checked");
   rmSync(join(directory, "state"), { recursive: true });
   await expect.poll(() => JSON.stringify(reports)).toContain("is gone. Run hawser backup");
+  await expect(add(1)).rejects.toMatchObject({ limit: "tablesBytesMax", message: expect.stringContaining("is gone") });
+  expect(JSON.stringify(problemsOfServer(server))).not.toContain("full");
   expect(await count()).toBe(3_000);
 });
 

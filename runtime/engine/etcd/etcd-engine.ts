@@ -18,6 +18,7 @@ import {
   NotLeaderError,
   type SnapshotRef,
   type StateHome,
+  type StorageMarks,
   type StoreHome,
   UnavailableError,
 } from "../consensus.ts";
@@ -47,7 +48,7 @@ import { StoreKeys } from "./store/store-keys.ts";
 import { copiesOf, goneIndexOf, type SeenCopy, StoreTransactions, viewOf } from "./store/store-transactions.ts";
 import { unavailable } from "./store/unavailable.ts";
 import { type CheckedStore, checkStore, homeOf } from "./store-check.ts";
-import { storedNotes, storedQueryNotes } from "./stored-notes.ts";
+import { storedMarks, storedNotes, storedQueryNotes } from "./stored-notes.ts";
 
 /**
  * One member of a cluster whose log is in etcd. `EtcdCore` makes every decision; this class handles the connections, one
@@ -124,7 +125,7 @@ export class EtcdEngine implements ConsensusEngine {
     this.queryNotes = storedQueryNotes(this.#client, noting);
     const onReport = (report: EngineReport) => this.#report(report);
     this.#isInEtcd = snapshots?.inEtcd !== false;
-    this.stateHome = snapshots && this.#newStateHome(snapshots);
+    this.stateHome = snapshots && this.#newStateHome(snapshots, storedMarks(noting));
     this.#logWindow = new LogWindow(storageQuotaBytes * limits.etcdLagQuotaFraction);
     const client = this.#client;
     const compaction = new HistoryCompaction(client, onReport);
@@ -588,10 +589,11 @@ export class EtcdEngine implements ConsensusEngine {
 
   // ---------------------------------------------------------------- snapshots
 
-  #newStateHome({ directory, inEtcd }: CheckedSnapshotOptions): StateHome {
+  #newStateHome({ directory, inEtcd }: CheckedSnapshotOptions, marks: StorageMarks): StateHome {
     const engine = this;
     return {
       directory: join(directory, STATE_FOLDER),
+      marks,
       get takesCheckpoints() {
         return inEtcd === undefined ? engine.#core?.isCut === true : !inEtcd;
       },
@@ -633,6 +635,7 @@ export class EtcdEngine implements ConsensusEngine {
         const { copies, goneIndex } = await this.#readOthers();
         return usableCopies(copies, goneIndex).map(({ record }) => record);
       },
+      resign: () => this.handOver(this.#options.electionTimeoutMs),
       damaged: ({ index }) => {
         // The snapshot that replaces this one may have the same index.
         this.#snapshotIndex = Math.min(this.#snapshotIndex, index - 1);

@@ -1,5 +1,5 @@
 import type { MemberId } from "../../protocol/index.ts";
-import { type MemberNotes, UnavailableError } from "../consensus.ts";
+import { type MemberNotes, type StorageMarks, UnavailableError } from "../consensus.ts";
 import type { QueryNoteStore } from "../query-notes.ts";
 import type { EtcdClient } from "./client/etcd-client.ts";
 import { EtcdRequestError } from "./client/etcd-failure.ts";
@@ -26,6 +26,19 @@ export function storedNotes({ requests, transactions, memberId, storeId }: Store
     async read() {
       const notes = pageOf(await requests.transact(transactions.readNotes(storeId())).catch(refuse));
       return new Map(notes.map(({ key, value }) => [transactions.keys.authorOf(key), value]));
+    },
+  };
+}
+
+/** These are not part of the notes, because an earlier hawser ignores a whole note that has a new field. */
+export function storedMarks({ requests, transactions, memberId, storeId }: StoredNotesOptions): StorageMarks {
+  return {
+    async post(isMarked) {
+      await requests.transact(transactions.postStorageMark(known(storeId()), memberId, isMarked));
+    },
+    async read() {
+      const marks = pageOf(await requests.transact(transactions.readStorageMarks(known(storeId()))));
+      return marks.map(({ key }) => transactions.keys.authorOf(key));
     },
   };
 }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { getSystemErrorName } from "node:util";
 import type { Database, RootDatabase } from "lmdb";
 import { packageError } from "../../shell/optional-package.ts";
+import { PLACEHOLDER_FILE, STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
 import { EngineError } from "../consensus.ts";
 import { errorCodeOf, freeBytes, isShortage, problemOf, syncDirectory, unusableDirectory } from "../data-directory.ts";
 import { StoreWriteError } from "../log-store.ts";
@@ -74,6 +75,9 @@ export class LmdbFiles {
     const facts = await inspectDataFile(directory);
     // LMDB makes its two files together, and never removes one.
     if ((await hasLockFile(directory)) && facts === undefined) throw lost(directory, `${lockFile} is there`);
+    // A state on disk keeps this file for a start on a full disk, and writes it again when there is space.
+    if (freeBytes(directory) < lmdbLimits.diskReserveBytes)
+      await rm(join(directory, STATE_FOLDER, PLACEHOLDER_FILE)).catch(() => {});
     // Opening the store and claiming it write a few pages, even if the last process has used up part of the reserve.
     if (freeBytes(directory) < lmdbLimits.diskReserveBytes / 8) throw unusableDirectory(directory, diskFull);
     if (facts !== undefined) await extendDataFile(directory, facts);
@@ -153,7 +157,7 @@ export class LmdbFiles {
   space(): Space {
     const { logBytes, snapshotBytes, unusedBytes } = this.#usage;
     const roomBytes = this.#asking(() => freeBytes(this.directory)) + unusedBytes - lmdbLimits.diskReserveBytes;
-    return { logBytes, snapshotBytes, roomBytes };
+    return { logBytes, snapshotBytes, unusedBytes, roomBytes };
   }
 
   /**
@@ -219,13 +223,12 @@ export type WritePurpose = "entries" | "sessions" | "upkeep" | "cleanup";
 export interface Space {
   readonly logBytes: number;
   readonly snapshotBytes: number;
+  readonly unusedBytes: number;
   /** The unused pages of the file and the free space of the disk, less the reserve. It can be negative. */
   readonly roomBytes: number;
 }
 
-interface Usage extends Omit<Space, "roomBytes"> {
-  readonly unusedBytes: number;
-}
+type Usage = Omit<Space, "roomBytes">;
 
 interface OpenedFile {
   readonly path: string;

@@ -18,10 +18,10 @@ export class SpaceWatch {
     return this.#figures;
   }
 
-  measured({ logBytes, snapshotBytes, roomBytes }: Space): void {
+  measured({ logBytes, snapshotBytes, roomBytes, unusedBytes }: Space): void {
     const storageBytes = logBytes + snapshotBytes;
     const storageQuotaBytes = storageBytes + Math.max(0, roomBytes);
-    this.#figures = { storageBytes, storageQuotaBytes };
+    this.#figures = { storageBytes, storageQuotaBytes, unusedBytes, reserveBytes: lmdbLimits.diskReserveBytes };
     const fillsUp = storageBytes >= 0.8 * storageQuotaBytes;
     if (fillsUp && !this.#wasFillingUp)
       this.#listener.onReport({ type: "storageFillsUp", storageBytes, storageQuotaBytes });

@@ -60,7 +60,10 @@ export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<Mem
   }
 }
 
-function* candidatesOf({ member, notes }: StoppingParts, { from, to }: Move): Procedure<readonly MemberId[]> {
+function* candidatesOf(
+  { member, notes }: StoppingParts,
+  { from, to, avoided = [] }: Move,
+): Procedure<readonly MemberId[]> {
   // Without the option `members`, the members are known only from their notes.
   const memberIds = member.memberIds.length > 0 ? member.memberIds : [...(yield* notes.read()).keys()];
   const others = memberIds.filter((memberId) => memberId !== from);
@@ -68,7 +71,13 @@ function* candidatesOf({ member, notes }: StoppingParts, { from, to }: Move): Pr
     throw new InvalidArgumentError(`${from} is the only member, so no other one can lead`);
   if (!notes.isShared || !member.options.engine.invites)
     throw new InvalidArgumentError("this server's engine cannot move the leadership: it needs `invite` and `notes`");
-  if (to === undefined) return others;
+  const healthy = others.filter((memberId) => !avoided.includes(memberId));
+  if (healthy.length === 0)
+    throw new EngineError(
+      "ERR_MEMBERS_NOT_READY",
+      `the storage of ${others.join(", ")} is short of space or damaged too`,
+    );
+  if (to === undefined) return healthy;
   if (others.includes(to)) return [to];
   throw new InvalidArgumentError(`${JSON.stringify(to)} is not a member; the other members are ${others.join(", ")}`);
 }

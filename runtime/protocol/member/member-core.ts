@@ -76,6 +76,7 @@ export class MemberCore {
         table: options.replicated,
         entryUnixMs: time.read,
         expectsFormat2,
+        tablesFullCause: () => (options.replicated.limits.own.tablesFollowDisk ? options.disk?.fullCause : undefined),
         logsTenants: (): boolean => leadership.logsTenants,
         proposalQueueBytesMax: options.limits.proposalQueueBytesMax,
       });
@@ -117,6 +118,11 @@ export class MemberCore {
   /** Whether this member leads a copied or restored store, whose log may not yet say so. */
   get isAdoptingStore(): boolean {
     return this.#parts.leadership.isAdoptingStore;
+  }
+
+  /** Whether the leader has yet to activate a version that this code has. Until then no call is answered. */
+  get awaitsUpgrade(): boolean {
+    return this.#parts.changes.lacksVersion;
   }
 
   /** The state's index minus the engine's. */

@@ -54,6 +54,8 @@ export interface MemberOptions extends MemberState {
         readonly budget: DiskBudget;
         /** How often its trees have changed since the last checkpoint began; `undefined` if it stores full snapshots. */
         readonly changeCount: number | undefined;
+        /** Why the tables cannot grow, if deleting rows is not the cure. */
+        readonly fullCause?: string | undefined;
       }
     | undefined;
   /** Lowers the limits to the size of the heap. `changed` is called after each change of the state. */
@@ -170,6 +172,8 @@ export type MemberCall =
       readonly type: "moveLeadership";
       readonly from: MemberId;
       readonly to: MemberId | undefined;
+      /** Members that must not be invited, because their storage is short of space or damaged. */
+      readonly avoided?: readonly MemberId[];
       readonly timeoutMs: number;
     }
   | { readonly type: "setTime"; readonly force: boolean };

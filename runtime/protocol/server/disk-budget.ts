@@ -76,6 +76,7 @@ function isNear(value: number, wanted: number): boolean {
 
 const DEFAULTS = new ReplicatedLimits();
 const RESERVE_MIN_BYTES = 64 * 2 ** 20;
-const RATIO_MAX = 8;
+/** How many bytes of files a byte of rows is assumed to need at most, with its indexes. */
+export const RATIO_MAX = 8;
 /** The reports of jobs may exceed a limit by a sixteenth. */
 const OUTGROWN_FACTOR = 1.1;

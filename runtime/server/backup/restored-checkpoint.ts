@@ -89,7 +89,6 @@ async function writeCheckpoint(
     onFault: (cause) => storeFault(directory, cause, "Check the disk, and repeat the restore"),
     // No server needs a reserve yet.
     isNearlyFull: () => false,
-    isFull: () => false,
   });
   try {
     const { state } = working;

@@ -84,7 +84,7 @@ export interface GatewayRoute {
 export class GatewayAccess {
   readonly #options: CheckedServerOptions;
   readonly #members: () => readonly Member[];
-  readonly #isRetired: () => boolean;
+  readonly #servesNobody: () => boolean;
   readonly #inProcess = createMemoryTransport();
   #isOpen = false;
   #hasWarned = false;
@@ -92,10 +92,10 @@ export class GatewayAccess {
   /** The leader that the gateway has failed to reach, since when, and whether that was reported. */
   #missed: { readonly leader: string; readonly since: number; isReported: boolean } | undefined;
 
-  constructor(options: CheckedServerOptions, members: () => readonly Member[], isRetired: () => boolean) {
+  constructor(options: CheckedServerOptions, members: () => readonly Member[], servesNobody: () => boolean) {
     this.#options = options;
     this.#members = members;
-    this.#isRetired = isRetired;
+    this.#servesNobody = servesNobody;
   }
 
   /**
@@ -172,10 +172,10 @@ export class GatewayAccess {
     this.#options.onReport({ type: "leaderUnreachable", leader, problem });
   }
 
-  /** The leader, if it is another member. A retired store gives `undefined`, because its leader serves nobody. */
+  /** The leader, if it is another member. It does not count in a retired store or before a needed upgrade, because it serves nobody then. */
   get #otherLeader(): string | undefined {
     const { leadership } = this.#options.engine;
-    return leadership.role === "follower" && !this.#isRetired() ? leadership.leader : undefined;
+    return leadership.role === "follower" && !this.#servesNobody() ? leadership.leader : undefined;
   }
 
   /** Whether a client may act for callers. */

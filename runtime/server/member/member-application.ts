@@ -42,7 +42,7 @@ interface Parts {
 /** A member as its engine sees it. It turns entries, snapshots and changes of the leader into events. */
 export class MemberApplication {
   /** Rejects when the core refuses an entry. */
-  readonly refused: Deferred = deferred();
+  refused: Deferred = deferred();
   isNameTaken = false;
   readonly #parts: Parts;
   readonly #shell: Stepper;
@@ -145,6 +145,8 @@ export class MemberApplication {
 
   async #restore(snapshot: SnapshotRef): Promise<void> {
     const { state, core, reader, storage, heap, loading, indexBuilder, backups, accessReviews } = this.#parts;
+    // This snapshot may replace an entry that was refused.
+    this.refused = deferred();
     this.#shell.step({ type: "restoring" });
     await reader.reading;
     const guard = (loaded: SnapshotRef) => (storage?.isOnDisk ? loaded : heap.guarding(loaded));

@@ -12,6 +12,7 @@ import { backupFrames } from "../backup/backup-file.ts";
 import { spooled } from "../backup/spool.ts";
 import { limits } from "../limits.ts";
 import type { CheckedServerOptions } from "../options.ts";
+import type { SnapshotView } from "../snapshots/snapshot.ts";
 import { SnapshotReader, type Store } from "../snapshots/snapshot-reader.ts";
 import type { StateStorage } from "../storage/state-storage.ts";
 import type { Stepper } from "./stepper.ts";
@@ -84,9 +85,9 @@ export class MemberBackups {
     const reader = new SnapshotReader(this.#parts.state, () => {});
     this.#idleReader = reader;
     const copy = (write: (bytes: Uint8Array) => Promise<void>) =>
-      reader.read(async (chunks) => {
+      this.#read(reader, async (chunks) => {
         for await (const frame of backupFrames(chunks, Date.now(), see)) await write(frame);
-      }, false);
+      });
     return spooled(copy, limits.backupSpoolBytesMax);
   };
 
@@ -108,7 +109,7 @@ export class MemberBackups {
 
   /** Performs the core's request `copyState`. */
   copyState(copyId: number): Promise<unknown> {
-    return this.#copier.read(this.#copies.get(copyId) as Store, false);
+    return this.#read(this.#copier, this.#copies.get(copyId) as Store);
   }
 
   /** A stopping leader keeps uploading its backup, even after the handover. */
@@ -145,6 +146,11 @@ export class MemberBackups {
       .catch(() => undefined);
     const isLast = this.#parts.members.every(({ memberId: id }) => id === memberId || notes?.get(id)?.isStopped);
     return isLast && notes !== undefined ? this.idleBackup : undefined;
+  }
+
+  #read(reader: SnapshotReader, store: Store): Promise<void> {
+    const read = (view?: SnapshotView) => reader.read(store, false, view);
+    return this.#parts.storage?.copy(read) ?? read();
   }
 
   #termAsLeader(): number {

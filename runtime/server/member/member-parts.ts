@@ -21,6 +21,7 @@ import { WorkerMonitor } from "../monitoring/worker-monitor.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import { SnapshotReader } from "../snapshots/snapshot-reader.ts";
 import { StateStorage } from "../storage/state-storage.ts";
+import { MOVE_TIMEOUT_MS, StorageHandover } from "../storage/storage-handover.ts";
 import { Supervision } from "../watchdog/supervision.ts";
 import { newSeed } from "./entry-seeds.ts";
 import { GatewayAccess } from "./gateway-listener.ts";
@@ -45,6 +46,8 @@ export class MemberParts {
   readonly connections: MemberConnections;
   /** `undefined` unless the state machine is a service, and the engine has a directory. */
   readonly storage: StateStorage | undefined;
+  /** Given in a cluster, beside `storage`. */
+  readonly handover: StorageHandover | undefined;
   readonly indexBuilder: IndexBuilder | undefined;
   readonly heap: HeapMonitor;
   readonly monitor: ServiceMonitor;
@@ -73,12 +76,14 @@ export class MemberParts {
     const options = { ...given, onReport };
     this.options = options;
 
-    this.gatewayAccess = new GatewayAccess(options, members, () => replicated.service.isRetired);
+    const servesNobody = () => replicated.service.isRetired || this.core.awaitsUpgrade;
+    this.gatewayAccess = new GatewayAccess(options, members, servesNobody);
     this.gate = this.#newGate();
     this.accessReviews = new AccessReviews(this.gate, limits);
     this.connections = new MemberConnections(this, shell);
 
     this.storage = this.#newStorage();
+    this.handover = this.#newHandover();
     this.indexBuilder = this.#newIndexBuilder();
     this.heap = new HeapMonitor(replicated, stateMachine, options.limits.endpoint, onReport, this.storage?.isOnDisk);
     this.monitor = new ServiceMonitor(replicated, stateMachine, this.heap.budget, onReport);
@@ -96,6 +101,7 @@ export class MemberParts {
   /** Releases all resources. Returns the damage that closing the state on disk has found. */
   async release(stopsEngine: boolean): Promise<Error | undefined> {
     this.accessReviews.stop();
+    this.handover?.stop();
     this.indexBuilder?.stop();
     this.reader.stop();
     this.loading.ended();
@@ -143,6 +149,21 @@ export class MemberParts {
       state,
       onFault: (error) => inMicrotask(() => this.#shell.step({ type: "failed", error })),
       requestSnapshot: () => this.#shell.step({ type: "snapshotWanted" }),
+    });
+  }
+
+  #newHandover(): StorageHandover | undefined {
+    const { storage } = this;
+    const { engine, memberId, onReport } = this.options;
+    const marks = engine.stateHome?.marks;
+    if (storage === undefined || marks === undefined) return undefined;
+    const move = { type: "moveLeadership", from: memberId, to: undefined, timeoutMs: MOVE_TIMEOUT_MS } as const;
+    return new StorageHandover({
+      marks,
+      health: () => storage.health,
+      isLeader: () => engine.leadership.role === "leader" && this.core.phase === "serving",
+      move: async (avoided) => (await this.#shell.call({ ...move, avoided })).leader,
+      onProblem: (problem) => onReport({ type: "engineProblem", problem }),
     });
   }
 

@@ -32,6 +32,12 @@ export interface ProblemFacts extends ServerStatus {
   /** The handler of each skipped call. */
   readonly skippedHandlers?: readonly string[];
   readonly hasSnapshotFailed?: boolean;
+  readonly awaitsUpgrade?: boolean;
+  /** The free space that `storage` leaves out. */
+  readonly reserveBytes?: number | undefined;
+  readonly isStateGone?: boolean | undefined;
+  /** See `StateStorage`. */
+  readonly fullCause?: string | undefined;
   readonly stateDamage?: string | undefined;
   readonly formerStateDamage?: string | undefined;
   readonly checkpointAdvice?: string | undefined;
@@ -88,6 +94,12 @@ const RULES: readonly Rule[] = [
   { name: "diverged", ...UNREADY, find: divergenceProblem },
   { name: "name_taken", ...UNREADY, find: nameProblem },
   { name: "no_leader", ...UNREADY, find: leaderProblem },
+  {
+    name: "upgrading",
+    ...UNREADY,
+    find: ({ awaitsUpgrade }) =>
+      awaitsUpgrade && "this release serves once the leader has finished its dry run, and has activated its version",
+  },
   { name: "cut_off", ...UNREADY, find: linkProblem },
   { name: "lagging", ...UNREADY, find: lagProblem },
   { name: "storage_full", ...IMPAIRED, find: commits("storageFull", `commands are refused: ${STORAGE_FULL}`) },
@@ -105,7 +117,7 @@ const RULES: readonly Rule[] = [
       "a migration has stalled, so its tables are locked: hawser timers --failed shows why, and hawser upgrade says how to repair or cancel it",
   },
   { name: "clock_differs", ...IMPAIRED, find: clockProblem },
-  { name: "tables_full", ...FULL, find: full("tables", "the tables are full: delete rows") },
+  { name: "tables_full", ...FULL, find: tablesProblem },
   { name: "jobs_full", ...FULL, find: full("jobs", "the job queue is full: start workers, cancel jobs") },
   {
     name: "failed_jobs_full",
@@ -219,16 +231,28 @@ function full(part: ReachedLimit["part"], text: string): Rule["find"] {
       .map((advice) => (part === "tables" ? advice + queuedJobsAdvice(queuedJobs) : advice));
 }
 
+function tablesProblem(facts: ProblemFacts): ReturnType<Rule["find"]> {
+  if (facts.reachedLimits?.some(({ isDisk }) => isDisk)) {
+    // Only the leader's disk limits the tables, and `state_damaged` reports a folder that is gone.
+    if (facts.leadership.role !== "leader" || facts.isStateGone) return undefined;
+    if (facts.fullCause !== undefined) return facts.fullCause;
+  }
+  return full("tables", "the tables are full: delete rows")(facts);
+}
+
 function remedyOf({ limit, isHeap, isDisk }: ReachedLimit): string {
   if (isDisk) return RAISE_DISK;
   return isHeap ? RAISE_HEAP : `raise limits.${limit}`;
 }
 
-function storageProblem({ storage }: ProblemFacts): string | undefined {
+function storageProblem({ storage, reserveBytes, stateOnDisk }: ProblemFacts): string | undefined {
   if (storage === undefined || storage.bytes < STORAGE_FRACTION_MAX * storage.quotaBytes) return undefined;
   const freeBytes = Math.max(0, storage.quotaBytes - storage.bytes);
   const free = freeBytes < MiB ? "less than 1 MiB" : `${Math.floor(freeBytes / MiB)} MiB`;
-  return `the disk or the quota of its store is nearly full, with ${free} left. Free some space before a restart`;
+  const reserve =
+    reserveBytes === undefined ? "" : ` beyond the server's reserve of ${Math.round(reserveBytes / MiB)} MiB`;
+  const compact = stateOnDisk === undefined ? "" : ". After deletions or a move to disk, hawser compact frees some";
+  return `the disk or the quota of its store is nearly full, with ${free} left${reserve}. Free some space before a restart${compact}`;
 }
 
 function keysProblem({ nowUnixMs, keyRefusedAtUnixMs }: ProblemFacts): string | undefined {

@@ -3,12 +3,12 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { EngineFigures } from "../../engine/consensus.ts";
 import { freeBytes } from "../../engine/data-directory.ts";
-import { DiskBudget, type DiskSizes } from "../../protocol/server/disk-budget.ts";
+import { DiskBudget, type DiskSizes, RATIO_MAX } from "../../protocol/server/disk-budget.ts";
 import { PLACEHOLDER_FILE } from "../../state/files/checkpoint-files.ts";
 
 export interface SpaceOwner {
   sizes(): Omit<DiskSizes, "freeBytes">;
-  /** Called now and then while the tables cannot grow. */
+  /** Called now and then while the tables cannot grow, or `shouldCompact` is true. */
   onShortage(): void;
   /** Called when a full disk has space for checkpoints again. */
   onRelief(): void;
@@ -25,6 +25,8 @@ export class DiskSpace {
   #sizes: DiskSizes | undefined;
   #timer: NodeJS.Timeout | undefined;
   #shortChecks = 0;
+  /** The greatest size of the rows and keys since the last compaction. */
+  #peakBytes = 0;
   #placeholder: Promise<void> | undefined;
 
   constructor(directory: string, owner: SpaceOwner) {
@@ -37,13 +39,31 @@ export class DiskSpace {
     return this.#sizes !== undefined && this.#sizes.freeBytes < FULL_BELOW_BYTES;
   }
 
+  /**
+   * Whether the next checkpoint should compact the files, because space is short and much was deleted. RocksDB itself
+   * compacts only after further writes.
+   */
+  get shouldCompact(): boolean {
+    if (this.#sizes === undefined) return false;
+    const { freeBytes, fileBytes, rowBytes, keyBytes } = this.#sizes;
+    const liveBytes = rowBytes + keyBytes;
+    const isShort = fileBytes >= FILLS_UP_FRACTION * (fileBytes + this.budget.roomBytes);
+    // The last checkpoint keeps the old files until the new ones are complete.
+    const fits = freeBytes - Math.min(fileBytes, RATIO_MAX * liveBytes) > FULL_BELOW_BYTES;
+    return isShort && fits && fileBytes <= COMPACTED_BYTES_MAX && liveBytes < COMPACT_BELOW_FRACTION * this.#peakBytes;
+  }
+
+  compactionBegins(): void {
+    this.#peakBytes = 0;
+  }
+
   /** The size of the state's files, and that at which the tables stop growing; `undefined` if the engine's store is fuller. */
   fullerThan({ storageBytes = 0, storageQuotaBytes = 1 }: EngineFigures): EngineFigures | undefined {
     if (this.#sizes === undefined || this.isGone) return undefined;
-    const { fileBytes } = this.#sizes;
+    const { fileBytes, freeBytes } = this.#sizes;
     const quotaBytes = fileBytes + Math.max(1, Math.floor(this.budget.roomBytes));
     if (fileBytes / quotaBytes <= storageBytes / storageQuotaBytes) return undefined;
-    return { storageBytes: fileBytes, storageQuotaBytes: quotaBytes };
+    return { storageBytes: fileBytes, storageQuotaBytes: quotaBytes, reserveBytes: freeBytes - this.budget.roomBytes };
   }
 
   /** Call this once the store is open. `removeTemporaryStores` has deleted the placeholder before. */
@@ -62,10 +82,12 @@ export class DiskSpace {
     const wasFull = this.isFull;
     this.#sizes = { ...this.#owner.sizes(), freeBytes: this.#freeBytes() };
     this.budget.update(this.#sizes);
+    this.#peakBytes = Math.max(this.#peakBytes, this.#sizes.rowBytes + this.#sizes.keyBytes);
     if (this.isFull) return;
     if (wasFull) this.#owner.onRelief();
     this.#placeholder ??= this.#writePlaceholder();
-    if (this.budget.roomBytes <= 0 && ++this.#shortChecks % CHECKS_PER_SHORTAGE === 0) this.#owner.onShortage();
+    const isShort = this.budget.roomBytes <= 0 || this.shouldCompact;
+    if (isShort && ++this.#shortChecks % CHECKS_PER_SHORTAGE === 0) this.#owner.onShortage();
   }
 
   #freeBytes(): number {
@@ -90,7 +112,13 @@ export class DiskSpace {
   }
 }
 
-const PLACEHOLDER_BYTES = 4 * 2 ** 20;
+/** RocksDB allocates 4 MiB for its MANIFEST before it writes its other files, and sessions need the rest. */
+const PLACEHOLDER_BYTES = 7 * 2 ** 20;
 const FULL_BELOW_BYTES = 24 * 2 ** 20;
+/** As for the problem `storage_fills_up`. */
+const FILLS_UP_FRACTION = 0.8;
+const COMPACT_BELOW_FRACTION = 7 / 8;
+/** A busy service waits for its checkpoint, so larger states are left to RocksDB and to `hawser compact`. */
+const COMPACTED_BYTES_MAX = 2 ** 30;
 const INTERVAL_MS = 250;
 const CHECKS_PER_SHORTAGE = 20;

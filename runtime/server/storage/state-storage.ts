@@ -22,11 +22,12 @@ import { checkpointOf, withRows } from "../../state/files/with-rows.ts";
 import { removeTemporaryStores, WorkingStore } from "../../state/files/working-store.ts";
 import { type StoredState, tableStorageOf } from "../../state/stored-state.ts";
 import { limits } from "../limits.ts";
-import { restoreSnapshot, type SnapshotView, viewBeside } from "../snapshots/snapshot.ts";
+import { restoreSnapshot, type SnapshotView, viewBeside, viewOf } from "../snapshots/snapshot.ts";
 import { DiskSpace } from "./disk-space.ts";
 import { FileCheck } from "./file-check.ts";
 import { programId } from "./program-id.ts";
 import { checkFitsHeap, type MoveProgress, StateMove } from "./state-move.ts";
+import type { StorageHealth } from "./storage-handover.ts";
 import { checkDescriptors, checkHardLinks, checkpointsBeforeStart } from "./system-checks.ts";
 
 export interface StorageOptions {
@@ -66,6 +67,8 @@ export class StateStorage {
   #isClosed = false;
   #hasSnapshot = false;
   #hasCheckpointFailed = false;
+  /** The damage that the last backup of a single server has met. */
+  #backupDamage: string | undefined;
   #foundAtStart: FoundCheckpoint[] = [];
 
   constructor(options: StorageOptions) {
@@ -118,8 +121,26 @@ export class StateStorage {
     const { shared } = this.#options.home;
     if (this.space.isGone)
       return `${this.#directory} is gone. ${shared === undefined ? BACKUP_ADVICE : REFETCH_ADVICE}`;
-    const problem = shared === undefined ? this.#check.damage : shared.repair.damage;
+    const problem = shared === undefined ? (this.#check.damage ?? this.#backupDamage) : shared.repair.damage;
     return problem && `${problem}. ${shared === undefined ? RESTORE_ADVICE : WAIT_ADVICE}`;
+  }
+
+  get health(): StorageHealth {
+    if (this.damage !== undefined) return "damaged";
+    const { roomBytes } = this.budget;
+    if (roomBytes < FULL_BELOW_ROOM_BYTES) return "full";
+    return roomBytes < TIGHT_BELOW_ROOM_BYTES ? "tight" : "good";
+  }
+
+  /** Why the tables cannot grow, if deleting rows is not the cure. Callers see this text, so it has no path. */
+  get fullCause(): string | undefined {
+    if (this.space.isGone)
+      return "the server's folder for the state is gone, so it takes no new rows: see hawser status";
+    const unusedBytes = this.#options.home.unusedBytes?.() ?? 0;
+    const { roomBytes } = this.budget;
+    // This happens after a move to disk, which leaves the space of the full snapshot in the log's file.
+    if (unusedBytes < roomBytes || unusedBytes + Math.min(0, roomBytes) < WORTH_COMPACTING_BYTES) return undefined;
+    return `the tables lack disk space, and the log's file has ${Math.floor(unusedBytes / MiB)} MiB unused: stop the server, and run hawser compact`;
   }
 
   /** What the operator must do before this member on disk can store checkpoints in place of full snapshots. */
@@ -185,9 +206,12 @@ export class StateStorage {
     } else {
       checkDescriptors(this.#directory);
       const { view, summary } = viewBeside(state, working.state);
+      // A compaction that meets damage would stop the server.
+      const compacts = this.space.shouldCompact && this.damage === undefined;
+      if (compacts) this.space.compactionBegins();
       let checkpoint: CheckpointRef | undefined;
       try {
-        checkpoint = await working.checkpoint(appliedIndex, this.#storeId, summary);
+        checkpoint = await working.checkpoint(appliedIndex, this.#storeId, summary, compacts);
         await store({ ...view, checkpoint });
         if (!hasCheckpoint) this.#checkpoint = checkpoint;
       } finally {
@@ -202,6 +226,13 @@ export class StateStorage {
     for (const { name, index, manifest } of await findCheckpoints(this.#directory))
       if (index < appliedIndex && !this.#isForeign(manifest?.storeId))
         await removeDirectory(join(this.#directory, name));
+  }
+
+  /** Lets a backup read the whole state. No answer depends on that, so damage fails only the backup. */
+  async copy(read: (view?: SnapshotView) => Promise<void>): Promise<void> {
+    const view = () => viewOf(this.#options.state);
+    await read(this.#working?.state.store.copyApart(view, (cause) => this.#backupFailed(cause)));
+    this.#backupDamage = undefined;
   }
 
   /** Notes the checkpoints that a single server finds at its start, for `wrongLog`. */
@@ -250,6 +281,22 @@ export class StateStorage {
 
   #isForeign(storeId: string | undefined): boolean {
     return storeId !== undefined && storeId !== this.#storeId;
+  }
+
+  #backupFailed(cause: unknown): Error {
+    if (lacksDescriptors(cause)) return storeFault(this.#directory, cause, DESCRIPTORS_ADVICE);
+    const { home, onProblem } = this.#options;
+    const problem = `a backup cannot read the state: ${cause instanceof Error ? cause.message : cause}`;
+    const isNew = this.damage === undefined;
+    if (home.shared === undefined) this.#backupDamage = problem;
+    else home.shared.damaged(problem, "read");
+    if (isNew) onProblem(this.damage ?? problem);
+    return new EngineError("ERR_STORE_FAILED", problem, { cause });
+  }
+
+  #writeObstacle(): string | undefined {
+    if (this.space.isGone) return `${this.#directory} is gone`;
+    return this.space.isFull ? "the disk is full: free some space" : undefined;
   }
 
   #foundDamage(problem: string): void {
@@ -344,7 +391,7 @@ export class StateStorage {
       changesMax: this.#options.checkpointChanges,
       onFault,
       isNearlyFull: () => this.budget.roomBytes <= 0,
-      isFull: () => this.space.isFull,
+      writeObstacle: () => this.#writeObstacle(),
     };
     this.#working = await WorkingStore.open(options, checkpoint);
     this.#checkpoint = checkpoint;
@@ -354,9 +401,14 @@ export class StateStorage {
   }
 }
 
+const MiB = 2 ** 20;
+/** Commands are refused before the space reaches zero, so it may never get there. */
+const FULL_BELOW_ROOM_BYTES = 4 * MiB;
+const TIGHT_BELOW_ROOM_BYTES = 32 * MiB;
+const WORTH_COMPACTING_BYTES = 8 * MiB;
 const BACKUP_ADVICE = "Run hawser backup before you stop the server, which can still read its open files";
 const RESTORE_ADVICE =
-  "The server stops if it reads the damaged part. Stop it, keep its directory, and run hawser restore BACKUP --data NEW_DIRECTORY on a sound disk";
+  "The server stops if a call or a compaction reads the damaged part. Stop it, keep its directory, and run hawser restore BACKUP --data NEW_DIRECTORY on a sound disk";
 const WAIT_ADVICE =
   "This member stops as soon as another one has an intact copy, and fetches that at its next start. If none has, restore a backup";
 const DESCRIPTORS_ADVICE = "No file is damaged: raise the limit (ulimit -n, or LimitNOFILE under systemd)";

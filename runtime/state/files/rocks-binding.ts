@@ -24,6 +24,7 @@ export interface Database extends Source {
   isWriteStalled(): boolean;
   getLastError(): Error | null;
   resume(): void;
+  compact(): Promise<void>;
   createCheckpoint(directory: string): Promise<void>;
   close(): void;
 }

@@ -12,6 +12,8 @@ export interface FileStore extends OrderedStore {
   reopen(): boolean;
   /** Accepts writes again after a `NoSpaceError`, or throws another one. */
   resume(): void;
+  /** Rewrites the files without their deleted rows. */
+  compact(): Promise<void>;
   /** Makes a durable copy that shares its large files by hard links. Nothing may be written meanwhile. */
   checkpoint(directory: string): Promise<void>;
 }
@@ -52,6 +54,7 @@ export function openRocksStore(directory: string, purpose: "work" | "scratch" | 
       return true;
     },
     resume: () => writing(() => db.resume()),
+    compact: () => db.compact().catch((error) => Promise.reject(writeError(error))),
     checkpoint: (target) => db.createCheckpoint(target).catch((error) => Promise.reject(writeError(error))),
   };
 }

@@ -33,8 +33,8 @@ export interface WorkingOptions {
   onFault(cause: unknown): Error;
   /** Whether the disk is so full that a dry run must end. */
   isNearlyFull(): boolean;
-  /** Whether the last free space must be left to the log. */
-  isFull(): boolean;
+  /** Why nothing may be written now, as when the last free space must be left to the log. */
+  writeObstacle?(): string | undefined;
 }
 
 /**
@@ -96,9 +96,14 @@ export class WorkingStore {
     return (this.#slice ?? sleep(WAIT_MS)).then(() => this.room());
   }
 
-  /** Completes the checkpoint that the store has begun. It is durable when this resolves. */
-  checkpoint(index: number, storeId: string | undefined, state: StateSummary): Promise<CheckpointRef> {
-    const made = this.#makeCheckpoint(newCheckpointName(index), storeId, state);
+  /** Completes the checkpoint that the store has begun. It is durable when this resolves. `compacts`: first drop deleted rows. */
+  checkpoint(
+    index: number,
+    storeId: string | undefined,
+    state: StateSummary,
+    compacts = false,
+  ): Promise<CheckpointRef> {
+    const made = this.#makeCheckpoint(newCheckpointName(index), storeId, state, compacts);
     this.#checkpointing = made
       .catch(() => {})
       .then(() => {
@@ -116,10 +121,15 @@ export class WorkingStore {
     if (!keepsFiles) await removeDirectory(this.#path);
   }
 
-  async #makeCheckpoint(name: string, storeId: string | undefined, state: StateSummary): Promise<CheckpointRef> {
+  async #makeCheckpoint(
+    name: string,
+    storeId: string | undefined,
+    state: StateSummary,
+    compacts: boolean,
+  ): Promise<CheckpointRef> {
     const directory = join(this.#options.directory, name);
     try {
-      await this.#linkFiles(directory);
+      await this.#linkFiles(directory, compacts);
       this.files = await describeFiles(directory, this.files);
       const digest = await writeManifest(directory, { type: "Manifest", storeId, files: this.files, state });
       return { type: "Checkpoint", name, digest };
@@ -129,7 +139,7 @@ export class WorkingStore {
     }
   }
 
-  async #linkFiles(directory: string): Promise<void> {
+  async #linkFiles(directory: string, compacts: boolean): Promise<void> {
     const { store } = this.state;
     try {
       do {
@@ -137,6 +147,7 @@ export class WorkingStore {
         this.#fault.check();
         if (this.#noSpace !== undefined) throw this.#noSpace;
       } while (!store.isAtCheckpoint);
+      if (compacts) await this.#rocks.compact();
       await this.#rocks.checkpoint(directory);
       this.#renewManifest();
     } catch (error) {
@@ -173,7 +184,8 @@ export class WorkingStore {
     let hasMore = true;
     try {
       this.#fault.check();
-      if (this.#options.isFull()) throw new NoSpaceError("the disk is full: free some space");
+      const obstacle = this.#options.writeObstacle?.();
+      if (obstacle !== undefined) throw new NoSpaceError(obstacle);
       if (this.#noSpace !== undefined) this.#rocks.resume();
       this.#noSpace = undefined;
       const now = performance.now();
@@ -208,7 +220,10 @@ export class WorkingStore {
       ...rocks,
       put: (tree, key, value) => {
         if (this.#options.isNearlyFull())
-          throw new NoSpaceError("the disk has no room for the rows that the dry run changes: free some space");
+          throw new NoSpaceError(
+            this.#options.writeObstacle?.() ??
+              "the disk has no room for the rows that the dry run changes: free some space",
+          );
         rocks.put(tree, key, value);
       },
       close: () => {

@@ -13,7 +13,12 @@ function logAtRequest(snapshot: number, disk: number): number | undefined {
     },
   });
   for (let log = 0; log <= snapshot; log++) {
-    watch.measured({ logBytes: log * MiB, snapshotBytes: snapshot * MiB, roomBytes: (disk - snapshot - log) * MiB });
+    watch.measured({
+      logBytes: log * MiB,
+      snapshotBytes: snapshot * MiB,
+      unusedBytes: 0,
+      roomBytes: (disk - snapshot - log) * MiB,
+    });
     if (isShort) return log;
   }
   return undefined;

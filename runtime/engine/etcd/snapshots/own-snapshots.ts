@@ -21,6 +21,8 @@ export interface SnapshotOwner {
   step(event: DiskEvent | { readonly type: "broken"; readonly error: Error }): void;
   /** The snapshots of the other members that are recent enough for the remaining log. */
   otherCopies(): Promise<readonly SnapshotCopy[]>;
+  /** Lets another member lead, if this one does. */
+  resign(): Promise<unknown>;
   damaged(file: SnapshotFile): void;
   problem(problem: string): void;
   progress(progress: LoadProgress): void;
@@ -264,6 +266,8 @@ export class OwnSnapshots implements SharedCheckpoints {
   async #stopForRepair(damage: string): Promise<void> {
     const owner = this.#owner;
     await Promise.any((await owner.otherCopies()).map((copy) => probeSnapshot(copy, false, owner.signal)));
+    // Otherwise the service would wait for the election timeout.
+    await owner.resign();
     owner.step({ type: "broken", error: new EngineError("ERR_STORE_FAILED", `${damage}. ${REFETCH_ADVICE}`) });
   }
 

@@ -14,6 +14,7 @@
  * - `leader`: the current leader. Only claims and resignations write it, so its revision is the term.
  * - `log/<index>`: the entries.
  * - `member/<member>`: the note of a member for the others.
+ * - `poor-storage/<member>`: exists while a member's storage is short of space or damaged. Earlier versions ignore it.
  * - `query/<member>`: the queries that may have stopped a member.
  * - `snapshot`: identifies the chunks that form the current snapshot, or says that the members have the snapshots.
  * - `snapshots/<member>`: the snapshot on a member's disk.
@@ -46,6 +47,7 @@ export class StoreKeys {
   readonly #copy: string;
   readonly #note: string;
   readonly #queryNote: string;
+  readonly #storageMark: string;
 
   constructor(prefix: string) {
     this.head = `${prefix}head`;
@@ -64,6 +66,7 @@ export class StoreKeys {
     this.#copy = `${prefix}snapshots/`;
     this.#note = `${prefix}member/`;
     this.#queryNote = `${prefix}query/`;
+    this.#storageMark = `${prefix}poor-storage/`;
     this.watchedFrom = this.heartbeat;
     this.watchedEnd = `${prefix}log0`;
     this.first = this.#chunk;
@@ -107,7 +110,7 @@ export class StoreKeys {
     return `${this.#note}${encodeURIComponent(memberId.toWellFormed())}`;
   }
 
-  /** The member to which a key of `notes` or `queryNotes` belongs. */
+  /** The member to which a key of `notes`, `queryNotes` or `storageMarks` belongs. */
   authorOf(key: string): string {
     return decodeURIComponent(key.slice(key.lastIndexOf("/") + 1));
   }
@@ -123,6 +126,14 @@ export class StoreKeys {
 
   get queryNotes(): { readonly key: string; readonly rangeEnd: string } {
     return { key: this.#queryNote, rangeEnd: `${this.#queryNote.slice(0, -1)}0` };
+  }
+
+  storageMark(memberId: string): string {
+    return `${this.#storageMark}${encodeURIComponent(memberId.toWellFormed())}`;
+  }
+
+  get storageMarks(): { readonly key: string; readonly rangeEnd: string } {
+    return { key: this.#storageMark, rangeEnd: `${this.#storageMark.slice(0, -1)}0` };
   }
 
   /** The key of the record about a member's own snapshot. */

@@ -284,6 +284,17 @@ export class StoreTransactions {
     return { compare: [this.#isStore(storeId)], success: [{ type: "range", ...this.keys.queryNotes }], failure: [] };
   }
 
+  postStorageMark(storeId: string, memberId: string, isMarked: boolean): Transaction {
+    const key = this.keys.storageMark(memberId);
+    const write: Operation = isMarked ? { type: "put", key, value: new Uint8Array() } : { type: "delete", key };
+    return { compare: [this.#isStore(storeId)], success: [write], failure: [] };
+  }
+
+  /** `pageOf` reads the answer. */
+  readStorageMarks(storeId: string): Transaction {
+    return { compare: [this.#isStore(storeId)], success: [{ type: "range", ...this.keys.storageMarks }], failure: [] };
+  }
+
   /** Reads the keys that name the store's cluster of etcd; `pageOf` reads the answer. */
   readHome(): Transaction {
     return { compare: [], success: [{ type: "range", ...this.keys.clusters }], failure: [] };

@@ -1,15 +1,18 @@
 import { readdirSync } from "node:fs";
 import { limits } from "hawser/server";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
+import { EngineError } from "../../runtime/engine/consensus.ts";
+import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
+import { deferred } from "../../runtime/shell/deferred.ts";
 import { build, clubOf, schemaOf } from "../support/club.ts";
 import { disturbDisk } from "../support/disk-faults.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
-import { Cluster, checkpointsIn } from "./cluster.ts";
+import { Cluster, checkpointsIn, problemsOfServer } from "./cluster.ts";
 
 const second = await build(schemaOf(2));
 
-describeWithEtcd("a member that cannot use its own snapshot", () => {
+describeWithEtcd("a member after a deploy", () => {
   const normal = { ...limits };
   let etcd: EtcdCluster;
   beforeAll(async () => {
@@ -26,7 +29,30 @@ describeWithEtcd("a member that cannot use its own snapshot", () => {
     return () => void Object.assign(limits, normal);
   });
 
-  describe.each(["memory", "disk"] as const)("in %s", (stateStorage) => {
+  test("is not ready during the dry run of its release, and does not blame its link to the leader", async () => {
+    const cluster = await Cluster.create(etcd.endpoints);
+    await cluster.startAll();
+    await cluster.grow();
+    for (const name of ["c", "b", "a"] as const) await cluster.stop(name);
+    const stateMachine = clubOf(second);
+    const dryRun = deferred();
+    const begin = vi.spyOn(migratorOf(stateMachine)!, "startDryRun").mockReturnValue(dryRun.promise as Promise<never>);
+    const leader = await cluster.start("a", { stateMachine });
+    await cluster.leader();
+    const follower = await cluster.start("b", { stateMachine: clubOf(second) });
+    await expect.poll(() => follower.leadership).toMatchObject({ leader: "a" });
+    const { noteLink } = follower.openGateway();
+    noteLink?.("no leader");
+    // The leader waits for `c` before it begins, and sends heartbeats meanwhile.
+    await expect.poll(() => begin).toHaveBeenCalled();
+    noteLink?.("no leader");
+    for (const server of [leader, follower]) expect(problemsOfServer(server)).toHaveProperty("upgrading");
+    expect(problemsOfServer(follower)).not.toHaveProperty("cut_off");
+    dryRun.reject(new EngineError("ERR_STATE_MACHINE_VERSION", "a row does not fit"));
+    await expect(leader.stopped).rejects.toThrow("a row does not fit");
+  });
+
+  describe.each(["memory", "disk"] as const)("that cannot use its own snapshot, in %s", (stateStorage) => {
     const release2 = (oldestVersion = 1) => ({ stateStorage, stateMachine: clubOf(second, {}, { oldestVersion }) });
     const snapshotsOfB = (cluster: Cluster) =>
       readdirSync(cluster.directoryOf("b")).filter((name) => name.endsWith(".manifest"));

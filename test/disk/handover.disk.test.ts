@@ -1,0 +1,74 @@
+import fs, { renameSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { limits } from "hawser/server";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
+import { count } from "../support/club.ts";
+import { describeWithEtcd } from "../support/real-etcd.ts";
+import { Cluster, flipBit, largestFileIn, NAMES, type Name, problemsOfServer } from "./cluster.ts";
+
+describeWithEtcd("a leader with its state on disk", () => {
+  const normal = { ...limits };
+  let etcd: EtcdCluster;
+  beforeAll(async () => {
+    etcd = await startEtcdCluster(1);
+  });
+  afterAll(() => etcd?.end());
+  beforeEach(() => {
+    // No member stops for a repair, so only a handover can change the leader.
+    Object.assign(limits, { etcdCutIntervalMs: 3_600_000, etcdAttemptTimeoutMs: 5_000, etcdSettleTimeoutMs: 120_000 });
+    return () => void Object.assign(limits, normal);
+  });
+
+  test("keeps its role on a full disk until another member has enough space", async () => {
+    const cluster = await Cluster.create(etcd.endpoints);
+    const freeMiB = { a: 1_000, b: 80, c: 50 };
+    pretendFreeSpace(cluster, freeMiB);
+    await cluster.startAll();
+    await cluster.grow();
+    const { leadership } = cluster.server("a");
+    freeMiB.a = 50;
+    await expect.poll(() => JSON.stringify(cluster.reports.a)).toContain("b, c is short of space");
+    await expect(cluster.run(({ tables }) => tables.counts.put(count(99)))).rejects.toThrow("more disk space");
+    expect(cluster.server("a").leadership).toEqual(leadership);
+    expect(problemsOfServer(cluster.server("a"))).toHaveProperty("tables_full");
+
+    freeMiB.c = 1_000;
+    await expect.poll(() => JSON.stringify(cluster.reports.a)).toContain("is full, so c leads now");
+    await cluster.grow();
+    await cluster.expectRows();
+    expect(problemsOfServer(cluster.server("a"))).toHaveProperty("storage_fills_up");
+    expect(problemsOfServer(cluster.server("a"))).not.toHaveProperty("tables_full");
+  });
+
+  test.each(["gone", "damaged"])("hands over to a member that runs if its state is %s", async (fault) => {
+    const cluster = await Cluster.create(etcd.endpoints);
+    await cluster.startAll();
+    await cluster.grow(2_000);
+    await cluster.stop("b");
+    const directory = cluster.directoryOf("a");
+    if (fault === "gone") renameSync(join(directory, "state"), join(directory, "away"));
+    else {
+      flipBit(largestFileIn(directory));
+      await expect(Readable.from(cluster.server("a").backup()).toArray()).rejects.toThrow("cannot read the state");
+    }
+    await expect.poll(() => JSON.stringify(cluster.reports.a)).toContain("is damaged, so c leads now");
+    expect(problemsOfServer(cluster.server("a"))).toHaveProperty("state_damaged");
+    await cluster.run(({ tables }) => tables.users.put({ id: 1, mail: "new" }));
+  });
+});
+
+function pretendFreeSpace(cluster: Cluster, freeMiB: Readonly<Record<Name, number>>): void {
+  const { statfsSync } = fs;
+  const spy = vi.spyOn(fs, "statfsSync").mockImplementation((path) => {
+    const name = NAMES.find((each) => String(path).startsWith(cluster.directoryOf(each)));
+    return { ...statfsSync(path), ...(name && { bavail: freeMiB[name] * 256, bsize: 4096, frsize: 4096 }) };
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+}
