@@ -17,6 +17,7 @@ import { tryCommand } from "./frames/try.ts";
 import { generateCommand } from "./generate/generate.ts";
 import { watchCommand } from "./generate/watch.ts";
 import { initCommand } from "./init/init.ts";
+import { salvageCommand } from "./salvage/salvage.ts";
 import { checkCommand } from "./schema/check.ts";
 import { diffCommand } from "./schema/diff.ts";
 import { fmtCommand } from "./schema/fmt.ts";
@@ -57,7 +58,7 @@ export const commandGroups: Readonly<Record<string, readonly Command[]>> = {
     clockCommand,
     keygenCommand,
   ],
-  "Stored data": [backupCommand, restoreCommand, logCommand, compactCommand],
+  "Stored data": [backupCommand, restoreCommand, salvageCommand, logCommand, compactCommand],
 };
 
 export const allCommands: readonly Command[] = Object.values(commandGroups).flat();

@@ -21,7 +21,8 @@ export async function* memberBackup(path: string): AsyncGenerator<Uint8Array> {
   } catch (cause) {
     const problem = damageIn(cause);
     if (problem === undefined) throw cause;
-    const advice = "Take another member's SNAPSHOTS, or give the file ….manifest of an older snapshot";
+    const advice =
+      "Take another member's SNAPSHOTS, give the file ….manifest of an older snapshot, or run hawser salvage";
     throw new EngineError("ERR_BACKUP_DAMAGED", `the snapshot cannot be used: ${problem}. ${advice}`, { cause });
   }
 }

@@ -412,6 +412,7 @@ describe("hawser", () => {
       "keygen",
       "backup",
       "restore",
+      "salvage",
       "log",
       "compact",
     ]);

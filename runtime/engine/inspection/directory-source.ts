@@ -13,7 +13,7 @@ import { type LmdbFiles, type LmdbPackage, loadLmdb } from "../lmdb/lmdb-files.t
 import { WriteAheadContent } from "../lmdb/write-ahead-content.ts";
 import { DirectoryDisk } from "../lmdb/write-ahead-disk.ts";
 import * as records from "../stored-records.ts";
-import { type LogSource, NoStoreError, type SourceSnapshot } from "./log-source.ts";
+import { type LocalSnapshot, type LocalSource, NoStoreError, type OnDamage } from "./log-source.ts";
 
 /**
  * Opens the log in a data directory for reading. Throws `EngineError`.
@@ -22,12 +22,14 @@ import { type LogSource, NoStoreError, type SourceSnapshot } from "./log-source.
  * running server this reader does so too, and keeps each transaction short, because the data file grows during a long
  * transaction.
  * Without a server it opens the data file by a link in a temporary folder, so that no byte of the directory changes.
+ *
+ * With `onDamagedLog`, a damaged write-ahead file ends the log instead of failing the call.
  */
-export async function openDirectorySource(path: string): Promise<LogSource> {
+export async function openDirectorySource(path: string, onDamagedLog?: OnDamage): Promise<LocalSource> {
   const directory = resolve(path);
   const tables = await Tables.open(directory);
   try {
-    const { snapshot, storedIndex, tail } = await readEnd(tables, directory);
+    const { snapshot, storedIndex, tail } = await readEnd(tables, directory, onDamagedLog);
     return {
       snapshot,
       lastIndex: storedIndex + tail.length,
@@ -45,7 +47,7 @@ export async function openDirectorySource(path: string): Promise<LogSource> {
 
 /** The end of the log at one moment. */
 interface End {
-  readonly snapshot: SourceSnapshot | undefined;
+  readonly snapshot: LocalSnapshot | undefined;
   /** The newest entry in the data file, and the entries after it, which are in write-ahead files. */
   readonly storedIndex: number;
   readonly tail: readonly Entry[];
@@ -55,7 +57,7 @@ interface End {
  * Retries, because a running server writes and removes its files meanwhile, which looks like damage. Only real damage
  * persists.
  */
-async function readEnd(tables: Tables, directory: string): Promise<End> {
+async function readEnd(tables: Tables, directory: string, onDamage: OnDamage | undefined): Promise<End> {
   const disk = new DirectoryDisk(directory);
   for (let attempt = 1; ; attempt++) {
     const { snapshot, storedIndex, files } = tables.head();
@@ -74,8 +76,12 @@ async function readEnd(tables: Tables, directory: string): Promise<End> {
     } catch (error) {
       const isDamage = error instanceof records.DamagedRecordError;
       if (!isDamage && errorCodeOf(error) !== "ENOENT") throw unusableDirectory(directory, error);
-      if (!tables.isShared || attempt === attemptsMax)
-        throw corrupt(path, isDamage ? error.message : "it is missing", error);
+      if (!tables.isShared || attempt === attemptsMax) {
+        const problem = isDamage ? error.message : "it is missing";
+        if (onDamage === undefined) throw corrupt(path, problem, error);
+        onDamage(`${path} is damaged: ${problem}`);
+        return { snapshot, storedIndex, tail };
+      }
       await delay(attempt);
     }
   }
@@ -167,7 +173,7 @@ class Tables {
   }
 
   /** Call it in the transaction that has read the header. */
-  #snapshotOf({ index, chunkCount }: records.SnapshotHeader): SourceSnapshot {
+  #snapshotOf({ index, chunkCount }: records.SnapshotHeader): LocalSnapshot {
     const nameOf = (position: number) => `chunk ${position} of the snapshot at entry ${index}`;
     const chunkAt = (position: number): Uint8Array => {
       const bytes = this.#tables.chunks.getBinary([index, position]);
@@ -181,8 +187,18 @@ class Tables {
       yield first;
       for (let position = 1; position < chunkCount; position++) yield later(position);
     }
+    async function* intactChunks(onDamage: OnDamage): AsyncGenerator<Uint8Array> {
+      for (let position = 0; position < chunkCount; position++) {
+        try {
+          yield later(position);
+        } catch (error) {
+          if (errorCodeOf(error) !== "ERR_STORE_CORRUPT") throw error;
+          onDamage(`${nameOf(position)} is damaged`);
+        }
+      }
+    }
     const checkpoint = checkpointOf(first);
-    if (checkpoint === undefined) return { index, chunks: stored };
+    if (checkpoint === undefined) return { index, chunks: stored, intactChunks };
     const stateDirectory = join(dirname(this.#path), STATE_FOLDER);
     // A server deletes a checkpoint after it has replaced the snapshot, which must not look like damage.
     const explain = (error: unknown): never => {
@@ -197,7 +213,7 @@ class Tables {
       }
     }
     const open = () => readCheckpoint(stateDirectory, checkpoint).catch(explain);
-    return { index, chunks, onDisk: { chunks: stored, open } };
+    return { index, chunks, intactChunks, onDisk: { stateDirectory, checkpoint, chunks: stored, open } };
   }
 
   /** Reads in a transaction of its own, so that none is open while the output waits for its reader. */

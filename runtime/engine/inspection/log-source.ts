@@ -1,3 +1,4 @@
+import type { CheckpointRef } from "../../state/files/checkpoint-files.ts";
 import type { StoredState } from "../../state/stored-state.ts";
 import { EngineError, type Entry } from "../consensus.ts";
 
@@ -26,7 +27,22 @@ export interface SourceSnapshot {
   readonly onDisk?: SnapshotOnDisk;
 }
 
+/** A store in a directory of this machine. */
+export interface LocalSource extends LogSource {
+  readonly snapshot: LocalSnapshot | undefined;
+}
+
+export interface LocalSnapshot extends SourceSnapshot {
+  readonly chunks: () => AsyncIterable<Uint8Array>;
+  /** The chunks as the engine stores them. `onDamage` is called in place of those that cannot be read. */
+  intactChunks(onDamage: OnDamage): AsyncIterable<Uint8Array>;
+}
+
+export type OnDamage = (problem: string) => void;
+
 export interface SnapshotOnDisk {
+  readonly stateDirectory: string;
+  readonly checkpoint: CheckpointRef;
   /** The chunks as the engine stores them, without rows and keys. */
   chunks(): AsyncIterable<Uint8Array>;
   /** Opens the checkpoint for reading. Close it with `store.reader.close()`. */

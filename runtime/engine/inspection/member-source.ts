@@ -5,15 +5,15 @@ import type { SnapshotManifest } from "../../../generated/member-snapshots/messa
 import { ignoreMissing, STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
 import { checkpointOf, readCheckpoint, withRows } from "../../state/files/with-rows.ts";
 import { EngineError } from "../consensus.ts";
-import { unusableDirectory } from "../data-directory.ts";
+import { errorCodeOf, unusableDirectory } from "../data-directory.ts";
 import { DamagedSnapshotError } from "../etcd/snapshots/snapshot-errors.ts";
 import { chunksOf, decodeManifest } from "../etcd/snapshots/snapshot-files.ts";
 import { dataFile } from "../lmdb/lmdb-data-file.ts";
-import type { LogSource, SourceSnapshot } from "./log-source.ts";
+import type { LocalSnapshot, LocalSource, OnDamage } from "./log-source.ts";
 
 /** One snapshot of a member. The entries after it are only in etcd. */
-export interface MemberSource extends LogSource {
-  readonly snapshot: SourceSnapshot & { chunks(): AsyncIterable<Uint8Array> };
+export interface MemberSource extends LocalSource {
+  readonly snapshot: LocalSnapshot;
   readonly manifestPath: string;
 }
 
@@ -53,14 +53,31 @@ async function openSnapshot({ path, manifest }: FoundSnapshot): Promise<MemberSo
       throw explained(error, dirname(path));
     }
   };
+  const intactChunks = async function* (onDamage: OnDamage): AsyncGenerator<Uint8Array> {
+    let start = 0;
+    for (const part of parts) {
+      try {
+        yield* chunksOf(opened, [part], partsPath, start);
+      } catch (error) {
+        if (!(error instanceof DamagedSnapshotError) && errorCodeOf(error) !== "EIO") throw error;
+        onDamage(`${partsPath} is damaged after byte ${start}`);
+      }
+      start += part.byteLength;
+    }
+  };
   try {
     const first = await chunksOf(opened, parts, partsPath).next();
     const checkpoint = first.done ? undefined : checkpointOf(first.value);
     const stateDirectory = join(dirname(path), STATE_FOLDER);
-    const onDisk = checkpoint && { chunks: stored, open: () => readCheckpoint(stateDirectory, checkpoint) };
+    const onDisk = checkpoint && {
+      stateDirectory,
+      checkpoint,
+      chunks: stored,
+      open: () => readCheckpoint(stateDirectory, checkpoint),
+    };
     return {
       manifestPath: path,
-      snapshot: { index, chunks: () => withRows(stored(), stateDirectory), ...(onDisk && { onDisk }) },
+      snapshot: { index, chunks: () => withRows(stored(), stateDirectory), intactChunks, ...(onDisk && { onDisk }) },
       lastIndex: index,
       entriesFrom: async () => [],
       close: () => opened.close(),

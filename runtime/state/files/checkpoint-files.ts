@@ -68,7 +68,14 @@ export async function writeManifest(directory: string, manifest: Manifest): Prom
 }
 
 /** Reads the manifest that a snapshot names, and checks the length of each file and the content of the small ones. */
-export async function openManifest(stateDirectory: string, { name, digest }: CheckpointRef): Promise<Manifest> {
+export async function openManifest(stateDirectory: string, checkpoint: CheckpointRef): Promise<Manifest> {
+  const manifest = await readManifest(stateDirectory, checkpoint);
+  await Promise.all(manifest.files.map((file) => checkFile(join(stateDirectory, checkpoint.name), file)));
+  return manifest;
+}
+
+/** Like `openManifest`, but checks no other file. */
+export async function readManifest(stateDirectory: string, { name, digest }: CheckpointRef): Promise<Manifest> {
   await refuseLink(stateDirectory);
   const directory = join(stateDirectory, name);
   const path = join(directory, MANIFEST_FILE);
@@ -81,7 +88,6 @@ export async function openManifest(stateDirectory: string, { name, digest }: Che
       "ERR_STORE_VERSION",
       `${path} was written by a newer hawser in an unknown format: use that version`,
     );
-  await Promise.all(manifest.files.map((file) => checkFile(directory, file)));
   return manifest;
 }
 

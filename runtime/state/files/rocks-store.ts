@@ -19,7 +19,7 @@ export interface FileStore extends OrderedStore {
 }
 
 /** Opens RocksDB without its own log, because the member's log has everything after the last checkpoint. */
-export function openRocksStore(directory: string, purpose: "work" | "scratch" | "read"): FileStore {
+export function openRocksStore(directory: string, purpose: "work" | "scratch" | "read" | "salvage"): FileStore {
   const { RocksDatabase, Transaction } = loadBinding();
   const open = () => writing(() => RocksDatabase.open(directory, { ...OPTIONS, ...OPTIONS_BY_PURPOSE[purpose] }));
   let db = open();
@@ -167,4 +167,6 @@ const OPTIONS_BY_PURPOSE = {
   scratch: { writeBufferSize: 8 * MiB },
   // Open files can still be read after a server has deleted their checkpoint.
   read: { readOnly: true, maxOpenFiles: -1 },
+  // With its lowest limit RocksDB opens only two files at first, so another unreadable one fails only the reads that need it.
+  salvage: { readOnly: true, maxOpenFiles: 20 },
 };

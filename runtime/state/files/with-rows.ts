@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
-import type { TablesSummary } from "../../../generated/state/messages.ts";
+import type { TableSummary, TablesSummary } from "../../../generated/state/messages.ts";
 import { decodeTablesMessage } from "../../../generated/tables/codec.ts";
 import { EngineError } from "../../protocol/member/engine-errors.ts";
 import { encodeChunk } from "../../protocol/replicated/entry-format.ts";
@@ -83,22 +83,25 @@ export async function* withRows(chunks: AsyncIterable<Uint8Array>, stateDirector
   }
 }
 
-function* storedRecords(stored: StoredState, own: readonly Uint8Array[]): Generator<SnapshotRecord> {
-  const { tables, systemFormat } = stored.tables as TablesSummary;
-  const rowsOf = (isSystem: boolean) =>
-    tables.filter((table) => table.isSystem === isSystem).map(({ tree }) => valuesOf(stored.store.tree(tree).walk()));
+/** Puts the rows among the other chunks of a state machine, in the order of a full snapshot. */
+export function* chunksWithRows(
+  own: readonly Uint8Array[],
+  { tables, systemFormat }: TablesSummary,
+  rowsOf: (table: TableSummary) => Iterable<string>,
+): Generator<Uint8Array> {
   const rewriting = own.filter((chunk) =>
     ["Rewriting", "Unconverted"].includes(decodeTablesMessage(chunk).message.type),
   );
-  const catalog = own.filter((chunk) => !rewriting.includes(chunk));
+  yield* own.filter((chunk) => !rewriting.includes(chunk));
+  yield* ownRowChunks(tables.filter(({ isSystem }) => !isSystem).map(rowsOf));
+  yield* rewriting;
+  yield* systemRowChunks(tables.filter(({ isSystem }) => isSystem).map(rowsOf), systemFormat as 2 | 3);
+}
+
+function* storedRecords(stored: StoredState, own: readonly Uint8Array[]): Generator<SnapshotRecord> {
+  const rowsOf = ({ tree }: TableSummary) => valuesOf(stored.store.tree(tree).walk());
   yield* keySnapshot(stored.keys.view());
-  for (const part of [
-    catalog,
-    ownRowChunks(rowsOf(false)),
-    rewriting,
-    systemRowChunks(rowsOf(true), systemFormat as 2 | 3),
-  ])
-    for (const chunk of part) yield { type: "State", chunk };
+  for (const chunk of chunksWithRows(own, stored.tables as TablesSummary, rowsOf)) yield { type: "State", chunk };
 }
 
 async function* lastChunks(

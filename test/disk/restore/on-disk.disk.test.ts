@@ -1,7 +1,11 @@
-import { readdirSync, renameSync, statSync } from "node:fs";
+import { createReadStream, readdirSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
+import { fillFromBackup } from "../../../runtime/server/backup/restore.ts";
 import { findCheckpoints } from "../../../runtime/state/files/checkpoint-files.ts";
+import { tableStorageOf } from "../../../runtime/state/stored-state.ts";
+import { club, startMigratingClub } from "../../support/migrating-club.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 import { Project } from "../../support/short-project.ts";
 import { checkpointsIn, newDirectory, startLedger } from "../ledger.ts";
@@ -76,6 +80,41 @@ test("a later release with another index starts a restored store, and can roll i
     await server.upgrade({ version });
     expect(await client.priced({ price: 1 })).toMatchObject({ count: ROWS_PER_PRICE });
   }
+});
+
+test("an index on a converted field is right, whether the command or the service has loaded the rows", async () => {
+  const project = await Project.released(shelfSchema(BY_PRICE));
+  const directory = await filledShelf(await project.build());
+  await project
+    .edit("euros: int", "cents: { type: int, from: euros, via: toCents }", BY_PRICE, "byPrice: cents")
+    .release();
+  const build = await project.build();
+  const toCents = { up: (euros: number) => euros * 100, down: (cents: number) => cents / 100 };
+  const newService = () => build.service({ ...shelfHandlers, conversions: { toCents } }, { upgrade: "manual" });
+  const backup = await backupFileOf((await startShelf(build, directory, { stateMachine: newService() })).server);
+  const [byCommand, byService] = [newDirectory(), newDirectory()];
+  expect(await runHawser(["restore", backup, "--data", byCommand, "--on-disk"])).toMatchObject({ exitCode: 0 });
+  const loadTables = tableStorageOf(newService())?.loadTables;
+  await fillFromBackup(lmdbEngine({ directory: byService }), createReadStream(backup), "restore", loadTables);
+  for (const data of [byCommand, byService]) {
+    expect(checkpointsIn(data)).toHaveLength(1);
+    const client = await (await startShelf(build, data, { stateMachine: newService() })).connect();
+    await expect.poll(() => client.priced({ price: 100 })).toMatchObject({ count: ROWS_PER_PRICE });
+  }
+});
+
+test("a migration goes on after a restore and a salvage", async () => {
+  const migrating = await startMigratingClub();
+  await migrating.stall();
+  const [first, salvaged, second] = [newDirectory(), join(newDirectory(), "backup"), newDirectory()];
+  for (const args of [
+    ["restore", await backupFileOf(migrating.server), "--data", first, "--on-disk"],
+    ["salvage", first, "--out", salvaged],
+    ["restore", salvaged, "--data", second, "--on-disk"],
+  ])
+    expect(await runHawser(args)).toMatchObject({ exitCode: 0 });
+  const { server } = await startLedger(second, { stateMachine: club() });
+  await expect.poll(() => [...(server.inspect()?.rows("people") ?? [])]).toHaveLength(3);
 });
 
 test("--on-disk is refused where no files can be written", async () => {

@@ -529,8 +529,14 @@ async function headOf(path: string, parts: readonly Part[]): Promise<Head> {
   }
 }
 
-export async function* chunksOf(handle: FileHandle, parts: readonly Part[], path: string): AsyncGenerator<Uint8Array> {
-  let position = 0;
+/** `start`: the position of the first of these parts in the file. */
+export async function* chunksOf(
+  handle: FileHandle,
+  parts: readonly Part[],
+  path: string,
+  start = 0,
+): AsyncGenerator<Uint8Array> {
+  let position = start;
   for (const part of parts) {
     const bytes = await readPart(handle, part, position);
     if (bytes === undefined) throw new DamagedSnapshotError(`${path} is damaged`);

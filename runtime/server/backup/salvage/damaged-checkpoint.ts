@@ -1,0 +1,131 @@
+import { createHash } from "node:crypto";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { StateSummary, TableSummary, TreeSummary } from "../../../../generated/state/messages.ts";
+import { EngineError } from "../../../engine/consensus.ts";
+import type { SnapshotOnDisk } from "../../../engine/inspection/log-source.ts";
+import { type KeyRecord, partsOfScoped } from "../../../protocol/replicated/keys/key-records.ts";
+import { textOfThrown } from "../../../protocol/shared/thrown-text.ts";
+import { checkContent, DamagedFileError, isImmutable, readManifest } from "../../../state/files/checkpoint-files.ts";
+import { loadBinding } from "../../../state/files/rocks-binding.ts";
+import { openRocksStore } from "../../../state/files/rocks-store.ts";
+import type { OrderedReader } from "../../../state/ordered-store.ts";
+import { ANSWERS_TREE, answerKey, EXPIRIES_TREE, recordOf } from "../../../state/stored-keys.ts";
+import { decodeValue } from "../../../state/stored-values.ts";
+import { type Pair, valuesOf } from "../../../state/tree.ts";
+import type { SalvageObserver } from "./losses.ts";
+import { type Gap, isInGap, readablePair, readablePairs } from "./readable-pairs.ts";
+
+/** The rows and idempotency keys that a checkpoint still gives. Its manifest has their numbers, so no loss goes unnoticed. */
+export class DamagedCheckpoint {
+  readonly summary: StateSummary;
+  readonly #reader: OrderedReader;
+  readonly #observer: SalvageObserver;
+
+  static async open(
+    { stateDirectory, checkpoint }: SnapshotOnDisk,
+    observer: SalvageObserver,
+  ): Promise<DamagedCheckpoint> {
+    loadBinding();
+    const directory = join(stateDirectory, checkpoint.name);
+    const { files, state } = await readManifest(stateDirectory, checkpoint);
+    for (const file of files) {
+      await checkContent(directory, file).catch((error: unknown) => {
+        // The small files say which of the others count. With a part of that list, RocksDB could return outdated rows.
+        if (!(error instanceof DamagedFileError && isImmutable(file.name))) throw error;
+        observer.damaged(error.problem);
+      });
+    }
+    try {
+      return new DamagedCheckpoint(openRocksStore(directory, "salvage"), state, observer);
+    } catch (cause) {
+      throw new EngineError(
+        "ERR_STORE_CORRUPT",
+        `RocksDB cannot open ${directory}, so restore a backup: ${textOfThrown(cause)}`,
+        {
+          cause,
+        },
+      );
+    }
+  }
+
+  private constructor(reader: OrderedReader, summary: StateSummary, observer: SalvageObserver) {
+    this.#reader = reader;
+    this.summary = summary;
+    this.#observer = observer;
+  }
+
+  *rows(table: TableSummary): Generator<string> {
+    const gaps: Gap[] = [];
+    let count = this.#tree(table.tree)?.size ?? 0;
+    const own = this.#pairs(table.tree, gaps);
+    const copies = table.indexes.map(({ tree }) => this.#pairs(tree));
+    for (const row of copies.length === 0 ? valuesOf(own) : distinctRows([own, ...copies], count)) {
+      count -= 1;
+      yield row;
+    }
+    if (count > 0) this.#observer.lost({ type: "rows", table, count, gaps });
+  }
+
+  *keys(): Generator<KeyRecord> {
+    const answers = this.#tree(ANSWERS_TREE);
+    if (answers === undefined) return;
+    const gaps: Gap[] = [];
+    let count = answers.size;
+    for (const pair of this.#pairs(ANSWERS_TREE, gaps)) {
+      count -= 1;
+      yield recordOf(pair);
+    }
+    if (count === 0) return;
+    for (const [scoped, expiry] of this.#pairs(EXPIRIES_TREE)) {
+      const key = answerKey(decodeValue<"KeyExpiry">(expiry).at, scoped as string);
+      if (!gaps.some((gap) => isInGap(key, gap))) continue;
+      count -= 1;
+      const pair = readablePair(this.#reader, answers.id, key);
+      if (pair === undefined) this.#observer.lost({ type: "key", key: partsOfScoped(scoped as string) });
+      else yield recordOf(pair);
+    }
+    if (count > 0) this.#observer.lost({ type: "unnamedKeys", count, gaps });
+  }
+
+  close(): void {
+    this.#reader.close();
+  }
+
+  #pairs(name: string, gaps?: Gap[]): Iterable<Pair> {
+    const tree = this.#tree(name);
+    return tree === undefined ? [] : readablePairs(this.#reader, tree.id, (gap) => gaps?.push(gap));
+  }
+
+  /** `undefined` if the tree is empty. */
+  #tree(name: string): TreeSummary | undefined {
+    return this.summary.trees.used.find((tree) => tree.name === name);
+  }
+}
+
+/**
+ * Reads a table and then its indexes, which have copies of the rows, until it has all rows. A row's bytes contain its key, so
+ * they identify it without the schema. Their digests go into temporary files, because they may not fit the heap.
+ */
+function* distinctRows(trees: readonly Iterable<Pair>[], rowCount: number): Generator<string> {
+  const directory = mkdtempSync(join(tmpdir(), "hawser-salvage-"));
+  const seen = openRocksStore(directory, "scratch");
+  let count = 0;
+  try {
+    for (const tree of trees) {
+      for (const row of valuesOf(tree)) {
+        const digest = createHash("sha256").update(row, "latin1").digest("binary");
+        if (seen.get(0, digest) === SEEN) continue;
+        seen.put(0, digest, SEEN);
+        yield row;
+        if (++count === rowCount) return;
+      }
+    }
+  } finally {
+    seen.close();
+    rmSync(directory, { recursive: true });
+  }
+}
+
+const SEEN = "+";
