@@ -204,6 +204,7 @@ test("a member that saw the store begin warns of an empty archive when it first 
     history: { index: 1, epochs: [], restoreIndex: 0 },
   };
   const shipper = new Shipper(checkContinuousBackup({ to: at("archive") }), {
+    spareBytes: () => undefined,
     replicated: replicated as never,
     migrator: undefined,
     codeVersion: 1,

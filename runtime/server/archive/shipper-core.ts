@@ -29,7 +29,9 @@ export type ShipperEvent =
   | { readonly type: "damaged"; readonly chain: Chain }
   | { readonly type: "opened"; readonly task: Task; readonly opening: Opening }
   | ({ readonly type: "partsStored"; readonly task: Task } & StoredParts)
-  | { readonly type: "originStored" | "markStored" | "logStored"; readonly task: Task }
+  | { readonly type: "originStored" | "markStored"; readonly task: Task }
+  /** `spareBytes`: the space for entries that a restore would find on a disk like this member's, if that limits them. */
+  | { readonly type: "logStored"; readonly task: Task; readonly spareBytes?: number | undefined }
   | { readonly type: "looked"; readonly task: Task; readonly finding: Finding }
   | { readonly type: "failed"; readonly task: Task; readonly problem: string };
 
@@ -204,6 +206,7 @@ export class ShipperCore {
     else if (event.type === "logStored" && task.type === "storeLog") {
       const bytes = task.entries.reduce((sum, entry) => sum + costOf(entry), 0);
       term.logBytes += Math.max(bytes, FILE_COST_BYTES);
+      term.spareBytes = event.spareBytes ?? Number.POSITIVE_INFINITY;
       this.#drop(task.entries.at(-1)?.index ?? 0);
     }
     const { problem } = term;
@@ -240,11 +243,14 @@ export class ShipperCore {
   }
 
   /** A restore applies a chain's entries, so they must not take much longer than its snapshot. */
-  #chainDueAt({ wanted, logBytes, snapshotBytes, openedAt }: Term): number {
+  #chainDueAt({ wanted, logBytes, spareBytes, snapshotBytes, openedAt }: Term): number {
     if (wanted !== undefined) return 0;
     if (snapshotBytes === undefined) return NEVER;
     const { archiveChainBytes, archiveChainMs } = this.#limits;
-    return logBytes >= Math.max(archiveChainBytes, snapshotBytes) ? 0 : openedAt + archiveChainMs;
+    const usualBytes = Math.max(archiveChainBytes, snapshotBytes);
+    // A restore also stores the entries. Half of the space is left for those that follow during the next upload.
+    const fittingBytes = Math.max(spareBytes / 2, usualBytes * CHAIN_FRACTION_MIN);
+    return logBytes >= Math.min(usualBytes, fittingBytes) ? 0 : openedAt + archiveChainMs;
   }
 
   #nextMaintenance(term: Term, now: number): Task {
@@ -284,6 +290,7 @@ class Term {
   unstored: Opening | undefined;
   openedAt = 0;
   logBytes = 0;
+  spareBytes: number = Number.POSITIVE_INFINITY;
   /** How often the chain's snapshot was begun. */
   attempts = 0;
   /** Set while the parts of the snapshot wait for its marker. */
@@ -416,6 +423,8 @@ const LOG_FILE_BYTES = 4 * 1024 * 1024;
 const ENTRY_COST_BYTES = 256;
 /** A request takes about as long as these bytes. */
 const FILE_COST_BYTES = 16 * 1024;
+/** Keeps a server with a full disk from uploading one snapshot after the other. */
+const CHAIN_FRACTION_MIN = 1 / 16;
 const PAUSE_MIN_MS = 250;
 const PAUSE_MAX_MS = 4_000;
 const SNAPSHOT_PAUSE_MAX_MS = 120_000;

@@ -48,6 +48,8 @@ export interface ShippingMember extends Pick<KeepingMember, "dataDirectory" | "i
   /** Resolves if the member still leads, when its store has an identity. */
   confirm(): Promise<unknown>;
   readonly backup: BackupSource;
+  /** The disk space that the state may still take, if the state and the log share a disk. */
+  spareBytes(): number | undefined;
   /** Stops the server. */
   fail(error: Error): void;
   report(report: ServerReport): void;
@@ -283,7 +285,7 @@ export class Shipper {
         return { type: "looked", task, finding: await this.#check(task.opening) };
       case "storeLog":
         await this.#storeLog(task.chain, task.entries);
-        return { type: "logStored", task };
+        return { type: "logStored", task, spareBytes: this.#member.spareBytes() };
     }
   }
 

@@ -53,6 +53,7 @@ export class MemberBackups {
         refusesEntries: options.refuseEntries.length > 0,
         confirm: () => shell.call({ type: "confirm" }),
         backup: (see) => this.backup(see),
+        spareBytes: () => (options.engine.isSingleMember ? storage?.budget.roomBytes : undefined),
         fail: (error) => shell.step({ type: "failed", error }),
         report: options.onReport,
         isSingleMember: options.engine.isSingleMember === true,

@@ -2,7 +2,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
 import { freePort } from "../../support/child-server.ts";
@@ -110,6 +110,25 @@ test("one machine restores from a file, from the archive and by itself", async (
   await until(() => isWritingRows(data));
   await killed.kill();
   await (await startProgram(build, settings)).expectRows();
+});
+
+test("the entries after the archive's snapshot fit the volume too", async (context) => {
+  const { build, data, backup } = await lostShelf(context);
+  await runHawser(["restore", backup, "--data", data, "--on-disk"]);
+  const [archive, atLoss] = [newDirectory(), newDirectory()];
+  const { server, connect } = await startShelf(build, data, { continuousBackup: { to: archive } });
+  const client = await connect();
+  // These entries are shorter than the snapshot, but longer than the free space.
+  for (let mebibytes = 0; mebibytes < 140; mebibytes += 4) {
+    for (let count = 0; count < 16; count++)
+      await eventually(() => client.put({ id: 2, price: 2, label: `${count}`.padEnd(MiB / 4) }));
+    await until(() => server.status().continuousBackup?.ageMs === 0);
+  }
+  await eventually(() => cpSync(archive, atLoss, { recursive: true }));
+  await client.$close();
+  await server.stop();
+  rmSync(data, { recursive: true });
+  await (await startProgram(build, () => ({ DATA: data, BACKUP_TO: atLoss, AUTO_RESTORE: "1" }))).expectRows();
 });
 
 describeWithEtcd("a cluster", () => {
