@@ -9,6 +9,7 @@ groups:
           severity: critical
         annotations:
           description: Nothing is committed. An election takes seconds; longer means that the members cannot reach the log's store.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#no_leader'
       - alert: MemberIsCutOff
         expr: max by (job, member) (hawser_server_problems{problem="no_leader"}) == 1 and on (job) sum by (job) (hawser_server_leader) > 0
         for: 1m
@@ -16,6 +17,7 @@ groups:
           severity: warning
         annotations:
           description: "The service has a leader, but this member does not know it: the member cannot reach the log's store."
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#no_leader'
       - alert: MemberIsMisconfigured
         expr: max by (job, member, problem) (hawser_server_problems{problem=~"name_taken|led_by_stranger"}) == 1
         for: 1m
@@ -23,6 +25,7 @@ groups:
           severity: warning
         annotations:
           description: "name_taken: another process runs under this member's name. led_by_stranger: the leader is not in this member's option members, or belongs to another service."
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#name_taken'
       - alert: LoadingStalls
         expr: max by (job, member) (hawser_server_problems{problem="loading_stalls"}) == 1
         for: 0s
@@ -30,6 +33,7 @@ groups:
           severity: warning
         annotations:
           description: The member loads its state and has made no progress for a minute. /readyz names the step.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#unready'
       - alert: ServerIsGone
         expr: up == 0 and on (job, instance) max_over_time(hawser_server_leader[7d])
         for: 1m
@@ -37,6 +41,7 @@ groups:
           severity: warning
         annotations:
           description: A server has stopped, or does not answer. In a cluster another member takes over, if etcd still has its majority.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#unreachable'
       - alert: ServiceIsGone
         expr: (count by (job) (max_over_time(hawser_server_leader[7d])) unless count by (job) (hawser_server_leader))
         for: 2m
@@ -44,6 +49,7 @@ groups:
           severity: critical
         annotations:
           description: No server of this job has metrics any more, as when its pods were deleted. If that is intended, silence this alert for a week.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#unreachable'
       - alert: LeadersChangeOften
         expr: sum by (job) (increase(hawser_server_leadership_changes_total[15m])) >= 3
         for: 15m
@@ -51,6 +57,7 @@ groups:
           severity: warning
         annotations:
           description: The leader changes often. Look for slow disks, a bad network, or a blocked event loop.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#no_leader'
       - alert: StateMachineFails
         expr: max by (job, member) (increase(hawser_server_faults_total{source="state_machine"}[15m]) > 0 or (hawser_server_faults_total{source="state_machine"} > 0 unless hawser_server_faults_total{source="state_machine"} offset 15m))
         for: 0s
@@ -58,6 +65,7 @@ groups:
           severity: warning
         annotations:
           description: A handler has a bug. The event stateMachineError in the server's log says where.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#bug'
       - alert: MemberDiverged
         expr: max by (job, member, subject) (hawser_server_divergence_entry > 0 and (hawser_server_divergence_entry{subject="self"} or increase(hawser_server_divergences_total[1h]) > 0 or (hawser_server_divergences_total > 0 unless hawser_server_divergences_total offset 1h)))
         for: 0s
@@ -65,6 +73,7 @@ groups:
           severity: critical
         annotations:
           description: This member (self), or a follower of this leader (other), has diverged from what clients were told. Restart that member, and fix the cause. The entry is {{ $value | printf "%.0f" }}.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#ERR_DIVERGED'
       - alert: OutcomesAreUnchecked
         expr: min by (job) (hawser_server_log_format and hawser_server_log_applied > 0) == 1
         for: 6h
@@ -72,6 +81,7 @@ groups:
           severity: info
         annotations:
           description: The log is in format 1, so a member that diverges is not noticed. hawser upgrade changes the format.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#upgrade'
       - alert: UpgradeIsPending
         expr: min by (job) (hawser_server_state_machine_version{which="newest"}) > max by (job) (hawser_server_state_machine_version{which="in_force"}) and max by (job) (hawser_server_log_applied) > 0
         for: 6h
@@ -79,6 +89,7 @@ groups:
           severity: info
         annotations:
           description: All members have a newer version of the state machine than the active one. hawser upgrade activates it.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#upgrade'
       - alert: StoreIsRetired
         expr: max by (job, member) (hawser_server_problems{problem="retired"}) == 1
         for: 15m
@@ -86,6 +97,7 @@ groups:
           severity: warning
         annotations:
           description: A move has started, and this member serves no client. Restore its final backup, and stop it.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#retired'
       - alert: ApplyLagsBehind
         expr: max by (job, member) (hawser_server_log_lag) > 1000 unless on (job, member) hawser_server_loading == 1
         for: 1m
@@ -93,6 +105,7 @@ groups:
           severity: warning
         annotations:
           description: "A member applies more slowly than the cluster commits: look at apply.duration, and at the state machine."
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#lagging'
       - alert: CommitsAreSlow
         expr: histogram_quantile(0.99, sum by (job, member, le) (rate(hawser_server_commit_duration_seconds_bucket{outcome="committed"}[3m]))) > 0.1
         for: 5m
@@ -100,6 +113,7 @@ groups:
           severity: warning
         annotations:
           description: Commits are slow, and every command waits for one. Check the disk, or etcd's disks and network.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#storage_stalls'
       - alert: CommitsFail
         expr: sum by (job, member) (rate(hawser_server_commit_duration_seconds_count{outcome="failed"}[3m])) > 0
         for: 5m
@@ -107,6 +121,7 @@ groups:
           severity: critical
         annotations:
           description: The store refuses commits, because it has no majority, no space, or another leader.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#storage_stalls'
       - alert: CallsAreSlow
         expr: histogram_quantile(0.99, sum by (job, le) (rate(hawser_client_call_duration_seconds_bucket[3m]))) > 1
         for: 5m
@@ -114,6 +129,7 @@ groups:
           severity: warning
         annotations:
           description: Clients wait long for answers. Time beyond proposal.duration and apply.duration is spent in the network or the client.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#slow'
       - alert: CallsFail
         expr: sum by (job) (rate(hawser_client_calls_total{outcome!~"ok|ERR_INVALID_REQUEST|ERR_ABORTED|ERR_CLOSED"}[3m])) / sum by (job) (rate(hawser_client_calls_total[3m])) > 0.01
         for: 5m
@@ -121,6 +137,7 @@ groups:
           severity: critical
         annotations:
           description: More than one call in a hundred fails. The error's code says why.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#slow'
       - alert: SessionsExpire
         expr: sum by (job) (rate(hawser_server_sessions_ended_total{reason="Expired"}[5m])) > 1
         for: 10m
@@ -128,6 +145,7 @@ groups:
           severity: info
         annotations:
           description: Clients vanish without closing their sessions, or their network has failed.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#clients'
       - alert: Overloaded
         expr: sum by (job, member, limit) (rate(hawser_server_overloads_total[3m])) > 0
         for: 5m
@@ -135,6 +153,7 @@ groups:
           severity: warning
         annotations:
           description: More requests arrive than can be committed or applied. Clients wait and retry, so their calls get slower.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#slow'
       - alert: SnapshotsFail
         expr: max by (job, member) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="failed"}[2m]) > 0)[6h:1m])) unless max by (job, member) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="stored"}[2m]) > 0)[6h:1m])) >= max by (job, member) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="failed"}[2m]) > 0)[6h:1m])) unless on (job, member) hawser_server_snapshot_responsible == 0
         for: 5m
@@ -142,6 +161,7 @@ groups:
           severity: warning
         annotations:
           description: This member could not store its last snapshot, so the log may grow. The event snapshotFailed says why.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#snapshots_fail'
       - alert: StateNearsItsLimit
         expr: max by (job, member) (hawser_server_snapshot_size_bytes / hawser_server_snapshot_limit_bytes) > 0.8
         for: 0s
@@ -149,6 +169,7 @@ groups:
           severity: warning
         annotations:
           description: Snapshots will soon be too large, and the log then fills the store. Shrink the state, add disk space, or keep snapshots on the servers instead of in etcd.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#snapshots_fail'
       - alert: SnapshotIsMissing
         expr: max by (job, member) (hawser_server_problems{problem="snapshot_missing"}) == 1
         for: 1m
@@ -156,6 +177,7 @@ groups:
           severity: warning
         annotations:
           description: This member needs the snapshot of another one and cannot get it, so it cannot lead. The event snapshotMissing says why.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#ERR_SNAPSHOT_MISSING'
       - alert: CopiesAreMissing
         expr: max by (job, member) (hawser_server_problems{problem="copies_missing"}) == 1
         for: 15m
@@ -163,6 +185,7 @@ groups:
           severity: warning
         annotations:
           description: Fewer than two members store snapshots on their disks, so no entry of the log is deleted.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#copies_missing'
       - alert: StorageFillsUp
         expr: max by (job, member) (hawser_server_storage_size_bytes / hawser_server_storage_limit_bytes) > 0.8
         for: 1m
@@ -170,6 +193,7 @@ groups:
           severity: warning
         annotations:
           description: "At its limit the store refuses all commands: free some space, or compact etcd or raise its quota."
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#storage_fills_up'
       - alert: StorageIsFull
         expr: max by (job, member) (hawser_server_problems{problem="storage_full"}) == 1
         for: 30s
@@ -177,6 +201,7 @@ groups:
           severity: critical
         annotations:
           description: Commands and new sessions are refused for lack of space. Free space before you restart a server, or it may not start again.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#storage_fills_up'
       - alert: StorageStalls
         expr: max by (job, member) (hawser_server_problems{problem="storage_stalls"}) == 1
         for: 0s
@@ -184,6 +209,7 @@ groups:
           severity: critical
         annotations:
           description: "A write has lasted for more than 5 s, and all commands wait for it: look at the disk."
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#storage_stalls'
       - alert: EngineReportsTrouble
         expr: max by (job, member, type) (increase(hawser_server_engine_reports_total{type=~"cleanupFailed|snapshotDamaged|engineProblem"}[10m]) > 0 or (hawser_server_engine_reports_total{type=~"cleanupFailed|snapshotDamaged|engineProblem"} > 0 unless hawser_server_engine_reports_total{type=~"cleanupFailed|snapshotDamaged|engineProblem"} offset 10m))
         for: 0s
@@ -191,6 +217,7 @@ groups:
           severity: warning
         annotations:
           description: The engine has reported a problem that does not stop it yet. The log of the server has the details.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#storage_stalls'
       - alert: StrangersKnock
         expr: sum by (job, reason) (increase(hawser_server_authorizations_refused_total[5m])) > 10
         for: 0s
@@ -198,6 +225,7 @@ groups:
           severity: info
         annotations:
           description: Clients try unknown keys or the sessions of others, or authorize fails (undecided).
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#clients'
       - alert: ServerRequestsPileUp
         expr: max by (job) (hawser_server_server_requests_pending) >= 10000
         for: 10m
@@ -205,6 +233,7 @@ groups:
           severity: warning
         annotations:
           description: Clients are disconnected or slow, and do not acknowledge server requests. At 10,000 a session misses further ones, and the admin page marks it.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#clients'
       - alert: WorkFails
         expr: max by (job) (increase(hawser_server_work_attempts_total{outcome="failed"}[15m]) > 0 or (hawser_server_work_attempts_total{outcome="failed"} > 0 unless hawser_server_work_attempts_total{outcome="failed"} offset 15m))
         for: 0s
@@ -212,6 +241,7 @@ groups:
           severity: warning
         annotations:
           description: The last attempt at a job has failed. The leader's admin page shows the job and its problem.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#jobs_failed'
       - alert: TimersHaveFailed
         expr: max by (job) (hawser_server_system_tables_rows{table="failed_timers"}) > 0
         for: 5m
@@ -219,6 +249,7 @@ groups:
           severity: warning
         annotations:
           description: The handler of a timer or of another event throws at each try. hawser timers --failed shows the errors. Fix the code or the rows, or drop the timers.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#jobs_failed'
       - alert: JobsHaveFailed
         expr: max by (job) (hawser_server_system_tables_rows{table="failed_jobs"}) > 0
         for: 5m
@@ -226,6 +257,7 @@ groups:
           severity: warning
         annotations:
           description: Failed jobs wait for an operator, and block their ordered queues. hawser jobs --failed shows why. Retry or drop them.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#jobs_failed'
       - alert: LinesOnlyGrow
         expr: max by (job) (hawser_server_system_tables_rows{table="queued_jobs"} > hawser_server_system_tables_rows{table="queued_jobs"} offset 10m unless resets(hawser_server_system_tables_rows{table="queued_jobs"}[10m]) > 0)
         for: 20m
@@ -233,6 +265,7 @@ groups:
           severity: warning
         annotations:
           description: "The number of jobs in ordered queues has grown steadily for 20 minutes: the first job of a queue has failed, or the workers are too slow. hawser jobs shows the queues."
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#jobs_cannot_run'
       - alert: MigrationStalls
         expr: max by (job) (hawser_server_problems{problem="migration_stalls"}) == 1
         for: 1m
@@ -240,6 +273,7 @@ groups:
           severity: critical
         annotations:
           description: A batch of a migration throws, so its tables stay locked. hawser timers --failed shows the error. Repair the row with hawser rows, or cancel the migration with hawser upgrade --to.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#tables_locked'
       - alert: WorkWaits
         expr: min by (job) (hawser_server_work{state="waiting"}) > 0
         for: 15m
@@ -247,6 +281,7 @@ groups:
           severity: warning
         annotations:
           description: Jobs keep waiting, because there are too few workers, or their type has reached its concurrency or rate limit. The admin page names the job type.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#jobs_cannot_run'
       - alert: CertificateEndsSoon
         expr: min by (job, member, use) (hawser_server_certificate_time_left_seconds) < 14 * 86400
         for: 5m
@@ -254,6 +289,7 @@ groups:
           severity: warning
         annotations:
           description: Replace the certificate. The server reloads the HTTP certificate at SIGHUP, and the etcd certificate only at a restart.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#certificate_expires'
       - alert: BackupFallsBehind
         expr: max by (job) (hawser_server_backup_age_seconds{kind="continuous"}) > 60
         for: 5m
@@ -261,6 +297,7 @@ groups:
           severity: critical
         annotations:
           description: Losing the disk now would lose more than a minute of changes. The destination of the continuous backup is slow, full or unreachable.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#backup'
       - alert: BackupHasAProblem
         expr: max by (job) (hawser_server_backup_problem) > 0
         for: 2m
@@ -268,6 +305,7 @@ groups:
           severity: warning
         annotations:
           description: The continuous backup fails, or has a second writer. The leader's event backupFailed has the cause.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#backup'
       - alert: BackupIsGone
         expr: (count by (job) (max_over_time(hawser_server_backup_problem[7d])) unless count by (job) (hawser_server_backup_problem)) and sum by (job) (hawser_server_leader) > 0
         for: 5m
@@ -275,6 +313,7 @@ groups:
           severity: critical
         annotations:
           description: "The service had a continuous backup within the last week, and its leader has none now: set BACKUP_TO again."
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#backup'
       - alert: BackupIsDamaged
         expr: max by (job) (hawser_server_backup_warnings{kind="damaged"}) > 0
         for: 0s
@@ -282,6 +321,7 @@ groups:
           severity: critical
         annotations:
           description: A file of the archive is changed or lost. The event backupWarning names it, and hawser restore --verify shows which times can still be restored.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#backup_damaged'
       - alert: BackupIsAtRisk
         expr: max by (job, kind) (hawser_server_backup_warnings{kind!="damaged"}) > 0
         for: 2m
@@ -289,6 +329,7 @@ groups:
           severity: warning
         annotations:
           description: "was_empty: the archive had lost its files, or is new. same_disk: it would be lost with the data. unreadable: the leader cannot verify it."
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#backup_unreadable'
       - alert: ClockDiffers
         expr: max by (job, member) (abs(hawser_server_time_ahead_seconds)) > 0
         for: 1m
@@ -296,6 +337,7 @@ groups:
           severity: warning
         annotations:
           description: The service's time does not follow this member's clock. Correct the clock before the member restarts. If the clock is right, run hawser clock --set.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#clock_differs'
       - alert: DeadlinesAreLate
         expr: min by (job) (hawser_server_deadlines_overdue_seconds) > 10
         for: 2m
@@ -303,6 +345,7 @@ groups:
           severity: critical
         annotations:
           description: "Timers do not fire in time: nothing is committed, or too many are due at once."
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#slow'
       - alert: MemoryFillsUp
         expr: max by (job, part) (hawser_server_memory_size_bytes / hawser_server_memory_limit_bytes) > 0.8
         for: 5m
@@ -310,6 +353,7 @@ groups:
           severity: warning
         annotations:
           description: New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For failed_jobs, retry or drop them, or new jobs are refused. For the part heap, start all members with a higher --max-old-space-size.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#tables_full'
       - alert: ServiceIsFull
         expr: max by (job, problem) (hawser_server_status_problems{problem=~"(tables|jobs|failed_jobs|timers)_full"}) == 1
         for: 1m
@@ -317,6 +361,7 @@ groups:
           severity: critical
         annotations:
           description: Commands that add rows, jobs or timers are refused. hawser status says whether to raise a limit or the heap.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#tables_full'
       - alert: StateIsDamaged
         expr: max by (job, problem) (hawser_server_status_problems{problem="state_damaged"}) == 1
         for: 1m
@@ -324,6 +369,7 @@ groups:
           severity: critical
         annotations:
           description: A file of the state on disk is damaged, and no member can replace it. hawser status names the file, and says how to restore.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#state_damaged'
       - alert: JobsCannotRun
         expr: max by (job, problem) (hawser_server_status_problems{problem=~"jobs_cannot_run|jobs_lack_worker"}) == 1
         for: 5m
@@ -331,6 +377,7 @@ groups:
           severity: warning
         annotations:
           description: Jobs wait, and no worker takes their type or can read them. hawser status names the type.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#jobs_cannot_run'
       - alert: ProblemPersists
         expr: max by (job, problem) (hawser_server_status_problems{severity!="warning"}) == 1
         for: 15m
@@ -338,6 +385,7 @@ groups:
           severity: warning
         annotations:
           description: hawser status has shown this problem for 15 minutes, and says what to do. This also covers problems without an alert of their own.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#{{ $labels.problem }}'
       - alert: KeysAreRefused
         expr: max by (job) (increase(hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"}[10m]) > 0 or (hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"} > 0 unless hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"} offset 10m))
         for: 0s
@@ -345,6 +393,7 @@ groups:
           severity: critical
         annotations:
           description: A caller's quota of idempotency keys is used up, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A lower IDEMPOTENCY_KEPT_MS helps only when the existing keys have expired.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#keys_full'
       - alert: ClientsDoNotRead
         expr: sum by (job, member) (hawser_server_send_queue_throttled) > 0
         for: 5m
@@ -352,6 +401,7 @@ groups:
           severity: info
         annotations:
           description: Some clients do not read their answers, so the server has stopped reading from them.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#clients'
       - alert: MembersArePassedOver
         expr: sum by (job) (hawser_client_circuits{state!="closed"}) > 0 and sum by (job) (rate(hawser_client_disconnections_total[3m])) > 0
         for: 5m
@@ -359,6 +409,7 @@ groups:
           severity: info
         annotations:
           description: Clients try to connect, and a member does not answer them.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#unreachable'
       - alert: EventLoopStandsStill
         expr: max by (job, instance) (hawser_process_event_loop_delay_seconds{statistic="p99"}) > 0.1
         for: 1m
@@ -366,3 +417,4 @@ groups:
           severity: warning
         annotations:
           description: A handler, a snapshot or the surrounding program blocks the process.
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#slow'

@@ -120,6 +120,7 @@ test.each([
   "operating/kubernetes.md",
   "operating/one-machine.md",
   "operating/releases.md",
+  "operating/problems.md",
   "operating/security.md#keys",
   "operating/state.md",
   "reference/compatibility.md",

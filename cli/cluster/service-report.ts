@@ -1,5 +1,6 @@
 import type { AdminStatus } from "../../runtime/admin/answers.ts";
 import { type Problem, problemsOf } from "../../runtime/server/monitoring/problems.ts";
+import { runbookLink } from "../../runtime/server/monitoring/runbook.ts";
 import type { ServerStatus } from "../../runtime/server/monitoring/server-status.ts";
 import { areOtherStores } from "./admin-client.ts";
 
@@ -26,8 +27,8 @@ export interface ServiceReport {
   readonly hasBackup: boolean;
   readonly backupAgeMs: number | null;
   readonly members: readonly MemberReport[];
-  readonly problems: readonly Finding[];
-  readonly warnings: readonly Finding[];
+  readonly problems: readonly LinkedFinding[];
+  readonly warnings: readonly LinkedFinding[];
 }
 
 export interface MemberReport {
@@ -46,6 +47,8 @@ export interface MemberReport {
 /** A problem that a member reports, or one that shows only in the comparison of members. */
 type Finding = Pick<Problem, "code" | "text"> & Partial<Pick<Problem, "name" | "severity">>;
 
+export type LinkedFinding = Finding & { readonly runbook: string };
+
 /**
  * Combines the answers of all endpoints. The service's state comes from the leader, or else from the member that has
  * applied the most entries. `isStrict`: warnings count as problems.
@@ -57,7 +60,8 @@ export function reportOf(asked: readonly Asked[], isStrict = false): ServiceRepo
       (other.term ?? -1) - (one.term ?? -1) || other.appliedIndex - one.appliedIndex,
   );
   const { member, service } = speaker ?? {};
-  const findings = [...asked.flatMap(problemsOfMember), ...(speaker ? problemsOfService(speaker, answers) : [])];
+  const found = [...asked.flatMap(problemsOfMember), ...(speaker ? problemsOfService(speaker, answers) : [])];
+  const findings = found.map((finding) => ({ ...finding, runbook: runbookLink(finding.name ?? finding.code) }));
   const isWarning = ({ severity }: Finding) => severity === "warning" && !isStrict;
   return {
     service: member?.identity?.service ?? null,
@@ -96,11 +100,16 @@ function memberOf(asked: Asked, speaker: StatusAnswer | undefined): MemberReport
 function problemsOfMember(asked: Asked): readonly Finding[] {
   if ("error" in asked) return [{ code: "unreachable", text: asked.error }];
   const { member, readiness } = asked.answer;
-  const others = reportedBy(asked.answer, "member")
+  const reported = reportedBy(asked.answer, "member");
+  const others = reported
     .filter(({ severity }) => severity !== "unready")
     .map((problem) => ({ ...problem, text: `${member.memberId}: ${problem.text}` }));
   if (readiness.ready) return others;
-  return [{ code: "unready", text: `${member.memberId} is not ready: ${readiness.reason}` }, ...others];
+  const name = reported.find(({ severity }) => severity === "unready")?.name;
+  return [
+    { code: "unready", ...(name && { name }), text: `${member.memberId} is not ready: ${readiness.reason}` },
+    ...others,
+  ];
 }
 
 function reportedBy(answer: StatusAnswer, wanted: Problem["scope"]): readonly Finding[] {

@@ -4,7 +4,7 @@ import { sizeOf } from "../describe.ts";
 import { discreet } from "../discreet-command.ts";
 import { escaped } from "../store/log-lines.ts";
 import { endpointsOf, getJson, noEndpoint, operatorOptions, timeoutOf, tokenOf } from "./admin-client.ts";
-import { type Asked, reportOf, type ServiceReport, type StatusAnswer } from "./service-report.ts";
+import { type Asked, type LinkedFinding, reportOf, type ServiceReport, type StatusAnswer } from "./service-report.ts";
 
 export const statusCommand: Command = discreet({
   name: "status",
@@ -41,7 +41,7 @@ Example:
     const hasAnswers = asked.some((each) => "answer" in each);
     if (values.json) output.print(escaped(JSON.stringify(report)));
     else if (hasAnswers) for (const line of linesOf(report)) output.print(escaped(line));
-    else for (const { text } of report.problems) output.printError(escaped(text));
+    else for (const problem of report.problems) output.printError(escaped(withLink(problem)));
     if (!hasAnswers) return 2;
     return report.problems.length === 0 ? 0 : 1;
   },
@@ -86,9 +86,13 @@ function linesOf(report: ServiceReport): readonly string[] {
     "",
     ...aligned([["MEMBER", "ENDPOINT", "ROLE", "READY", "HAWSER", "NEWEST VERSION", "ENTRY", "LAG"], ...rows]),
     "",
-    ...report.warnings.map(({ text }) => `warning: ${text}`),
-    ...(problems.length === 0 ? ["no problems"] : problems.map(({ text }) => `problem: ${text}`)),
+    ...report.warnings.map((warning) => `warning: ${withLink(warning)}`),
+    ...(problems.length === 0 ? ["no problems"] : problems.map((problem) => `problem: ${withLink(problem)}`)),
   ];
+}
+
+function withLink({ text, runbook }: LinkedFinding): string {
+  return `${text} (${runbook})`;
 }
 
 function timeOf({ timeAheadMs }: ServiceReport): string | null {

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { build, transform } from "esbuild";
+import { runbookRows } from "./runbook-rows.ts";
 
 const root = join(import.meta.dirname, "../..");
 const folder = join(root, "runtime/admin/page");
@@ -40,6 +41,7 @@ async function scriptOf(entryPoint: string): Promise<string> {
     entryPoints: [entryPoint],
     absWorkingDir: root,
     bundle: true,
+    define: { RUNBOOK_ROWS: JSON.stringify(runbookRows().map(({ symptom, ...shown }) => shown)) },
     minify: true,
     charset: "utf8",
     format: "esm",

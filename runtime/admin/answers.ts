@@ -18,7 +18,7 @@ export interface AdminStatus {
   readonly member: MemberStatus;
   readonly readiness: Readiness;
   /** @internal Most severe first. */
-  readonly problems?: readonly { readonly severity: string; readonly text: string }[];
+  readonly problems?: readonly { readonly name: string; readonly severity: string; readonly text: string }[];
   /** @internal The certificates that expire soon, for `hawser status` of 0.3.0 and earlier. */
   readonly warnings?: readonly string[];
   readonly service: ServiceAnswer;

@@ -201,6 +201,10 @@ describeWithBrowser("the page", () => {
     const client = await open(served, { acknowledge: "explicit" });
     for (let count = 0; count < 4; count++) await client.submit(Buffer.from(`send ${client.sessionId} news`));
     await trouble.getByText("1 session has reached the limit of unacknowledged requests").waitFor();
+    const item = trouble.getByRole("listitem").filter({ hasText: "1 session has reached" });
+    await item.getByText("What to do").click();
+    await item.getByText("Data at risk: a full session").waitFor();
+    await item.getByText("problems.md#clients").waitFor();
     await trouble.getByRole("button", { name: "Show" }).click();
     await page.locator("th[aria-sort=descending]", { hasText: "To client" }).waitFor();
     const first = page.locator("tbody").first();

@@ -81,7 +81,13 @@ test("the newest leader speaks for the service, and lag counts from its entry", 
   const firstBackup = { continuousBackup: { ageMs: 0, warnings: [{ kind: "was_empty", text: "it was empty" }] } };
   expect(reportOf([said("b", 2, 10, firstBackup)])).toMatchObject({ problems: [], warnings: [{ code: "backup" }] });
   const partly = reportOf([said("b", 2, 10, { hasContinuousBackup: true }), follower]);
-  expect(partly.problems).toEqual([{ code: "backup", text: expect.stringContaining("while c leads") }]);
+  expect(partly.problems).toEqual([
+    {
+      code: "backup",
+      runbook: expect.stringMatching(/problems.md#backup$/),
+      text: expect.stringContaining("while c leads"),
+    },
+  ]);
   expect(reportOf([follower])).toMatchObject({ timeAheadMs: null, problems: [{ code: "noLeader" }] });
 });
 

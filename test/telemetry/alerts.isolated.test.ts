@@ -3,10 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { runbookLink } from "../../runtime/server/monitoring/runbook.ts";
 import { type AlertScenario, alertScenarios, SCRAPES_A_MINUTE, type SeriesOverTime } from "./alert-scenarios.ts";
 import { alerts } from "./alerts.ts";
 import { dashboard } from "./dashboard.ts";
-import { alertRules } from "./documents.ts";
+import { alertRules, anchorOf } from "./documents.ts";
 
 const PROGRAM = "promtool";
 const folder = mkdtempSync(join(tmpdir(), "hawser-alerts-"));
@@ -53,7 +54,12 @@ describeWithPromtool("Prometheus' own tool", () => {
 function testOf({ alert, series, labels, detail, heardAt, silentAt }: AlertScenario): object {
   const { meaning, severity } = alerts.find(({ name }) => name === alert) ?? {};
   const description = detail === undefined ? meaning : `${meaning} ${detail}`;
-  const heard = [{ exp_labels: { ...labels, severity }, exp_annotations: { description } }];
+  const heard = [
+    {
+      exp_labels: { ...labels, severity },
+      exp_annotations: { description, runbook_url: runbookLink(anchorOf(alert) ?? String(labels["problem"])) },
+    },
+  ];
   const at = (minutes: number, expected: readonly object[]): object => ({
     eval_time: `${minutes * 60}s`,
     alertname: alert,

@@ -4,7 +4,7 @@ import { Connection, TokenNeeded } from "./connection.ts";
 import { element, found } from "./element.ts";
 import { formatDuration, formatTime } from "./format.ts";
 import { MemberHead } from "./member-head.ts";
-import { ProblemList, sentencesOf } from "./problem-list.ts";
+import { ProblemList, type Problems } from "./problem-list.ts";
 import { ServiceSection } from "./service-section.ts";
 import { SessionsTable } from "./sessions-table.ts";
 import { offerThemes } from "./theme.ts";
@@ -27,7 +27,7 @@ class Page {
   readonly #trouble = new ProblemList(found("trouble", HTMLElement), this.#charts, () => this.#sessions.showFull());
   #instanceId: string | undefined;
   #readiness: Readiness = { ready: true, reason: null };
-  #problems: readonly string[] = [];
+  #problems: Problems = [];
   #timer: number | undefined;
   #isAsking = false;
   /** When the server last answered, by this machine's clock; `undefined` while it answers. */
@@ -82,7 +82,7 @@ class Page {
     this.#head.show(status);
     this.#service.show(status);
     this.#readiness = status.readiness;
-    this.#problems = sentencesOf(status);
+    this.#problems = status.problems ?? [];
     if (status.samples === null) this.#withoutTelemetry();
     else this.#charts.add(status.samples);
     this.#loading.hidden = true;

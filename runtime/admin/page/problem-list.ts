@@ -3,6 +3,9 @@ import type { SeriesId } from "../series.ts";
 import type { Charts } from "./charts.ts";
 import { element } from "./element.ts";
 import { formatDuration, formatNumber, formatTime } from "./format.ts";
+import { runbookRow } from "./runbook-row.ts";
+
+export type Problems = NonNullable<AdminStatus["problems"]>;
 
 /** Lists the problems within the time that the charts show, in words. */
 export class ProblemList {
@@ -19,34 +22,51 @@ export class ProblemList {
   }
 
   /** `full`: number of full sessions. */
-  show({ reason }: Readiness, full: number, problems: readonly string[]): void {
+  show({ reason }: Readiness, full: number, problems: Problems): void {
     const signs = this.#signs();
     const shown = JSON.stringify([reason, full, problems, signs]);
     // If the list has not changed, its elements are kept, with the user's focus and selection.
     if (shown === this.#shown) return;
     this.#shown = shown;
-    const items = signs.map(({ text, when }) =>
-      element("li", {}, `${text} `, element("span", { class: "when" }, when)),
+    const items = signs.map(({ text, when, row }) =>
+      element("li", {}, `${text} `, element("span", { class: "when" }, when), this.#row(row)),
     );
-    items.unshift(...problems.map((text) => element("li", {}, text)));
+    // The readiness gives the reason why the member is not ready.
+    const others = problems.filter(({ severity }) => severity !== "unready");
+    const unready = problems.find(({ severity }) => severity === "unready")?.name ?? "unready";
+    items.unshift(...others.map((problem) => element("li", {}, sentenceOf(problem), this.#row(problem.name))));
     if (full > 0) items.unshift(this.#fullSessions(full));
-    if (reason !== null) items.unshift(element("li", {}, `Not ready: ${reason}.`));
+    if (reason !== null) items.unshift(element("li", {}, `Not ready: ${reason}.`, this.#row(unready)));
     this.#list.replaceChildren(...(items.length > 0 ? items : [element("li", { class: "none" }, this.#calm())]));
   }
 
   #fullSessions(full: number): HTMLLIElement {
     const [who, whom] = full === 1 ? ["1 session has", "it"] : [`${formatNumber(full)} sessions have`, "them"];
     const text = `${who} reached the limit of unacknowledged requests: further requests to ${whom} are lost. `;
-    return element("li", {}, text, element("button", { type: "button", onclick: this.#showFull }, "Show"));
+    return element(
+      "li",
+      {},
+      text,
+      element("button", { type: "button", onclick: this.#showFull }, "Show"),
+      this.#row("clients"),
+    );
   }
 
-  #signs(): readonly { readonly text: string; readonly when: string }[] {
+  /** A row stays unfolded when the text of its problem changes. */
+  #row(anchor: string): HTMLElement {
+    const row = runbookRow(anchor);
+    row.dataset["anchor"] = anchor;
+    row.toggleAttribute("open", this.#list.querySelector(`[data-anchor="${anchor}"][open]`) !== null);
+    return row;
+  }
+
+  #signs(): readonly { readonly text: string; readonly when: string; readonly row: string }[] {
     const { unixMs } = this.#charts;
-    return SIGNS.flatMap(({ series, above, text }) => {
+    return SIGNS.flatMap(({ series, above, text, row }) => {
       const last = this.#charts.valuesOf(series).findLastIndex((value) => value !== null && value > above);
       if (last < 0) return [];
       const isNow = this.#charts.isCurrent && last === unixMs.length - 1;
-      return [{ text, when: isNow ? "now" : `last at ${formatTime(unixMs[last] ?? 0)}` }];
+      return [{ text, row, when: isNow ? "now" : `last at ${formatTime(unixMs[last] ?? 0)}` }];
     });
   }
 
@@ -59,13 +79,8 @@ export class ProblemList {
   }
 }
 
-/** The member's problems as sentences. Its readiness gives the reason why it is not ready. */
-export function sentencesOf({ problems = [] }: AdminStatus): readonly string[] {
-  return problems
-    .filter(({ severity }) => severity !== "unready")
-    .map(({ severity, text }) =>
-      severity === "warning" ? `Warning: ${text}.` : `${text.charAt(0).toUpperCase()}${text.slice(1)}.`,
-    );
+function sentenceOf({ severity, text }: Problems[number]): string {
+  return severity === "warning" ? `Warning: ${text}.` : `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
 interface Sign {
@@ -73,31 +88,41 @@ interface Sign {
   /** A greater value is a problem. */
   readonly above: number;
   readonly text: string;
+  /** An anchor on the page for on call. */
+  readonly row: string;
 }
 
 const SIGNS: readonly Sign[] = [
   {
     series: "snapshotsFailed",
+    row: "snapshots_fail",
     above: 0,
     text: "A snapshot could not be stored. The log grows until the next one succeeds.",
   },
   {
     series: "stateMachineFaults",
+    row: "bug",
     above: 0,
     text: "The state machine has a bug. The server's log says where.",
   },
-  { series: "attemptsFailed", above: 0, text: "The last attempt at a job has failed." },
-  { series: "deadlinesOverdue", above: 10, text: "A timer or a job's deadline is more than 10 s late." },
-  { series: "logLag", above: 1_000, text: "More than 1,000 log entries wait to be applied." },
-  { series: "eventLoopP99", above: 0.1, text: "The process repeatedly stalled for more than 100 ms." },
-  { series: "overloads", above: 0, text: "A limit was reached. Clients were told to try again later." },
+  { series: "attemptsFailed", row: "jobs_failed", above: 0, text: "The last attempt at a job has failed." },
+  { series: "deadlinesOverdue", row: "slow", above: 10, text: "A timer or a job's deadline is more than 10 s late." },
+  { series: "logLag", row: "lagging", above: 1_000, text: "More than 1,000 log entries wait to be applied." },
+  { series: "eventLoopP99", row: "slow", above: 0.1, text: "The process repeatedly stalled for more than 100 ms." },
+  { series: "overloads", row: "slow", above: 0, text: "A limit was reached. Clients were told to try again later." },
   {
     series: "connectionsThrottled",
+    row: "clients",
     above: 0,
     text: "A client does not read its answers, so the server reads nothing more from it.",
   },
-  { series: "rateLimits", above: 0, text: "One client, or all clients together, exceeded their rate." },
-  { series: "unauthorized", above: 0, text: "A client was refused a session." },
-  { series: "malformedFrames", above: 0, text: "A peer sent a frame that is not a message." },
-  { series: "protocolViolations", above: 0, text: "A message from or to a client breaks the protocol." },
+  { series: "rateLimits", row: "clients", above: 0, text: "One client, or all clients together, exceeded their rate." },
+  { series: "unauthorized", row: "clients", above: 0, text: "A client was refused a session." },
+  { series: "malformedFrames", row: "clients", above: 0, text: "A peer sent a frame that is not a message." },
+  {
+    series: "protocolViolations",
+    row: "clients",
+    above: 0,
+    text: "A message from or to a client breaks the protocol.",
+  },
 ];

@@ -408,7 +408,7 @@ const TIGHT_BELOW_ROOM_BYTES = 32 * MiB;
 const WORTH_COMPACTING_BYTES = 8 * MiB;
 const BACKUP_ADVICE = "Run hawser backup before you stop the server, which can still read its open files";
 const RESTORE_ADVICE =
-  "The server stops if a call or a compaction reads the damaged part. Stop it, keep its directory, and run hawser restore BACKUP --data NEW_DIRECTORY on a sound disk";
+  "The server stops if a call or a compaction reads the damaged part. Stop it, keep its directory, and run hawser restore BACKUP --data NEW_DIRECTORY --on-disk on a sound disk, for an archive with --take-over. Without a backup, hawser salvage saves what is readable";
 const WAIT_ADVICE =
   "This member stops as soon as another one has an intact copy, and fetches that at its next start. If none has, restore a backup";
 const DESCRIPTORS_ADVICE = "No file is damaged: raise the limit (ulimit -n, or LimitNOFILE under systemd)";
