@@ -16,7 +16,7 @@ import { createServer, type Server } from "../server/server.ts";
 import type { ProgramOptions } from "./options.ts";
 import { problemOf } from "./process-control.ts";
 import type { Settings } from "./settings.ts";
-import { optionsFrom } from "./start-service.ts";
+import { optionsFrom, tableLoaderOf } from "./start-service.ts";
 import { isInconclusive, StoreCopy } from "./store-copy.ts";
 
 interface Repair {
@@ -88,7 +88,7 @@ async function withServerOn<Result>(
   const copy = new StoreCopy("repair");
   let server: Server | undefined;
   try {
-    await copyPlan(lmdbEngine({ directory: copy.directory }), archive, plan);
+    await copyPlan(lmdbEngine({ directory: copy.directory }), archive, plan, tableLoaderOf(settings, program));
     const options = copy.serverOptions(program, settings);
     // A state that has diverged must never become the archive's snapshot.
     server = createServer({

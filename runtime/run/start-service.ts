@@ -11,7 +11,7 @@ import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { createServer, type Server } from "../server/server.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
-import { tableStorageOf } from "../state/stored-state.ts";
+import { type LoadTables, tableStorageOf } from "../state/stored-state.ts";
 import { type Logger, safeLogger } from "../telemetry/logging.ts";
 import { checkObservation } from "../telemetry/options.ts";
 import { prometheus } from "../telemetry/prometheus.ts";
@@ -140,8 +140,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
       for (const problem of settings.warnings) log.warn({ member, event: "settingUnused" }, problem);
       void credentials.fetchKeys();
       const { oldestVersion } = versionsOf(options.stateMachine);
-      const isOnDisk = optionsFrom(settings, options).stateStorage === "disk";
-      const loadTables = isOnDisk ? tableStorageOf(options.stateMachine)?.loadTables : undefined;
+      const loadTables = tableLoaderOf(settings, options);
       await restoreIfLost(server, { settings, certificates: credentials.certificates, log, oldestVersion, loadTables });
       await settings.naming(() => server.start());
       const listeners = { addresses: server.addresses, http: web?.endpoint, adminAddress };
@@ -160,6 +159,12 @@ export function guardUnreleased({ stateMachine }: ProgramOptions, log: Logger): 
   if (Reflect.get(stateMachine, "definition")?.shortForm?.isReleased !== false) return;
   log.warn({}, UNRELEASED);
   migratorOf(stateMachine)?.refuseUnreleasedRemovals();
+}
+
+/** Lets a restore write the rows straight into their files; `undefined` if the state is in memory. */
+export function tableLoaderOf(settings: Settings, program: ProgramOptions): LoadTables | undefined {
+  const isOnDisk = optionsFrom(settings, program).stateStorage === "disk";
+  return isOnDisk ? tableStorageOf(program.stateMachine)?.loadTables : undefined;
 }
 
 function appOf(options: ProgramOptions, server: Server, settings: Settings, logger: Logger): App | undefined {

@@ -240,7 +240,10 @@ describeWithEtcd("a cluster with its state on disk", () => {
     await expect.poll(() => problemsOfServer(only)["state_damaged"]).toContain(basename(path));
     Object.assign(limits, { etcdStartTimeoutMs: 1_500 });
     for (const name of ["b", "c"] as const)
-      await expect(cluster.start(name)).rejects.toMatchObject({ code: "ERR_SNAPSHOT_MISSING" });
+      await expect(cluster.start(name)).rejects.toMatchObject({
+        code: "ERR_SNAPSHOT_MISSING",
+        message: expect.stringMatching(/hawser restore ARCHIVE.*hawser restore SNAPSHOTS.*AUTO_RESTORE/),
+      });
     Object.assign(limits, { etcdStartTimeoutMs: normal.etcdStartTimeoutMs });
     expect(only.status().phase).toBe("serving");
     await cluster.stop("a");

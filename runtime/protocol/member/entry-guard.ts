@@ -125,7 +125,9 @@ export class EntryGuard {
     const objection = incompatibilityOf(this.#member.replicated, entry, this.#member.options.versions);
     if (objection === undefined) return undefined;
     if (objection.type === "restoring") {
-      const advice = `restore again, or if the backup went onto the disk of one member, start that member first. ${RESTORE_CLUSTER}`;
+      const advice = this.#member.options.engine.isSingleMember
+        ? "restore again"
+        : `restore again, or if the backup went onto the disk of one member, start that member first. ${RESTORE_CLUSTER}`;
       return new EngineError("ERR_RESTORE_UNFINISHED", `a restore into this store has not finished: ${advice}`);
     }
     const own = oldestVersion === version ? `version ${version}` : `the versions ${oldestVersion} to ${version}`;

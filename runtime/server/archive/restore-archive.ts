@@ -88,14 +88,19 @@ export async function restorePlan(
 }
 
 /** Gives a store that never serves the snapshot and the entries, and nothing more. */
-export async function copyPlan(engine: ConsensusEngine, archive: Archive, plan: RestorePlan): Promise<void> {
+export async function copyPlan(
+  engine: ConsensusEngine,
+  archive: Archive,
+  plan: RestorePlan,
+  loadTables: RestoreTarget["loadTables"],
+): Promise<void> {
   async function* bytes(): AsyncGenerator<Uint8Array> {
     for await (const chunk of chunksOf(archive, plan)) yield chunk.encode();
   }
   async function* payloads(): AsyncGenerator<Uint8Array> {
     for await (const { payload } of entriesOf(archive, plan)) yield payload;
   }
-  await fillStore(engine, bytes(), payloads());
+  await fillStore(engine, bytes(), payloads(), undefined, loadTables);
 }
 
 interface Chunk {

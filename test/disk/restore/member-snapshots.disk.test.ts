@@ -47,6 +47,10 @@ describeWithEtcd("a member's snapshots", () => {
     if (stateStorage === "disk") member.push("--on-disk");
     expect(await runHawser(["restore", saved, ...store, ...member])).toMatchObject({ exitCode: 0, stderr: "" });
     expect(contentOf(saved)).toEqual(before);
+    await expect(cluster.start("b", { stateStorage })).rejects.toMatchObject({
+      code: "ERR_RESTORE_UNFINISHED",
+      message: expect.stringMatching(/hawser restore ARCHIVE.*hawser restore SNAPSHOTS/),
+    });
     expect(checkpointsIn(cluster.directoryOf("a"))).toHaveLength(stateStorage === "disk" ? 1 : 0);
     await cluster.startAll({ stateStorage });
     await cluster.expectRows();
