@@ -210,6 +210,15 @@ describeWithEtcd("a cluster with its state on disk", () => {
     },
   );
 
+  test("a leader whose check finds a damaged file has a successor before it stops", async () => {
+    const cluster = await grownCluster();
+    flipBit(largestFileIn(cluster.directoryOf("a")));
+    await expect(cluster.server("a").stopped).rejects.toMatchObject({ code: "ERR_STORE_FAILED" });
+    expect(cluster.server("a").leadership).toMatchObject({ leader: expect.stringMatching(/^[bc]$/) });
+    await cluster.start("a");
+    await cluster.expectRows();
+  });
+
   test("a member that meets a damaged file while it moves to memory fails only once", async () => {
     const cluster = await grownCluster();
     await cluster.stop("c");

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { newDirectory, startLedger } from "./ledger.ts";
 
@@ -13,6 +14,8 @@ test.runIf(process.platform === "linux")(
     const directory = newDirectory();
     const { server, add, stop } = await startLedger(directory);
     await add(1_000);
+    // A file that the start is still writing would free its descriptor later.
+    await expect.poll(() => statSync(join(directory, "state/space-for-start")).size).toBe(7 * 2 ** 20);
     const limit = prlimit("--nofile", "--output=SOFT", "--noheadings");
     // The rest is just enough to run prlimit again.
     prlimit(`--nofile=${readdirSync("/proc/self/fd").length + 13}:`);

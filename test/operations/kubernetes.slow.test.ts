@@ -203,7 +203,7 @@ describeWithEtcd("three servers with more than 64 MiB", () => {
   }, 400_000);
 });
 
-/** Starts a pod again if it exits, as Kubernetes does. A member whose own snapshot is too old fetches one at its second start. */
+/** Starts a pod again if it exits, as Kubernetes does. */
 async function restarting(launch: () => ServiceProcess): Promise<ServiceProcess> {
   for (let attempt = 1; ; attempt++) {
     const pod = launch();

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 
 export function chooseCode(changesFormat: boolean, converts: boolean): void {
-  const { version } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"));
+  const version = hawserVersion();
   process.env[CODE] = changesFormat ? "any format" : "format 3";
   process.env[FORMAT] = version === "0.3.0" ? "3" : "4";
   process.env[CONVERTS] = String(converts && version !== "0.3.0");
@@ -30,6 +30,15 @@ export function hasJobOptions(): boolean {
 /** Whether the service has `strict`. The runs that change the format of the log stand for existing services, which do not. */
 export function isStrict(): boolean {
   return newestFormat() >= 4 && process.env[CODE] !== "any format";
+}
+
+/** Whether a follower fails its first start after a release, and fetches a newer snapshot only at its second. */
+export function needsSecondStart(): boolean {
+  return hawserVersion() === "0.4.0";
+}
+
+function hawserVersion(): string {
+  return JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8")).version;
 }
 
 const CODE = "NEMESIS_CODE";
