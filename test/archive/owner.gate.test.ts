@@ -152,6 +152,20 @@ test("a server that still runs after a takeover stops, and uploads nothing more"
   expect(await serveOnce("new", "b")).toBe("a,b");
 });
 
+test("a restore that fails at its last file has not taken over", async () => {
+  const first = await launch({ data: at("data"), backupTo: "off", backupSameDisk: undefined });
+  const client = await connect({ members: { a: first.address } });
+  for (let count = 0; count < 10; count++) await order(client, "a".repeat(500_000));
+  await client.close();
+  await first.stop();
+  const { server } = await launch({ data: at("data"), backupVerifyRate: 0 });
+  await until(() => server.status().continuousBackup?.ageMs === 0);
+  writeFileSync(files().find((path) => path.endsWith("part-1-000002")) ?? "", "junk");
+  await server.stop();
+  expect(await restore(at("archive"), "--data", at("new"), "--take-over")).toMatchObject({ code: 1 });
+  expect(readdirSync(at("archive/owner"))).toEqual(["000001"]);
+});
+
 test("a deployment without a name is told to add one, which then needs no takeover", async () => {
   const started = await launch({ data: at("data"), ...UNNAMED });
   await ship(started, "a");

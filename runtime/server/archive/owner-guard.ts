@@ -20,11 +20,13 @@ import { readView } from "./read-tree.ts";
 export class OwnerGuard {
   readonly #options: CheckedContinuousBackup;
   readonly #replicated: ReplicatedState;
+  readonly #isOnDisk: boolean;
   /** The archive as it was before the store was loaded, until the store has passed. */
   #atStart: ArchiveView | undefined;
   #admittedUnder: OwnerRecord | undefined;
 
-  constructor(options: CheckedContinuousBackup, replicated: ReplicatedState) {
+  constructor(options: CheckedContinuousBackup, replicated: ReplicatedState, isOnDisk: boolean) {
+    this.#isOnDisk = isOnDisk;
     this.#options = options;
     this.#replicated = replicated;
   }
@@ -111,6 +113,7 @@ export class OwnerGuard {
       storeId: service.identity?.storeId,
       history,
       newestUnixMs,
+      isOnDisk: this.#isOnDisk,
       isRestorePending: service.owedGap !== undefined,
       writer,
       admittedUnder: this.#admittedUnder,

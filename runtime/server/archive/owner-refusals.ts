@@ -22,7 +22,7 @@ export function takeOverCode({ record, tree }: ArchiveView, deployment: string |
 export function refusalOf(objection: Objection, store: Candidate, view: ArchiveView, address: string): OwnershipError {
   const own = `This store ends with entry ${store.history.index} of ${timeOf(store.newestUnixMs)}`;
   const histories = `${own}, and ${archivedHistory(view)}`;
-  const restore = `run hawser restore ${quoted(address)} --data NEW_DIR --take-over (in a cluster, --etcd with a new --prefix), and start on that store`;
+  const restore = `run hawser restore ${quoted(address)} --data NEW_DIR${store.isOnDisk ? " --on-disk" : ""} --take-over (in a cluster, --etcd with a new --prefix), and start on that store`;
   const takeOver = takeOverAdvice(view, store.deployment);
   const choices = `To continue the archive's history, keep this store aside, ${restore}. To continue this store's history, and give up what only the archive has, ${takeOver}`;
   switch (objection) {

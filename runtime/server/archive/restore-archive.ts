@@ -62,23 +62,32 @@ export async function restorePlan(
     // A new release can load the snapshot of the last stop, but cannot end sessions in its version. So its leader ends them
     // after the upgrade, as after a restore from a file.
     const isOwed = plan.logs.length === 0 && (first.service?.version ?? 1) < (target.oldestVersion ?? 0);
+    const epoch = newEpoch();
+    // The snapshot and the entries are read in either order. A restore that fails at a file must leave the owner as it is.
+    let unreadCount = 2;
+    async function takeOverIfAllRead(): Promise<void> {
+      unreadCount -= 1;
+      if (unreadCount > 0) return;
+      const [{ storeId }, index] = [plan.snapshot.chain, course.reached.index + 1];
+      await target.takeOver?.({ storeId, index, epoch, restoreIndex: isOwed ? undefined : index });
+    }
     async function* bytes(): AsyncGenerator<Uint8Array> {
       yield first.encode(isOwed ? idGapAt(Date.now()) : undefined);
       for await (const chunk of chunks) yield chunk.encode();
+      await takeOverIfAllRead();
     }
     async function* payloads(): AsyncGenerator<Uint8Array> {
       for await (const entry of entriesOf(archive, plan)) {
         course.add(entry);
         yield entry.payload;
       }
-      const [proposedAt, epoch, index] = [course.timeAt(Date.now()), newEpoch(), course.reached.index + 1];
+      const proposedAt = course.timeAt(Date.now());
       const ending = {
         service: [{ type: "EndSessions", idGap: idGapAt(proposedAt) }],
         ahead: course.codeAhead,
       } as const;
       yield encodeEntry({ type: "LogEntry", proposedAt, records: [], epoch, ...(!isOwed && ending) }, 2);
-      const { storeId } = plan.snapshot.chain;
-      await target.takeOver?.({ storeId, index, epoch, restoreIndex: isOwed ? undefined : index });
+      await takeOverIfAllRead();
     }
     await fillStore(await target.engine(), bytes(), payloads(), target.hasData, target.loadTables);
     return course.reached;

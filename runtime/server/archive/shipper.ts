@@ -45,6 +45,7 @@ export interface ShippingMember extends Pick<KeepingMember, "dataDirectory" | "i
   /** The newest version that the code has. */
   readonly codeVersion: number;
   readonly refusesEntries: boolean;
+  readonly isOnDisk: boolean;
   /** Resolves if the member still leads, when its store has an identity. */
   confirm(): Promise<unknown>;
   readonly backup: BackupSource;
@@ -91,7 +92,7 @@ export class Shipper {
     this.#options = options;
     this.#member = member;
     this.#hasSkipped = member.refusesEntries;
-    this.guard = new OwnerGuard(options, member.replicated);
+    this.guard = new OwnerGuard(options, member.replicated, member.isOnDisk);
     const rules = rulesOf(member.migrator);
     const reusesSnapshot = options.reuseSnapshot ?? (rules.has("reusedSnapshots") && !rules.has("provenSnapshots"));
     this.#program = reusesSnapshot ? programDigest(options.key) : undefined;

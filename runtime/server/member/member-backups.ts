@@ -51,6 +51,7 @@ export class MemberBackups {
         migrator: migratorOf(state.stateMachine),
         codeVersion: state.versions.version,
         refusesEntries: options.refuseEntries.length > 0,
+        isOnDisk: storage?.isOnDisk === true,
         confirm: () => shell.call({ type: "confirm" }),
         backup: (see) => this.backup(see),
         spareBytes: () => (options.engine.isSingleMember ? storage?.budget.roomBytes : undefined),

@@ -29,6 +29,7 @@ export interface Candidate {
   readonly storeId: string | undefined;
   readonly history: History;
   readonly newestUnixMs: number;
+  readonly isOnDisk: boolean;
   /** Whether the store was restored, and its log does not say so yet. */
   readonly isRestorePending: boolean;
   /** The name of its leadership, if it leads. */
