@@ -27,6 +27,10 @@ versions:
     doc: >-
       An operator can pause a job type, and each job type has a reserve beyond the limits of all jobs. A stored refusal
       is a value with named fields.
+  5:
+    status: draft
+    packing: byte
+    doc: Each epoch after the first gives the default keys of its new jobs another prefix.
 
 frame:
   version: u8
@@ -280,8 +284,8 @@ types:
     type: u8
     since: 3
     # Each new version widens this range, with `before` for the earlier ones.
-    range: 2..4
-    before: { 4: { range: 2..3 } }
+    range: 2..5
+    before: { 4: { range: 2..3 }, 5: { range: 2..4 } }
     example: 3
     doc: A version of this schema, and its rules.
 
@@ -662,6 +666,13 @@ types:
         fields:
           name: { type: string<u8>, example: checkpoint-7-5f1c2a0e3f5b4d0c, doc: "The name of the directory." }
           digest: { type: string<u8>, example: e3b0c44298fc1c14, doc: "The SHA-256 of its file `manifest`, in hex." }
+      KeyPrefix:
+        tag: 19
+        since: 5
+        doc: The default keys of the jobs from here to the next such record have this prefix, and not the store's id.
+        fields:
+          afterWorkId: { type: WorkId, doc: "The last id before those jobs." }
+          prefix: { type: uuid, example: 6f1c2a0e-3f5b-8000-8000-019b76daa800, doc: "Made of an epoch and its time." }
       Timer:
         tag: 12
         since: 2
@@ -735,6 +746,12 @@ messages:
           doc: >-
             The leader is building these indexes, so a call that reads one is treated as if its table were locked. The
             entry then has this format also in a log of an earlier one.
+        wallClock:
+          type: Timestamp?
+          since: 5
+          doc: >-
+            The leader's wall clock, while proposedAt does not follow it. A new epoch takes its key prefix from that
+            clock, and in edition 2 its ids. There the entry has this format also in a log of an earlier one.
 
   snapshot:
     SnapshotChunk:

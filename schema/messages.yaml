@@ -278,7 +278,7 @@ types:
     since: 4
     length: 1..
     example: bill-17-2026-01
-    doc: The idempotency key that a service has given a job, in place of the one made from the store and the job's id.
+    doc: The idempotency key of a job, in place of the one made from the store and the job's id.
 
   JobPart:
     since: 4

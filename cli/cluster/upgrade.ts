@@ -19,7 +19,7 @@ Usage:
 Options:
   --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares.
                       If a migration has stalled, naming the previous version cancels the migration
-  --log-format 2|3|…  the format of the log. With 3, hawser 0.3.0 can use the store again, and with 2, 0.2.0 can.
+  --log-format 2|3|…  the format of the log. With 4, 3 or 2, hawser 0.4.0, 0.3.0 or 0.2.0 can use the store again.
                       Without --to the version stays. Default: the newest that all members can use, unless --to
                       names a lower version
   --accept-loss       proceed even if data is lost that the version cannot hold. Run without it first to see which
@@ -89,6 +89,7 @@ function printSteps(steps: readonly MigrationStep[], output: CommandOutput): voi
 
 /** The releases of hawser to which a log can go back, with the newest format that each reads. */
 const OLDER_RELEASES = [
+  { release: "0.4.0", formatMax: 4 },
   { release: "0.3.0", formatMax: 3 },
   { release: "0.2.0", formatMax: 2 },
 ];

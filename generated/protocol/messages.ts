@@ -329,7 +329,7 @@ export interface Refusal {
 }
 
 /**
- * The idempotency key that a service has given a job, in place of the one made from the store and the job's id.
+ * The idempotency key of a job, in place of the one made from the store and the job's id.
  * Wire: string<u8>, length at least 1.
  */
 export type JobKey = string;

@@ -4,7 +4,7 @@ import { extensionOf } from "../protocol/client/extension-calls.ts";
 import { GatewayJobs, type IsAttemptOver } from "../protocol/client/gateway-jobs.ts";
 import { bugDetail } from "../protocol/shared/bug-detail.ts";
 import { isRequestError, RequestError } from "../protocol/shared/errors.ts";
-import { keysOf, recallNotice } from "../protocol/shared/job-notices.ts";
+import { hasDefaultKey, keysOf, recallNotice } from "../protocol/shared/job-notices.ts";
 import { refusalsCapability } from "../protocol/shared/overload.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
 import type { TraceContext } from "../protocol/shared/trace-context.ts";
@@ -34,7 +34,7 @@ export async function connectGateway(
     const { workId, attempt, capability, timeout } = request;
     const keys = keysOf(request, storeId);
     const payload = copyOut(request.payload);
-    const parts = request.parts?.some(({ key }) => key !== undefined) && { hasOwnPartKeys: true };
+    const parts = request.parts?.some((part) => !hasDefaultKey(part)) && { hasOwnPartKeys: true };
     const own = {
       workId,
       attempt,

@@ -174,6 +174,8 @@ export interface StoreHome {
   isCopy(): Promise<boolean>;
   /** Records the current location as the store's home, so that it no longer counts as a copy. */
   adoptLocation(): Promise<void>;
+  /** Makes the next start treat a store on this machine as a copy. */
+  markAsCopy?(): void;
 }
 
 /** Lets followers, which cannot write to the log, tell the leader something. Notes may be lost or old. */

@@ -47,6 +47,7 @@ export function readLogEntry({ index, payload }: Entry, indexBase = 0): AppliedE
       skips,
       ahead,
       unbuiltIndexes,
+      wallClock: message.wallClock,
     };
   } catch (error) {
     throw explained(error, `entry ${index} of the log`);

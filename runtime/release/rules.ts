@@ -148,6 +148,11 @@ export const ruleTable = {
     from: "active",
     text: "A client refuses a server whose release has the same number but other units.",
   },
+  clockIds: {
+    edition: 2,
+    from: "active",
+    text: "At each restart or change of leader, `context.id` and job ids jump to a number from the clock, so a copy of the store does not repeat them. They need 53 bits.",
+  },
   unfilledWithoutMigration: {
     edition: 2,
     from: "deploy",

@@ -1,15 +1,20 @@
 /** Says which features the service of a run can use. The servers inherit the choice through their environment. */
 import { readFileSync } from "node:fs";
+import { parse } from "yaml";
 
 export function chooseCode(changesFormat: boolean, converts: boolean): void {
   const version = hawserVersion();
   process.env[CODE] = changesFormat ? "any format" : "format 3";
-  process.env[FORMAT] = version === "0.3.0" ? "3" : "4";
+  const { versions } = parse(readFileSync(new URL("../../schema/log.yaml", import.meta.url), "utf8"));
+  const newest = Object.keys(versions).length;
+  // Format 5 refuses to go back while jobs run, and those of the nemesis never rest.
+  process.env[FORMAT_MAX] = changesFormat && newest > 4 ? "4" : "";
+  process.env[FORMAT] = process.env[FORMAT_MAX] || String(newest);
   process.env[CONVERTS] = String(converts && version !== "0.3.0");
 }
 
 export function newestFormat(): number {
-  return Number(process.env[FORMAT] ?? 4);
+  return Number(process.env[FORMAT] ?? 5);
 }
 
 /** Whether `run` takes workers and routes, which came in the same release as format 4. */
@@ -43,4 +48,5 @@ function hawserVersion(): string {
 
 const CODE = "NEMESIS_CODE";
 const CONVERTS = "NEMESIS_CONVERTS";
+const FORMAT_MAX = "LOG_FORMAT_MAX";
 const FORMAT = "NEMESIS_FORMAT";

@@ -37,6 +37,7 @@ export type GuaranteeName =
   | "healing"
   | "changes kept"
   | "unique ids"
+  | "stable keys"
   | "active version"
   | "upgrade agreed"
   | "dry run first"

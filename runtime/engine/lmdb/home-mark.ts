@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { readdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { problemOf, unusableDirectory } from "../data-directory.ts";
@@ -9,7 +10,8 @@ import type { OwnHome } from "../single-member-engine.ts";
  * if it was written over the original. The name ends with the term of that start, which reveals an older data file that
  * was put back alone.
  *
- * A snapshot of a whole disk keeps both numbers, and is not noticed.
+ * A snapshot of a whole disk keeps both numbers, and is not noticed. So only `mayHaveRun`, the ids before edition 2
+ * and the keys of jobs before format 5 of the log rely on this mark.
  */
 export class HomeMark implements OwnHome {
   readonly directory: string;
@@ -32,10 +34,13 @@ export class HomeMark implements OwnHome {
   }
 
   /** Makes `check` find a copy, also in a later process. A mark with this name belongs to no inode. */
-  async markAsCopy(): Promise<void> {
-    await writeFile(join(this.directory, "home-0-0"), "").catch((error) => {
+  markAsCopy(): void {
+    try {
+      // The process may be about to exit.
+      writeFileSync(join(this.directory, "home-0-0"), "");
+    } catch (error) {
       throw unusableDirectory(this.directory, error);
-    });
+    }
   }
 
   async isCopy(): Promise<boolean> {

@@ -57,6 +57,8 @@ export function lmdbEngine(options: LmdbEngineOptions): ConsensusEngine {
   }
   const path = resolve(directory);
   const home = new HomeMark(path);
-  const store = new WriteAheadStore(new LmdbStore(path, mustExist), new DirectoryDisk(path), () => home.markAsCopy());
+  const store = new WriteAheadStore(new LmdbStore(path, mustExist), new DirectoryDisk(path), async () =>
+    home.markAsCopy(),
+  );
   return new SingleMemberEngine(store, home);
 }

@@ -129,8 +129,7 @@ export class ClientSession {
     this.#search = new LeaderSearch(options, this.#limits, this.#route, this.#output);
     this.#watches = new ClientWatches(this.#output, this.#limits, this.#fit, options.consistentWatches);
     this.#work = workMax === undefined ? undefined : new ClientJobs(workMax, this.#calls, this.#output, this.#limits);
-    const start = (job: Arrival) =>
-      this.#output.add({ type: "startWork", ...job, storeId: this.#storeId, seen: this.#seen });
+    const start = (job: Arrival) => this.#output.add({ type: "startWork", ...job, seen: this.#seen });
     this.#gatewayWork = options.gatewayWork?.(start);
     this.#inbox = new ServerRequestInbox(resumed !== undefined, this.#output, this.#limits);
   }
@@ -520,7 +519,7 @@ export class ClientSession {
     }
     // A timeout of 0 says that the attempt is over, which needs no confirmation.
     if (request.timeout !== 0) this.#owesConfirmation = true;
-    this.#gatewayWork.arrived({ request, isNew }, keepAlives.nextNumber, this.#now);
+    this.#gatewayWork.arrived({ request, isNew, storeId: this.#storeId }, keepAlives.nextNumber, this.#now);
   }
 
   /**

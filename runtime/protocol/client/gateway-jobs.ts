@@ -7,6 +7,8 @@ import { Deadlines } from "../collections/deadlines.ts";
 export interface Arrival {
   readonly request: WorkRequest;
   readonly isNew: boolean | undefined;
+  /** What the last notice before the job has named. */
+  readonly storeId?: string | undefined;
 }
 
 /** Says whether an attempt has certainly ended. */
@@ -50,7 +52,7 @@ export class GatewayJobs {
   }
 
   /** `keepAlive`: the number of the next keep-alive on this connection. */
-  arrived({ request, isNew }: Arrival, keepAlive: number, now: number): void {
+  arrived({ request, isNew, storeId }: Arrival, keepAlive: number, now: number): void {
     const { workId, attempt } = request;
     if (request.timeout === 0) {
       this.#withdrawn(request);
@@ -58,7 +60,7 @@ export class GatewayJobs {
     }
     // After an outage the leader resends attempts even after their timeouts.
     if (isNew !== false) this.#forgetEnded(now);
-    const received = { request, isNew, keepAlive, at: now };
+    const received = { request, isNew, storeId, keepAlive, at: now };
     const known = this.#taken.get(workId);
     if (isNew === true || known === undefined || known.attempt < attempt) this.#take(received);
     else if (known.attempt === attempt) this.#repeated.set(workId, received);
@@ -69,11 +71,11 @@ export class GatewayJobs {
    * answered on this connection.
    */
   confirmed(answeredCount: number, now: number): void {
-    for (const [workId, { request, isNew, keepAlive, at }] of this.#unconfirmed) {
+    for (const [workId, { request, isNew, storeId, keepAlive, at }] of this.#unconfirmed) {
       if (keepAlive > answeredCount) return;
       this.#unconfirmed.delete(workId);
       const timeout = request.timeout && Math.max(0, Math.floor(request.timeout - (now - at)));
-      this.#start({ request: { ...request, timeout }, isNew });
+      this.#start({ request: { ...request, timeout }, isNew, storeId });
     }
   }
 

@@ -1,6 +1,6 @@
 import type { JobDecisions, LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
 import { rulesOf } from "../../release/rules.ts";
-import { hasServiceState } from "../replicated/format-features.ts";
+import { hasKeyPrefixes, hasServiceState } from "../replicated/format-features.ts";
 import type { IndexPort } from "../replicated/index-port.ts";
 import type { LogFormat } from "../replicated/log-formats.ts";
 import type { LoggedValues } from "../replicated/logged-limits.ts";
@@ -32,6 +32,9 @@ export class EntryMaker {
   readonly #reportReserve: ReportReserve;
   /** The first version of the service whose calls need a seed. */
   readonly #seedSince: number;
+  readonly #clockIdsSince: number;
+  /** The wall clock at the last look or entry. It is `undefined` without looks, when idleness would count as a pause. */
+  #awakeUnixMs: number | undefined;
   /** Marks the entries of the present leadership, so that clients can tell them from those of a restored store. */
   #epoch: number;
   /** The inputs of the limit rules at the last entry, if it had only commands and needed no `Limits` record. */
@@ -48,6 +51,7 @@ export class EntryMaker {
     this.#endpoint = endpoint;
     this.#reportReserve = new ReportReserve(replicated, migrator);
     this.#seedSince = rulesOf(migrator).since("contextRandom");
+    this.#clockIdsSince = rulesOf(migrator).since("clockIds");
     this.#aheadCode = migrator?.ahead;
     this.#indexes = migrator?.indexes;
     this.#epoch = newEpoch();
@@ -84,6 +88,16 @@ export class EntryMaker {
 
   renewEpoch(): void {
     this.#epoch = this.#member.options.newEpoch();
+  }
+
+  /**
+   * Ends the epoch if the process has stood still since the last call. A machine that is resumed from an image of its memory
+   * does not restart, and would otherwise repeat the ids and keys that followed the image. The shell looks every second.
+   */
+  look(wallUnixMs: number): void {
+    const pauseMs = Math.abs(wallUnixMs - (this.#awakeUnixMs ?? wallUnixMs));
+    this.#awakeUnixMs = wallUnixMs;
+    if (pauseMs > EPOCH_PAUSE_MAX_MS && this.#usesWallClock(undefined)) this.renewEpoch();
   }
 
   /**
@@ -126,7 +140,9 @@ export class EntryMaker {
 
   next(records: readonly LogRecord[], own: readonly ServiceRecord[] | undefined, decisions?: JobDecisions): Append {
     const { replicated, versions, clocks } = this.#member.options;
-    const proposedAt = this.#clock.next(...clocks());
+    const [wallUnixMs, now] = clocks();
+    const proposedAt = this.#clock.next(wallUnixMs, now);
+    if (this.#awakeUnixMs !== undefined) this.look(wallUnixMs);
     const firstFormat = replicated.appliedIndex === 0 ? this.firstFormat : 1;
     const limitsOf = () => this.#nextLimits(records, own);
     const { format, check, service } = entryHead(replicated, versions, firstFormat, own, limitsOf);
@@ -134,7 +150,20 @@ export class EntryMaker {
     const seed = hasServiceState(format) && this.#needsSeed(service) ? this.#member.options.newSeed() : undefined;
     const ahead =
       this.#aheadCode && aheadOfEntry(this.#member, this.#aheadCode, { records, service, decisions }, this.#notes);
-    const entry = { type: "LogEntry", proposedAt, records, check, service, epoch, decisions, seed, ahead } as const;
+    const wallClock =
+      this.#clock.aheadMs !== undefined && this.#usesWallClock(service) ? Math.floor(wallUnixMs) : undefined;
+    const entry = {
+      type: "LogEntry",
+      proposedAt,
+      records,
+      check,
+      service,
+      epoch,
+      decisions,
+      seed,
+      ahead,
+      wallClock,
+    } as const;
     if (!this.#indexes?.unbuilt.length) return { type: "append", entry, format };
     const unbuiltIndexes = indexesToName(this.#member, this.#notes, calledVersion(replicated, entry));
     return { type: "append", entry: { ...entry, unbuiltIndexes }, format };
@@ -142,9 +171,17 @@ export class EntryMaker {
 
   /** Whether the calls of an entry with these records have `context.random`. */
   #needsSeed(service: readonly ServiceRecord[] | undefined): boolean {
-    if (this.#seedSince === Number.POSITIVE_INFINITY) return false;
+    return this.#seedSince !== Number.POSITIVE_INFINITY && this.#versionAfter(service) >= this.#seedSince;
+  }
+
+  /** Whether an entry with these records can take ids or a key prefix from the wall clock. */
+  #usesWallClock(service: readonly ServiceRecord[] | undefined): boolean {
+    return hasKeyPrefixes(this.#member.replicated.service.format) || this.#versionAfter(service) >= this.#clockIdsSince;
+  }
+
+  #versionAfter(service: readonly ServiceRecord[] | undefined): number {
     const change = service?.findLast((record) => record.type === "Version");
-    return (change ?? this.#member.replicated.service).version >= this.#seedSince;
+    return (change ?? this.#member.replicated.service).version;
   }
 
   /**
@@ -168,5 +205,8 @@ export class EntryMaker {
     return values;
   }
 }
+
+/** A store remembers few epochs, so a slow disk or a garbage collection should not end one. */
+const EPOCH_PAUSE_MAX_MS = 10_000;
 
 type Append = MemberRequest & { readonly type: "append" };

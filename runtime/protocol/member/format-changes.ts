@@ -1,6 +1,7 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
-import { hasJobPauses, hasLeaderScheduling, hasSkippedCalls } from "../replicated/format-features.ts";
+import { hasJobPauses, hasKeyPrefixes, hasLeaderScheduling, hasSkippedCalls } from "../replicated/format-features.ts";
 import { type LogFormat, laterFormat } from "../replicated/log-formats.ts";
+import type { WorkId } from "../replicated/state-machine.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
@@ -66,7 +67,8 @@ export function rollbackRefusal(member: MemberContext, format: LogFormat, notes:
   const problem =
     skipProblem(member, format) ??
     pauseProblem(member, format) ??
-    (losesFormat3 ? rollbackProblem(member, notes) : undefined);
+    (losesFormat3 ? rollbackProblem(member, notes) : undefined) ??
+    keyProblem(member, format);
   if (problem === undefined) return undefined;
   const text = `the log cannot go back to format ${format}, because ${problem}. Until then no member can lead with LOG_FORMAT_MAX=${format}`;
   return new EngineError("ERR_STATE_MACHINE_VERSION", text);
@@ -82,6 +84,23 @@ function pauseProblem({ replicated }: MemberContext, format: LogFormat): string 
   const paused = Array.from(replicated.work.paused, (name) => replicated.jobTypeOf(name)).join(", ");
   if (paused === "") return undefined;
   return `job types are paused (${paused}): run hawser jobs URL --resume --type TYPE while the service runs without LOG_FORMAT_MAX`;
+}
+
+/** An earlier format derives each default key from the store's id, so the next attempt would have another key than the last. */
+function keyProblem({ replicated: { work, jobPort, service } }: MemberContext, format: LogFormat): string | undefined {
+  if (hasKeyPrefixes(format) || !hasKeyPrefixes(service.format)) return undefined;
+  const isUncertain = (workId: WorkId) => work.mayHaveRun(workId);
+  const started = [...work.jobs()].filter(
+    ({ workId, policy, begun }) => policy !== undefined && (begun > 0 || isUncertain(workId)),
+  );
+  const changesKey = (workId: WorkId) =>
+    work.keyPrefixes.prefixOf(workId) !== undefined && jobPort?.keysOf(workId)?.key === undefined;
+  const affected = [...started.map(({ workId }) => workId), ...(jobPort?.startedJobs(isUncertain) ?? [])].filter(
+    changesKey,
+  );
+  if (affected.length === 0) return undefined;
+  const others = affected.length > 1 ? ` and ${affected.length - 1} more` : "";
+  return `a worker may have used the workKey of job ${affected[0]}${others}, which would change: let such jobs finish or cancel them, and try again. hawser jobs URL --pause --type TYPE keeps others from starting`;
 }
 
 function rollbackProblem(

@@ -225,6 +225,7 @@ export class MemberCore {
         snapshots.stateRead(event.byteLength);
         return;
       case "look":
+        this.#parts.entries.look(member.options.clocks()[0]);
         time.check(commits);
         return;
       case "call":

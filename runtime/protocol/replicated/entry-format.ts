@@ -18,7 +18,8 @@ export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
     entry.ahead !== undefined ||
     entry.unbuiltIndexes !== undefined ||
     entry.service?.some(isServiceRecordOfFormat4);
-  const frameVersion = laterFormat(needsFormat3 ? 3 : format, needsFormat4 ? 4 : 1);
+  const contentFormat = entry.wallClock !== undefined ? 5 : needsFormat4 ? 4 : 1;
+  const frameVersion = laterFormat(needsFormat3 ? 3 : format, contentFormat);
   // An earlier format cannot name the format that an upgrade switches to.
   const change = entry.service?.findLast((record) => record.type === "Format");
   return encodeLogMessage(entry, change ? laterFormat(frameVersion, change.format as LogFormat) : frameVersion);

@@ -80,3 +80,8 @@ export function hasCodeAhead(format: number): boolean {
 export function hasStateOnDisk(format: number): boolean {
   return format > 3;
 }
+
+/** Whether each epoch gives the default keys of its jobs another prefix. */
+export function hasKeyPrefixes(format: number): boolean {
+  return format > 4;
+}

@@ -194,7 +194,7 @@ export class StagedChanges {
         digest.workAdded(change.job.capability, change.job.payload, change.job);
         work.resume(change.job);
       } else if (change.type === "reschedule") work.reschedule(change.workId, change.delayMs);
-      else work.skipIds(change.count);
+      else work.reserveIds(change.count);
     }
     this.drop();
   }

@@ -1,4 +1,4 @@
-import type { WorkRequest } from "../../../generated/protocol/messages.ts";
+import type { JobPart, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { reservedPrefix, versionsIn } from "./negotiation.ts";
 
 /**
@@ -31,9 +31,19 @@ export function storeIn(capability: string): string | undefined {
 }
 
 /** The idempotency key of a job, for other services. Programs store it, so its form never changes. */
-function workKeyOf(storeId: string, workId: number): string {
-  return `${storeId}-${workId}`;
+export function workKeyOf(prefix: string, workId: number): string {
+  return `${prefix}-${workId}`;
 }
+
+/** Whether a part has no key, or one of the default form. A leader sends those that do not begin with the store's id. */
+export function hasDefaultKey({ workId, key }: JobPart): boolean {
+  return (
+    key === undefined || /^[\da-f]{8}-[\da-f]{4}-80[\da-f]{2}-8000-[\da-f]{12}-(\d+)$/.exec(key)?.[1] === `${workId}`
+  );
+}
+
+/** A UUID, a hyphen, and a safe integer. */
+export const DEFAULT_KEY_BYTES_MAX = 53;
 
 /** The keys that a worker gets with a job. They are missing only if the store has no identity. */
 export function keysOf(

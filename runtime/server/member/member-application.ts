@@ -95,6 +95,8 @@ export class MemberApplication {
     const { options, state, storage, supervision, commitProblems, backups } = this.#parts;
     const error = role.role === "leader" ? (storage?.wrongLog() ?? backups.shipper?.guard.refusalAtStart()) : undefined;
     if (error !== undefined) {
+      // An operator may still choose this log, and remove the rows or the archive that show it to be an older copy.
+      if (error.code === "ERR_STORE_REPLACED" || error.code === "ERR_STORE_OUTDATED") this.#markAsCopy();
       this.#shell.step({ type: "failed", error });
       return;
     }
@@ -103,6 +105,18 @@ export class MemberApplication {
     this.#shell.step({ type: "role", role });
     backups.updateShipper();
     if (isLedByStranger(role, this.#parts.members)) options.onReport({ type: "ledByStranger", leader: role.leader });
+  }
+
+  #markAsCopy(): void {
+    const { engine, onReport } = this.#parts.options;
+    try {
+      engine.home?.markAsCopy?.();
+    } catch (error) {
+      onReport({
+        type: "engineProblem",
+        problem: `the next start may not notice this copy: ${(error as Error).message}`,
+      });
+    }
   }
 
   /** If this returns a promise, the next entry waits for it. */

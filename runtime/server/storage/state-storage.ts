@@ -244,7 +244,7 @@ export class StateStorage {
    * The error for a log that is lost, or older than the rows beside it. The server would serve a wrong state, and may have
    * the only copy of those rows. Call this after the replay, before the log grows.
    */
-  wrongLog(): Error | undefined {
+  wrongLog(): EngineError | undefined {
     const { appliedIndex } = this.#options.state.replicated;
     for (const { name, index, manifest } of this.#foundAtStart.splice(0)) {
       if (manifest === undefined) continue;

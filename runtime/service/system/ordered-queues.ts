@@ -1,9 +1,10 @@
 import { copyOfPayload } from "../../protocol/replicated/application-bytes.ts";
-import { hasJobParts } from "../../protocol/replicated/format-features.ts";
+import { hasJobParts, hasKeyPrefixes } from "../../protocol/replicated/format-features.ts";
 import { planOf } from "../../protocol/replicated/jobs/job.ts";
 import type { WorkId } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { partBytes } from "../../protocol/shared/frame-draft.ts";
+import { DEFAULT_KEY_BYTES_MAX } from "../../protocol/shared/job-notices.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
 import type { Message } from "../definition.ts";
@@ -135,12 +136,15 @@ export class OrderedQueues {
     if (handler?.combine === undefined || jobDetails.get(workId)?.isSplit === true) return alone;
     const [pieces, parts] = [[piece], [first]];
     // In format 3 the worker gets the ids and keys of the parts in the frame of the job.
-    const keyBytesMax = hasJobParts(systemCallsOf(context).logFormat()) ? KEY_BYTES_MAX : Number.POSITIVE_INFINITY;
+    const format = systemCallsOf(context).logFormat();
+    const defaultKeyBytes = hasKeyPrefixes(format) ? DEFAULT_KEY_BYTES_MAX : 0;
+    const keyBytesMax = hasJobParts(format) ? KEY_BYTES_MAX : Number.POSITIVE_INFINITY;
     for (let [bytes, keyBytes] = [payload.length, 0]; pieces.length < (handler.combineMax ?? 100); ) {
       const next = queued.first({ prefix: [line], after: [line, parts.at(-1)?.workId] });
       if (next === undefined) break;
       bytes += next.piece.length;
-      keyBytes += partBytes(jobDetails.get(next.workId)?.key);
+      const key = jobDetails.get(next.workId)?.key;
+      keyBytes += partBytes(key) + (key === undefined ? defaultKeyBytes : 0);
       if (bytes > sharedLimits.payloadBytesMax / 2 || keyBytes > keyBytesMax) break;
       // Decoders return views, which `combine` may change.
       const { message } = codec.decode(next.piece.slice());
@@ -163,5 +167,5 @@ export class OrderedQueues {
 }
 
 const LINE_LENGTH_MAX = 1_024;
-/** A frame has this much space beside the longest job. It is enough for 20,000 parts without custom keys. */
+/** A frame has this much space beside the longest job. It is enough for 3,000 parts without custom keys. */
 const KEY_BYTES_MAX = 200_000;

@@ -43,6 +43,16 @@ export class ServiceJobs implements JobPort {
     }).flat();
   }
 
+  *startedJobs(isUncertain: (workId: WorkId) => boolean): Generator<WorkId> {
+    const tables = this.#current.calls.system?.tables;
+    if (tables === undefined) return;
+    for (const { workId } of tables.failedJobs.all()) yield workId;
+    for (const { event } of tables.waiting.all()) if (event.type === "Job") yield event.workId;
+    for (const { workId, isSplit } of tables.jobDetails.all()) if (isSplit) yield workId;
+    for (const table of [tables.queued, tables.jobParts])
+      for (const { workId } of table.all()) if (isUncertain(workId)) yield workId;
+  }
+
   schedulingOf(capability: string): JobScheduling {
     const { handlers, functions, messages, jobNames } = this.#current.calls.code;
     const type = jobNames.current(capability);

@@ -26,7 +26,7 @@ export class DecisionChecks {
   readonly #world: ServiceWorld;
   readonly #leaderships = new Map<MemberProcess, Leadership>();
   #speaker: Leadership | undefined;
-  readonly #started = new Set<number>();
+  readonly #started = new Map<number, string | undefined>();
   /** The jobs that the state reports as not started by any worker. For an ended job, this is the last report. */
   readonly #unstarted = new Set<number>();
 
@@ -111,8 +111,10 @@ export class DecisionChecks {
     }
   }
 
-  started(workId: number): void {
-    this.#started.add(workId);
+  started(workId: number, workKey: string | undefined): void {
+    const first = this.#started.get(workId) ?? workKey;
+    check(first === workKey, "stable keys", () => `job ${workId} had the key ${first}, and now has ${workKey}`);
+    this.#started.set(workId, workKey);
     this.#checkUnstarted(workId);
   }
 

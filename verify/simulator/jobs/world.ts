@@ -13,7 +13,7 @@ import { DecisionChecks } from "./decision-checks.ts";
 import { CHORE_PRIORITY, priorityOfJob, type Scheduling, SchedulingChecks } from "./scheduling-checks.ts";
 
 /**
- * The world of a service in format 3 or 4 of the log, with more jobs and two types of them. Either the types have priorities and limits,
+ * The world of a service in format 3 to 5 of the log, with more jobs and two types of them. Either the types have priorities and limits,
  * or an operator changes the format back and forth while jobs run. The operator also pauses job types.
  */
 export class JobWorld extends ServiceWorld {
@@ -56,8 +56,8 @@ export class JobWorld extends ServiceWorld {
     return new Depot({ ...handlers, work: { Job, Chore: { ...ending, priority: CHORE_PRIORITY } } });
   }
 
-  override started(workId: number): void {
-    this.#decisions.started(workId);
+  override started(workId: number, workKey: string | undefined): void {
+    this.#decisions.started(workId, workKey);
   }
 
   override protocolVersion(): ProtocolVersion {
@@ -65,7 +65,7 @@ export class JobWorld extends ServiceWorld {
   }
 
   protected override firstRecords(): readonly ServiceRecord[] {
-    return [{ type: "Format", format: this.random.oneOf(3, 4) }];
+    return [{ type: "Format", format: this.random.oneOf(3, 4, 5) }];
   }
 
   protected override startClients(): void {
@@ -91,7 +91,8 @@ export class JobWorld extends ServiceWorld {
     const { consensus, random, oracle } = this;
     if (this.isCalm) return;
     this.after(random.around(1_000), () => this.#changeFormat());
-    const logFormat = oracle.replicated.service.format > 2 ? random.oneOf(2, 2, 2, 3, 4) : random.oneOf(3, 4);
+    const logFormat =
+      oracle.replicated.service.format > 2 ? random.oneOf(2, 2, 2, 3, 4, 5) : random.oneOf(3, 3, 4, 4, 5);
     if (consensus.leader?.isUp)
       consensus.leader.call({ type: "upgrade", version: undefined, logFormat, timeoutMs: 5_000, acceptsLoss: false });
   }
@@ -125,7 +126,7 @@ function drawJobProfile(random: Random, changesFormat: boolean): Profile {
   return {
     ...drawn,
     ...(changesFormat && { thinkMs: 1_000, durationMs: 30_000 }),
-    logFormatMax: 4,
+    logFormatMax: 5,
     memberVersions: drawn.memberVersions.map(() => 5),
     faultEveryMs: new Map([...drawn.faultEveryMs].map(([kind, meanMs]) => [kind, everyMs * meanMs])),
   };

@@ -9,7 +9,7 @@ import type {
 } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
 import { GatewayJobs } from "../../../runtime/protocol/client/gateway-jobs.ts";
-import { recallNotice } from "../../../runtime/protocol/shared/job-notices.ts";
+import { keysOf, recallNotice } from "../../../runtime/protocol/shared/job-notices.ts";
 import type { SkewedClock } from "../clock.ts";
 import { SessionProcess } from "../session-process.ts";
 import { check } from "../violation.ts";
@@ -38,7 +38,7 @@ interface ClientWorld extends World {
   readonly requests: Requests;
   readonly workersSaveSessions?: boolean;
   readonly groupsWatches?: boolean;
-  started?(workId: number): void;
+  started?(workId: number, workKey: string | undefined): void;
   protocolVersion(): ProtocolVersion;
   kill(worker: ServiceClient): void;
 }
@@ -206,7 +206,7 @@ export class ServiceClient extends SessionProcess {
     this.step(call);
   }
 
-  #startWork(request: WorkRequest): void {
+  #startWork(request: WorkRequest, workKey: string | undefined): void {
     const { random, clients } = this.world;
     const { workId, attempt, payload } = request;
     // A gateway is also told about attempts that ended before they were sent.
@@ -228,7 +228,7 @@ export class ServiceClient extends SessionProcess {
     if (this.role === "gateway") {
       const other = random.pick(clients.filter(({ role }) => role === "gateway"));
       const given = random.happens(0.2) ? ({ type: "Returned" } as const) : outcome;
-      if (!ends || given.type !== "Returned") this.world.started?.(workId);
+      if (!ends || given.type !== "Returned") this.world.started?.(workId, workKey);
       if (ends) other.after(durationMs, () => other.#request({ type: "FinishWork", workId, attempt, outcome: given }));
       return;
     }
@@ -237,7 +237,7 @@ export class ServiceClient extends SessionProcess {
       return `${this.name} starts job ${workId} beside ${[...this.#running].map((other) => other.workId)}`;
     });
     this.#running.add(request);
-    this.world.started?.(workId);
+    this.world.started?.(workId, workKey);
     this.after(durationMs, () => {
       if (behaviour === "Kills" && this.#running.has(request)) this.world.kill(this);
       else if (ends && this.#running.delete(request)) this.step({ type: "workEnded", request, outcome });
@@ -292,7 +292,7 @@ export class ServiceClient extends SessionProcess {
         this.watchers.delete(effect.watchId);
         return;
       case "startWork":
-        this.#startWork(effect.request);
+        this.#startWork(effect.request, keysOf(effect.request, effect.storeId).workKey);
         return;
       case "cancelWork":
         this.world.count("worker told of a cancel");

@@ -48,7 +48,7 @@ export class ServiceWorld extends World {
   declare readonly groupsWatches?: boolean;
 
   /** Notes that a worker has started a job. */
-  started?(workId: number): void;
+  started?(workId: number, workKey: string | undefined): void;
 
   /** The newest version that the next client speaks. */
   protocolVersion(): ProtocolVersion {

@@ -41,6 +41,8 @@ export interface JobPort {
   jobsWithPartKeys(): readonly WorkId[];
   /** The jobs that wait in ordered queues, and whose type has `combine`. */
   combinableJobs(): readonly WorkId[];
+  /** The jobs in the system tables that a worker may have had, and may get again. `isUncertain`: it precedes a restore. */
+  startedJobs(isUncertain: (workId: WorkId) => boolean): Iterable<WorkId>;
   schedulingOf(capability: string): JobScheduling;
   /** Returns `undefined` for a job without a custom key and without parts. */
   keysOf(workId: WorkId): JobKeys | undefined;

@@ -12,6 +12,7 @@ import { checkCapability, isRunning, type Job, type JobPlan } from "./job.ts";
 import { JobRates } from "./job-rates.ts";
 import type { JobUsage } from "./job-reserve.ts";
 import { JobRoutes, type RouteParts, type RouteRecord } from "./job-routes.ts";
+import { KeyPrefixes } from "./key-prefixes.ts";
 import type { Worker } from "./workers.ts";
 
 /** Stores a server request for a session. Returns false if the session does not exist or its outbox is full. */
@@ -33,7 +34,9 @@ export interface WorkCounts {
 }
 
 /** The snapshot records that belong to the queue. */
-type JobRecord = RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" | "JobRate" | "PausedJobs" });
+type JobRecord =
+  | RouteRecord
+  | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" | "JobRate" | "PausedJobs" | "KeyPrefix" });
 
 /** Takes the records of a snapshot in their order. The state is complete after `end`. */
 export interface Restoring<Record> {
@@ -54,6 +57,7 @@ export interface Restoring<Record> {
 export class JobQueue {
   readonly routes: JobRoutes;
   readonly rates: JobRates = new JobRates();
+  readonly keyPrefixes: KeyPrefixes = new KeyPrefixes();
   /**
    * The leader-scheduled jobs that changed stage or ended in the current entry, with their types. This is not
    * replicated state.
@@ -222,7 +226,14 @@ export class JobQueue {
     }
   }
 
+  /** Skips ids that no job of this store will have. */
   skipIds(count: number): void {
+    this.keyPrefixes.skipped(this.#lastWorkId, count);
+    this.#lastWorkId += count;
+  }
+
+  /** Takes ids for jobs that may come later, by `resume`. */
+  reserveIds(count: number): void {
     this.#lastWorkId += count;
   }
 
@@ -392,6 +403,7 @@ export class JobQueue {
       yield { type: "Work", workId, capability, payload, holder, attempts };
     }
     yield* this.rates.snapshot();
+    yield* this.keyPrefixes.records;
     for (const capability of this.paused) yield { type: "PausedJobs", capability };
     const failedCount = this.failedCount > 0 ? this.failedCount : undefined;
     const uncertain = this.#uncertainUpTo > 0 && { uncertainUpTo: this.#uncertainUpTo };
@@ -402,12 +414,14 @@ export class JobQueue {
   restoring(): Restoring<JobRecord> {
     for (const all of [this.routes, this.rates, this.#pending, this.#given, this.#deadlines, this.#counts]) all.clear();
     this.#bytesByType.clear();
+    this.keyPrefixes.clear();
     this.paused = new Set();
     this.#pendingBytes = this.#lastWorkId = this.#uncertainUpTo = this.failedCount = 0;
     const routes: RouteRecord[] = [];
     const add = (record: JobRecord) => {
       if (record.type === "Work") this.#restoreJob(record);
       else if (record.type === "JobRate") this.rates.restore(record);
+      else if (record.type === "KeyPrefix") this.keyPrefixes.add(record);
       else if (record.type === "PausedJobs") this.pause([record.capability]);
       else if (record.type !== "WorkEnd") routes.push(record);
       else {

@@ -5,7 +5,7 @@ import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import { parseCallerContext } from "../../replicated/session.ts";
 import { keyBytes } from "../../shared/frame-draft.ts";
 import { storeNotice } from "../../shared/job-notices.ts";
-import { hasServices } from "../../shared/versions.ts";
+import { hasJobKeys, hasServices } from "../../shared/versions.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
 import { nextPauseMs } from "../link-pause.ts";
 import type { LiveSession } from "../live-session.ts";
@@ -100,13 +100,17 @@ export class JobDelivery {
       const content = first.work(now);
       if (content === undefined) continue;
       const { logIndex } = first;
-      const storeId = replicated.service.identity?.storeId;
+      const { workId, attempt, capability, payload, timeout } = content;
+      const { keyPrefixes } = replicated.work;
+      const getsKeys = hasJobKeys(connection.version);
+      // An older worker derives each key from the last notice, and must get the same key as a newer one.
+      const storeId = (getsKeys ? undefined : keyPrefixes.prefixOf(workId)) ?? replicated.service.identity?.storeId;
       if (storeId !== undefined && storeId !== line.storeId) {
         line.storeId = storeId;
         output.send(connection, { ...STORE_NOTICE, capability: storeNotice(storeId), logIndex });
       }
-      const { workId, attempt, capability, payload, timeout, key, parts } = content;
-      line.stepBytes += payload.length + keyBytes(content);
+      const { key, parts } = getsKeys ? keyPrefixes.keysOf(workId, content) : content;
+      line.stepBytes += payload.length + keyBytes({ key, parts });
       this.#used.add(line);
       const request = { type: "WorkRequest", workId, attempt, capability, logIndex, payload, timeout } as const;
       output.send(connection, (key ?? parts) === undefined ? request : { ...request, key, parts });

@@ -1,0 +1,38 @@
+/**
+ * The rule `clockIds`: where the ids of calls and jobs continue when an epoch begins.
+ *
+ * A store cannot know whether it is a copy, so every epoch acts as if it were. It starts its ids at the wall clock's
+ * microseconds since 2025. No service uses a million ids a second, so that is above all ids that any copy has issued, however
+ * often that copy has restarted. The origin is fixed, because a copy may be older than any origin that a store could record.
+ *
+ * These numbers decide the outcomes of logged calls, so they never change.
+ */
+import { idGapSince } from "../shared/id-gap.ts";
+
+/** What distinguishes one epoch from the epochs of other copies. */
+export interface EpochOrigin {
+  readonly epoch: number;
+  /** The leader's wall clock. */
+  readonly wallUnixMs: number;
+  /** The time of the entry before. */
+  readonly previousUnixMs: number;
+}
+
+/** How many ids to skip after `lastId`. */
+export function gapToClock(lastId: number, { epoch, wallUnixMs, previousUnixMs }: EpochOrigin): number {
+  const clockId = (wallUnixMs - ORIGIN_UNIX_MS) * IDS_PER_MS;
+  const isPlausible = wallUnixMs >= previousUnixMs && clockId <= CLOCK_ID_MAX;
+  // Two epochs can begin in the same millisecond.
+  if (isPlausible && lastId < clockId + IDS_PER_MS) return Math.max(0, clockId - lastId);
+  // The clock is wrong, or the ids are ahead of it, as after an import. The gap of a restore passes the rest of the last
+  // epoch. Only the random part separates this start from other starts of the same copy.
+  const sinceUnixMs = Math.max(previousUnixMs, ORIGIN_UNIX_MS);
+  return idGapSince(sinceUnixMs, isPlausible ? wallUnixMs : sinceUnixMs) + (epoch % RANDOM_GAP_MAX);
+}
+
+const ORIGIN_UNIX_MS = 1_735_689_600_000;
+const IDS_PER_MS = 1_000;
+/** The year 2096. A clock that is far ahead thus leaves three quarters of the safe integers. */
+const CLOCK_ID_MAX = 2 ** 51;
+/** The safe integers last for a million such gaps, even after the largest import. */
+const RANDOM_GAP_MAX = 2 ** 32;

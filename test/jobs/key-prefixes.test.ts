@@ -1,0 +1,116 @@
+/** A default `workKey` never repeats in a copy that nothing detects, and never changes while a worker may know it. */
+
+import { connect, type WorkAttempt } from "hawser/client";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { mail } from "../support/club.ts";
+import { post } from "../support/post.ts";
+import { moveWallClock, undetectableCopy } from "../support/undetectable-copy.ts";
+import { built, combining, type PostOffice, SENT, startPostOffice, withJobs } from "./post-office.ts";
+import { workerKinds } from "./worker-kinds.ts";
+
+const jobs = withJobs(combining);
+const add = ({ run }: PostOffice) => run(({ work }) => work.add(mail("ann")));
+const storeIdOf = ({ server }: PostOffice) => server.status().identity?.storeId;
+const poll = async ({ url }: PostOffice) => (await post(`${url}/work/Mail`)).headers.get("work-key");
+
+async function restarted(office: PostOffice & { directory: string }): ReturnType<typeof startPostOffice> {
+  await office.stop();
+  return startPostOffice(jobs, { directory: office.directory });
+}
+
+/** A stopped store with one job of each of two epochs. */
+async function twoEpochs(): Promise<string> {
+  const first = await startPostOffice(jobs);
+  await add(first);
+  const second = await restarted(first);
+  await add(second);
+  await second.stop();
+  return second.directory;
+}
+
+test("copies that run at once agree on the keys of stored jobs, and give new jobs different keys, whatever the worker", async () => {
+  const directory = await twoEpochs();
+  const start = async () => {
+    const office = await startPostOffice(jobs, { directory: undetectableCopy(directory) });
+    expect(await add(office)).toBe(3);
+    return office;
+  };
+  const keysByCopy: unknown[][] = [];
+  for (const startWorker of Object.values(workerKinds)) {
+    const { next } = await startWorker(await start(), { slots: 3 });
+    const started = [await next(), await next(), await next()].sort((first, second) => first.workId - second.workId);
+    keysByCopy.push(started.map(({ workKey }) => workKey));
+  }
+  const oldKeys: unknown[] = [];
+  const Mail = (_: unknown, { workKey }: WorkAttempt) => {
+    oldKeys.push(workKey);
+    return SENT;
+  };
+  const members = { a: (await start()).server.address };
+  const old = await connect({ members, codec: built.clientCodec(1), protocolVersionMax: 3, work: { Mail } });
+  onTestFinished(() => old.close());
+  await expect.poll(() => oldKeys.length).toBe(3);
+  keysByCopy.push(oldKeys);
+  expect([0, 1, 2].map((job) => new Set(keysByCopy.map((keys) => keys[job])).size)).toEqual([1, 1, 4]);
+  for (const key of keysByCopy.flat()) expect(key).toMatch(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}-[123]$/);
+});
+
+test("a machine that is resumed with its memory takes a new prefix, and its sessions continue", async () => {
+  const office = await startPostOffice(jobs);
+  const nextPrefix = async () => (await add(office).then(() => poll(office)))?.slice(0, 36);
+  const storeId = storeIdOf(office);
+  expect(await nextPrefix()).toBe(storeId);
+  moveWallClock(60_000);
+  const resumed = await nextPrefix();
+  expect([resumed === storeId, await nextPrefix()]).toEqual([false, resumed]);
+});
+
+test("a job of format 4 keeps its key after the upgrade", async () => {
+  const old = await startPostOffice(jobs, { logFormatMax: 4 });
+  await add(old);
+  const office = await restarted(old);
+  await add(office);
+  await office.server.upgrade();
+  await add(office);
+  const storeId = storeIdOf(office);
+  expect([await poll(office), await poll(office)]).toEqual([`${storeId}-1`, `${storeId}-2`]);
+  expect(await poll(office)).not.toContain(storeId);
+});
+
+describe("the parts of a combined job", () => {
+  const queue = ({ run }: PostOffice, length: number) =>
+    run(({ work }) => Array.from({ length }, () => work.inOrder("x", mail(""))).length);
+
+  test("have the prefixes of their own epochs", async () => {
+    const first = await startPostOffice(jobs);
+    await queue(first, 2);
+    const office = await restarted(first);
+    await queue(office, 1);
+    await office.run(({ work }) => work.cancel(1));
+    const { partKeys, workKey } = await (await workerKinds.native(office)).next();
+    expect(partKeys).toEqual([`${storeIdOf(office)}-2`, workKey?.replace(/4$/, "3")]);
+    expect(workKey).not.toContain(storeIdOf(office));
+  });
+
+  test("are still left out of a header that they do not fit", async () => {
+    const office = await restarted(await startPostOffice(jobs));
+    await queue(office, 100);
+    await office.run(({ work }) => work.cancel(1));
+    const { status, headers } = await post(`${office.url}/work/Mail`);
+    expect([status, headers.get("work-part-keys")]).toEqual([200, null]);
+  });
+});
+
+test("the log goes back to format 4 only when no key that a worker knows would change", async () => {
+  const office = await startPostOffice(jobs, { directory: await twoEpochs() });
+  const goBack = () => office.server.upgrade({ logFormat: 4 });
+  const worker = await workerKinds.native(office, { slots: 2 });
+  const [, second] = [await worker.next(), await worker.next()];
+  await expect(goBack()).rejects.toThrow("the workKey of job 2, which would change");
+  second.fail("no answer");
+  await expect.poll(office.jobs).toContain("2 failed");
+  await expect(goBack()).rejects.toThrow("the workKey of job 2, which would change");
+  await office.run(({ work }) => [work.cancel(2), work.add(mail("later"), { delayMs: 60_000 })]);
+  await goBack();
+  expect((await restarted(office)).server.status().logFormat).toBe(4);
+});
