@@ -1,5 +1,5 @@
 /** Servers with their state on disk: kills inside checkpoints and conversions, power cuts, and flipped bits. */
-import { closeSync, openSync, readdirSync, readFileSync, statSync, writeSync } from "node:fs";
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, statSync, writeSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Random } from "../../shared/random.ts";
 import type { EventContext } from "../events.ts";
@@ -127,7 +127,8 @@ async function flipStateBit(context: EventContext, { flips }: Seen): Promise<voi
       if (server.isDown) stops += 1;
       server.start();
       server.mayFailWith = "ERR_STORE_FAILED";
-      return (await takeSnapshot(testbed, server)) && isGone();
+      // Newer checkpoints may do without the file, but a member that has noted the damage is still going to stop.
+      return (await takeSnapshot(testbed, server)) && isGone() && !existsSync(join(state, "damage"));
     });
   }
   flips.push({ at: now(), file, stops });
