@@ -25,13 +25,19 @@ messages:
       doc: Only this store of this deployment may write to the archive.
       fields:
         deployment: { type: string<u8>, example: shop/production, doc: "The setting BACKUP_OWNER." }
-        storeId: { type: string<u8>, example: 3f0c1a52-7d1e-4b7a-9c55-0e2b6f1d8a90, doc: "Its copies have it too." }
+        storeId: { type: uuid, example: 3f0c1a52-7d1e-4b7a-9c55-0e2b6f1d8a90, doc: "Its copies have it too." }
         index: { type: u53, example: 12, doc: "An entry that the store has." }
         epoch: { type: u53, example: 81985529216486, doc: "The epoch of that entry." }
         restoreIndex:
           type: u53?
           example: 0
           doc: The entry at which the store was last restored, or 0. Absent if its leader has yet to write that entry.
+        restoredEpoch:
+          type: u53?
+          example: 81985529216486
+          doc: >-
+            If a restore from this archive wrote the record, the epoch of its last archived entry, which precedes
+            `index`.
         deposed:
           type: "list<u16, string<u8>>"
           example: [0123456789ab]

@@ -3,7 +3,9 @@ import { connect } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { EngineError } from "../engine/consensus.ts";
 import { hasData, openDirectorySource } from "../engine/inspection/index.ts";
+import type { MachineVersions } from "../protocol/replicated/machine-versions.ts";
 import { Archive } from "../server/archive/archive.ts";
+import { type ArchiveView, chosenEntry } from "../server/archive/history/ownership.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import { refusedRestore, takeOverCode } from "../server/archive/owner-refusals.ts";
 import { readEnds, readView } from "../server/archive/read-tree.ts";
@@ -21,15 +23,14 @@ export interface RestoringServer {
   readonly certificates: Certificates;
   readonly log: Logger;
   readonly signal: AbortSignal;
-  /** The oldest version of the state machine that this code has. */
-  readonly oldestVersion: number;
+  readonly versions: MachineVersions;
   readonly loadTables: RestoreTarget["loadTables"];
 }
 
 /** Resolves when the server may start. A store with data is left alone. */
 export async function autoRestore(
   backup: ContinuousBackupOptions,
-  { settings, certificates, log, signal, oldestVersion, loadTables }: RestoringServer,
+  { settings, certificates, log, signal, versions, loadTables }: RestoringServer,
 ): Promise<void> {
   const target = targetOf(settings, certificates);
   // The server's own start waits longer for an unreachable store, and gives a better error. But that start must not create a
@@ -39,14 +40,20 @@ export async function autoRestore(
   const archive = new Archive(backup.to, backup.key, (problem) => say(`Trying again: ${problem}`));
   signal.addEventListener("abort", () => archive.close());
   try {
-    const takeOver = await takeOverFor(archive, backup);
+    const view = await readView(archive);
+    const takeOver = takeOverFor(archive, view, backup);
     const sign = await signOfLife(archive, settings);
     if (sign !== undefined) {
       if (await target.hasData()) return;
       const advice = "Correct DATA, ETCD or ETCD_PREFIX. If this server is to be a copy, give it no BACKUP_TO";
       throw new EngineError("ERR_STORE_REPLACED", `the store has no data, but the service runs: ${sign}. ${advice}`);
     }
-    const reached = await restoreState(archive, {}, { ...target, oldestVersion, loadTables, takeOver }, say);
+    const reached = await restoreState(
+      archive,
+      chosenEntry(view) ?? {},
+      { ...target, versions, loadTables, takeOver },
+      say,
+    );
     if (reached === undefined) return say(`The store has no data, and ${archive.name} has no state.`);
     const fields = { event: "restored", index: reached.index, at: new Date(reached.atUnixMs).toJSON() };
     log.warn(fields, "the store had no data, and was restored from the archive");
@@ -59,12 +66,12 @@ export async function autoRestore(
   }
 }
 
-/** Only the recorded deployment restores by itself. Resolves with `undefined` if the archive has no owner and gets none. */
-async function takeOverFor(
+/** Only the recorded deployment restores by itself. Returns `undefined` if the archive has no owner and gets none. */
+function takeOverFor(
   archive: Archive,
+  view: ArchiveView,
   { owner, takeOver }: ContinuousBackupOptions,
-): Promise<TakeOver | undefined> {
-  const view = await readView(archive);
+): TakeOver | undefined {
   const { record, tree } = view;
   if (tree.live.length === 0 || (owner === undefined && record.number === 0)) return undefined;
   const isAllowed = record.owner?.deployment === owner || takeOver === takeOverCode(view, owner);

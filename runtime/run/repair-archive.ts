@@ -5,10 +5,12 @@
  */
 import { type ConsensusEngine, EngineError } from "../engine/consensus.ts";
 import { lmdbEngine } from "../engine/lmdb/index.ts";
+import { FOR_ROLLBACK } from "../protocol/replicated/migrator.ts";
+import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { Archive } from "../server/archive/archive.ts";
 import type { RestorePlan } from "../server/archive/history/restore-plan.ts";
-import { REPAIR_ATTEMPT, snapshotPath } from "../server/archive/names.ts";
+import { REPAIR_ATTEMPT, type SnapshotFile, snapshotPath } from "../server/archive/names.ts";
 import { copyPlan } from "../server/archive/restore-archive.ts";
 import { withIntactFiles } from "../server/archive/restore-run.ts";
 import { uploadParts } from "../server/archive/snapshot-upload.ts";
@@ -25,6 +27,13 @@ interface Repair {
   readonly archive: Archive;
 }
 
+interface Outcome {
+  /** The first entry that the code cannot replay, and whether the leader has changed again after it. */
+  readonly failedIndex: number | undefined;
+  readonly hasLaterLeader: boolean;
+  readonly snapshot?: SnapshotFile;
+}
+
 /** Resolves with why this code cannot supply a snapshot, or with `undefined` if it has, or need not. */
 export async function repairArchive(
   program: ProgramOptions,
@@ -35,9 +44,23 @@ export async function repairArchive(
   if (backup === undefined) throw new InvalidArgumentError("--repair-archive needs BACKUP_TO or --backup-to");
   const archive = new Archive(backup.to, backup.key, (problem) => print(`Trying again: ${problem}`));
   try {
-    const summary = await withIntactFiles(archive, {}, print, (plan) => repairBy(plan, { program, settings, archive }));
-    if (summary === undefined) throw new InvalidArgumentError(`${archive.name} has no state of a continuous backup`);
-    print(summary);
+    const repairWith = (stateMachine: StateMachine) =>
+      withIntactFiles(archive, {}, print, (plan) =>
+        repairBy(plan, { program: { ...program, stateMachine }, settings, archive }),
+      );
+    const own = await repairWith(program.stateMachine);
+    if (own === undefined) throw new InvalidArgumentError(`${archive.name} has no state of a continuous backup`);
+    // `--roll-back` runs another form of this code, and only that can replay its entries.
+    const forRollback = own.hasLaterLeader ? Reflect.get(program.stateMachine, FOR_ROLLBACK)?.() : undefined;
+    const snapshot = (forRollback && (await repairWith(forRollback))?.snapshot) ?? own.snapshot;
+    if (snapshot !== undefined)
+      print(
+        `Stored the snapshot of entry ${snapshot.index} in ${snapshot.chain.name}. Now restore into an empty store, and start the code that ran last.`,
+      );
+    else if (own.failedIndex === undefined)
+      print("This code replays all entries, so a restore starts with it. Nothing was stored.");
+    else
+      return `this code cannot replay entry ${own.failedIndex}, and no snapshot is missing before it: use the code, files and settings that wrote it; hawser restore --list shows its time`;
     return undefined;
   } catch (error) {
     if (isInconclusive(error)) throw error;
@@ -47,17 +70,15 @@ export async function repairArchive(
   }
 }
 
-async function repairBy(plan: RestorePlan, repair: Repair): Promise<string> {
+async function repairBy(plan: RestorePlan, repair: Repair): Promise<Outcome> {
   const { archive } = repair;
   const failedIndex = await withServerOn(plan, repair, firstFailedEntry);
   const change = plan.leaderChanges.findLast(({ index }) => index <= (failedIndex ?? index));
-  if (change?.chain === undefined) {
-    if (failedIndex === undefined)
-      return "This code replays all entries, so a restore starts with it. Nothing was stored.";
-    const problem = `this code cannot replay entry ${Math.max(failedIndex, plan.snapshot.index + 1)}`;
-    const advice = "use the code, files and settings that wrote it; hawser restore --list shows its time";
-    throw new EngineError("ERR_DIVERGED", `${problem}, and no snapshot is missing before it: ${advice}`);
-  }
+  const outcome = {
+    failedIndex: failedIndex && Math.max(failedIndex, plan.snapshot.index + 1),
+    hasLaterLeader: change !== plan.leaderChanges.at(-1),
+  };
+  if (change?.chain === undefined) return outcome;
   const { index, chain } = change;
   const before = { ...plan, logs: plan.logs.filter(({ from }) => from < index) };
   const { snapshot } = await withServerOn(before, repair, async (server) => {
@@ -65,7 +86,7 @@ async function repairBy(plan: RestorePlan, repair: Repair): Promise<string> {
     return uploadParts(archive, { chain, attempt: REPAIR_ATTEMPT }, server.idleBackup);
   });
   await archive.write(snapshotPath(snapshot), { type: "BackupComplete" });
-  return `Stored the snapshot of entry ${snapshot.index} in ${chain.name}. Now restore into an empty store, and start the newer code.`;
+  return { ...outcome, snapshot };
 }
 
 async function firstFailedEntry(server: Server): Promise<number | undefined> {

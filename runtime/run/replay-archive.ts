@@ -59,8 +59,8 @@ async function restoreInto(
   print: (line: string) => void,
 ): Promise<RestoredState> {
   const archive = new Archive(to, key, (problem) => print(`Trying again: ${problem}`));
-  const { oldestVersion } = versionsOf(stateMachine);
-  const target = { engine: async () => lmdbEngine({ directory }), hasData: async () => false, oldestVersion };
+  const versions = versionsOf(stateMachine);
+  const target = { engine: async () => lmdbEngine({ directory }), hasData: async () => false, versions };
   try {
     print(`Restoring ${archive.name} into the temporary directory ${directory}.`);
     const restored = await restoreState(archive, {}, target, print);

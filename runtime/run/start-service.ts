@@ -139,9 +139,9 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
       log.info({ member, event: "starting", adminAddress }, "the server starts");
       for (const problem of settings.warnings) log.warn({ member, event: "settingUnused" }, problem);
       void credentials.fetchKeys();
-      const { oldestVersion } = versionsOf(options.stateMachine);
+      const versions = versionsOf(options.stateMachine);
       const loadTables = tableLoaderOf(settings, options);
-      await restoreIfLost(server, { settings, certificates: credentials.certificates, log, oldestVersion, loadTables });
+      await restoreIfLost(server, { settings, certificates: credentials.certificates, log, versions, loadTables });
       await settings.naming(() => server.start());
       const listeners = { addresses: server.addresses, http: web?.endpoint, adminAddress };
       logEndpoints({ program: options, settings, isDev, ...listeners }, member, log);

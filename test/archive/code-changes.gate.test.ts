@@ -3,6 +3,7 @@ import { startService } from "hawser/run";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { DEFAULTS } from "../../runtime/run/options.ts";
 import { repairArchive } from "../../runtime/run/repair-archive.ts";
+import { rollBack } from "../../runtime/run/roll-back.ts";
 import { Settings } from "../../runtime/run/settings.ts";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { deferred } from "../../runtime/shell/deferred.ts";
@@ -60,7 +61,7 @@ function holdSnapshots() {
     return content.type === "BackupPart" ? held.promise : write.call(this, path, content);
   });
   cleanup(() => spy.mockRestore());
-  return async ({ stop }: { stop(): Promise<void> }) => {
+  return async ({ stop }: { stop(): Promise<unknown> }) => {
     held.reject(new Error("the upload has failed"));
     await stop();
     spy.mockRestore();
@@ -127,4 +128,25 @@ describe.each(["a release", "a changed file"])("after %s", (change) => {
     expect(await restore(at("archive"), "--verify")).toMatchObject({ code: 0 });
     expect(await (await launch(newer, "empty")).pay()).toEqual([...migrated, 2, 2]);
   });
+});
+
+test("after a rollback without a snapshot, one repair with the code that was rolled back is enough", async () => {
+  const project = await Project.released(schema);
+  const older = codeOf(await project.build(), 1);
+  await project.edit("cents: int", "cents: int, note: string?").release();
+  const newer = codeOf(await project.build(), 2);
+  const first = await launch(newer, "data");
+  await first.pay();
+  await until(() => first.backup()?.ageMs === 0);
+  await first.pay();
+  await holdSnapshots()(first);
+  const settings = Settings.of({ ...settingsOf(), data: at("data") }, DEFAULTS);
+  await holdSnapshots()({ stop: () => rollBack({ stateMachine: newer.machine() }, settings) });
+  const lose = holdSnapshots();
+  const second = await launch(older, "data");
+  await second.pay();
+  await lose(second);
+  await expect(launch(older, "new")).rejects.toThrow("--repair-archive");
+  expect(await repair(newer)).toBeUndefined();
+  expect(await (await launch(older, "new")).pay()).toEqual([2, 2, 1, 1]);
 });

@@ -152,6 +152,17 @@ test("a server that still runs after a takeover stops, and uploads nothing more"
   expect(await serveOnce("new", "b")).toBe("a,b");
 });
 
+test("a takeover at an earlier entry holds if its volume is lost before the first start", async () => {
+  const first = await launch({ data: at("data") });
+  await ship(first, "a");
+  const index = `${first.server.appliedIndex}`;
+  await ship(first, "wrong");
+  await first.stop();
+  await restore(at("archive"), "--data", at("lost"), "--take-over", "--at", index);
+  expect(await serveOnce("empty", "b")).toBe("a,b");
+  expect(await serveOnce("also-empty", "c")).toBe("a,b,c");
+});
+
 test("a restore that fails at its last file has not taken over", async () => {
   const first = await launch({ data: at("data"), backupTo: "off", backupSameDisk: undefined });
   const client = await connect({ members: { a: first.address } });
@@ -204,7 +215,7 @@ test("the owner stays the owner after it has accepted a divergence", async () =>
 test("of several takeovers at once, one wins", async () => {
   const archive = new Archive(at("archive"), undefined);
   const before = await archive.ownerRecord();
-  const store = { deployment: "production", storeId: "store", index: 1, epoch: 1, deposed: [] };
+  const store = { deployment: "production", storeId: crypto.randomUUID(), index: 1, epoch: 1, deposed: [] };
   const outcomes = await Promise.allSettled(Array.from({ length: 8 }, () => archive.replaceOwner(before, store)));
   const won = outcomes.filter((outcome) => outcome.status === "fulfilled");
   expect(won.map(({ value }) => value)).toEqual([await archive.ownerRecord()]);

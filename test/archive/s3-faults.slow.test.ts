@@ -92,7 +92,7 @@ describeWithS3("behind a faulty proxy", (kind) => {
     vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
   });
 
-  const claimant = { deployment: "shop", storeId: "store", index: 1, epoch: 1, deposed: [] };
+  const claimant = { deployment: "shop", storeId: crypto.randomUUID(), index: 1, epoch: 1, deposed: [] };
 
   test("a takeover loses to one that has written between its check and its write", async () => {
     const archive = archiveAt((await bucket()).to);
@@ -126,8 +126,9 @@ describeWithS3("behind a faulty proxy", (kind) => {
     await (await run(to, "a", { owner: "shop" })).stop();
     Object.assign(limits, { archiveStartTimeoutMs: 50, archiveRequestTimeoutMs: 600_000, archiveStopTimeoutMs: 50 });
     fault = () => {};
-    const { reports, client } = await start("data", { continuousBackup: { to, owner: "shop" } });
+    const { reports, client, server } = await start("data", { continuousBackup: { to, owner: "shop" } });
     await order(client, "b");
+    expect(server.status().continuousBackup?.problem).toContain("may be outdated");
     expect(reports).toContainEqual({ type: "engineProblem", problem: expect.stringContaining("has not answered") });
   });
 

@@ -18,6 +18,8 @@ import { readView } from "./read-tree.ts";
 
 /** Keeps a server from serving and from writing while its store is not the service of its archive. */
 export class OwnerGuard {
+  /** Whether the start could not read the archive, and the store has not been admitted since. */
+  isUnchecked = false;
   readonly #options: CheckedContinuousBackup;
   readonly #replicated: ReplicatedState;
   readonly #isOnDisk: boolean;
@@ -37,10 +39,12 @@ export class OwnerGuard {
    */
   async readAtStart(): Promise<void> {
     const { archive } = this.#options;
+    this.isUnchecked = true;
     // An archive that answers gets more time, because a long one has many files to list.
     const hasAnswered = (await withTimeout(archive.chains(), limits.archiveStartTimeoutMs)) !== undefined;
     if (hasAnswered) this.#atStart = await withTimeout(readView(archive), limits.archiveRequestTimeoutMs);
     if (this.#atStart === undefined) throw new Error(`${archive.name} has not answered in time`);
+    this.isUnchecked = false;
   }
 
   /** Why the loaded store must not serve. The result is certain only if the member has applied all committed entries. */
@@ -78,6 +82,7 @@ export class OwnerGuard {
       });
     }
     this.#admittedUnder = record;
+    this.isUnchecked = false;
   }
 
   /** Whether a newer record exists. This costs one request, so it can precede each upload. */

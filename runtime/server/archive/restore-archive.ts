@@ -6,6 +6,7 @@ import { readLogEntry } from "../../engine/log-reading.ts";
 import { encodeChunk, encodeEntry } from "../../protocol/replicated/entry-format.ts";
 import { hasJobParts } from "../../protocol/replicated/format-features.ts";
 import { formatOfSnapshot, laterFormat } from "../../protocol/replicated/log-formats.ts";
+import type { MachineVersions } from "../../protocol/replicated/machine-versions.ts";
 import { type ClockReport, EntryClock } from "../../protocol/server/entry-clock.ts";
 import { limits } from "../../protocol/server/limits.ts";
 import { idGapSince } from "../../protocol/shared/id-gap.ts";
@@ -23,8 +24,12 @@ import type { TakeOver } from "./take-over.ts";
 /** The last entry that a plan has given. */
 export type Reached = Moment & { readonly hasPartKeys: boolean };
 
-/** Without `takeOver`, the store is a fork that cannot write to an archive with an owner. */
-export type ArchiveTarget = RestoreTarget & { readonly takeOver?: TakeOver | undefined };
+export interface ArchiveTarget extends RestoreTarget {
+  /** The versions of the code that will start the store, if that is known. */
+  readonly versions?: MachineVersions;
+  /** Without it, the store is a fork that cannot write to an archive with an owner. */
+  readonly takeOver?: TakeOver | undefined;
+}
 
 type Moment = Pick<Point, "index" | "atUnixMs">;
 
@@ -55,13 +60,13 @@ export async function restorePlan(
   try {
     // The store is not touched before the key is known to fit.
     const first = (await chunks.next()).value as Chunk;
-    const course = new Course(plan, first.service, target.oldestVersion, say);
+    const course = new Course(plan, first.service, target.versions, say);
     // This machine's clock may be behind.
     const idGapAt = (unixMs: number) =>
       (first.service?.owedGap ?? 0) + idGapSince(course.reached.atUnixMs, Math.max(unixMs, plan.newestUnixMs));
     // A new release can load the snapshot of the last stop, but cannot end sessions in its version. So its leader ends them
     // after the upgrade, as after a restore from a file.
-    const isOwed = plan.logs.length === 0 && (first.service?.version ?? 1) < (target.oldestVersion ?? 0);
+    const isOwed = plan.logs.length === 0 && (first.service?.version ?? 1) < (target.versions?.oldestVersion ?? 0);
     const epoch = newEpoch();
     // The snapshot and the entries are read in either order. A restore that fails at a file must leave the owner as it is.
     let unreadCount = 2;
@@ -69,7 +74,8 @@ export async function restorePlan(
       unreadCount -= 1;
       if (unreadCount > 0) return;
       const [{ storeId }, index] = [plan.snapshot.chain, course.reached.index + 1];
-      await target.takeOver?.({ storeId, index, epoch, restoreIndex: isOwed ? undefined : index });
+      const restoredEpoch = (plan.logs.findLast(({ from }) => from < index)?.file ?? plan.snapshot).epoch;
+      await target.takeOver?.({ storeId, index, epoch, restoredEpoch, restoreIndex: isOwed ? undefined : index });
     }
     async function* bytes(): AsyncGenerator<Uint8Array> {
       yield first.encode(isOwed ? idGapAt(Date.now()) : undefined);
@@ -125,7 +131,7 @@ class Course {
   /** Describes the code that made the last calls. The same code must apply the entry that ends the sessions. */
   codeAhead: LogEntry["ahead"];
   readonly #version: number;
-  readonly #oldestVersion: number | undefined;
+  readonly #codeVersions: MachineVersions | undefined;
   readonly #print: Print;
   /** Whether an entry so far has called the state machine. */
   #hasCalls = false;
@@ -134,7 +140,7 @@ class Course {
   constructor(
     { snapshot, code }: RestorePlan,
     service: Chunk["service"],
-    oldestVersion: number | undefined,
+    codeVersions: MachineVersions | undefined,
     say: Print,
   ) {
     this.reached = { ...snapshot, hasPartKeys: hasJobParts(formatOfSnapshot(service)) };
@@ -142,8 +148,9 @@ class Course {
     const version = code?.exclusiveVersion ?? 0;
     if (version > this.#version) this.codeAhead = { version, mode: "Exclusive" };
     this.#limits = service?.limits;
-    this.#oldestVersion = oldestVersion;
+    this.#codeVersions = codeVersions;
     this.#print = say;
+    this.#refuseOlderCode(this.#version);
   }
 
   add({ index, atUnixMs, service = [], records, ahead: codeAhead }: ArchivedEntry): void {
@@ -154,16 +161,27 @@ class Course {
     for (const record of service) {
       if (record.type === "Limits") this.#limits = record.values;
       if (record.type !== "Version" || record.version === this.#version) continue;
+      this.#refuseOlderCode(record.version);
       // New code can load an older snapshot and upgrade it, as it does at a deploy.
       if (record.version > this.#version && !this.#hasCalls) continue;
       const versions = `${Math.min(record.version, this.#version)} and ${Math.max(record.version, this.#version)}`;
       const problem = `Entry ${index} changes the version after the snapshot, so only code with both versions ${versions} can start this state. If none has (by oldestVersion), ${REPAIR_ADVICE}. --at ${index - 1} gives the state before the change, and loses the later entries.`;
       // Fails before the store is filled, because a filled store is not restored again, and neither release could start
       // it.
-      if (this.#version < (this.#oldestVersion ?? 0)) throw new EngineError("ERR_STATE_MACHINE_VERSION", problem);
+      if (this.#version < (this.#codeVersions?.oldestVersion ?? 0))
+        throw new EngineError("ERR_STATE_MACHINE_VERSION", problem);
       this.#print(problem);
     }
     this.#hasCalls ||= records.length > 0 || service.some(({ type }) => CALLING_RECORDS.has(type));
+  }
+
+  /** A store that this code cannot start must not be filled, and must not take over. */
+  #refuseOlderCode(needed: number): void {
+    const own = this.#codeVersions?.version ?? needed;
+    if (needed <= own) return;
+    const problem = `the archive's state needs version ${needed}, and this code has version ${own}`;
+    const advice = `start the newer code. If version ${needed} was rolled back, run its code once with the server's settings and --repair-archive`;
+    throw new EngineError("ERR_STATE_MACHINE_VERSION", `${problem}: ${advice}`);
   }
 
   /** The time that a server would give its first entry. It allows for a clock that the log has noted as ahead. */

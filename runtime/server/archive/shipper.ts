@@ -101,7 +101,7 @@ export class Shipper {
   get status(): ContinuousBackupStatus | undefined {
     if (this.#probe?.problem !== undefined) return { ageMs: 0, problem: this.#probe.problem };
     const [status, warnings = []] = [this.#core.status(performance.now()), this.#keeper?.warnings];
-    const problem = status?.problem ?? this.#restoreProblem();
+    const problem = status?.problem ?? (this.guard.isUnchecked ? UNCHECKED : this.#restoreProblem());
     return status && { ...status, ...(problem && { problem }), ...(warnings.length > 0 && { warnings }) };
   }
 
@@ -264,7 +264,11 @@ export class Shipper {
 
   async #perform(task: Task): Promise<void> {
     const failed = (error: unknown): ShipperEvent => {
-      if (error instanceof OwnershipError) this.#member.fail(error);
+      if (error instanceof OwnershipError) {
+        // Nothing more may be uploaded, so the stop has nothing to wait for or to report.
+        this.setLeading(false);
+        this.#member.fail(error);
+      }
       return { type: "failed", task, problem: textOfThrown(error) };
     };
     this.#step(await this.#outcomeOf(task).catch(failed));
@@ -423,6 +427,7 @@ export class Shipper {
   }
 }
 
+const UNCHECKED = "the archive has not answered since the start, so this store may be outdated";
 const LACKS_SNAPSHOT =
   "the archive has no snapshot since this start yet, so a restore may fail or need the former code: keep this server and its disk until the upload ends";
 /** The first entry may have the time of another member. */

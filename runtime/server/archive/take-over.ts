@@ -7,7 +7,9 @@ import { readView } from "./read-tree.ts";
  * Records a restored store as the archive's owner. A restore calls this just before it takes effect, so that a kill leaves
  * an empty store, which is restored again, and never a filled one that may not start.
  */
-export type TakeOver = (store: Pick<Owner, "storeId" | "index" | "epoch" | "restoreIndex">) => Promise<void>;
+export type TakeOver = (
+  store: Pick<Owner, "storeId" | "index" | "epoch" | "restoreIndex" | "restoredEpoch">,
+) => Promise<void>;
 
 /** The result rejects if another store has replaced the record `before` meanwhile. */
 export function takingOver(archive: Archive, before: OwnerRecord, deployment: string): TakeOver {

@@ -15,8 +15,6 @@ export interface RestoreTarget {
   engine(): Promise<ConsensusEngine>;
   /** Whether the store has more than an unfinished restore. */
   hasData(): Promise<boolean>;
-  /** The oldest version of the state machine in the code that will start the store, if that is known. */
-  readonly oldestVersion?: number;
   /** Given if the state belongs on disk. */
   readonly loadTables?: LoadTables | undefined;
 }

@@ -6,7 +6,7 @@
  * the chains show that it is outdated. Without a name and a record only that second check applies, and any restore takes over.
  */
 import type { Owner } from "../../../../generated/archive-owner/messages.ts";
-import type { History } from "../../../../generated/protocol/messages.ts";
+import type { History, Position } from "../../../../generated/protocol/messages.ts";
 import { hasReached } from "../../../protocol/shared/history.ts";
 import { isNewlyRestored, parentOf } from "./succession.ts";
 import type { HistoryTree } from "./tree.ts";
@@ -62,9 +62,19 @@ export function objectionTo(store: Candidate, { record, tree }: ArchiveView): Ob
     if (isRestored) return "fork";
     if (owner !== undefined) return "replaced";
   }
-  // A store that has taken over may stop before its first chain replaces the other histories.
-  const hasTakenOver = liveWriters(tree).every((writer) => owner?.deposed.includes(writer));
-  return continues || isRestored || hasTakenOver ? undefined : "outdated";
+  return continues || isRestored || isTakeoverPending({ record, tree }) ? undefined : "outdated";
+}
+
+/** The entry that the last takeover has restored, until that store has a chain. It need not be the archive's newest. */
+export function chosenEntry(view: ArchiveView): Position | undefined {
+  const { owner } = view.record;
+  if (owner?.restoredEpoch === undefined || !isTakeoverPending(view)) return undefined;
+  return { epoch: owner.restoredEpoch, index: owner.index - 1 };
+}
+
+/** Whether a store has taken over, and has no chain yet that replaces the other histories. */
+function isTakeoverPending({ record, tree }: ArchiveView): boolean {
+  return liveWriters(tree).every((writer) => record.owner?.deposed.includes(writer));
 }
 
 /** The number alone does not tell, because storage without conditional writes can overwrite a record. */

@@ -11,6 +11,8 @@ import { type Branch, type ChainOrigin, epochAt, type HistoryTree, historyTree }
 /** The state to restore. Without `index` and `atUnixMs` it is the newest. */
 export interface Wanted {
   readonly index?: number | undefined;
+  /** The epoch of that entry, which chooses among histories. */
+  readonly epoch?: number | undefined;
   readonly atUnixMs?: number | undefined;
   /** Whether a time after the end of the archive gives its last state. */
   readonly acceptsEnd?: boolean | undefined;
@@ -73,7 +75,8 @@ export function upTo({ nodes, branches }: HistoryTree, name: string): HistoryTre
   return { ...tree, live: tree.branches.filter((branch) => branch.nodes.some(({ chain }) => chain === chosen.chain)) };
 }
 
-function entryOf({ nodes, live }: HistoryTree, { index, chain }: Wanted): Position | undefined {
+function entryOf({ nodes, live }: HistoryTree, wanted: Wanted): Position | undefined {
+  const { index, chain } = wanted;
   if (index === undefined) {
     if (live.length > 1) throw severalLive(live);
     // The real service may be idle, while a copy adds entries to the same branch.
@@ -81,6 +84,7 @@ function entryOf({ nodes, live }: HistoryTree, { index, chain }: Wanted): Positi
       throw ambiguous(`two servers were writing to it when ${nodes[0].chain.name} began`);
     return live[0]?.end;
   }
+  if (wanted.epoch !== undefined) return { epoch: wanted.epoch, index };
   const holders = nodes.flatMap(({ snapshot, logs }): readonly Position[] =>
     snapshot?.index === index ? [snapshot] : logs.filter((log) => log.firstIndex <= index && index <= log.index),
   );
