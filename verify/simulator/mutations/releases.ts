@@ -86,7 +86,10 @@ export const releaseMutations: readonly Mutation[] = [
     name: "new-rule-in-old-entry",
     doc: "a refused command of format 1 loses its sends and jobs in a replay",
     file: calls,
-    original: "const isStaged = this.#service.format > 1;",
+    original: "const isStaged = this.#stages(id);
+        const isStaged = this.#stages(id);
+    const isStaged = this.#isStaged(id);
+    const isStaged = hasStagedCalls(this.#service.format);",
     mutated: "const isStaged = true;",
   },
   {
