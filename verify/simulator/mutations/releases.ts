@@ -86,10 +86,7 @@ export const releaseMutations: readonly Mutation[] = [
     name: "new-rule-in-old-entry",
     doc: "a refused command of format 1 loses its sends and jobs in a replay",
     file: calls,
-    original: "const isStaged = this.#stages(id);
-        const isStaged = this.#stages(id);
-    const isStaged = this.#isStaged(id);
-    const isStaged = hasStagedCalls(this.#service.format);",
+    original: "const isStaged = hasStagedCalls(this.#service.format);",
     mutated: "const isStaged = true;",
   },
   {
