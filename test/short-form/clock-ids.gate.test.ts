@@ -94,3 +94,16 @@ test.each([undefined, 4] as const)(
     expectRising([next, await sellOnce(build, undetectableCopy(directory), { logFormatMax })]);
   },
 );
+
+test("an import of a slightly larger key leaves the ids with the clock", async () => {
+  const [build, directory] = [await secondEdition(), newDirectory()];
+  await sellOnce(build, directory);
+  const copy = undetectableCopy(directory);
+  const { server, sell } = await start(build, directory);
+  const id = (await sell()).id + 500;
+  moveWallClock(1_000);
+  await server.order({ type: "ChangeRows", table: "sales", changes: [{ put: { id } }], onlyNew: false }, "test");
+  const imported = await sell();
+  expect(imported.id).toBeGreaterThan(id);
+  expectRising([imported, await sellOnce(build, copy)]);
+});

@@ -1,3 +1,5 @@
+import { rulesOf } from "../../release/rules.ts";
+import { clockIdAt } from "../replicated/clock-ids.ts";
 import { hasJobParts } from "../replicated/format-features.ts";
 import { activeVersionOf } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
@@ -100,7 +102,11 @@ export class AdminCommands {
     // than that history can have used. The ids of jobs show that gap, because no import moves them.
     const { lastWorkId } = member.replicated.work;
     const gap = lastWorkId >= GAP_MIN ? Math.min(lastWorkId, IMPORTED_ID_MAX / 2) : 0;
-    if (problem === undefined) return lastId + gap;
+    // Ids that follow the clock have not passed it in any history. Jumping beyond it would end that guarantee for years.
+    const clockId = clockIdAt(Math.floor(member.options.clocks()[0]));
+    const followsClock =
+      version >= rulesOf(migratorOf(member.options.stateMachine)).since("clockIds") && lastId < clockId;
+    if (problem === undefined) return followsClock ? Math.min(lastId + gap, clockId) : lastId + gap;
     const otherwise = "If the table takes no keys from context.id, import with --last-id 0";
     throw new AdminCommandError(`context.id must move past the key ${lastId}, but ${problem}. ${otherwise}`, 0);
   }

@@ -20,7 +20,7 @@ export interface EpochOrigin {
 
 /** How many ids to skip after `lastId`. */
 export function gapToClock(lastId: number, { epoch, wallUnixMs, previousUnixMs }: EpochOrigin): number {
-  const clockId = (wallUnixMs - ORIGIN_UNIX_MS) * IDS_PER_MS;
+  const clockId = clockIdAt(wallUnixMs);
   const isPlausible = wallUnixMs >= previousUnixMs && clockId <= CLOCK_ID_MAX;
   // Two epochs can begin in the same millisecond.
   if (isPlausible && lastId < clockId + IDS_PER_MS) return Math.max(0, clockId - lastId);
@@ -28,6 +28,10 @@ export function gapToClock(lastId: number, { epoch, wallUnixMs, previousUnixMs }
   // epoch. Only the random part separates this start from other starts of the same copy.
   const sinceUnixMs = Math.max(previousUnixMs, ORIGIN_UNIX_MS);
   return idGapSince(sinceUnixMs, isPlausible ? wallUnixMs : sinceUnixMs) + (epoch % RANDOM_GAP_MAX);
+}
+
+export function clockIdAt(wallUnixMs: number): number {
+  return (wallUnixMs - ORIGIN_UNIX_MS) * IDS_PER_MS;
 }
 
 const ORIGIN_UNIX_MS = 1_735_689_600_000;
