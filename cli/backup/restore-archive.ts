@@ -5,7 +5,7 @@ import { Archive } from "../../runtime/server/archive/archive.ts";
 import type { OwnerRecord } from "../../runtime/server/archive/history/ownership.ts";
 import { ArchiveEndsError } from "../../runtime/server/archive/history/refusals.ts";
 import type { Wanted } from "../../runtime/server/archive/history/restore-plan.ts";
-import { checkOwner } from "../../runtime/server/archive/options.ts";
+import { ownerProblem } from "../../runtime/server/archive/owner-refusals.ts";
 import { restoreState } from "../../runtime/server/archive/restore-run.ts";
 import { type TakeOver, takingOver } from "../../runtime/server/archive/take-over.ts";
 import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
@@ -21,6 +21,7 @@ interface Choices {
   readonly "accept-end"?: boolean | undefined;
   readonly chain?: string | undefined;
   readonly "take-over"?: boolean | undefined;
+  readonly "if-empty"?: boolean | undefined;
   readonly list?: boolean | undefined;
   readonly verify?: boolean | undefined;
   readonly "if-archived"?: boolean | undefined;
@@ -44,7 +45,7 @@ export async function restoreArchive(
     if (choices.list) return await withBytesRead(() => listArchive(archive, output));
     if (choices.verify) return await verifyArchive(archive, output);
     const record = await archive.ownerRecord();
-    const takeOver = choices["take-over"] ? takeOverOf(archive, record) : undefined;
+    const takeOver = choices["take-over"] ? takeOverOf(archive, record, choices) : undefined;
     const reached = await withBytesRead(() =>
       restoreState(archive, wanted, target && { ...target, takeOver }, output.print),
     );
@@ -68,7 +69,12 @@ export async function restoreArchive(
       );
     else
       output.print(`The store has ${state}. Start the servers now, with the code of that time; all sessions then end.`);
-    if (target !== undefined && record.number > 0) output.print(takeOver === undefined ? IS_FORK : IS_OWNER);
+    if (target !== undefined && record.number > 0)
+      output.print(
+        takeOver === undefined
+          ? IS_FORK
+          : `It has taken over the archive for BACKUP_OWNER=${record.owner?.deployment}. ${IS_OWNER}`,
+      );
     return 0;
   } catch (error) {
     if (!(error instanceof ArchiveEndsError) || (wanted.atUnixMs ?? 0) <= Date.now()) throw error;
@@ -78,12 +84,16 @@ export async function restoreArchive(
   }
 }
 
-/** An archive without an owner needs no record, because any restored store takes it over. */
-function takeOverOf(archive: Archive, record: OwnerRecord): TakeOver | undefined {
-  const deployment = cleaned(process.env["BACKUP_OWNER"] ?? "") || record.owner?.deployment;
-  if (deployment !== undefined) return takingOver(archive, record, checkOwner("BACKUP_OWNER", deployment));
-  if (record.number === 0) return undefined;
-  throw new CommandError("the record of the archive's owner is damaged, so --take-over needs BACKUP_OWNER");
+/** Without a recorded name there is nothing to take over. Only a server can record a name, or change it. */
+function takeOverOf(archive: Archive, record: OwnerRecord, choices: Choices): TakeOver | undefined {
+  const recorded = record.owner?.deployment;
+  if (recorded === undefined) return undefined;
+  const given = cleaned(process.env["BACKUP_OWNER"] ?? "") || undefined;
+  // A start script also runs in each copy of its deployment, so it must prove its name, as `AUTO_RESTORE` does.
+  if (given === recorded || (given === undefined && !choices["if-empty"])) return takingOver(archive, record, recorded);
+  throw new CommandError(
+    `${ownerProblem(record, given)}: restore without --take-over, and the start says how to take over`,
+  );
 }
 
 /** A time must name its zone, because a wrong guess would restore a state that is hours away. */
@@ -101,6 +111,7 @@ function wantedAt(text: string | undefined): Wanted {
   );
 }
 
-const IS_OWNER = "It has taken over the archive, so the former store no longer starts with it.";
+const IS_OWNER =
+  "The former store no longer starts with it. Under another name, the start prints a code to change the name.";
 const IS_FORK =
   "It has not taken over the archive. Start a copy with BACKUP_TO=off; with the archive, the start says how to take over.";

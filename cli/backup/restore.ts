@@ -39,7 +39,7 @@ Options:
   --accept-end            a time after the end of the archive gives its last state, as is right for an idle service
   --chain NAME            choose a history by its last chain, if several stores have written to the archive
   --take-over             make the restored store the archive's owner, so that it may start with BACKUP_TO. The former
-                          store then stops. The deployment keeps its name, unless BACKUP_OWNER gives another
+                          store then stops. With --if-empty, BACKUP_OWNER must be the recorded name
   --list                  show the chains of the archive, with the entries and times that each has
   --verify                read all files of the archive, and show the times whose files are complete. It does not run
                           your code: the flag --replay-archive of your server does

@@ -100,10 +100,13 @@ async function signOfLife(archive: Archive, settings: Settings): Promise<string 
   if (before === "") return undefined;
   const waitMs = ARCHIVE_TURNS * limits.archiveEveryMs;
   const others = [...membersOf(settings)].filter(([name]) => name !== settings.text("member"));
-  const answers = others.map(async ([name, address]) => ((await greets(address, waitMs)) ? name : undefined));
+  const servers = new Map(others.map(([name, address]) => [`the member ${name}`, address]));
+  // This server does not listen yet, so whatever answers at its address is another process.
+  servers.set("a server at this one's address", settings.text("address") ?? "");
+  const answers = [...servers].map(async ([name, address]) => ((await greets(address, waitMs)) ? name : undefined));
   const [, ...names] = await Promise.all([delay(waitMs), ...answers]);
   const running = names.find((name) => name !== undefined);
-  if (running !== undefined) return `the member ${running} answers`;
+  if (running !== undefined) return `${running} answers`;
   return (await newest()) === before ? undefined : `a server writes to ${archive.name}`;
 }
 

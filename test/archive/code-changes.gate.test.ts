@@ -130,23 +130,29 @@ describe.each(["a release", "a changed file"])("after %s", (change) => {
   });
 });
 
-test("after a rollback without a snapshot, one repair with the code that was rolled back is enough", async () => {
-  const project = await Project.released(schema);
-  const older = codeOf(await project.build(), 1);
-  await project.edit("cents: int", "cents: int, note: string?").release();
-  const newer = codeOf(await project.build(), 2);
-  const first = await launch(newer, "data");
-  await first.pay();
-  await until(() => first.backup()?.ageMs === 0);
-  await first.pay();
-  await holdSnapshots()(first);
-  const settings = Settings.of({ ...settingsOf(), data: at("data") }, DEFAULTS);
-  await holdSnapshots()({ stop: () => rollBack({ stateMachine: newer.machine() }, settings) });
-  const lose = holdSnapshots();
-  const second = await launch(older, "data");
-  await second.pay();
-  await lose(second);
-  await expect(launch(older, "new")).rejects.toThrow("--repair-archive");
-  expect(await repair(newer)).toBeUndefined();
-  expect(await (await launch(older, "new")).pay()).toEqual([2, 2, 1, 1]);
-});
+test.each([true, false])(
+  "one repair supplies the snapshot of a rollback (the older code has served: %s)",
+  async (hasServed) => {
+    const project = await Project.released(schema);
+    const older = codeOf(await project.build(), 1);
+    await project.edit("cents: int", "cents: int, note: string?").release();
+    const newer = codeOf(await project.build(), 2);
+    const first = await launch(newer, "data");
+    await first.pay();
+    await until(() => first.backup()?.ageMs === 0);
+    await first.pay();
+    await (hasServed ? holdSnapshots()(first) : first.stop());
+    const settings = Settings.of({ ...settingsOf(), data: at("data") }, DEFAULTS);
+    await holdSnapshots()({ stop: () => rollBack({ stateMachine: newer.machine() }, settings) });
+    if (hasServed) {
+      const lose = holdSnapshots();
+      const second = await launch(older, "data");
+      await second.pay();
+      await lose(second);
+    }
+    expect(await restore(at("archive"), "--verify")).toEqual(saying(1, "--repair-archive"));
+    await expect(launch(older, "new")).rejects.toThrow("--repair-archive");
+    expect(await repair(newer)).toBeUndefined();
+    expect(await (await launch(older, "new")).pay()).toEqual(hasServed ? [2, 2, 1, 1] : [2, 2, 1]);
+  },
+);

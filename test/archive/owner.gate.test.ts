@@ -4,7 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { connect } from "hawser/client";
 import { startService } from "hawser/run";
 import { limits } from "hawser/server";
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
@@ -12,7 +12,7 @@ import { bytes, desk, text } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { until } from "../support/until.ts";
-import { at, files, freshStage, restore, restored, saying } from "./stage.ts";
+import { at, commandsIn, files, freshStage, restore, restored, saying } from "./stage.ts";
 
 beforeEach(freshStage);
 
@@ -121,6 +121,40 @@ test("another deployment neither restores itself nor starts from a copy, until i
   expect(await restore(at("archive"), "--list")).toEqual(saying(0, "The owner is the deployment staging"));
 });
 
+test("an older copy on a new machine is told what it lacks, and skips its ids if it takes over", async () => {
+  await serveOnce("data", "a");
+  cpSync(at("data"), at("snapshot"), { recursive: true, filter: (path) => !path.includes("/home-") });
+  await serveOnce("data", "b");
+  const { message, takingOver } = await refused("snapshot", "ERR_ARCHIVE_NOT_OWNED", { backupOwner: "new-machine" });
+  expect(message).toMatch(/lacks entries.*hawser restore.*give up/);
+  expect((await launch({ data: at("snapshot"), ...takingOver })).events).toContain("storeCopied");
+});
+
+test("a start script takes over only under the recorded name", async () => {
+  await serveOnce("data", "a");
+  for (const [name, code] of Object.entries({ "": 2, staging: 2, production: 0 })) {
+    vi.stubEnv("BACKUP_OWNER", name);
+    expect(await restore(at("archive"), "--data", at("new"), "--if-empty", "--take-over")).toMatchObject({ code });
+    expect(existsSync(at("archive/owner/000002"))).toBe(code === 0);
+  }
+});
+
+test("a second start with a mistyped directory does not take over from an idle server", async () => {
+  const first = await launch({ data: at("data") });
+  await ship(first, "a");
+  Object.assign(limits, { archiveEveryMs: 500 });
+  await expect(launch({ data: at("typo"), address: first.address })).rejects.toThrow("at this one's address answers");
+  expect(await ship(first, "b")).toBe("a,b");
+});
+
+test("a copy that has forgotten where it left the archive's history is refused", async () => {
+  await serveOnce("data", "a");
+  copy("data", "old");
+  await serveOnce("data", "b");
+  for (let count = 0; count < 70; count++) await commandsIn("old");
+  await refused("old", "ERR_STORE_OUTDATED");
+});
+
 test("an empty store does not become a second service", async () => {
   await serveOnce("data", "a");
   await refused("empty", "ERR_STORE_OUTDATED", { autoRestore: false });
@@ -183,7 +217,8 @@ test("a deployment without a name is told to add one, which then needs no takeov
   await started.stop();
   expect(started.events).toContain("backupOwnerMissing");
   expect(existsSync(at("archive/owner"))).toBe(false);
-  await refused("empty", "ERR_ARCHIVE_NOT_OWNED", STAGING);
+  copy("data", "clone");
+  for (const data of ["empty", "clone"]) await refused(data, "ERR_ARCHIVE_NOT_OWNED", STAGING);
   await serveOnce("data", "b");
   await serveOnce("data", "c");
   expect(readdirSync(at("archive/owner"))).toEqual(["000001"]);
@@ -235,13 +270,31 @@ test("the parts of a snapshot that never got complete leave the archive", async 
 });
 
 describeWithEtcd("a cluster", () => {
-  test("gets its name in a rolling restart, and no member serves after a takeover", async () => {
-    Object.assign(limits, { archiveLookMs: 20 });
+  async function newCluster() {
     const etcd = (await startEtcd(1)).endpoints.join();
     const addresses = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
     const members = `a=${addresses.a},b=${addresses.b}`;
-    const join = (member: "a" | "b", more = {}) =>
-      launch({ etcd, members, member, address: addresses[member], ...more });
+    return (member: "a" | "b", more = {}) => launch({ etcd, members, member, address: addresses[member], ...more });
+  }
+
+  test("without a name goes on serving after a test has taken its archive", async () => {
+    const join = await newCluster();
+    const [leader, follower] = [await join("a", UNNAMED), await join("b", UNNAMED)];
+    await ship(leader, "a");
+    // One more upload of this leader would make its history live again.
+    await until(() => leader.server.status().continuousBackup?.ageMs === 0);
+    Object.assign(limits, { archiveEveryMs: 3_600_000 });
+    await restore(at("archive"), "--data", at("drill"));
+    const drill = await launch({ data: at("drill"), ...UNNAMED });
+    await until(() => drill.events.includes("backupBegan"));
+    await leader.server.moveLeadership();
+    await expect.poll(() => follower.server.status().continuousBackup?.problem).toContain("If that store was a test");
+    expect(follower.server.status().phase).toBe("serving");
+  });
+
+  test("gets its name in a rolling restart, and no member serves after a takeover", async () => {
+    Object.assign(limits, { archiveLookMs: 20 });
+    const join = await newCluster();
     const unnamed = await join("a", UNNAMED);
     await ship(unnamed, "a");
     const named = await join("b");

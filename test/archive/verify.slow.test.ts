@@ -210,6 +210,7 @@ test("a member that saw the store begin warns of an empty archive when it first 
     codeVersion: 1,
     refusesEntries: false,
     isOnDisk: false,
+    wasCopy: () => false,
     fail: (error) => expect.fail(error.message),
     confirm: async () => {},
     backup: () => Readable.from([]),

@@ -191,7 +191,13 @@ export class ArchiveModel {
     const log = { appliedAfter: store.loadedIndex, queuedAfter: (store.queue[0]?.index ?? history.index + 1) - 1 };
     const leader = { writer, cause, atUnixMs: this.#now, history, copyIndex, code };
     const view = await readView(archive);
-    const unnamed = { deployment: undefined, admittedUnder: undefined, isRestorePending: false, isOnDisk: false };
+    const unnamed = {
+      deployment: undefined,
+      admittedUnder: undefined,
+      isRestorePending: false,
+      isOnDisk: false,
+      isCopy: false,
+    };
     const candidate = { ...unnamed, storeId: STORE_ID, history, writer, newestUnixMs: this.#now };
     const objection = objectionTo(candidate, view);
     if (objection !== undefined) throw refusalOf(objection, candidate, view, archive.address);

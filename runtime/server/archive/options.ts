@@ -60,7 +60,7 @@ export function checkContinuousBackup(options: ContinuousBackupOptions): Checked
   if (typeof (reuseSnapshot ?? false) !== "boolean")
     throw wrongOption("continuousBackup.reuseSnapshot", "must be true or false");
   const to = text("continuousBackup.to", options.to);
-  const owner = options.owner === undefined ? undefined : checkOwner("continuousBackup.owner", options.owner);
+  const owner = options.owner === undefined ? undefined : checkOwner(options.owner);
   const takeOver = options.takeOver === undefined ? undefined : text("continuousBackup.takeOver", options.takeOver);
   try {
     return {
@@ -80,9 +80,9 @@ export function checkContinuousBackup(options: ContinuousBackupOptions): Checked
 }
 
 /** A placeholder that was not expanded, such as `%m` or `$(NAME)`, would give every copy the same name. */
-export function checkOwner(option: string, name: string): string {
+function checkOwner(name: string): string {
   if (typeof name === "string" && /^[\w.:/@-]{1,255}$/.test(name)) return name;
-  throw wrongOption(option, "must have 1 to 255 letters, digits or characters of . : / @ _ -");
+  throw wrongOption("continuousBackup.owner", "must have 1 to 255 letters, digits or characters of . : / @ _ -");
 }
 
 const KEY_CHARACTERS_MIN = 32;

@@ -13,24 +13,28 @@ import {
   objectionTo,
 } from "./history/ownership.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
-import { type OwnershipError, ownerProblem, refusalOf, takeOverCode } from "./owner-refusals.ts";
+import { type OwnershipError, refusalOf, takeOverCode } from "./owner-refusals.ts";
 import { readView } from "./read-tree.ts";
+
+export interface GuardedStore {
+  readonly replicated: ReplicatedState;
+  readonly isOnDisk: boolean;
+  wasCopy(): boolean;
+}
 
 /** Keeps a server from serving and from writing while its store is not the service of its archive. */
 export class OwnerGuard {
   /** Whether the start could not read the archive, and the store has not been admitted since. */
   isUnchecked = false;
   readonly #options: CheckedContinuousBackup;
-  readonly #replicated: ReplicatedState;
-  readonly #isOnDisk: boolean;
+  readonly #store: GuardedStore;
   /** The archive as it was before the store was loaded, until the store has passed. */
   #atStart: ArchiveView | undefined;
   #admittedUnder: OwnerRecord | undefined;
 
-  constructor(options: CheckedContinuousBackup, replicated: ReplicatedState, isOnDisk: boolean) {
-    this.#isOnDisk = isOnDisk;
+  constructor(options: CheckedContinuousBackup, store: GuardedStore) {
     this.#options = options;
-    this.#replicated = replicated;
+    this.#store = store;
   }
 
   /**
@@ -51,7 +55,7 @@ export class OwnerGuard {
   refusalAtStart(): OwnershipError | undefined {
     const view = this.#atStart;
     // A retired store serves no calls, and its successor has the newer entries.
-    if (view === undefined || this.#replicated.service.isRetired) return undefined;
+    if (view === undefined || this.#store.replicated.service.isRetired) return undefined;
     const store = this.#candidate(undefined);
     const objection = objectionTo(store, view);
     if (objection === undefined) this.#admittedUnder = view.record;
@@ -104,21 +108,23 @@ export class OwnerGuard {
   }
 
   #errorOf(objection: Objection, store: Candidate, view: ArchiveView): Error {
-    const { owner } = view.record;
-    // A cluster gets its name in a rolling restart. A member that still lacks it must not write, but may serve.
-    const awaitsName = store.deployment === undefined && owner?.deposed.length === 0 && describes(owner, store);
-    if (awaitsName && this.#admittedUnder?.number === 0) return new Error(ownerProblem(view.record, undefined));
-    return refusalOf(objection, store, view, this.#options.archive.address);
+    const refusal = refusalOf(objection, store, view, this.#options.archive.address);
+    // A member without a name that has passed its start stops only for an explicit takeover, and otherwise only its backup
+    // fails. The other writer may be a test, or this very cluster, which gets its name in a rolling restart.
+    const hasPassedUnnamed = store.deployment === undefined && this.#admittedUnder?.number === 0;
+    const isTakenOver = (view.record.owner?.deposed.length ?? 0) > 0;
+    return hasPassedUnnamed && !isTakenOver ? new Error(refusal.message) : refusal;
   }
 
   #candidate(writer: string | undefined): Candidate {
-    const { service, history, newestUnixMs } = this.#replicated;
+    const { service, history, newestUnixMs } = this.#store.replicated;
     return {
       deployment: this.#options.owner,
       storeId: service.identity?.storeId,
       history,
       newestUnixMs,
-      isOnDisk: this.#isOnDisk,
+      isOnDisk: this.#store.isOnDisk,
+      isCopy: this.#store.wasCopy(),
       isRestorePending: service.owedGap !== undefined,
       writer,
       admittedUnder: this.#admittedUnder,

@@ -1,11 +1,21 @@
 /** What an operator reads when a store is not the service of its archive, and the code that overrules it. */
 import { createHash } from "node:crypto";
 import { EngineError } from "../../engine/consensus.ts";
-import type { ArchiveView, Candidate, Objection, OwnerRecord } from "./history/ownership.ts";
+import {
+  type ArchiveView,
+  type Candidate,
+  hasAllEntries,
+  type Objection,
+  type OwnerRecord,
+} from "./history/ownership.ts";
+import type { Branch, ChainNode } from "./history/tree.ts";
 import { lastFileOf } from "./names.ts";
 
 /** The store must not serve with this archive. */
-export class OwnershipError extends EngineError {}
+export class OwnershipError extends EngineError {
+  /** Whether the archive has entries that the store lacks. */
+  isBehind = false;
+}
 
 /**
  * The value of `BACKUP_TAKE_OVER`. The next record or chain changes it, so a setting that stays behind does not repeat the
@@ -20,73 +30,108 @@ export function takeOverCode({ record, tree }: ArchiveView, deployment: string |
 
 /** `address` is the archive's, as `hawser restore` takes it. */
 export function refusalOf(objection: Objection, store: Candidate, view: ArchiveView, address: string): OwnershipError {
-  const own = `This store ends with entry ${store.history.index} of ${timeOf(store.newestUnixMs)}`;
-  const histories = `${own}, and ${archivedHistory(view)}`;
-  const restore = `run hawser restore ${quoted(address)} --data NEW_DIR${store.isOnDisk ? " --on-disk" : ""} --take-over (in a cluster, --etcd with a new --prefix), and start on that store`;
+  const isOutdated = objection === "empty" || objection === "replaced" || objection === "outdated";
+  const message = sentencesOf(objection, store, view, address).join(". ");
+  const error = new OwnershipError(isOutdated ? "ERR_STORE_OUTDATED" : "ERR_ARCHIVE_NOT_OWNED", message);
+  error.isBehind = isOutdated || (objection === "otherDeployment" && lacksEntries(store, view));
+  return error;
+}
+
+function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, address: string): readonly string[] {
+  const { record, tree } = view;
+  const histories = `This store ends with entry ${store.history.index} of ${timeOf(store.newestUnixMs)}, and ${archivedHistory(view)}`;
+  // `--take-over` keeps the recorded name, so another deployment takes over at its start.
+  const flags = `${store.isOnDisk ? " --on-disk" : ""}${objection === "otherDeployment" ? "" : " --take-over"}`;
+  const restore = `run hawser restore ${quoted(address)} --data NEW_DIR${flags} (in a cluster, --etcd with a new --prefix), and start on that store`;
   const takeOver = takeOverAdvice(view, store.deployment);
-  const choices = `To continue the archive's history, keep this store aside, ${restore}. To continue this store's history, and give up what only the archive has, ${takeOver}`;
+  const forArchive = `To continue the archive's history, keep this store aside, ${restore}`;
+  const forStore = `To continue this store's history, and give up what only the archive has, ${takeOver}`;
   switch (objection) {
-    case "otherDeployment":
-      return notOwned(
-        `${ownerProblem(view.record, store.deployment)}. ${FOR_COPY}. ${histories}. If the service has moved to this store, ${takeOver}`,
-      );
+    case "otherDeployment": {
+      const moved = `If the service has moved to this store, ${takeOver}`;
+      const choices = lacksEntries(store, view)
+        ? ["This store lacks entries of the archive", forArchive, forStore]
+        : [moved];
+      return [ownerProblem(record, store.deployment), FOR_COPY, histories, ...choices];
+    }
     case "otherStore":
-      return notOwned(
-        `${address} is the archive of another store, ${view.tree.nodes[0]?.chain.storeId}. Give this server another BACKUP_TO, or none. Only if it is to replace that service, ${restore}`,
-      );
+      return [
+        `${address} is the archive of another store, ${tree.nodes[0]?.chain.storeId}`,
+        "Give this server another BACKUP_TO, or none",
+        `Only if it is to replace that service, ${restore}`,
+      ];
     case "fork":
-      return notOwned(
-        `this store was restored, and has not taken over the archive. ${FOR_COPY}. ${histories}. To make this store the service, ${takeOver}`,
-      );
+      // A restore moves the store's index and time forward, so those would make it look newer than it is.
+      return [
+        "this store was restored or copied, and has not taken over the archive",
+        FOR_COPY,
+        `Otherwise compare the time of its source: ${archivedHistory(view)}`,
+        forStore,
+      ];
     case "empty":
-      return outdated(
-        `this store is empty, and ${archivedHistory(view)}. Mount the volume, or correct DATA or ETCD. If the data is lost, ${restore}`,
-      );
-    case "replaced":
-      return outdated(
-        `another store, or a later state of this one, has owned the archive since ${timeOf(view.record.owner?.atUnixMs ?? 0)}. ${histories}. ${choices}. ${FOR_COPY}`,
-      );
-    case "outdated":
-      return outdated(`this store lacks entries of its archive. ${histories}. ${choices}. ${FOR_COPY}`);
+      return [
+        `this store is empty, and ${archivedHistory(view)}`,
+        "Mount the volume, or correct DATA or ETCD",
+        `If the data is lost, ${restore}`,
+      ];
+    case "replaced": {
+      const problem = `the archive has recorded another store, or another state of this one, as its owner at ${timeOf(record.owner?.atUnixMs ?? 0)}`;
+      return [problem, histories, forArchive, forStore, FOR_COPY];
+    }
+    case "outdated": {
+      const mayBeTest = record.number === 0 && tree.live.some((branch) => startOf(branch) !== undefined);
+      return [
+        "this store lacks entries of its archive",
+        histories,
+        ...(mayBeTest ? [MAY_BE_TEST] : []),
+        forArchive,
+        forStore,
+        FOR_COPY,
+      ];
+    }
   }
+}
+
+/** A restored store has left the archive's history on purpose, and may still have all of its entries. */
+function lacksEntries(store: Candidate, { tree }: ArchiveView): boolean {
+  return tree.live.length > 0 && !hasAllEntries({ ...store, history: { ...store.history, restoreIndex: 0 } }, tree);
 }
 
 /** The error of an `AUTO_RESTORE` whose deployment is not the recorded one. */
 export function refusedRestore(view: ArchiveView, deployment: string | undefined): OwnershipError {
-  return notOwned(
+  return new OwnershipError(
+    "ERR_ARCHIVE_NOT_OWNED",
     `the store has no data, and is not restored, because ${ownerProblem(view.record, deployment)}. ${FOR_COPY}, and fill it with hawser restore. If it replaces the lost service, ${takeOverAdvice(view, deployment)}`,
   );
 }
 
 export function ownerProblem({ owner }: OwnerRecord, deployment: string | undefined): string {
-  if (deployment === undefined) return "the archive has an owner, and this server has no BACKUP_OWNER";
   if (owner === undefined) return "the archive has no intact record of its owner";
+  if (deployment === undefined)
+    return `the archive belongs to the deployment ${owner.deployment}, and this server has no BACKUP_OWNER`;
   return `the archive belongs to the deployment ${owner.deployment}, and this server's BACKUP_OWNER is ${deployment} (all members of a cluster need the same)`;
 }
 
 function takeOverAdvice(view: ArchiveView, deployment: string | undefined): string {
   const code = takeOverCode(view, deployment);
-  if (code === undefined) return "set BACKUP_OWNER as its unit or manifest does; hawser restore --list shows the name";
+  if (code === undefined)
+    return "set BACKUP_OWNER to this deployment's own name; if that differs, the next start prints a code to take over";
   return `start once with BACKUP_TAKE_OVER=${code}`;
 }
 
 function archivedHistory({ tree }: ArchiveView): string {
-  const ends = tree.live.map(({ nodes }) => {
-    const [head] = nodes;
+  const ends = tree.live.map((branch) => {
+    const [head] = branch.nodes;
     const { index, atUnixMs } = lastFileOf(head) ?? head.origin;
-    const start = nodes.find(({ origin }) => origin.cause === "Copy" || origin.cause === "Restore");
-    const branch = start ? `, from a store that was restored or copied at ${timeOf(start.origin.atUnixMs)}` : "";
-    return `entry ${index} of ${timeOf(atUnixMs)} (chain ${head.chain.name}${branch})`;
+    const start = startOf(branch);
+    const source = start ? `, from a store that was restored or copied at ${timeOf(start.origin.atUnixMs)}` : "";
+    return `entry ${index} of ${timeOf(atUnixMs)} (chain ${head.chain.name}${source})`;
   });
   return ends.length === 0 ? "the archive has no entries" : `the archive ends with ${ends.join(" or with ")}`;
 }
 
-function notOwned(message: string): OwnershipError {
-  return new OwnershipError("ERR_ARCHIVE_NOT_OWNED", message);
-}
-
-function outdated(message: string): OwnershipError {
-  return new OwnershipError("ERR_STORE_OUTDATED", message);
+function startOf({ nodes }: Branch): ChainNode | undefined {
+  return nodes.find(({ origin }) => origin.cause === "Copy" || origin.cause === "Restore");
 }
 
 function timeOf(unixMs: number): string {
@@ -98,4 +143,5 @@ function quoted(text: string): string {
   return /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
+const MAY_BE_TEST = "If that store was a test with these settings, stop it, and continue this store's history";
 const FOR_COPY = "If this server is a copy for tests, set BACKUP_TO=off";

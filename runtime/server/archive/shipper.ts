@@ -6,7 +6,6 @@ import type { Position } from "../../../generated/protocol/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { hasServiceState } from "../../protocol/replicated/format-features.ts";
 import type { Migrator } from "../../protocol/replicated/migrator.ts";
-import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { hasReached } from "../../protocol/shared/history.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
@@ -22,7 +21,7 @@ import { ArchiveKeeper, type KeepingMember } from "./keeper.ts";
 import { type Chain, chainOf, logPath, originPath, partPathsOf, type SnapshotFile, snapshotPath } from "./names.ts";
 import { hasLoss, hasRival, type Opening, openingOf } from "./opening.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
-import { OwnerGuard } from "./owner-guard.ts";
+import { type GuardedStore, OwnerGuard } from "./owner-guard.ts";
 import { OwnershipError } from "./owner-refusals.ts";
 import { programDigest } from "./program-digest.ts";
 import { readView } from "./read-tree.ts";
@@ -39,13 +38,11 @@ import {
 import { type BackupSource, uploadParts } from "./snapshot-upload.ts";
 
 /** What the shipper needs of its member. */
-export interface ShippingMember extends Pick<KeepingMember, "dataDirectory" | "isSingleMember" | "time"> {
-  readonly replicated: ReplicatedState;
+export interface ShippingMember extends GuardedStore, Pick<KeepingMember, "dataDirectory" | "isSingleMember" | "time"> {
   readonly migrator: Pick<Migrator, "strictSince" | "editionsSince" | "ahead"> | undefined;
   /** The newest version that the code has. */
   readonly codeVersion: number;
   readonly refusesEntries: boolean;
-  readonly isOnDisk: boolean;
   /** Resolves if the member still leads, when its store has an identity. */
   confirm(): Promise<unknown>;
   readonly backup: BackupSource;
@@ -92,7 +89,7 @@ export class Shipper {
     this.#options = options;
     this.#member = member;
     this.#hasSkipped = member.refusesEntries;
-    this.guard = new OwnerGuard(options, member.replicated, member.isOnDisk);
+    this.guard = new OwnerGuard(options, member);
     const rules = rulesOf(member.migrator);
     const reusesSnapshot = options.reuseSnapshot ?? (rules.has("reusedSnapshots") && !rules.has("provenSnapshots"));
     this.#program = reusesSnapshot ? programDigest(options.key) : undefined;
@@ -116,7 +113,11 @@ export class Shipper {
   applying(stored: Uint8Array): (applied: Pick<LogEntry, "service" | "skips">) => void {
     const { replicated } = this.#member;
     const { service, appliedIndex: indexBefore } = replicated;
-    const [payload, epochBefore, { version }] = [Buffer.from(stored), service.epochs.at(-1)?.epoch ?? 0, service];
+    const [payload, epochBefore, { version, format }] = [
+      Buffer.from(stored),
+      service.epochs.at(-1)?.epoch ?? 0,
+      service,
+    ];
     return (applied) => {
       if (applied.service?.some(({ type }) => type === "SkipUsedIds")) this.#copyIndex = replicated.appliedIndex;
       this.#hasSkipped ||= applied.skips !== undefined;
@@ -129,7 +130,9 @@ export class Shipper {
       const entry = { index: replicated.appliedIndex, epoch, atUnixMs: replicated.newestUnixMs, epochBefore, payload };
       // A restore starts at a snapshot, so it never needs what precedes the first entry.
       const gapLength = indexBefore === 0 ? 0 : entry.index - indexBefore - 1;
-      this.#step({ type: "entry", entry, gapLength, changesVersion: service.version !== version });
+      // After a rollback of the format, an older hawser needs a snapshot that it can read.
+      const changesVersion = service.version !== version || service.format < format;
+      this.#step({ type: "entry", entry, gapLength, changesVersion });
     };
   }
 

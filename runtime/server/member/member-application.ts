@@ -8,6 +8,7 @@ import { readNotes, wantedIndex } from "../../protocol/member/member-notes.ts";
 import { hasServiceState } from "../../protocol/replicated/format-features.ts";
 import { type Deferred, deferred } from "../../shell/deferred.ts";
 import { inNextTurn } from "../../shell/next-turn.ts";
+import { OwnershipError } from "../archive/owner-refusals.ts";
 import type { CommitProblems } from "../monitoring/commit-problems.ts";
 import type { LoadProgressMonitor } from "../monitoring/load-progress.ts";
 import { isLedByStranger } from "../monitoring/server-status.ts";
@@ -96,7 +97,8 @@ export class MemberApplication {
     const error = role.role === "leader" ? (storage?.wrongLog() ?? backups.shipper?.guard.refusalAtStart()) : undefined;
     if (error !== undefined) {
       // An operator may still choose this log, and remove the rows or the archive that show it to be an older copy.
-      if (error.code === "ERR_STORE_REPLACED" || error.code === "ERR_STORE_OUTDATED") this.#markAsCopy();
+      if (error.code === "ERR_STORE_REPLACED" || (error instanceof OwnershipError && error.isBehind))
+        this.#markAsCopy();
       this.#shell.step({ type: "failed", error });
       return;
     }

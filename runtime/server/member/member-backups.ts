@@ -52,6 +52,7 @@ export class MemberBackups {
         codeVersion: state.versions.version,
         refusesEntries: options.refuseEntries.length > 0,
         isOnDisk: storage?.isOnDisk === true,
+        wasCopy: () => options.engine.home?.wasCopy === true,
         confirm: () => shell.call({ type: "confirm" }),
         backup: (see) => this.backup(see),
         spareBytes: () => (options.engine.isSingleMember ? storage?.budget.roomBytes : undefined),

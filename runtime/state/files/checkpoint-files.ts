@@ -204,7 +204,7 @@ function digestOf(bytes: Uint8Array): string {
 export function storeFault(
   directory: string,
   cause: unknown,
-  advice = "Check the disk. If a file is damaged, restore a backup into an empty directory",
+  advice = "Check the disk. If a file is damaged, restore a backup into an empty directory. Without one, run hawser salvage",
 ): EngineError {
   const problem = cause instanceof Error ? cause.message : String(cause);
   return new EngineError(

@@ -18,14 +18,24 @@ export interface LeaderChange {
 }
 
 /** A leader whose first entry follows the snapshot is left out, because it started from that state itself. */
-export function leaderChangesIn({ nodes }: HistoryTree, { snapshot, logs }: Trail): readonly LeaderChange[] {
+export function leaderChangesIn(tree: HistoryTree, trail: Trail): readonly LeaderChange[] {
+  const [{ nodes }, { snapshot, logs }] = [tree, trail];
   const builders = nodes.filter(({ chain, origin }) => [chain.name, origin.base].includes(snapshot.chain.name));
   const covered = new Set(builders.flatMap(({ history }) => history.epochs.map(({ epoch }) => epoch)));
-  return logs.flatMap(({ file: { epoch }, from: index }, position) => {
+  const changes = logs.flatMap(({ file: { epoch }, from: index }, position) => {
     if (epoch === (logs[position - 1]?.file.epoch ?? epoch)) return [];
     const free = nodes.findLast((node) => node.snapshot === undefined && epochAt(node.history, index) === epoch);
     return [{ index, isCovered: covered.has(epoch), chain: free?.chain }];
   });
+  return [...changes, ...changeAfterRollback(tree, trail)];
+}
+
+/** After a rollback the next leader has older code, even if it has not started yet. */
+function changeAfterRollback({ nodes, live }: HistoryTree, { snapshot, logs }: Trail): readonly LeaderChange[] {
+  const [head, end] = [live[0]?.nodes[0], logs.at(-1)?.to];
+  if (head?.origin.code === undefined || head.snapshot !== undefined || end !== head.history.index) return [];
+  const before = nodes.find((node) => node.snapshot === snapshot)?.origin.code?.version ?? 0;
+  return head.origin.code.version < before ? [{ index: end + 1, isCovered: false, chain: head.chain }] : [];
 }
 
 /** Whether the newest chain's leader ran another release than the one that stored the trail's snapshot. */

@@ -9,7 +9,7 @@ import type { Owner } from "../../../../generated/archive-owner/messages.ts";
 import type { History, Position } from "../../../../generated/protocol/messages.ts";
 import { hasReached } from "../../../protocol/shared/history.ts";
 import { isNewlyRestored, parentOf } from "./succession.ts";
-import type { HistoryTree } from "./tree.ts";
+import { epochAt, type HistoryTree } from "./tree.ts";
 
 /** The newest record of an archive. `number` is 0 if there is none; otherwise a missing `owner` means damage. */
 export interface OwnerRecord {
@@ -30,6 +30,8 @@ export interface Candidate {
   readonly history: History;
   readonly newestUnixMs: number;
   readonly isOnDisk: boolean;
+  /** Whether the engine has found the store in another location. Many copies go unnoticed. */
+  readonly isCopy: boolean;
   /** Whether the store was restored, and its log does not say so yet. */
   readonly isRestorePending: boolean;
   /** The name of its leadership, if it leads. */
@@ -38,7 +40,7 @@ export interface Candidate {
   readonly admittedUnder: OwnerRecord | undefined;
 }
 
-/** `outdated`: the store lacks entries. `replaced`: another store has taken over. `fork`: a restore has not taken over. */
+/** `outdated`: the store lacks entries. `replaced`: another store has taken over. `fork`: a restore or a copy has not taken over. */
 export type Objection = "otherDeployment" | "otherStore" | "empty" | "fork" | "replaced" | "outdated";
 
 export function objectionTo(store: Candidate, { record, tree }: ArchiveView): Objection | undefined {
@@ -54,15 +56,27 @@ export function objectionTo(store: Candidate, { record, tree }: ArchiveView): Ob
   if (store.writer !== undefined && owner?.deposed.includes(store.writer)) return "replaced";
   if (tree.live.length === 0) return undefined;
 
-  const continues = parentOf(tree, store) !== undefined;
-  const isRestored = store.isRestorePending || (!continues && isNewlyRestored(tree, store.history));
+  const continues = hasAllEntries(store, tree);
+  const isRestored =
+    store.isRestorePending || (parentOf(tree, store) === undefined && isNewlyRestored(tree, store.history));
   // An accepted divergence looks like a restore in the log. It comes after the admission, which stays valid.
   const isAdmitted = isSameRecord(store.admittedUnder, record) || (owner !== undefined && describes(owner, store));
   if (isOwned && !isAdmitted) {
     if (isRestored) return "fork";
+    // The first record needs no takeover, so that a deployment can add its name. A known copy must not get in first.
+    if (owner === undefined && continues && store.isCopy) return "fork";
     if (owner !== undefined) return "replaced";
   }
   return continues || isRestored || isTakeoverPending({ record, tree }) ? undefined : "outdated";
+}
+
+/** Whether the store continues a live history of the archive. */
+export function hasAllEntries(store: Candidate, tree: HistoryTree): boolean {
+  const head = parentOf(tree, store)?.nodes[0];
+  if (head === undefined) return false;
+  // A store remembers only its newest epochs. Without a name it gets the benefit of that doubt, as it always has.
+  const isProven = head.chain.writer === store.writer || epochAt(store.history, head.history.index) !== undefined;
+  return isProven || store.deployment === undefined;
 }
 
 /** The entry that the last takeover has restored, until that store has a chain. It need not be the archive's newest. */

@@ -15,7 +15,7 @@ export async function* readableRecords(
     if (last === undefined || !canDoWithout(last, before))
       throw new EngineError(
         "ERR_STORE_CORRUPT",
-        "the rest of the snapshot cannot be loaded without its damaged part, so restore a backup",
+        "the rest of the snapshot cannot be loaded without its damaged part, which may hold sessions, the last id of a job or the schema, so restore a backup",
       );
     observer.lost({ type: "records", after: last, before });
     isInGap = false;
