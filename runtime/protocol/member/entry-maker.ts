@@ -33,7 +33,7 @@ export class EntryMaker {
   /** The first version of the service whose calls need a seed. */
   readonly #seedSince: number;
   readonly #clockIdsSince: number;
-  /** The wall clock at the last look or entry. It is `undefined` without looks, when idleness would count as a pause. */
+  /** The wall clock at the last look. It is `undefined` without looks, when idleness would count as a pause. */
   #awakeUnixMs: number | undefined;
   /** Marks the entries of the present leadership, so that clients can tell them from those of a restored store. */
   #epoch: number;
@@ -142,16 +142,18 @@ export class EntryMaker {
     const { replicated, versions, clocks } = this.#member.options;
     const [wallUnixMs, now] = clocks();
     const proposedAt = this.#clock.next(wallUnixMs, now);
-    if (this.#awakeUnixMs !== undefined) this.look(wallUnixMs);
+    // After a pause a command may come before the next look.
+    if (Math.abs(wallUnixMs - (this.#awakeUnixMs ?? wallUnixMs)) > EPOCH_PAUSE_MAX_MS) this.look(wallUnixMs);
     const firstFormat = replicated.appliedIndex === 0 ? this.firstFormat : 1;
     const limitsOf = () => this.#nextLimits(records, own);
     const { format, check, service } = entryHead(replicated, versions, firstFormat, own, limitsOf);
-    const epoch = hasServiceState(format) ? this.#epoch : undefined;
-    const seed = hasServiceState(format) && this.#needsSeed(service) ? this.#member.options.newSeed() : undefined;
+    const hasService = hasServiceState(format);
+    const epoch = hasService ? this.#epoch : undefined;
+    const seed = hasService && this.#needsSeed(service) ? this.#member.options.newSeed() : undefined;
     const ahead =
       this.#aheadCode && aheadOfEntry(this.#member, this.#aheadCode, { records, service, decisions }, this.#notes);
-    const wallClock =
-      this.#clock.aheadMs !== undefined && this.#usesWallClock(service) ? Math.floor(wallUnixMs) : undefined;
+    const isOffClock = proposedAt !== wallUnixMs && this.#clock.aheadMs !== undefined;
+    const wallClock = isOffClock && this.#usesWallClock(service) ? Math.floor(wallUnixMs) : undefined;
     const entry = {
       type: "LogEntry",
       proposedAt,
