@@ -125,6 +125,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/python-client": [...http, "examples/python-client", "examples/key-value"],
   "test/readme": [...projects, ...toolkit, "README.md", "examples"],
   "test/released/": [...product, "api"],
+  "test/released/recovery-bugs": ["verify/recovery"],
   "test/released/slips": ["verify/releases"],
   "test/released/stand-ins": ["verify/releases"],
   "test/runtimes/": [...http, "test/service"],

@@ -14,6 +14,7 @@ const simulator = [...services, "verify/simulator"];
 const etcdSimulator = [...core, ...etcd, "verify/etcd-simulation"];
 const nemesis = [...servers, "verify/nemesis"];
 const releases = [...servers, "verify/releases"];
+const recovery = [...servers, "verify/recovery"];
 const diskEvents = "kill-in-checkpoint,kill-in-conversion,flip-state-bit";
 const benchPackages = "npm run bench -- packages";
 const sitePackages = "npm ci --prefix site --loglevel error";
@@ -29,6 +30,7 @@ export const gateCommands: readonly Check[] = [
   verify("conformance --only rust,c --schema schema/messages.yaml", conformance),
   verify("simulate-etcd --seed 1 --seeds 100", etcdSimulator),
   verify("releases --seed 8 --seeds 1 --worlds 1 --steps 60", releases),
+  verify("recovery --seed 2 --seeds 1 --steps 7", recovery),
 ];
 
 const fullCommands: readonly Check[] = [
@@ -45,6 +47,7 @@ const fullCommands: readonly Check[] = [
   verify("simulate-etcd --seed 101 --seeds 100", etcdSimulator),
   verify("simulate-etcd --mutations --seeds 1500", [...etcd, "verify/etcd-simulation"]),
   verify("releases --seed 1 --seeds 12 --worlds 2", releases),
+  verify("recovery --seed 3 --seeds 5", recovery),
   // With an odd seed etcd keeps the snapshots, and with an even one the servers do.
   verify("nemesis --seed 1", nemesis),
   verify("nemesis --seed 2 --engine etcd --seconds 120", nemesis),

@@ -45,9 +45,9 @@ test("a step has the seed that it names, and never that of the shell", async () 
 
 test("a long search runs every program with its seed before it repeats one", () => {
   const searches = new Searches();
-  const steps = Array.from({ length: 20 }, () => searches.next(7_200, 4711));
-  expect(new Set(steps).size).toBe(19);
-  expect(steps.indexOf(steps[0], 1)).toBe(19);
+  const steps = Array.from({ length: 21 }, () => searches.next(7_200, 4711));
+  expect(new Set(steps).size).toBe(20);
+  expect(steps.indexOf(steps[0], 1)).toBe(20);
   for (const step of steps) expect(step).toContain("4711");
   expect(steps.join("\n")).toContain("test/property/codec.slow.test.ts");
 });

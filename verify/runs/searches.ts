@@ -25,6 +25,7 @@ export class Searches {
     { seconds: 90, step: (seed) => `HAWSER_SEED=${seed} npx vitest run random-schemas/bit-neighbours` },
     { seconds: 200, step: (seed) => `npm run verify -- releases --seed ${seed} --seeds 6` },
     { seconds: 120, step: (seed) => `npm run verify -- releases --seed ${seed} --seeds 3 --disk` },
+    { seconds: 200, step: (seed) => `npm run verify -- recovery --seed ${seed} --seeds 3` },
     { seconds: 80, step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine lmdb --seconds 45` },
     { seconds: 180, step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine etcd --seconds 120` },
     {
