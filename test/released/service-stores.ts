@@ -21,7 +21,10 @@ export async function prepareStore<Content extends { readonly atUnixMs: number }
   const directory = join(folder, "data");
   const outcome = await runHawser(["restore", source, "--data", directory, ...choices]);
   // A busy machine prints progress.
-  expect(outcome).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(/^(read .*\n)*$/) });
+  expect(outcome).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringMatching(/^((read|checking:|restoring:) .*\n)*$/),
+  });
   return { directory, content, isRestored: true };
 }
 

@@ -9,6 +9,9 @@ import { Cluster, checkpointsIn, flipBit, largestFileIn, NAMES } from "../cluste
 import { newDirectory } from "../shelf.ts";
 import { contentOf } from "./files.ts";
 
+/** A busy machine prints progress. */
+const succeeded = { exitCode: 0, stderr: expect.stringMatching(/^((checking|restoring): .*\n)*$/) };
+
 const RELEASED = join(import.meta.dirname, "../../released/fixtures/e0564ad/etcd-member-snapshots");
 
 describeWithEtcd("a member's snapshots", () => {
@@ -45,7 +48,7 @@ describeWithEtcd("a member's snapshots", () => {
       "http://127.0.0.1:0",
     ];
     if (stateStorage === "disk") member.push("--on-disk");
-    expect(await runHawser(["restore", saved, ...store, ...member])).toMatchObject({ exitCode: 0, stderr: "" });
+    expect(await runHawser(["restore", saved, ...store, ...member])).toMatchObject(succeeded);
     expect(contentOf(saved)).toEqual(before);
     await expect(cluster.start("b", { stateStorage })).rejects.toMatchObject({
       code: "ERR_RESTORE_UNFINISHED",
@@ -60,7 +63,7 @@ describeWithEtcd("a member's snapshots", () => {
     const mixed = await runHawser(["restore", cluster.directoryOf("c"), "--check"]);
     expect(mixed).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("snapshots of several stores") });
     const [chosen = ""] = /\S+\.manifest/.exec(mixed.stderr) ?? [];
-    expect(await runHawser(["restore", chosen, "--check"])).toMatchObject({ exitCode: 0, stderr: "" });
+    expect(await runHawser(["restore", chosen, "--check"])).toMatchObject(succeeded);
 
     const parts = readdirSync(saved).filter((name) => name.endsWith(".parts"));
     if (stateStorage === "disk") rmSync(largestFileIn(saved));
@@ -76,7 +79,7 @@ test("the snapshots of the first release that had them restore, unless a damaged
   const saved = newDirectory();
   for (const name of readdirSync(RELEASED).filter((each) => each.endsWith(".gz")))
     writeFileSync(join(saved, basename(name, ".gz")), gunzipSync(readFileSync(join(RELEASED, name))));
-  expect(await runHawser(["restore", saved, "--data", newDirectory()])).toMatchObject({ exitCode: 0, stderr: "" });
+  expect(await runHawser(["restore", saved, "--data", newDirectory()])).toMatchObject(succeeded);
   writeFileSync(join(saved, `${"0".repeat(64)}.manifest`), "damaged");
   expect(await runHawser(["log", saved])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("(damaged)") });
 });
