@@ -480,9 +480,9 @@ test("the key of a job differs between stores, and is the same over both transpo
   expect(keys[0]).toMatch(/^[\da-f-]{36}-1$/);
   expect(await keyOverHttp(other)).not.toBe(keys[0]);
   await worker.close();
+  await one.add("b");
   await one.stop();
   const again = await startShop(first, { directory });
-  await again.add("b");
   expect(await keyOverHttp(again)).toBe(String(keys[0]).replace(/1$/, "2"));
 });
 

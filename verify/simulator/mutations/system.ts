@@ -96,7 +96,7 @@ const bugs: readonly Mutation[] = [
     name: "reserved-id-used-again",
     doc: "the id of a job in an ordered queue is given out again",
     file: "replicated/staged-changes.ts",
-    original: "else work.skipIds(change.count);",
+    original: "else work.reserveIds(change.count);",
     mutated: "",
   },
   {

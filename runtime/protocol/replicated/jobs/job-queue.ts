@@ -229,7 +229,7 @@ export class JobQueue {
   /** Skips ids that no job of this store will have. */
   skipIds(count: number): void {
     this.keyPrefixes.skipped(this.#lastWorkId, count);
-    this.#lastWorkId += count;
+    this.reserveIds(count);
   }
 
   /** Takes ids for jobs that may come later, by `resume`. */
