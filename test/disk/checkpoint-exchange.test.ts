@@ -70,7 +70,7 @@ describe("a member", () => {
         step: (event) => events.push(event),
         otherCopies: async () => [],
         async resign() {},
-      damaged() {},
+        damaged() {},
         problem() {},
         progress() {},
       },
