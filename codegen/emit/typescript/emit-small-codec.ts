@@ -74,6 +74,7 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: Protoc
 class Constants {
   readonly declarations: string[] = [];
   readonly #identifiers = new Map<string, string>();
+  readonly #lastCases = new Map<string, { readonly identifier: string; readonly cases: Cases }>();
 
   /** Returns the identifier of the constant. */
   declare(name: string, version: number, value: string): string {
@@ -85,7 +86,22 @@ class Constants {
     this.declarations.push(`const ${identifier} = ${value};`);
     return identifier;
   }
+
+  /** Like `declare`, for a table of cases. It spreads the table of the version before, unless a case is gone. */
+  declareCases(name: string, version: number, cases: Cases): string {
+    const last = this.#lastCases.get(name);
+    const base = last && [...last.cases.keys()].every((key) => cases.has(key)) ? last : undefined;
+    const changed = [...cases].flatMap(([key, text]) => (base?.cases.get(key) === text ? [] : text));
+    if (base !== undefined && changed.length === 0) return base.identifier;
+    const properties = base === undefined ? changed : [`...${base.identifier}`, ...changed];
+    const identifier = this.declare(name, version, `${objectText(properties)} as const`);
+    this.#lastCases.set(name, { identifier, cases });
+    return identifier;
+  }
 }
+
+/** The printed property of each case, by its name. */
+type Cases = ReadonlyMap<string, string>;
 
 /** Prints the forms of one version. */
 class VersionForms {
@@ -105,15 +121,15 @@ class VersionForms {
     const choice = choiceOf(frame);
     if (choice === undefined) throw unsupportedFeature("messages without a tag");
     if (bodyIn(this.#version, family).parts.length > 1) throw unsupportedFeature("a header with fields");
-    const nested = held === undefined ? [] : this.#cases(held, family);
-    const others = this.#cases(choice, family).filter((text) => !nested.includes(text));
+    const nested = held === undefined ? [] : [...this.#cases(held, family).values()];
+    const others = [...this.#cases(choice, family).values()].filter((text) => !nested.includes(text));
     const cases = held === undefined ? others : [`...${this.#nestedCases(held, family)}`, ...others];
     return this.#constant(`${name}_messages`, `wire.messages<${typeName}>("${typeName}", ${objectText(cases)})`);
   }
 
   /** The messages that can stand inside another one. */
   #nestedCases(held: ChoiceStep, family: Family): string {
-    return this.#constant(`${family.name}_nested`, `${objectText(this.#cases(held, family))} as const`);
+    return this.#constants.declareCases(`${family.name}_nested`, this.#version.number, this.#cases(held, family));
   }
 
   /** The form of a step. Only steps of messages have a family. */
@@ -161,7 +177,7 @@ class VersionForms {
     const constant = camelCase(name);
     requireExpressible(step);
     if (step.kind === "choice")
-      return this.#constant(constant, `wire.union("${name}", ${objectText(this.#cases(step))})`);
+      return this.#constant(constant, `wire.union("${name}", ${objectText([...this.#cases(step).values()])})`);
     if (step.kind !== "number" || step.names === undefined) return this.#constant(constant, this.#form(step));
     const numbers = step.names.map((each) => `${each.name}: ${each.number}`);
     const keepsUnknown = step.keepsUnknown ? ", true" : "";
@@ -172,16 +188,17 @@ class VersionForms {
   }
 
   /** The cases of a union. */
-  #cases({ by, cases, size, keepsUnknown }: ChoiceStep, family?: Family): string[] {
+  #cases({ by, cases, size, keepsUnknown }: ChoiceStep, family?: Family): Cases {
     if (size !== undefined) throw unsupportedFeature("a union with a size");
     const hasTag = by.kind === "prefix" && by.tag.kind === "number" && by.tag.bits === 8 && keepsUnknown !== true;
     if (!hasTag || by.tag.isSigned)
       throw unsupportedFeature("a union without a tag of one byte, or with unknown cases");
-    return cases.map(({ is, step }) => {
+    const entries = cases.map(({ is, step }) => {
       if (is.length !== 1) throw unsupportedFeature("a message with several tags");
       if (step.kind !== "sequence" || step.type === undefined) throw unsupportedFeature("a case without a name");
-      return `${step.type.name}: [${is.join()}, ${this.#fields(step, family)}]`;
+      return [step.type.name, `${step.type.name}: [${is.join()}, ${this.#fields(step, family)}]`] as const;
     });
+    return new Map(entries);
   }
 
   #fields({ parts }: SequenceStep, family?: Family): string {

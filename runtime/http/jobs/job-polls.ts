@@ -1,6 +1,6 @@
 import type { Gateway, TakenJob } from "../../client/gateway.ts";
 import type { CallOptions } from "../../client/options.ts";
-import { readsIn, readsNotice } from "../../protocol/shared/job-notices.ts";
+import { readsIn, readsNotice } from "../../protocol/shared/poll-notices.ts";
 import { inNextTurn } from "../../shell/next-turn.ts";
 import type { ClusterLink } from "../cluster/cluster-link.ts";
 import { limits } from "../limits.ts";

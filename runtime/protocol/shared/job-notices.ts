@@ -1,5 +1,5 @@
 import type { JobPart, WorkRequest } from "../../../generated/protocol/messages.ts";
-import { reservedPrefix, versionsIn } from "./negotiation.ts";
+import { reservedPrefix } from "./negotiation.ts";
 
 /**
  * Job notices: what leaders and workers tell each other about jobs, beyond the messages of version 3. A notice is a
@@ -61,29 +61,4 @@ export function keysOf(
  */
 export const extensionWorkId = 0;
 
-/** The versions of the schema that the waiting polls of a gateway read. */
-export interface PollVersions {
-  /** The versions that polls have named. */
-  readonly named: readonly number[];
-  /** Whether a poll has named none. */
-  readonly hasUnnamed: boolean;
-}
-
-/**
- * Tells the leader which schema versions the polls for a job type can read. A gateway sends it as a request for 0 jobs,
- * which changes no state.
- */
-export function readsNotice(capability: string, { named, hasUnnamed }: PollVersions): string {
-  return `${READS}${named.join(",")}${hasUnnamed ? "?" : ""} ${capability}`;
-}
-
-/** The content of such a notice; `undefined` for any other capability. */
-export function readsIn(notice: string): (PollVersions & { readonly capability: string }) | undefined {
-  if (!notice.startsWith(READS)) return undefined;
-  const [, list = "", mark, capability] = /^([\d,]*)(\??) (.*)$/s.exec(notice.slice(READS.length)) ?? [];
-  const named = list === "" ? [] : versionsIn(list);
-  return capability === undefined || named === undefined ? undefined : { capability, named, hasUnnamed: mark === "?" };
-}
-
 const STORE = `${reservedPrefix}store `;
-const READS = `${reservedPrefix}reads `;
