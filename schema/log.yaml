@@ -30,7 +30,9 @@ versions:
   5:
     status: draft
     packing: byte
-    doc: Each epoch after the first gives the default keys of its new jobs another prefix.
+    doc: >-
+      Each epoch after the first gives the default keys of its new jobs another prefix. A failed attempt can be a job's
+      last one, although it has more.
 
 frame:
   version: u8
@@ -201,6 +203,7 @@ types:
         doc: The attempt has failed.
         fields:
           problem: { type: string<u16>, example: "the provider is down", doc: "What the worker says about it." }
+          isFinal: { type: bool?, since: 5, ignorable: true, doc: "True if the job gets no further attempt." }
       Returned:
         tag: 3
         doc: The attempt does not count, usually because the worker has not begun the job.

@@ -45,6 +45,7 @@ versions:
     packing: byte
     doc: Adds the identity of a session, the own keys and the parts of jobs, and watches that change together.
   5: { status: frozen, packing: byte, doc: "A refusal is a value with named fields." }
+  6: { status: draft, packing: byte, doc: "A worker says if a job has run, but its result is invalid." }
 
 frame:
   magic: zraft # 7a 72 61 66 74
@@ -228,6 +229,11 @@ types:
             since: 4
             ignorable: true
             doc: A gateway leaves it out if it cannot tell. The leader then judges by the text.
+          isResultInvalid:
+            type: bool?
+            since: 6
+            ignorable: true
+            doc: True if the job has run, but its result does not fit the service's schema or a limit.
       Returned: { tag: 3, doc: "The worker has not begun the job, so the attempt does not count." }
 
   FailureCause:

@@ -6,6 +6,7 @@ import type { Operations } from "./operations.ts";
 import { problemSchema } from "./problems.ts";
 import {
   attemptSchema,
+  invalidResultSchema,
   type Node,
   type PathItem,
   receiptSchema,
@@ -105,6 +106,7 @@ export class BatchOperations {
       result,
       frame: FRAME,
       problem: FAILURE,
+      isResultInvalid: invalidResultSchema,
       receipt: receiptSchema,
     };
     const item = {

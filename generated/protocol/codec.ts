@@ -73,7 +73,7 @@ import type {
 } from "./messages.ts";
 
 /** Versions of the protocol that this codec supports. */
-export type ProtocolVersion = 1 | 2 | 3 | 4 | 5;
+export type ProtocolVersion = 1 | 2 | 3 | 4 | 5 | 6;
 
 /** A message, and the version in which it was written. */
 export interface DecodedClientMessage {
@@ -145,6 +145,8 @@ function sizeMaxClientFrame(message: ClientMessage, version: ProtocolVersion): n
       return 6 + sizeMaxClientMessageV4(message);
     case 5:
       return 6 + sizeMaxClientMessageV5(message);
+    case 6:
+      return 6 + sizeMaxClientMessageV6(message);
     default:
       return 6;
   }
@@ -667,6 +669,151 @@ function sizeMaxInnerClientMessageV5(message: ClientMessage): number {
   }
 }
 
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxClientMessageV6(message: ClientMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "CreateSession":
+      return 14 + sizeMaxCapabilities(message.capabilities);
+    case "ContinueSession":
+      return (
+        11 +
+        wire.stringSizeMax(message.sessionId) +
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+      );
+    case "KeepAlive":
+      return 9;
+    case "ClientRequest":
+      return (
+        33 +
+        wire.bytesSize(message.payload) +
+        (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "ServerRequestAck":
+      return 9;
+    case "CloseSession":
+      return 2;
+    case "ConnectionClosed":
+      return 1;
+    case "Query":
+      return (
+        17 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "Batch":
+      return 1 + sizeMaxClientBatchV6Items(message.items);
+    case "RequestTrace":
+      return 34;
+    case "Watch":
+      return (
+        13 +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "WatchCredit":
+      return 7;
+    case "Unwatch":
+      return 5;
+    case "FinishWork":
+      return (
+        31 +
+        sizeMaxWorkOutcomeV6(message.outcome) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "TakeWork":
+      return 21 + wire.stringSizeMax(message.capability);
+    case "GroupWatches":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxClientBatchV6Items(value: ReadonlyArray<ClientMessage>): number {
+  if (!wire.isList(value)) return 0;
+  let size = 2 + value.length * 4;
+  for (const item of value) size += sizeMaxInnerClientMessageV6(item);
+  return size;
+}
+
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxInnerClientMessageV6(message: ClientMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "CreateSession":
+      return 14 + sizeMaxCapabilities(message.capabilities);
+    case "ContinueSession":
+      return (
+        11 +
+        wire.stringSizeMax(message.sessionId) +
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+      );
+    case "KeepAlive":
+      return 9;
+    case "ClientRequest":
+      return (
+        33 +
+        wire.bytesSize(message.payload) +
+        (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "ServerRequestAck":
+      return 9;
+    case "CloseSession":
+      return 2;
+    case "ConnectionClosed":
+      return 1;
+    case "Query":
+      return (
+        17 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "RequestTrace":
+      return 34;
+    case "Watch":
+      return (
+        13 +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "WatchCredit":
+      return 7;
+    case "Unwatch":
+      return 5;
+    case "FinishWork":
+      return (
+        31 +
+        sizeMaxWorkOutcomeV6(message.outcome) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "TakeWork":
+      return 21 + wire.stringSizeMax(message.capability);
+    case "GroupWatches":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxWorkOutcomeV6(value: WorkOutcome): number {
+  if (!wire.isObject(value)) return 0;
+  switch (value.type) {
+    case "Done":
+      return 5 + wire.bytesSize(value.result);
+    case "Failed":
+      return 7 + wire.stringSizeMax(value.problem);
+    case "Returned":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
 function writeClientFrame(
   target: wire.Target,
   start: number,
@@ -691,8 +838,11 @@ function writeClientFrame(
     case 5:
       wire.setU8(target, start + 5, 5);
       return writeClientMessageV5(target, start + 6, message);
+    case 6:
+      wire.setU8(target, start + 5, 6);
+      return writeClientMessageV6(target, start + 6, message);
     default:
-      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5");
+      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5, 6");
   }
 }
 
@@ -1823,6 +1973,238 @@ function writeInnerClientMessageV5(target: wire.Target, start: number, message: 
   }
 }
 
+/** Writes a message from its tag on, and returns where it ends. */
+function writeClientMessageV6(target: wire.Target, start: number, message: ClientMessage): number {
+  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
+  switch (message.type) {
+    case "CreateSession":
+      wire.setU8(target, start, 1);
+      return writeCreateSessionV2(target, start + 1, message);
+    case "ContinueSession":
+      wire.setU8(target, start, 2);
+      return writeContinueSessionV3(target, start + 1, message);
+    case "KeepAlive":
+      wire.setU8(target, start, 3);
+      return writeKeepAlive(target, start + 1, message);
+    case "ClientRequest":
+      wire.setU8(target, start, 4);
+      return writeClientRequestV3(target, start + 1, message);
+    case "ServerRequestAck":
+      wire.setU8(target, start, 5);
+      return writeServerRequestAck(target, start + 1, message);
+    case "CloseSession":
+      wire.setU8(target, start, 6);
+      return writeCloseSession(target, start + 1, message);
+    case "ConnectionClosed":
+      wire.setU8(target, start, 7);
+      return start + 1;
+    case "Query":
+      wire.setU8(target, start, 8);
+      return writeQueryV3(target, start + 1, message);
+    case "Batch":
+      wire.setU8(target, start, 9);
+      return writeClientBatchV6(target, start + 1, message);
+    case "RequestTrace":
+      wire.setU8(target, start, 10);
+      return writeRequestTrace(target, start + 1, message);
+    case "Watch":
+      wire.setU8(target, start, 11);
+      return writeWatch(target, start + 1, message);
+    case "WatchCredit":
+      wire.setU8(target, start, 12);
+      return writeWatchCredit(target, start + 1, message);
+    case "Unwatch":
+      wire.setU8(target, start, 13);
+      return writeUnwatch(target, start + 1, message);
+    case "FinishWork":
+      wire.setU8(target, start, 14);
+      return writeFinishWorkV6(target, start + 1, message);
+    case "TakeWork":
+      wire.setU8(target, start, 15);
+      return writeTakeWork(target, start + 1, message);
+    case "GroupWatches":
+      wire.setU8(target, start, 16);
+      return start + 1;
+    default:
+      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
+  }
+}
+
+function writeClientBatchV6(target: wire.Target, start: number, message: ClientBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeClientBatchV6Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeClientBatchV6Items(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<ClientMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  wire.setU16(target, start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ClientMessage;
+      const elementEnd = writeInnerClientMessageV6(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerClientMessageV6(target: wire.Target, start: number, message: ClientMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
+    switch (message.type) {
+      case "CreateSession":
+        wire.setU8(target, start, 1);
+        return writeCreateSessionV2(target, start + 1, message);
+      case "ContinueSession":
+        wire.setU8(target, start, 2);
+        return writeContinueSessionV3(target, start + 1, message);
+      case "KeepAlive":
+        wire.setU8(target, start, 3);
+        return writeKeepAlive(target, start + 1, message);
+      case "ClientRequest":
+        wire.setU8(target, start, 4);
+        return writeClientRequestV3(target, start + 1, message);
+      case "ServerRequestAck":
+        wire.setU8(target, start, 5);
+        return writeServerRequestAck(target, start + 1, message);
+      case "CloseSession":
+        wire.setU8(target, start, 6);
+        return writeCloseSession(target, start + 1, message);
+      case "ConnectionClosed":
+        wire.setU8(target, start, 7);
+        return start + 1;
+      case "Query":
+        wire.setU8(target, start, 8);
+        return writeQueryV3(target, start + 1, message);
+      case "RequestTrace":
+        wire.setU8(target, start, 10);
+        return writeRequestTrace(target, start + 1, message);
+      case "Watch":
+        wire.setU8(target, start, 11);
+        return writeWatch(target, start + 1, message);
+      case "WatchCredit":
+        wire.setU8(target, start, 12);
+        return writeWatchCredit(target, start + 1, message);
+      case "Unwatch":
+        wire.setU8(target, start, 13);
+        return writeUnwatch(target, start + 1, message);
+      case "FinishWork":
+        wire.setU8(target, start, 14);
+        return writeFinishWorkV6(target, start + 1, message);
+      case "TakeWork":
+        wire.setU8(target, start, 15);
+        return writeTakeWork(target, start + 1, message);
+      case "GroupWatches":
+        wire.setU8(target, start, 16);
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeFinishWorkV6(target: wire.Target, start: number, message: FinishWork): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "FinishWork.requestId");
+  if (requestId < 0) throw wire.outOfRange("FinishWork.requestId", start, requestId, "the smallest is 0");
+  const lowestPendingRequestId = message.lowestPendingRequestId;
+  wire.writeI53(target, start + 8, lowestPendingRequestId, "FinishWork.lowestPendingRequestId");
+  if (lowestPendingRequestId < 0) {
+    throw wire.outOfRange("FinishWork.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
+  }
+  const workId = message.workId;
+  wire.writeU53(target, start + 16, workId, "FinishWork.workId");
+  const attempt = message.attempt;
+  wire.writeU32(target, start + 24, attempt, "FinishWork.attempt");
+  if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
+  const outcome = message.outcome;
+  const outcomeEnd = writeWorkOutcomeV6(target, start + 28, outcome, "FinishWork.outcome");
+  const caller = message.caller;
+  wire.setU8(target, outcomeEnd, caller === undefined ? 0 : 1);
+  let callerEnd = outcomeEnd + 1;
+  if (caller !== undefined) {
+    const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
+    const callerLength = callerEndField - (outcomeEnd + 2);
+    if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
+    wire.setU8(target, outcomeEnd + 1, callerLength);
+    callerEnd = callerEndField;
+  }
+  return callerEnd;
+}
+
+function writeWorkOutcomeV6(target: wire.Target, start: number, value: WorkOutcome, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a WorkOutcome");
+  try {
+    switch (value.type) {
+      case "Done":
+        wire.setU8(target, start, 1);
+        return writeWorkOutcomeV6Done(target, start + 1, value);
+      case "Failed":
+        wire.setU8(target, start, 2);
+        return writeWorkOutcomeV6Failed(target, start + 1, value);
+      case "Returned":
+        wire.setU8(target, start, 3);
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeWorkOutcomeV6Done(target: wire.Target, start: number, value: WorkOutcomeDone): number {
+  const result = value.result;
+  const resultEnd = wire.writeBytes(target, start + 4, result, ".result", start);
+  const resultLength = resultEnd - (start + 4);
+  if (resultLength > 2147483647) throw wire.tooLarge(".result", start, resultLength, "bytes", 2147483647);
+  wire.setU32(target, start, resultLength);
+  return resultEnd;
+}
+
+function writeWorkOutcomeV6Failed(target: wire.Target, start: number, value: WorkOutcomeFailed): number {
+  const problem = value.problem;
+  const problemEnd = wire.writeString(target, start + 2, problem, ".problem", start);
+  const problemLength = problemEnd - (start + 2);
+  if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
+  if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
+  wire.setU16(target, start, problemLength);
+  const cause = value.cause;
+  wire.setU8(target, problemEnd, cause === undefined ? 0 : 1);
+  let causeEnd = problemEnd + 1;
+  if (cause !== undefined) {
+    wire.setU8(target, problemEnd + 1, tagOfFailureCause(cause, ".cause", problemEnd + 1));
+    causeEnd = problemEnd + 2;
+  }
+  const isResultInvalid = value.isResultInvalid;
+  wire.setU8(target, causeEnd, isResultInvalid === undefined ? 0 : 1);
+  let isResultInvalidEnd = causeEnd + 1;
+  if (isResultInvalid !== undefined) {
+    wire.writeBool(target, causeEnd + 1, isResultInvalid, ".isResultInvalid");
+    isResultInvalidEnd = causeEnd + 2;
+  }
+  return isResultInvalidEnd;
+}
+
 /**
  * Writes the frame of a message, as a version writes it, into `target` from `offset` on, and returns where it
  * ends.
@@ -1871,7 +2253,8 @@ export function decodeClientMessage(frame: Uint8Array): DecodedClientMessage {
   if (version === 2) return { version: 2, message: readClientMessageV2(frame, 6, frame.length) };
   if (version === 3) return { version: 3, message: readClientMessageV3(frame, 6, frame.length) };
   if (version === 4) return { version: 4, message: readClientMessageV4(frame, 6, frame.length) };
-  return { version: 5, message: readClientMessageV5(frame, 6, frame.length) };
+  if (version === 5) return { version: 5, message: readClientMessageV5(frame, 6, frame.length) };
+  return { version: 6, message: readClientMessageV6(frame, 6, frame.length) };
 }
 
 function readHeader(bytes: Uint8Array, start: number, end: number): number {
@@ -1892,8 +2275,10 @@ function readHeader(bytes: Uint8Array, start: number, end: number): number {
       return 4;
     case 5:
       return 5;
+    case 6:
+      return 6;
     default:
-      throw wire.unsupportedVersion("frame.version", start + 5, version, "1, 2, 3, 4, 5");
+      throw wire.unsupportedVersion("frame.version", start + 5, version, "1, 2, 3, 4, 5, 6");
   }
 }
 
@@ -2524,7 +2909,7 @@ function readWorkOutcomeV3Failed(bytes: Uint8Array, start: number, end: number):
   const problem = wire.readString(bytes, start + 2, problemEnd, ".problem", start);
   if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
   readEnd = problemEnd;
-  return { type: "Failed", problem, cause: undefined };
+  return { type: "Failed", problem, cause: undefined, isResultInvalid: undefined };
 }
 
 function readTakeWork(bytes: Uint8Array, start: number, end: number): TakeWork {
@@ -2752,7 +3137,7 @@ function readWorkOutcomeV4Failed(bytes: Uint8Array, start: number, end: number):
     causeEnd = problemEnd + 2;
   }
   readEnd = causeEnd;
-  return { type: "Failed", problem, cause };
+  return { type: "Failed", problem, cause, isResultInvalid: undefined };
 }
 
 function readFailureCause(tag: number, path: string, offset: number): FailureCause {
@@ -2885,6 +3270,227 @@ function readInnerClientMessageV5(bytes: Uint8Array, start: number, end: number,
   }
 }
 
+function readClientMessageV6(bytes: Uint8Array, start: number, end: number): ClientMessage {
+  if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
+  const tag = wire.readU8(bytes, start);
+  switch (tag) {
+    case 1:
+      return readCreateSessionV2(bytes, start + 1, end);
+    case 2:
+      return readContinueSessionV3(bytes, start + 1, end);
+    case 3:
+      return readKeepAlive(bytes, start + 1, end);
+    case 4:
+      return readClientRequestV3(bytes, start + 1, end);
+    case 5:
+      return readServerRequestAck(bytes, start + 1, end);
+    case 6:
+      return readCloseSession(bytes, start + 1, end);
+    case 7:
+      return { type: "ConnectionClosed" };
+    case 8:
+      return readQueryV3(bytes, start + 1, end);
+    case 9:
+      return readClientBatchV6(bytes, start + 1, end);
+    case 10:
+      return readRequestTrace(bytes, start + 1, end);
+    case 11:
+      return readWatch(bytes, start + 1, end);
+    case 12:
+      return readWatchCredit(bytes, start + 1, end);
+    case 13:
+      return readUnwatch(bytes, start + 1, end);
+    case 14:
+      return readFinishWorkV6(bytes, start + 1, end);
+    case 15:
+      return readTakeWork(bytes, start + 1, end);
+    case 16:
+      return { type: "GroupWatches" };
+    default:
+      throw wire.unknownDiscriminator("frame.tag", start, tag, "ClientMessage");
+  }
+}
+
+function readClientBatchV6(bytes: Uint8Array, start: number, end: number): ClientBatch {
+  const items = readClientBatchV6Items(bytes, start, end, "Batch.items");
+  return { type: "Batch", items };
+}
+
+function readClientBatchV6Items(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+): ReadonlyArray<ClientMessage> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  const countMax = (end - start - 2) / 5;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<ClientMessage>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      if (end - offset < 4) throw wire.truncatedValue("", offset, end, 4);
+      const itemLength = wire.readU32(bytes, offset);
+      const itemEnd = offset + 4 + itemLength;
+      if (itemEnd > end) throw wire.truncatedValue("", offset, end, itemEnd - offset);
+      const item = readInnerClientMessageV6(bytes, offset + 4, itemEnd, "");
+      items[index] = item;
+      offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
+}
+
+function readInnerClientMessageV6(bytes: Uint8Array, start: number, end: number, path: string): ClientMessage {
+  try {
+    if (end - start < 1) throw wire.truncatedValue(".tag", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    switch (tag) {
+      case 1:
+        return readCreateSessionV2(bytes, start + 1, end);
+      case 2:
+        return readContinueSessionV3(bytes, start + 1, end);
+      case 3:
+        return readKeepAlive(bytes, start + 1, end);
+      case 4:
+        return readClientRequestV3(bytes, start + 1, end);
+      case 5:
+        return readServerRequestAck(bytes, start + 1, end);
+      case 6:
+        return readCloseSession(bytes, start + 1, end);
+      case 7:
+        return { type: "ConnectionClosed" };
+      case 8:
+        return readQueryV3(bytes, start + 1, end);
+      case 10:
+        return readRequestTrace(bytes, start + 1, end);
+      case 11:
+        return readWatch(bytes, start + 1, end);
+      case 12:
+        return readWatchCredit(bytes, start + 1, end);
+      case 13:
+        return readUnwatch(bytes, start + 1, end);
+      case 14:
+        return readFinishWorkV6(bytes, start + 1, end);
+      case 15:
+        return readTakeWork(bytes, start + 1, end);
+      case 16:
+        return { type: "GroupWatches" };
+      default:
+        throw wire.unknownDiscriminator(".tag", start, tag, "ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readFinishWorkV6(bytes: Uint8Array, start: number, end: number): FinishWork {
+  if (end - start < 28) {
+    throw wire.truncated("FinishWork", start, end, { requestId: 8, lowestPendingRequestId: 8, workId: 8, attempt: 4 });
+  }
+  const requestId = wire.readI53(bytes, start, "FinishWork.requestId");
+  const lowestPendingRequestId = wire.readI53(bytes, start + 8, "FinishWork.lowestPendingRequestId");
+  const workId = wire.readU53(bytes, start + 16, "FinishWork.workId");
+  const attempt = wire.readU32(bytes, start + 24);
+  if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
+  const outcome = readWorkOutcomeV6(bytes, start + 28, end, "FinishWork.outcome");
+  const outcomeEnd = readEnd;
+  if (end - outcomeEnd < 1) throw wire.truncatedValue("FinishWork.caller", outcomeEnd, end, 1);
+  const callerFlag = wire.readBool(bytes, outcomeEnd, "FinishWork.caller");
+  let caller: Caller | undefined;
+  if (callerFlag) {
+    if (end - outcomeEnd - 1 < 1) throw wire.truncatedValue("FinishWork.caller", outcomeEnd + 1, end, 1);
+    const callerValueLength = wire.readU8(bytes, outcomeEnd + 1);
+    const callerValueEnd = outcomeEnd + 2 + callerValueLength;
+    if (callerValueEnd > end) {
+      throw wire.truncatedValue("FinishWork.caller", outcomeEnd + 1, end, callerValueEnd - outcomeEnd - 1);
+    }
+    caller = wire.readString(bytes, outcomeEnd + 2, callerValueEnd, "FinishWork.caller", outcomeEnd + 1);
+  }
+  return { type: "FinishWork", requestId, lowestPendingRequestId, workId, attempt, outcome, caller };
+}
+
+function readWorkOutcomeV6(bytes: Uint8Array, start: number, end: number, path: string): WorkOutcome {
+  try {
+    if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    let value: WorkOutcome;
+    let valueEnd: number;
+    switch (tag) {
+      case 1: {
+        const found = readWorkOutcomeV6Done(bytes, start + 1, end);
+        const foundEnd = readEnd;
+        value = found;
+        valueEnd = foundEnd;
+        break;
+      }
+      case 2: {
+        const foundField = readWorkOutcomeV6Failed(bytes, start + 1, end);
+        const foundEndField = readEnd;
+        value = foundField;
+        valueEnd = foundEndField;
+        break;
+      }
+      case 3: {
+        value = { type: "Returned" };
+        valueEnd = start + 1;
+        break;
+      }
+      default:
+        throw wire.unknownDiscriminator("", start, tag, "WorkOutcome");
+    }
+    readEnd = valueEnd;
+    return value;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readWorkOutcomeV6Done(bytes: Uint8Array, start: number, end: number): WorkOutcomeDone {
+  if (end - start < 4) throw wire.truncatedValue(".result", start, end, 4);
+  const resultLength = wire.readI32(bytes, start);
+  if (resultLength < 0) throw wire.lengthOutOfRange(".result", start, resultLength, "the smallest is 0");
+  const resultEnd = start + 4 + resultLength;
+  if (resultEnd > end) throw wire.truncatedValue(".result", start, end, resultEnd - start);
+  const result = wire.readBytes(bytes, start + 4, resultEnd);
+  readEnd = resultEnd;
+  return { type: "Done", result };
+}
+
+function readWorkOutcomeV6Failed(bytes: Uint8Array, start: number, end: number): WorkOutcomeFailed {
+  if (end - start < 2) throw wire.truncatedValue(".problem", start, end, 2);
+  const problemLength = wire.readU16(bytes, start);
+  const problemEnd = start + 2 + problemLength;
+  if (end - problemEnd < 1) throw wire.truncated("", start, end, { problem: problemEnd - start, cause: 1 });
+  const problem = wire.readString(bytes, start + 2, problemEnd, ".problem", start);
+  if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
+  const causeFlag = wire.readBool(bytes, problemEnd, ".cause");
+  let cause: FailureCause | undefined;
+  let causeEnd = problemEnd + 1;
+  if (causeFlag) {
+    if (end - problemEnd - 1 < 1) throw wire.truncatedValue(".cause", problemEnd + 1, end, 1);
+    const causeValueNumber = wire.readU8(bytes, problemEnd + 1);
+    cause = readFailureCause(causeValueNumber, ".cause", problemEnd + 1);
+    causeEnd = problemEnd + 2;
+  }
+  if (end - causeEnd < 1) throw wire.truncatedValue(".isResultInvalid", causeEnd, end, 1);
+  const isResultInvalidFlag = wire.readBool(bytes, causeEnd, ".isResultInvalid");
+  let isResultInvalid: boolean | undefined;
+  let isResultInvalidEnd = causeEnd + 1;
+  if (isResultInvalidFlag) {
+    if (end - causeEnd - 1 < 1) throw wire.truncatedValue(".isResultInvalid", causeEnd + 1, end, 1);
+    isResultInvalid = wire.readBool(bytes, causeEnd + 1, ".isResultInvalid");
+    isResultInvalidEnd = causeEnd + 2;
+  }
+  readEnd = isResultInvalidEnd;
+  return { type: "Failed", problem, cause, isResultInvalid };
+}
+
 /**
  * The frame of a message, as a version writes it.
  * Throws WireError where the message breaks the schema. The result shares its memory with other results but no
@@ -2912,6 +3518,8 @@ function sizeMaxServerFrame(message: ServerMessage, version: ProtocolVersion): n
       return 6 + sizeMaxServerMessageV4(message);
     case 5:
       return 6 + sizeMaxServerMessageV5(message);
+    case 6:
+      return 6 + sizeMaxServerMessageV6(message);
     default:
       return 6;
   }
@@ -3708,6 +4316,165 @@ function sizeMaxInnerServerMessageV5(message: ServerMessage): number {
   }
 }
 
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxServerMessageV6(message: ServerMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "SessionCreated":
+      return (
+        29 +
+        wire.stringSizeMax(message.sessionId) +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionContinued":
+      return (
+        28 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionRejected":
+      return (
+        22 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        sizeMaxMembers(message.members) +
+        (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionClosed":
+      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+    case "KeepAliveResponse":
+      return 9;
+    case "ClientResponse":
+      return 30 + wire.bytesSize(message.result);
+    case "ServerRequest":
+      return 30 + wire.bytesSize(message.payload);
+    case "RequestError":
+      return 9 + sizeMaxRequestFailureV5(message.reason);
+    case "QueryResponse":
+      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+    case "QueryError":
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV5(message.reason);
+    case "ClusterChanged":
+      return (
+        5 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "Batch":
+      return 1 + sizeMaxServerBatchV6Items(message.items);
+    case "EpochBegan":
+      return 1 + sizeMaxPosition(message.first);
+    case "WatchAnswer":
+      return 17 + wire.bytesSize(message.result);
+    case "WatchError":
+      return 5 + sizeMaxQueryFailureV5(message.reason);
+    case "WorkRequest":
+      return (
+        35 +
+        wire.stringSizeMax(message.capability) +
+        wire.bytesSize(message.payload) +
+        (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+      );
+    case "WatchesCurrent":
+      return 9;
+    case "WatchRefused":
+      return 5 + sizeMaxQueryFailureV5(message.reason);
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxServerBatchV6Items(value: ReadonlyArray<ServerMessage>): number {
+  if (!wire.isList(value)) return 0;
+  let size = 2 + value.length * 4;
+  for (const item of value) size += sizeMaxInnerServerMessageV6(item);
+  return size;
+}
+
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxInnerServerMessageV6(message: ServerMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "SessionCreated":
+      return (
+        29 +
+        wire.stringSizeMax(message.sessionId) +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionContinued":
+      return (
+        28 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionRejected":
+      return (
+        22 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        sizeMaxMembers(message.members) +
+        (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionClosed":
+      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+    case "KeepAliveResponse":
+      return 9;
+    case "ClientResponse":
+      return 30 + wire.bytesSize(message.result);
+    case "ServerRequest":
+      return 30 + wire.bytesSize(message.payload);
+    case "RequestError":
+      return 9 + sizeMaxRequestFailureV5(message.reason);
+    case "QueryResponse":
+      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+    case "QueryError":
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV5(message.reason);
+    case "ClusterChanged":
+      return (
+        5 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "EpochBegan":
+      return 1 + sizeMaxPosition(message.first);
+    case "WatchAnswer":
+      return 17 + wire.bytesSize(message.result);
+    case "WatchError":
+      return 5 + sizeMaxQueryFailureV5(message.reason);
+    case "WorkRequest":
+      return (
+        35 +
+        wire.stringSizeMax(message.capability) +
+        wire.bytesSize(message.payload) +
+        (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+      );
+    case "WatchesCurrent":
+      return 9;
+    case "WatchRefused":
+      return 5 + sizeMaxQueryFailureV5(message.reason);
+    default:
+      return 0;
+  }
+}
+
 function writeServerFrame(
   target: wire.Target,
   start: number,
@@ -3732,8 +4499,11 @@ function writeServerFrame(
     case 5:
       wire.setU8(target, start + 5, 5);
       return writeServerMessageV5(target, start + 6, message);
+    case 6:
+      wire.setU8(target, start + 5, 6);
+      return writeServerMessageV6(target, start + 6, message);
     default:
-      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5");
+      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5, 6");
   }
 }
 
@@ -6238,6 +7008,167 @@ function writeWatchRefusedV5(target: wire.Target, start: number, message: WatchR
   return reasonEnd;
 }
 
+/** Writes a message from its tag on, and returns where it ends. */
+function writeServerMessageV6(target: wire.Target, start: number, message: ServerMessage): number {
+  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
+  switch (message.type) {
+    case "SessionCreated":
+      wire.setU8(target, start, 1);
+      return writeSessionCreatedV4(target, start + 1, message);
+    case "SessionContinued":
+      wire.setU8(target, start, 2);
+      return writeSessionContinuedV4(target, start + 1, message);
+    case "SessionRejected":
+      wire.setU8(target, start, 3);
+      return writeSessionRejectedV3(target, start + 1, message);
+    case "SessionClosed":
+      wire.setU8(target, start, 4);
+      return writeSessionClosedV2(target, start + 1, message);
+    case "KeepAliveResponse":
+      wire.setU8(target, start, 5);
+      return writeKeepAliveResponse(target, start + 1, message);
+    case "ClientResponse":
+      wire.setU8(target, start, 6);
+      return writeClientResponseV3(target, start + 1, message);
+    case "ServerRequest":
+      wire.setU8(target, start, 7);
+      return writeServerRequestV3(target, start + 1, message);
+    case "RequestError":
+      wire.setU8(target, start, 8);
+      return writeRequestErrorV5(target, start + 1, message);
+    case "QueryResponse":
+      wire.setU8(target, start, 9);
+      return writeQueryResponseV3(target, start + 1, message);
+    case "QueryError":
+      wire.setU8(target, start, 10);
+      return writeQueryErrorV5(target, start + 1, message);
+    case "ClusterChanged":
+      wire.setU8(target, start, 11);
+      return writeClusterChangedV4(target, start + 1, message);
+    case "Batch":
+      wire.setU8(target, start, 12);
+      return writeServerBatchV6(target, start + 1, message);
+    case "EpochBegan":
+      wire.setU8(target, start, 13);
+      return writeEpochBegan(target, start + 1, message);
+    case "WatchAnswer":
+      wire.setU8(target, start, 14);
+      return writeWatchAnswer(target, start + 1, message);
+    case "WatchError":
+      wire.setU8(target, start, 15);
+      return writeWatchErrorV5(target, start + 1, message);
+    case "WorkRequest":
+      wire.setU8(target, start, 16);
+      return writeWorkRequestV4(target, start + 1, message);
+    case "WatchesCurrent":
+      wire.setU8(target, start, 17);
+      return writeWatchesCurrent(target, start + 1, message);
+    case "WatchRefused":
+      wire.setU8(target, start, 18);
+      return writeWatchRefusedV5(target, start + 1, message);
+    default:
+      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
+  }
+}
+
+function writeServerBatchV6(target: wire.Target, start: number, message: ServerBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeServerBatchV6Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeServerBatchV6Items(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<ServerMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  wire.setU16(target, start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ServerMessage;
+      const elementEnd = writeInnerServerMessageV6(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerServerMessageV6(target: wire.Target, start: number, message: ServerMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
+    switch (message.type) {
+      case "SessionCreated":
+        wire.setU8(target, start, 1);
+        return writeSessionCreatedV4(target, start + 1, message);
+      case "SessionContinued":
+        wire.setU8(target, start, 2);
+        return writeSessionContinuedV4(target, start + 1, message);
+      case "SessionRejected":
+        wire.setU8(target, start, 3);
+        return writeSessionRejectedV3(target, start + 1, message);
+      case "SessionClosed":
+        wire.setU8(target, start, 4);
+        return writeSessionClosedV2(target, start + 1, message);
+      case "KeepAliveResponse":
+        wire.setU8(target, start, 5);
+        return writeKeepAliveResponse(target, start + 1, message);
+      case "ClientResponse":
+        wire.setU8(target, start, 6);
+        return writeClientResponseV3(target, start + 1, message);
+      case "ServerRequest":
+        wire.setU8(target, start, 7);
+        return writeServerRequestV3(target, start + 1, message);
+      case "RequestError":
+        wire.setU8(target, start, 8);
+        return writeRequestErrorV5(target, start + 1, message);
+      case "QueryResponse":
+        wire.setU8(target, start, 9);
+        return writeQueryResponseV3(target, start + 1, message);
+      case "QueryError":
+        wire.setU8(target, start, 10);
+        return writeQueryErrorV5(target, start + 1, message);
+      case "ClusterChanged":
+        wire.setU8(target, start, 11);
+        return writeClusterChangedV4(target, start + 1, message);
+      case "EpochBegan":
+        wire.setU8(target, start, 13);
+        return writeEpochBegan(target, start + 1, message);
+      case "WatchAnswer":
+        wire.setU8(target, start, 14);
+        return writeWatchAnswer(target, start + 1, message);
+      case "WatchError":
+        wire.setU8(target, start, 15);
+        return writeWatchErrorV5(target, start + 1, message);
+      case "WorkRequest":
+        wire.setU8(target, start, 16);
+        return writeWorkRequestV4(target, start + 1, message);
+      case "WatchesCurrent":
+        wire.setU8(target, start, 17);
+        return writeWatchesCurrent(target, start + 1, message);
+      case "WatchRefused":
+        wire.setU8(target, start, 18);
+        return writeWatchRefusedV5(target, start + 1, message);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
 /**
  * Writes the frame of a message, as a version writes it, into `target` from `offset` on, and returns where it
  * ends.
@@ -6286,7 +7217,8 @@ export function decodeServerMessage(frame: Uint8Array): DecodedServerMessage {
   if (version === 2) return { version: 2, message: readServerMessageV2(frame, 6, frame.length) };
   if (version === 3) return { version: 3, message: readServerMessageV3(frame, 6, frame.length) };
   if (version === 4) return { version: 4, message: readServerMessageV4(frame, 6, frame.length) };
-  return { version: 5, message: readServerMessageV5(frame, 6, frame.length) };
+  if (version === 5) return { version: 5, message: readServerMessageV5(frame, 6, frame.length) };
+  return { version: 6, message: readServerMessageV6(frame, 6, frame.length) };
 }
 
 function readServerMessageV1(bytes: Uint8Array, start: number, end: number): ServerMessage {
@@ -8756,4 +9688,131 @@ function readWatchRefusedV5(bytes: Uint8Array, start: number, end: number): Watc
   const watchId = wire.readU32(bytes, start);
   const reason = readQueryFailureV5(bytes, start + 4, end, "WatchRefused.reason");
   return { type: "WatchRefused", watchId, reason };
+}
+
+function readServerMessageV6(bytes: Uint8Array, start: number, end: number): ServerMessage {
+  if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
+  const tag = wire.readU8(bytes, start);
+  switch (tag) {
+    case 1:
+      return readSessionCreatedV4(bytes, start + 1, end);
+    case 2:
+      return readSessionContinuedV4(bytes, start + 1, end);
+    case 3:
+      return readSessionRejectedV3(bytes, start + 1, end);
+    case 4:
+      return readSessionClosedV2(bytes, start + 1, end);
+    case 5:
+      return readKeepAliveResponse(bytes, start + 1, end);
+    case 6:
+      return readClientResponseV3(bytes, start + 1, end);
+    case 7:
+      return readServerRequestV3(bytes, start + 1, end);
+    case 8:
+      return readRequestErrorV5(bytes, start + 1, end);
+    case 9:
+      return readQueryResponseV3(bytes, start + 1, end);
+    case 10:
+      return readQueryErrorV5(bytes, start + 1, end);
+    case 11:
+      return readClusterChangedV4(bytes, start + 1, end);
+    case 12:
+      return readServerBatchV6(bytes, start + 1, end);
+    case 13:
+      return readEpochBegan(bytes, start + 1, end);
+    case 14:
+      return readWatchAnswer(bytes, start + 1, end);
+    case 15:
+      return readWatchErrorV5(bytes, start + 1, end);
+    case 16:
+      return readWorkRequestV4(bytes, start + 1, end);
+    case 17:
+      return readWatchesCurrent(bytes, start + 1, end);
+    case 18:
+      return readWatchRefusedV5(bytes, start + 1, end);
+    default:
+      throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
+  }
+}
+
+function readServerBatchV6(bytes: Uint8Array, start: number, end: number): ServerBatch {
+  const items = readServerBatchV6Items(bytes, start, end, "Batch.items");
+  return { type: "Batch", items };
+}
+
+function readServerBatchV6Items(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+): ReadonlyArray<ServerMessage> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  const countMax = (end - start - 2) / 5;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<ServerMessage>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      if (end - offset < 4) throw wire.truncatedValue("", offset, end, 4);
+      const itemLength = wire.readU32(bytes, offset);
+      const itemEnd = offset + 4 + itemLength;
+      if (itemEnd > end) throw wire.truncatedValue("", offset, end, itemEnd - offset);
+      const item = readInnerServerMessageV6(bytes, offset + 4, itemEnd, "");
+      items[index] = item;
+      offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
+}
+
+function readInnerServerMessageV6(bytes: Uint8Array, start: number, end: number, path: string): ServerMessage {
+  try {
+    if (end - start < 1) throw wire.truncatedValue(".tag", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    switch (tag) {
+      case 1:
+        return readSessionCreatedV4(bytes, start + 1, end);
+      case 2:
+        return readSessionContinuedV4(bytes, start + 1, end);
+      case 3:
+        return readSessionRejectedV3(bytes, start + 1, end);
+      case 4:
+        return readSessionClosedV2(bytes, start + 1, end);
+      case 5:
+        return readKeepAliveResponse(bytes, start + 1, end);
+      case 6:
+        return readClientResponseV3(bytes, start + 1, end);
+      case 7:
+        return readServerRequestV3(bytes, start + 1, end);
+      case 8:
+        return readRequestErrorV5(bytes, start + 1, end);
+      case 9:
+        return readQueryResponseV3(bytes, start + 1, end);
+      case 10:
+        return readQueryErrorV5(bytes, start + 1, end);
+      case 11:
+        return readClusterChangedV4(bytes, start + 1, end);
+      case 13:
+        return readEpochBegan(bytes, start + 1, end);
+      case 14:
+        return readWatchAnswer(bytes, start + 1, end);
+      case 15:
+        return readWatchErrorV5(bytes, start + 1, end);
+      case 16:
+        return readWorkRequestV4(bytes, start + 1, end);
+      case 17:
+        return readWatchesCurrent(bytes, start + 1, end);
+      case 18:
+        return readWatchRefusedV5(bytes, start + 1, end);
+      default:
+        throw wire.unknownDiscriminator(".tag", start, tag, "ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
 }

@@ -218,6 +218,11 @@ export interface WorkOutcomeFailed {
    * Wire: since version 4.
    */
   readonly cause?: FailureCause | undefined;
+  /**
+   * True if the job has run, but its result does not fit the service's schema or a limit.
+   * Wire: bool, since version 6.
+   */
+  readonly isResultInvalid?: boolean | undefined;
 }
 
 /**

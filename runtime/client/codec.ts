@@ -45,9 +45,14 @@ export interface ClientCodec {
           | undefined;
       })
     | undefined;
-  /** Encodes the results that those handlers return. With `soleAnswers`, the results of these job types need no `type`. */
+  /** Encodes the results that those handlers return. */
   readonly workResult?:
-    | (PayloadEncoder<never> & { readonly soleAnswers?: Readonly<Record<string, string>> | undefined })
+    | (PayloadEncoder<never> & {
+        /** The only answer of each job type whose results need no `type`. */
+        readonly soleAnswers?: Readonly<Record<string, string>> | undefined;
+        /** The job types among them that declare no result. What their handlers return is ignored. */
+        readonly ignored?: readonly string[] | undefined;
+      })
     | undefined;
 }
 
@@ -126,7 +131,8 @@ export function encoded(encoder: PayloadEncoder<never> | undefined, value: unkno
 /** Like `encoded`, for the result of a job. */
 export function encodedResult({ workResult }: ClientCodec, jobType: string, result: unknown): Uint8Array {
   const type = workResult?.soleAnswers?.[jobType];
-  return encoded(workResult, type ? withSoleAnswer(type, result) : result, "workResult");
+  const value = workResult?.ignored?.includes(jobType) ? undefined : result;
+  return encoded(workResult, type ? withSoleAnswer(type, value) : value, "workResult");
 }
 
 /** The `type` of a message of a generated codec. */

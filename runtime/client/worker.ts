@@ -249,6 +249,7 @@ export class Worker {
     const { workId, attempt, capability, payload } = request;
     const { work, workResult } = this.#codec;
     let isDecoded = false;
+    let isResultInvalid: true | undefined;
     try {
       const jobType = jobTypeIn(work, capability);
       const handler = this.#handlers.get(jobType);
@@ -269,12 +270,19 @@ export class Worker {
       // A handler that gets bytes decodes them itself.
       isDecoded = work !== undefined;
       const result = await handler(job, given);
+      // From here on, only the encoding can throw.
+      isResultInvalid = true;
       const isEmpty = workResult === undefined && result === undefined;
       return { type: "Done", result: isEmpty ? new Uint8Array(0) : encodedResult(this.#codec, jobType, result) };
     } catch (error) {
       const lacksVersion =
         !isDecoded && (error as { readonly code?: unknown } | undefined)?.code === "ERR_WIRE_UNSUPPORTED_VERSION";
-      return { type: "Failed", problem: problemOf(error), ...(lacksVersion && { cause: "Version" }) };
+      return {
+        type: "Failed",
+        problem: problemOf(error),
+        cause: lacksVersion ? "Version" : undefined,
+        isResultInvalid,
+      };
     }
   }
 }

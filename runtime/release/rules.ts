@@ -153,6 +153,12 @@ export const ruleTable = {
     from: "active",
     text: "At each restart or change of leader, `context.id` and job ids jump to a number from the clock, so a copy of the store does not repeat them. They need 53 bits.",
   },
+  drawnIds: { edition: 2, from: "schema", text: "The generated types have `context.newId`." },
+  finalResults: {
+    edition: 2,
+    from: "deploy",
+    text: "A job whose worker returns an invalid result fails at once, and does not run again. Generated Python ignores the value of a job without a result.",
+  },
   unfilledWithoutMigration: {
     edition: 2,
     from: "deploy",

@@ -302,7 +302,7 @@ class Members:
                 self._report(kind, [report])
             elif is_refused and "frame" in report:
                 problem = f"the result is refused: {outcome.detail}"
-                self._report(kind, [_failure(kind, report, problem)])
+                self._report(kind, [_failure(kind, report, problem, is_result_invalid=True)])
             else:
                 _warn(f"the report on {kind} {report['workId']} has failed: {outcome}")
 
@@ -417,14 +417,15 @@ def _do(service: Service[Worker], worker: Worker, attempt: Attempt, frame: bytes
     try:
         return {**report, "frame": service.do_work(worker, frame).hex()}
     except Exception as error:
-        return _failure(attempt.kind, report, repr(error))
+        return _failure(attempt.kind, report, repr(error), getattr(error, "is_result_invalid", False))
 
 
-def _failure(kind: str, report: Fields, problem: str) -> Fields:
+def _failure(kind: str, report: Fields, problem: str, is_result_invalid: bool) -> Fields:
     """Prints why a job has failed, and returns the report that says so."""
     problem = problem[:PROBLEM_LENGTH_MAX]
     _warn(f"{kind} {report['workId']} has failed: {problem}")
-    return {**{name: value for name, value in report.items() if name != "frame"}, "problem": problem}
+    attempt = {name: value for name, value in report.items() if name != "frame"}
+    return {**attempt, "problem": problem, **({"isResultInvalid": True} if is_result_invalid else {})}
 
 
 def _warn(text: str) -> None:

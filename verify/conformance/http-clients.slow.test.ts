@@ -12,9 +12,12 @@ import { memoryEngine } from "hawser/server/memory";
 import { service } from "hawser/service";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
+import { api as stockApi } from "../../templates/typescript/src/generated/http.ts";
+import { warehouse } from "../../templates/typescript/src/warehouse.ts";
 import { type AnyTypes, buildService } from "../../test/support/build-service.ts";
 import { startMigratingClub } from "../../test/support/migrating-club.ts";
 import { sourceFlags } from "../../test/support/node-flags.ts";
+import { post } from "../../test/support/post.ts";
 import { describeWithEtcd, startEtcd } from "../../test/support/real-etcd.ts";
 import { useRegistry } from "../../test/support/registry.ts";
 import { root } from "../../test/support/run-program.ts";
@@ -207,6 +210,43 @@ func main() {
 }
 `;
 
+/** Each worker returns a count below the schema's range, prints each run, and exits when it has no job left. */
+const PYTHON_INVALID = `
+from generated import stock
+from generated.stock import service
+from members import Members
+
+class Supplier:
+    def fetch(self, job):
+        print("fetched", flush=True)
+        return stock.Fetched(-1)
+Members.from_environment().work(service, "Fetch", Supplier())
+`;
+const GO_INVALID = `package main
+
+import (
+	"context"
+	"fmt"
+
+	"example.com/hawser-client/generated/stock"
+	"example.com/hawser-client/members"
+)
+
+type supplier struct{}
+
+func (supplier) Fetch(context.Context, *stock.Fetch) (*stock.Fetched, error) {
+	fmt.Println("fetched")
+	return &stock.Fetched{Count: -1}, nil
+}
+
+func main() {
+	do := func(ctx context.Context, frame []byte) ([]byte, error) { return stock.DoWork(ctx, supplier{}, frame) }
+	if err := members.FromEnvironment().Work(context.Background(), "Fetch", stock.WorkVersions(), 1, do); err != nil {
+		panic(err)
+	}
+}
+`;
+
 const GUARDED = `
 protocol: guarded
 doc: Has a rule, and a refusal with a status.
@@ -240,6 +280,9 @@ beforeAll(async () => {
   writeFileSync(join(python, "errors.py"), PYTHON_ERRORS);
   mkdirSync(join(go, "errors"));
   writeFileSync(join(go, "errors/main.go"), GO_ERRORS);
+  writeFileSync(join(python, "invalid.py"), PYTHON_INVALID);
+  mkdirSync(join(go, "invalid"));
+  writeFileSync(join(go, "invalid/main.go"), GO_INVALID);
   await runStep(go, [
     "go",
     "build",
@@ -251,6 +294,7 @@ beforeAll(async () => {
     "./long",
     "./send",
     "./errors",
+    "./invalid",
     ".",
   ]);
 });
@@ -347,6 +391,34 @@ test.each(["python", "go"] as const)(
     expect(output).toMatch(/^0102\n0103\nERR_FORBIDDEN not-applied 0\n(0102\n)?(ERR_OVERLOADED not-applied 3\d\n)+$/);
   },
 );
+
+test.each(["python", "go"] as const)("a job whose result %s cannot encode has no second attempt", async (language) => {
+  const options = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport() {} };
+  const server = await startServer({ ...options, stateMachine: warehouse() });
+  const http = httpApi({ server, api: stockApi, user: () => ({ name: "ann", claims: { role: "Admin" } }) });
+  onTestFinished(() => http.stop().then(() => server.stop()));
+  const URLS = await http.listen({ address: "http://127.0.0.1:0" });
+  await post(`${URLS}/commands/Order`, { item: "apples", count: 1 }, { authorization: `Bearer ${TOKEN}` });
+  const { lines } = start(programs[language]("invalid"), URLS);
+  const runs: string[] = [];
+  lines.on("line", (line) => runs.push(line));
+  await eventually(() => expect(server.serviceStatus().workFailed).toBe(1));
+  expect(runs).toEqual(["fetched"]);
+});
+
+test("Python ignores the value of a job that declares no result", async () => {
+  const office = join(folder, "office");
+  mkdirSync(office);
+  writeFileSync(join(office, "schema.yaml"), "service: office\nedition: 2\njobs: { Mail: {} }\n");
+  const generate = ["generate", join(office, "schema.yaml"), "--out", office, "--emit", "python"];
+  await runStep(root, [process.execPath, ...sourceFlags, "cli/main.ts", ...generate]);
+  const program = `import office
+from office import codec, service
+class Mailer:
+    def mail(self, job): return 250
+print(codec.decode_work_result_message(service.do_work(Mailer(), codec.encode_work_message(office.Mail(), 1)))[0])`;
+  expect(await run(office, ["python3", "-B", "-c", program])).toMatchObject({ status: 0, output: "MailResult()\n" });
+});
 
 describeWithEtcd("a long job", () => {
   test("extends its time limit in Python and in Go", async () => {

@@ -1,3 +1,4 @@
+import { rulesOf } from "../../../runtime/release/rules.ts";
 import { sequencesOf } from "../../model/measure.ts";
 import type { Model } from "../../model/model.ts";
 import { pascalCase } from "../../model/naming.ts";
@@ -145,6 +146,7 @@ class FlowFile {
         writer.line(`${this.#askOf(call)}(ctx context.Context, piece *${this.#askOf(call)}) (${answer}, error)`);
       }
     });
+    const resultError = rulesOf(this.#model).has("finalResults") ? this.#writeResultError() : undefined;
     writer.line("");
     writer.doc(`${run} gives a job to its method, and returns the frame of the result.`);
     writer.block(`func ${run}(ctx context.Context, worker ${worker}, frame []byte) ([]byte, error)`, () => {
@@ -157,8 +159,31 @@ class FlowFile {
         ["default", () => writer.line('err = fmt.Errorf("%T has no flow", piece)')],
       ]);
       this.#returnError();
-      writer.line(`return Append${this.#family("workResult")}(nil, result${this.#version(", version")})`);
+      const encode = `Append${this.#family("workResult")}(nil, result${this.#version(", version")})`;
+      if (resultError === undefined) {
+        writer.line(`return ${encode}`);
+        return;
+      }
+      writer.line(`frame, err = ${encode}`);
+      writer.block("if err != nil", () => writer.line(`return nil, ${resultError}{err}`));
+      writer.line("return frame, nil");
     });
+  }
+
+  /** Returns the name of the type. */
+  #writeResultError(): string {
+    const writer = this.#writer;
+    const name = this.#declare("ResultError");
+    writer.line("");
+    writer.doc(`${name} says that a job has run, but its result cannot be encoded.`);
+    writer.line(`type ${name} struct{ error }`);
+    writer.line("");
+    writer.doc("Unwrap returns the encoder's error.");
+    writer.line(`func (e ${name}) Unwrap() error { return e.error }`);
+    writer.line("");
+    writer.doc("IsResultInvalid lets a transport recognize the error without importing this package.");
+    writer.line(`func (${name}) IsResultInvalid() bool { return true }`);
+    return name;
   }
 
   #returnError(): void {

@@ -1,6 +1,7 @@
+import { rulesOf } from "../../../runtime/release/rules.ts";
 import type { Model, SequenceType } from "../../model/model.ts";
 import { pascalCase, snakeCase } from "../../model/naming.ts";
-import { answeringFamilies, type Call, callsOf, storedJobName } from "../../model/service-model.ts";
+import { answeringFamilies, type Call, callsOf, hasNoResult, storedJobName } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { className, checksumName as functionName } from "./names.ts";
 import { docstring, PythonWriter } from "./python-text.ts";
@@ -145,6 +146,8 @@ function writeOverloads(
 
 function writeWorker(writer: PythonWriter, model: Model, calls: readonly Call[]): void {
   const methodOf = ({ ask }: Call) => functionName(ask.name);
+  const hasFinalResults = rulesOf(model).has("finalResults");
+  const isIgnored = (call: Call) => hasFinalResults && hasNoResult(model, call);
   writer.raw(["", "", "# The capabilities of a worker that handles every job type."]);
   writer.line(`WORK: tuple[str, ...] = (${calls.map(({ ask }) => `"${storedJobName(model, ask.name)}",`).join(" ")})`);
   writer.raw(["# The versions of the schema in which such a worker reads its jobs."]);
@@ -154,20 +157,42 @@ function writeWorker(writer: PythonWriter, model: Model, calls: readonly Call[])
     writer.raw(docstring("Has a method for each job type. An exception fails the attempt."));
     for (const call of calls) {
       writer.line("");
-      writer.line(`def ${methodOf(call)}(self, piece: ${typeOf(call.ask)}, /) -> ${answersOf(call).join(" | ")}: ...`);
+      const result = isIgnored(call) ? "object" : answersOf(call).join(" | ");
+      writer.line(`def ${methodOf(call)}(self, piece: ${typeOf(call.ask)}, /) -> ${result}: ...`);
     }
   });
+  if (hasFinalResults) writeResultEncoder(writer, model);
   writer.raw(["", ""]);
   writer.block("def do_work(worker: Worker, frame: bytes) -> bytes", () => {
     writer.raw(docstring("Gives a job to its method, and returns the frame of the result."));
     writer.line(`piece${isVersioned(model) ? ", version" : ""} = codec.decode_work_message(frame)`);
     for (const call of calls) {
-      const result = `_checked(piece, worker.${methodOf(call)}(piece))`;
+      const run = `worker.${methodOf(call)}(piece)`;
       writer.block(`if isinstance(piece, ${typeOf(call.ask)})`, () => {
-        writer.line(`return ${encoded(model, "workResult", result, "version")}`);
+        if (isIgnored(call)) writer.line(run);
+        const result = isIgnored(call) ? `${answersOf(call).join()}()` : run;
+        const frame = hasFinalResults
+          ? `_result_frame(piece, ${result}${isVersioned(model) ? ", version" : ""})`
+          : encoded(model, "workResult", `_checked(piece, ${result})`, "version");
+        writer.line(`return ${frame}`);
       });
     }
     writer.line('raise FlowError(f"{type(piece).__name__} has no flow")');
+  });
+}
+
+function writeResultEncoder(writer: PythonWriter, model: Model): void {
+  writer.raw(["", ""]);
+  writer.block("class ResultError(FlowError)", () => {
+    writer.raw([...docstring("A job has run, but its result cannot be encoded."), "", "is_result_invalid = True"]);
+  });
+  writer.raw(["", ""]);
+  const version = isVersioned(model) ? ", version: messages.ProtocolVersion" : "";
+  writer.block(`def _result_frame(piece: object, result: object${version}) -> bytes`, () => {
+    writer.block("try", () =>
+      writer.line(`return ${encoded(model, "workResult", "_checked(piece, result)", "version")}`),
+    );
+    writer.block("except ValueError as error", () => writer.line("raise ResultError(str(error)) from error"));
   });
 }
 

@@ -15,9 +15,12 @@ export interface CommandItem {
 }
 
 /** How an attempt has ended. */
-export type Report = ({ readonly result: Content } | { readonly problem: string }) & {
-  readonly receipt?: Position | undefined;
-};
+export type Report = ({ readonly result: Content } | Failure) & { readonly receipt?: Position | undefined };
+
+interface Failure {
+  readonly problem: string;
+  readonly isResultInvalid: true | undefined;
+}
 
 export interface ReportItem {
   readonly attempt: Attempt;
@@ -58,17 +61,20 @@ export function reportItemOf(json: unknown): ReportItem {
   };
   const given = onlyOneOf(fields, ["result", "frame", "problem"]);
   const receipt = receiptOf(fields["receipt"]);
+  const isResultInvalid = isResultInvalidIn(fields);
+  if (given !== "problem" && isResultInvalid) throw wrong("isResultInvalid", "needs a problem instead of a result");
   if (given !== "problem") return { attempt, report: { result: contentOf(fields, given), receipt } };
   const { problem } = fields;
   if (typeof problem !== "string") throw wrong("problem", "must be a text that says why the attempt has failed");
-  return { attempt, report: { problem: problem.toWellFormed(), receipt } };
+  return { attempt, report: { problem: problem.toWellFormed(), isResultInvalid, receipt } };
 }
 
 /** The body of the route `failed`, which has the fields of an item. */
 export function failureOf({ format, bytes }: Body): Report {
-  const { problem, receipt, ...others } = { ...(format === "json" && (jsonOf(bytes) as object)) } as Fields;
-  if (typeof problem === "string" && Object.keys(others).length === 0)
-    return { problem: problem.toWellFormed(), receipt: receiptOf(receipt) };
+  const fields: Fields = { ...(format === "json" && (jsonOf(bytes) as object)) };
+  const { problem, receipt } = fields;
+  if (typeof problem === "string" && Object.keys(fields).every((name) => FAILURE_FIELDS.includes(name)))
+    return { problem: problem.toWellFormed(), isResultInvalid: isResultInvalidIn(fields), receipt: receiptOf(receipt) };
   const detail = 'the body must be JSON like {"problem": "why it failed"}';
   throw new Problem(400, "ERR_BAD_REQUEST", detail, { field: "problem" });
 }
@@ -113,6 +119,12 @@ function onlyOneOf(fields: Fields, names: readonly string[]): string {
   throw new Problem(400, "ERR_BAD_REQUEST", detail, { field: second ?? names[0] });
 }
 
+function isResultInvalidIn(fields: Fields): true | undefined {
+  const value = fields["isResultInvalid"] ?? false;
+  if (typeof value !== "boolean") throw wrong("isResultInvalid", "must be true or false");
+  return value || undefined;
+}
+
 function contentOf(fields: Fields, name: string): Content {
   if (name !== "frame") return { format: "json", json: fields[name] };
   const bytes = hexBytes(fields[name]);
@@ -130,5 +142,6 @@ function wrong(field: string, rule: string): Problem {
 }
 
 const COMMAND_FIELDS = ["command", "frame", "idempotencyKey"];
-const REPORT_FIELDS = ["workId", "attempt", "result", "frame", "problem", "receipt"];
+const FAILURE_FIELDS = ["problem", "isResultInvalid", "receipt"];
+const REPORT_FIELDS = ["workId", "attempt", "result", "frame", ...FAILURE_FIELDS];
 const NAME_CHARACTERS_MAX = 60;

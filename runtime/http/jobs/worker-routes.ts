@@ -185,7 +185,8 @@ export class WorkerRoutes {
     await kinds.check(attempt.workId, capabilityOf(flow));
     if ("problem" in report) {
       const cause = this.#named.get(attempt.workId) === attempt.attempt ? "Handler" : undefined;
-      return this.#finish(flow, attempt, { type: "Failed", problem: report.problem, cause }, caller);
+      const { problem, isResultInvalid } = report;
+      return this.#finish(flow, attempt, { type: "Failed", problem, cause, isResultInvalid }, caller);
     }
     try {
       return await version.run(

@@ -97,7 +97,7 @@ export class ClientJobs {
     const job = this.#jobs.get(request.workId);
     if (job?.request !== request || !this.#running.delete(job)) return;
     const error = outcome.type === "Done" ? tooLargeError(outcome.result) : undefined;
-    this.#unreported.set(job, error === undefined ? outcome : failure(error));
+    this.#unreported.set(job, error === undefined ? outcome : failure(error, true));
   }
 
   /** Returns the calls to make when a handler asks for more time: one, or none if the attempt is over. */
@@ -233,6 +233,6 @@ export class ClientJobs {
   }
 }
 
-function failure({ message }: Error): WorkOutcome {
-  return { type: "Failed", problem: message };
+function failure({ message }: Error, isResultInvalid?: true): WorkOutcome {
+  return { type: "Failed", problem: message, isResultInvalid };
 }

@@ -85,3 +85,8 @@ export function hasStateOnDisk(format: number): boolean {
 export function hasKeyPrefixes(format: number): boolean {
   return format > 4;
 }
+
+/** Whether a failed attempt can end its job before `attemptsMax`. */
+export function hasFinalFailures(format: number): boolean {
+  return format > 4;
+}

@@ -64,6 +64,7 @@ export class MachineCalls {
       aheadMode: () => parts.entry.aheadMode,
       unbuiltIndexes: () => parts.entry.unbuiltIndexes,
       nextId: () => parts.service.nextId(),
+      returnIds: (count) => parts.service.skipIds(-count),
       commitChanges: () => staged.commit(),
       report: (where, error) => {
         const { index, effects } = parts.entry;

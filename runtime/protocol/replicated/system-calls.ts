@@ -40,6 +40,8 @@ export interface SystemCalls {
   unbuiltIndexes(): readonly string[] | undefined;
   /** Another id like `context.id`. */
   nextId(): number;
+  /** Lets later calls have the last `count` ids again. */
+  returnIds(count: number): void;
   /** Lets the changes so far take effect, so that `discard` no longer drops them. */
   commitChanges(): void;
   /** Reports an error after which the call goes on. */

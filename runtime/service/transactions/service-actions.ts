@@ -1,4 +1,4 @@
-import { hasJobParts } from "../../protocol/replicated/format-features.ts";
+import { hasJobParts, hasServiceState } from "../../protocol/replicated/format-features.ts";
 import { jobsOf } from "../../protocol/replicated/jobs/jobs-of.ts";
 import type { WorkId, WorkOptions } from "../../protocol/replicated/state-machine.ts";
 import { type SystemCalls, systemCallsOf } from "../../protocol/replicated/system-calls.ts";
@@ -17,12 +17,14 @@ import type { Transactor } from "./transactor.ts";
 
 type Actions = Pick<Context, "timers" | "work" | "send">;
 
-/** The timers, jobs, server requests and randomness of handlers. One object serves all calls, so a call creates no functions. */
+/** The timers, jobs, server requests, ids and randomness of handlers. One object serves all calls, so a call creates no functions. */
 export class ServiceActions implements Actions {
   readonly timers: Actions["timers"];
   readonly work: Actions["work"];
   readonly send: Actions["send"];
   readonly random: Random;
+  /** The number of ids that the running transaction has drawn. */
+  drawnIds = 0;
   readonly #calls: Transactor;
   readonly #rules: SystemRules | undefined;
 
@@ -46,6 +48,23 @@ export class ServiceActions implements Actions {
     this.work = Object.assign(work, { [JOB_STATE]: (workId: WorkId) => this.#stateOf(workId, "jobState") });
     this.send = (sessionId, request) =>
       calls.context.send(sessionId, messages.codec("serverRequest").encode(request as Message, calls.schemaVersion));
+  }
+
+  readonly newId = (): number => {
+    const system = systemCallsOf(this.#calls.context);
+    // Format 1 stores no counter, and gives each entry a fixed range of ids.
+    if (!hasServiceState(system.logFormat()))
+      throw ownError(new TypeError("newId needs format 2 of the log: run `hawser upgrade`"));
+    this.drawnIds += 1;
+    return system.nextId();
+  };
+
+  /**
+   * Call this when a transaction has thrown. Members may have stopped its handler at different points, as at a stack
+   * overflow, so the ids that it has drawn must not count.
+   */
+  returnIds(): void {
+    if (this.drawnIds > 0) systemCallsOf(this.#calls.context).returnIds(this.drawnIds);
   }
 
   #timer(timer: TimerDefinition): Actions["timers"][string] {

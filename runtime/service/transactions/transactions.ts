@@ -48,18 +48,19 @@ export class Transactions implements Transactor {
 
   run(context: ApplyContext, body: (own: Context) => unknown): void {
     const { id, index, version, atUnixMs } = context;
-    const { timers, work, send, random } = this.actions;
+    const { timers, work, send, random, newId } = this.actions;
     const tables = this.database.tables as Context["tables"];
     let isKept = false;
     this.begin(context, this.code.schemaVersionOf(version));
     try {
-      const own = { id, index, version, atUnixMs, tables, timers, work, jobs: work, send, random };
+      const own = { id, newId, index, version, atUnixMs, tables, timers, work, jobs: work, send, random };
       body(own);
       if (this.database.opensAll && this.system) this.system.migrations.endTransaction(() => this.followChanges(own));
       else this.followChanges(own);
       this.database.rethrowClosed();
       isKept = true;
     } catch (error) {
+      this.actions.returnIds();
       this.database.rethrowClosed();
       throw error;
     } finally {
@@ -71,6 +72,7 @@ export class Transactions implements Transactor {
     this.#context = context;
     this.schemaVersion = schemaVersion;
     this.database.activeVersion = context.version;
+    this.actions.drawnIds = 0;
     this.runner.causing = undefined;
     this.runner.applying = context;
     this.database.begin(context, schemaVersion);

@@ -106,15 +106,17 @@ type report struct {
 	Attempt uint64  `json:"attempt"`
 	Frame   *frame  `json:"frame,omitempty"`
 	Problem *string `json:"problem,omitempty"`
+	// IsResultInvalid says that the job has run, so that the service need not repeat it.
+	IsResultInvalid bool `json:"isResultInvalid,omitempty"`
 	// Receipt lets a restored service tell this attempt from a new one with the same number.
 	Receipt string `json:"receipt,omitempty"`
 }
 
 // failed prints why a job has failed, and returns the report that says so.
-func (r report) failed(kind, problem string) report {
+func (r report) failed(kind, problem string, isResultInvalid bool) report {
 	problem = fmt.Sprintf("%.*s", problemLengthMax, problem)
 	log.Printf("%s %d has failed: %s", kind, r.WorkID, problem)
-	return report{WorkID: r.WorkID, Attempt: r.Attempt, Problem: &problem, Receipt: r.Receipt}
+	return report{WorkID: r.WorkID, Attempt: r.Attempt, Problem: &problem, IsResultInvalid: isResultInvalid, Receipt: r.Receipt}
 }
 
 // doJob returns the report on a job. A panic fails only this job.
@@ -122,12 +124,13 @@ func doJob(ctx context.Context, attempt Attempt, job []byte, do func(context.Con
 	ended = report{WorkID: attempt.WorkID, Attempt: attempt.Number, Receipt: attempt.receipt}
 	defer func() {
 		if cause := recover(); cause != nil {
-			ended = ended.failed(attempt.kind, fmt.Sprintf("panic: %v\n%s", cause, debug.Stack()))
+			ended = ended.failed(attempt.kind, fmt.Sprintf("panic: %v\n%s", cause, debug.Stack()), false)
 		}
 	}()
 	result, err := do(context.WithValue(ctx, attemptName{}, attempt), job)
 	if err != nil {
-		return ended.failed(attempt.kind, err.Error())
+		var invalid interface{ IsResultInvalid() bool }
+		return ended.failed(attempt.kind, err.Error(), errors.As(err, &invalid) && invalid.IsResultInvalid())
 	}
 	ended.Frame = (*frame)(&result)
 	return ended
@@ -148,7 +151,7 @@ func (m *Members) report(ctx context.Context, kind string, reports ...any) {
 			// The cause may be another report of the same request.
 			m.report(ctx, kind, sent)
 		case isRefused && sent.Frame != nil:
-			m.report(ctx, kind, sent.failed(kind, "the result is refused: "+problem.Detail))
+			m.report(ctx, kind, sent.failed(kind, "the result is refused: "+problem.Detail, true))
 		default:
 			log.Printf("the report on %s %d has failed: %v", kind, sent.WorkID, problem)
 		}

@@ -3,7 +3,7 @@
 import { rulesOf } from "../../../../runtime/release/rules.ts";
 import type { Model, Part, SequenceType, Table } from "../../../model/model.ts";
 import { camelCase } from "../../../model/naming.ts";
-import { answeringFamilies, type Call, type CallKind, callsOf } from "../../../model/service-model.ts";
+import { answeringFamilies, type Call, type CallKind, callsOf, hasNoResult } from "../../../model/service-model.ts";
 import { type RecordDeclaration, shapesOf } from "../../../plan/shapes.ts";
 import type { SchemaDocument } from "../../../schema/document.ts";
 import { whyExclusive } from "../../../schema/short/exclusive.ts";
@@ -181,6 +181,7 @@ class ShortService {
       "serverRequest: never;",
       "systemTables: true;",
       ...(rulesOf(this.#model).has("strictTypes") ? ["strict: true;"] : []),
+      ...(rulesOf(this.#model).has("drawnIds") ? ["newId: true;"] : []),
       ...(caller ? [`caller: types.${caller.type};`] : []),
       "codec: Codec;",
     ]);
@@ -281,7 +282,8 @@ class ShortService {
     const isHidden = (part: Part) => !part.isAbsentElsewhere || part.isIgnorable === true;
     const removals = removalsText(this.#model, this.#document, ["result", "queryResult", "work"], isHidden);
     const all = removals ? `hawser.withCurrentShape(clientCodec(), ${removals})` : "clientCodec()";
-    const results = `workResult: { ...all.workResult, soleAnswers: ${soleAnswers(jobs)} }`;
+    const ignored = names(jobs.filter((call) => hasNoResult(this.#model, call)));
+    const results = `workResult: { ...all.workResult, soleAnswers: ${soleAnswers(jobs)}, ignored: ${ignored} }`;
     const part = (name: string, calls: readonly Call[], text: string) =>
       calls.length === 0 ? [] : `readonly ${name}: ${text};`;
     const parts = (["command", "query", "work"] as const).flatMap((kind, at) => {

@@ -2,8 +2,10 @@ import type { EndAttempt, EndReason, LogRecord, WorkPolicy } from "../../../../g
 import type { Extend, ExtensionMessage } from "../../../../generated/work-extension/messages.ts";
 import { askedWorkMax } from "../../shared/negotiation.ts";
 import type { CurrentEntry } from "../current-entry.ts";
+import { hasFinalFailures } from "../format-features.ts";
 import type { MachineEvents } from "../machine-events.ts";
 import type { OutcomeDigest } from "../outcome-digest.ts";
+import type { ServiceState } from "../service-state.ts";
 import type { AttemptEnded } from "../state-effect.ts";
 import type { SessionInfo } from "../state-machine.ts";
 import { isRunning, type Job, pauseAfter } from "./job.ts";
@@ -17,6 +19,7 @@ export interface AttemptParts {
   readonly work: JobQueue;
   readonly events: MachineEvents;
   readonly digest: OutcomeDigest;
+  readonly service: Pick<ServiceState, "format">;
 }
 
 /**
@@ -51,7 +54,9 @@ export class JobAttempts {
     work.routes.clearOfSuspicion(job);
     const problem = outcome.type === "Failed" ? outcome.problem : events.workDone(job, outcome.result, worker);
     if (problem !== undefined) {
-      this.#fail(job, problem);
+      // A report from before a rollback of the format is stored without `isFinal`.
+      const isFinal = outcome.type === "Failed" && outcome.isFinal && hasFinalFailures(this.#parts.service.format);
+      this.#fail(job, problem, isFinal);
       return;
     }
     this.#ended(job, "done", undefined);
@@ -131,10 +136,10 @@ export class JobAttempts {
     this.#fail(job, problem);
   }
 
-  #fail(job: Job, problem: string): void {
+  #fail(job: Job, problem: string, isFinal = false): void {
     const { work, events } = this.#parts;
     const policy = job.policy as WorkPolicy;
-    if (job.begun < policy.attemptsMax) {
+    if (job.begun < policy.attemptsMax && !isFinal) {
       this.#ended(job, "retried", problem);
       work.requeue(job, pauseAfter(job.begun, policy));
       return;

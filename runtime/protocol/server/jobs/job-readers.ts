@@ -1,9 +1,11 @@
 import type { WorkOutcome as LoggedOutcome } from "../../../../generated/log/messages.ts";
 import type { SessionId, WorkId, WorkOutcome } from "../../../../generated/protocol/messages.ts";
+import { rulesOf } from "../../../release/rules.ts";
 import { Deadlines } from "../../collections/deadlines.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
 import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
 import { hasCustomKey } from "../../replicated/jobs/job-port.ts";
+import { migratorOf } from "../../replicated/migrator.ts";
 import { saysUnknownRecall } from "../../shared/old-protocols/error-texts.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
 import type { LiveSession } from "../live-session.ts";
@@ -112,6 +114,11 @@ export class JobReaders implements Reading {
    */
   outcomeOf(session: LiveSession, lease: Lease, outcome: WorkOutcome, now: number): LoggedOutcome {
     if (outcome.type === "Returned") return lease.isRepeated ? UNCOUNTED : outcome;
+    if (outcome.type === "Failed" && outcome.isResultInvalid) {
+      const { stateMachine } = this.#parts.options;
+      const isFinal = rulesOf(stateMachine && migratorOf(stateMachine)).has("finalResults");
+      return { type: "Failed", problem: outcome.problem, ...(isFinal && { isFinal }) };
+    }
     if (outcome.type === "Failed") return this.#couldNotRead(session, lease, outcome, now) ? UNCOUNTED : outcome;
     this.#noteDone(session, lease);
     const result = this.transcoded.result(outcome.result);

@@ -1,0 +1,117 @@
+/** A job that has had its effect does not run again because of the value that its worker returns. */
+
+import { expect, onTestFinished, test } from "vitest";
+import { Deployment } from "../support/deployment.ts";
+import { post } from "../support/post.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
+
+const schemaOf = (edition: number) => `service: office
+edition: ${edition}
+tables: { ends: { fields: { id: id, text: string } } }
+commands: { Add: { args: { job: string } } }
+queries: { Ends: { returns: { texts: list<string> } } }
+jobs:
+  Mail: {}
+  Scan: { returns: { pages: int, image: bytes? } }
+  Book: { returns: { Booked: {}, Full: {} } }
+`;
+
+const ending = {
+  attemptsMax: 3,
+  retryAfterMs: 1,
+  done: (_: unknown, { type }: Untyped, { tables, id }: Untyped) => void tables.ends.insert({ id, text: type }),
+  failed: (_: unknown, text: string, { tables, id }: Untyped) => void tables.ends.insert({ id, text }),
+};
+
+const handlers = {
+  commands: { Add: ({ job }: Untyped, { jobs }: Untyped) => void jobs.add({ type: job }) },
+  queries: {
+    Ends: (_: unknown, { tables }: Untyped) => ({ texts: tables.ends.range().map(({ text }: Untyped) => text) }),
+  },
+  jobs: { Mail: ending, Scan: ending, Book: ending },
+};
+
+async function office(edition: number) {
+  const build = await (await Project.released(schemaOf(edition))).build();
+  const deployment = new Deployment();
+  const deploy = () => deployment.deploy(build.service(handlers), { api: build.api });
+  await deploy();
+  const ends = async () => (await post(`${deployment.url}/queries/Ends`, {})).body?.["texts"] as string[];
+
+  /** Runs one job to its end. */
+  async function run(job: string, work: () => unknown, options: object = {}) {
+    let runs = 0;
+    const counted = () => {
+      runs += 1;
+      return work();
+    };
+    const before = (await ends()).length;
+    const worker = await build.connect(deployment.server.address, { jobs: { [job]: counted }, ...options });
+    onTestFinished(() => worker.$close());
+    await worker.add({ job });
+    await expect.poll(ends).toHaveLength(before + 1);
+    await worker.$close();
+    return { runs, end: (await ends()).at(-1) };
+  }
+  return { deployment, deploy, ends, run };
+}
+
+test.each([1, 2])("in edition %i, a job without a result ignores its worker's value", async (edition) => {
+  const { run } = await office(edition);
+  for (const value of [null, 7, "queued", false, new Response(), { type: "email" }, [1]])
+    expect(await run("Mail", () => value)).toEqual({ runs: 1, end: "MailResult" });
+});
+
+test("an invalid result fails its job at once, and the log replays that", async () => {
+  const { run, ends, deploy } = await office(2);
+  const invalid = [
+    ["Scan", { pages: "two" }, /the workResult cannot be encoded.*pages/],
+    ["Scan", { pages: 1, image: new Uint8Array(3 << 20) }, /limit/],
+    ["Book", false, /the workResult cannot be encoded/],
+  ] as const;
+  for (const [job, value, problem] of invalid)
+    expect(await run(job, () => value)).toEqual({ runs: 1, end: expect.stringMatching(problem) });
+  expect(await run("Book", () => ({ type: "Full" }))).toEqual({ runs: 1, end: "Full" });
+  expect(await run("Scan", () => Promise.reject(new Error("jammed")))).toEqual({ runs: 3, end: "jammed" });
+  const before = await ends();
+  await deploy();
+  expect(await ends()).toEqual(before);
+});
+
+test("edition 1, an older worker and format 4 retry an invalid result, as a provider's passing error may need", async () => {
+  const retried = { runs: 3, end: expect.stringContaining("cannot be encoded") };
+  expect(await (await office(1)).run("Scan", () => ({}))).toEqual(retried);
+  const { run, deployment, deploy, ends } = await office(2);
+  expect(await run("Scan", () => ({}), { protocolVersionMax: 5 })).toEqual(retried);
+  await deployment.server.upgrade({ logFormat: 4 });
+  expect(await run("Scan", () => ({}))).toEqual(retried);
+  await deploy();
+  expect(await ends()).toHaveLength(2);
+});
+
+test("a worker over HTTP says that its result is invalid", async () => {
+  const { deployment, ends } = await office(2);
+  const send = (path: string, body?: object) => post(deployment.url + path, body);
+  const take = async () => {
+    await send("/commands/Add", { job: "Scan" });
+    return Number((await send("/work/Scan")).headers.get("work-id"));
+  };
+  const failure = { problem: "no pages", isResultInvalid: true };
+  const first = await take();
+  expect(await send(`/work/Scan/${first}/1/done`, {})).toMatchObject({ status: 400 });
+  expect(await send(`/work/Scan/${first}/1/failed`, { ...failure, isResultInvalid: 1 })).toMatchObject({
+    status: 400,
+    body: { field: "isResultInvalid" },
+  });
+  expect(await send(`/work/Scan/${first}/1/failed`, failure)).toMatchObject({ status: 204 });
+  const attempt = { workId: await take(), attempt: 1 };
+  const reports = [
+    { ...attempt, result: { pages: 1 }, isResultInvalid: true },
+    { ...attempt, ...failure },
+  ];
+  expect((await send("/work/Scan/report", { reports })).body?.["outcomes"]).toMatchObject([
+    { status: 400 },
+    { status: 204 },
+  ]);
+  expect(await ends()).toEqual(["no pages", "no pages"]);
+});
