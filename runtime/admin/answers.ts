@@ -221,6 +221,8 @@ export interface SessionRow {
   readonly isFull: boolean;
   readonly workHeld: number;
   readonly protocolVersion: number | null;
+  /** The service's release in which the client calls. It is absent until the leader has seen a call. */
+  readonly callVersion?: number;
   /** The session's owner: a public key, or `user NAME`. */
   readonly owner: string | null;
   readonly address: string | null;
@@ -238,6 +240,7 @@ export type SortKey =
   | "serverRequestsPending"
   | "workHeld"
   | "protocolVersion"
+  | "callVersion"
   | "owner"
   | "address";
 

@@ -122,6 +122,7 @@ function rowOf(session: ServedSession, filter: string): SessionRow {
     isFull: isFull(session),
     workHeld: session.workHeld,
     protocolVersion: session.protocolVersion ?? null,
+    ...(session.callVersion !== undefined && { callVersion: session.callVersion }),
     owner: session.owner ?? null,
     address: session.address ?? null,
     capabilities: shownCapabilities(session.capabilities, filter),
@@ -209,6 +210,7 @@ const SORTED_BY: Readonly<Record<SortKey, (session: ServedSession) => Sortable>>
   serverRequestsPending: (session) => session.serverRequestsPending,
   workHeld: (session) => session.workHeld,
   protocolVersion: (session) => session.protocolVersion,
+  callVersion: (session) => session.callVersion,
   owner: (session) => session.owner,
   address: (session) => session.address,
 };

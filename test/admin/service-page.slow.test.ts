@@ -61,7 +61,7 @@ describeWithBrowser("the page of a service", () => {
     await page.getByRole("row", { name: /^Run 2 1 0 [\d.,]+ [mµ]?s [\d.,]+ [mµ]?s 0 0$/ }).waitFor();
     await page.getByRole("row", { name: /^timers\.tick \d+ 0 [1-9]/ }).waitFor();
     await page.getByRole("row", { name: "Read 0 0 0 – – 0 0" }).waitFor();
-    await page.getByText("Lines: 1 · Queued jobs: 1 · Repeating timers: 0").waitFor();
+    await page.getByText("Ordered queues: 1 · Queued jobs: 1 · Repeating timers: 0").waitFor();
     expect(await page.locator("#service .facts > div").allTextContents()).toEqual(
       expect.arrayContaining(["Unfinished jobs1", "Failed jobs1 now"]),
     );

@@ -65,8 +65,15 @@ export const COLUMNS: readonly Column[] = [
     isNumber: true,
   },
   {
-    title: "Version",
-    meaning: "The protocol version of the connection.",
+    title: "Release",
+    meaning: "The service's release in which the client calls. An HTTP API has none, because its callers have many.",
+    sort: "callVersion",
+    text: ({ callVersion }) => String(callVersion ?? "–"),
+    isNumber: true,
+  },
+  {
+    title: "Protocol",
+    meaning: "The version of hawser's protocol on the connection.",
     sort: "protocolVersion",
     text: ({ protocolVersion }) => (protocolVersion === null ? "–" : String(protocolVersion)),
     isNumber: true,

@@ -94,7 +94,11 @@ function tableList(
     table.push(element("p", { class: "hint" }, `Rows, indexes and idempotency keys are on disk: ${files}`));
   }
   if (system === undefined) return table;
-  const counts = { Lines: system.lines, "Queued jobs": system.queuedJobs, "Repeating timers": system.repeatingTimers };
+  const counts = {
+    "Ordered queues": system.lines,
+    "Queued jobs": system.queuedJobs,
+    "Repeating timers": system.repeatingTimers,
+  };
   const texts = Object.entries(counts).map(([name, count]) => `${name}: ${formatNumber(count)}`);
   return [...table, element("p", { class: "hint" }, texts.join(" · "))];
 }

@@ -176,6 +176,7 @@ export class LiveSessions {
     this.connections.attached(recipient, session, nonce);
     session.connection = recipient;
     session.longAnswers = undefined;
+    session.callVersion = undefined;
     this.renew(session, now);
   }
 

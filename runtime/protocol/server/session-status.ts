@@ -1,5 +1,6 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type { Capabilities, SessionId } from "../../../generated/protocol/messages.ts";
+import { UNKNOWN_VERSION } from "../replicated/migrator.ts";
 import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import type { ClientAccounts } from "./client-accounts.ts";
 import type { LiveSessions } from "./live-sessions.ts";
@@ -22,6 +23,11 @@ export interface SessionStatus {
   readonly address: string | undefined;
   /** The protocol version of the connection; `undefined` without a connection. */
   readonly protocolVersion: ProtocolVersion | undefined;
+  /**
+   * The release of the service, or the version of its schema, in which the client made its first call over its latest
+   * connection. It is absent before that call, on a follower, and for an HTTP API, whose callers have many.
+   */
+  readonly callVersion?: number;
   /** How long the session survives after its client's last contact, in milliseconds; `undefined` on a follower. */
   readonly sessionTimeoutMs: number | undefined;
   /**
@@ -52,6 +58,7 @@ export function* sessionStatuses(
     const { sessionId, capabilities, createdAtUnixMs, owner } = session;
     const served = live.all.get(sessionId);
     const connection = served?.connection;
+    const callVersion = served?.callVersion ?? UNKNOWN_VERSION;
     const leaseEndsAt = served?.leaseEndsAt ?? Number.POSITIVE_INFINITY;
     yield {
       sessionId,
@@ -61,6 +68,7 @@ export function* sessionStatuses(
       connected: connection !== undefined,
       address: connection === undefined ? undefined : accounts.clientOf(connection.connectionId).address,
       protocolVersion: connection?.version,
+      ...(callVersion !== UNKNOWN_VERSION && { callVersion }),
       sessionTimeoutMs: served?.timeoutMs,
       leaseLeftMs: Number.isFinite(leaseEndsAt) ? Math.max(0, leaseEndsAt - now) : undefined,
       requestsPending: (served?.proposalCount ?? 0) + (queriesPending.get(sessionId) ?? 0),

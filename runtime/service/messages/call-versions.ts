@@ -1,5 +1,5 @@
 import type { ServiceSchema } from "../../../generated/protocol/messages.ts";
-import type { CallVersions } from "../../protocol/replicated/migrator.ts";
+import { type CallVersions, UNKNOWN_VERSION } from "../../protocol/replicated/migrator.ts";
 import { limits } from "../../protocol/shared/limits.ts";
 import { lacksFieldOf } from "../../protocol/shared/removed-fields.ts";
 import { rulesOf } from "../../release/rules.ts";
@@ -27,6 +27,10 @@ export class ServiceCallVersions implements CallVersions {
   announceLayouts(): void {
     const { layoutDigests = [] } = this.#code.definition;
     if (layoutDigests.length > 0 && layoutDigests.length <= LAYOUTS_MAX) this.#layouts = layoutDigests;
+  }
+
+  versionOf(family: "command" | "query", call: Uint8Array): number {
+    return this.#code.messages.asWritten(family, call)?.version ?? UNKNOWN_VERSION;
   }
 
   commandsIn(version: number, commands: readonly Uint8Array[]): readonly Uint8Array[] {
