@@ -3,7 +3,7 @@ import { basename, join, resolve } from "node:path";
 import { reasonOf } from "../../codegen/output.ts";
 import { type Command, CommandError, parseOptions, usageError } from "../command.ts";
 import { NewFiles } from "./new-files.ts";
-import { type OtherLanguage, otherLanguages } from "./other-languages.ts";
+import { otherLanguages } from "./other-languages.ts";
 import { pack, packageRoot } from "./own-package.ts";
 import { type Project, projectFiles } from "./project-files.ts";
 
@@ -15,12 +15,15 @@ disk and an HTTP API, a client, a worker, tests, a unit for systemd and a Docker
 empty one. Its last part becomes the name of the package.
 
 Usage:
-  hawser init DIR [--protocol | --react] [--with LANGUAGE[,LANGUAGE]]
+  hawser init DIR [--protocol | --react] [--with NAME[,NAME]]
 
   --protocol  create a protocol alone, without a service: a schema, its generated code and a test
   --react     add a page in React, with a login for development, a form and a live list
-  --with      add go or python, or both. A service gets a client and a worker that call its HTTP API, and a protocol
-              gets its generated package and a test. They need no other package.
+  --with      add any of these:
+    go, python  a service gets a client and a worker that call its HTTP API, and a protocol gets its generated
+                package and a test. They need no other package
+    cluster     the packages for several servers on etcd, and their manifest for Kubernetes
+    keys        a client that connects over TCP with a key, and the package for its encryption
 
 The project contains hawser: this copy is packed into DIR/vendor, so the project can be installed on any machine.
 
@@ -39,27 +42,29 @@ Example:
     if (!directory) throw usageError("init", "init needs a directory");
     if (more.length > 0) throw new CommandError(`init takes one directory, got ${positionals.join(" ")}`);
     const kind = values.protocol ? "protocol" : "service";
-    const languages = parseLanguages(values.with, kind === "protocol" ? "a package" : "a client");
+    const added = parseWith(values.with, kind);
+    const languages = otherLanguages.filter((name) => added.includes(name));
+    const parts = [...(values.react ? (["react"] as const) : []), ...PARTS.filter((name) => added.includes(name))];
     if (values.protocol && values.react)
       throw new CommandError("a page needs a service: leave out --protocol or --react");
     await requireEmpty(directory);
-    const choice = { kind, languages, hasPage: values.react === true } as const;
+    const choice = { kind, languages, parts } as const;
     const archive = await writeProject(directory, choice, output.print);
     output.print((kind === "protocol" ? protocolReport : serviceReport)(directory, archive, choice));
     return 0;
   },
 };
 
-type Choice = Pick<Project, "kind" | "languages" | "hasPage">;
+type Choice = Pick<Project, "kind" | "languages" | "parts">;
 
-function parseLanguages(text: string | undefined, what: string): readonly OtherLanguage[] {
+const PARTS = ["cluster", "keys"] as const;
+
+function parseWith(text: string | undefined, kind: Choice["kind"]): readonly string[] {
   const names = text === undefined ? [] : text.split(",").map((word) => word.trim());
-  return [...new Set(names)].map((name) => {
-    const found = otherLanguages.find((candidate) => candidate === name);
-    if (found === undefined)
-      throw new CommandError(`init takes ${what} in ${otherLanguages.join(" or ")}, not in "${name}"`);
-    return found;
-  });
+  const known: readonly string[] = kind === "protocol" ? otherLanguages : [...otherLanguages, ...PARTS];
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown === undefined) return names;
+  throw new CommandError(`--with has "${unknown}", but a ${kind} can have only: ${known.join(", ")}`);
 }
 
 async function requireEmpty(directory: string): Promise<void> {
@@ -94,13 +99,13 @@ async function writeProject(directory: string, choice: Choice, tell: (line: stri
   }
 }
 
-function serviceReport(directory: string, archive: string, { languages, hasPage }: Choice): string {
+function serviceReport(directory: string, archive: string, { languages, parts }: Choice): string {
   return `${directory} has a server, a client and a test, and this copy of hawser in ${archive}.
 
 Install it and start the server:
   ${installAnd(directory, "npm run dev")}
 
-${hasPage ? "Open http://localhost:5173 and log in with any name.\n\n" : ""}In a second terminal, there:
+${parts.includes("react") ? "Open http://localhost:5173 and log in with any name.\n\n" : ""}In a second terminal, there:
   npm run client -- apples 5${languages.map((language) => `\n  npm run client:${language} -- apples 5`).join("")}
   npm test
 

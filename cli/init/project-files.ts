@@ -13,13 +13,16 @@ export interface ProjectFile {
 
 export type ProjectKind = "service" | "protocol";
 
+/** Each has a folder in `templates`, whose files are added to those of the service. */
+export type OptionalPart = "react" | "cluster" | "keys";
+
 /** What the templates leave open. */
 export interface Project {
   readonly kind: ProjectKind;
   /** The languages beside TypeScript. */
   readonly languages: readonly OtherLanguage[];
-  /** Whether a service gets a page in React. */
-  readonly hasPage: boolean;
+  /** The optional parts of a service. */
+  readonly parts: readonly OptionalPart[];
   /** The name of the project's directory, from which its package gets its name. */
   readonly directoryName: string;
   /** The source of the hawser dependency. */
@@ -30,13 +33,19 @@ export interface Project {
 export async function projectFiles(root: string, project: Project): Promise<readonly ProjectFile[]> {
   const templates = join(root, "templates", project.kind === "protocol" ? "protocol" : "");
   const own = await readManifest(root);
-  const base = await templateFiles(join(templates, "typescript"));
-  const all = project.hasPage ? withPage(base, await templateFiles(join(templates, "react"))) : base;
+  let all = await templateFiles(join(templates, "typescript"));
+  const hasClients = project.kind === "service" && project.languages.length > 0;
+  for (const part of [...project.parts, ...(hasClients ? ["languages"] : [])]) {
+    // A page is what a new user tries first.
+    const readmePlace = part === "react" ? /^(?=## )/m : /^(?=## Read on)/m;
+    all = withPart(all, await templateFiles(join(templates, part)), readmePlace);
+  }
   const files = all.map(({ path, content }) => ({
     path,
     content: path === "package.json" ? packageText(JSON.parse(content), own, project) : content,
   }));
-  files.push(...(await generatedFiles(templates, project.hasPage ? ["typescript", "react"] : ["typescript"], "src")));
+  const hasPage = project.parts.includes("react");
+  files.push(...(await generatedFiles(templates, hasPage ? ["typescript", "react"] : ["typescript"], "src")));
   for (const language of project.languages) {
     const written = await templateFiles(join(templates, language));
     for (const { path, content } of written) files.push({ path: `${language}/${path}`, content });
@@ -45,15 +54,19 @@ export async function projectFiles(root: string, project: Project): Promise<read
   return files;
 }
 
-/** Adds the page's files. They replace files of the same name, except package.json and the README, which they extend. */
-function withPage(base: readonly ProjectFile[], page: readonly ProjectFile[]): readonly ProjectFile[] {
+/** Adds the files of an optional part. They replace files of the same name, except package.json and the README, which they extend. */
+function withPart(
+  base: readonly ProjectFile[],
+  part: readonly ProjectFile[],
+  readmePlace: RegExp,
+): readonly ProjectFile[] {
   const contents = new Map(base.map(({ path, content }) => [path, content]));
-  for (const { path, content } of page) {
+  for (const { path, content } of part) {
     const old = contents.get(path) ?? "";
     if (path === "README.md")
       contents.set(
         path,
-        old.replace(/^(?=## )/m, () => content),
+        old.replace(readmePlace, () => content),
       );
     else if (path !== "package.json") contents.set(path, content);
     else {

@@ -4,4 +4,3 @@ allowBuilds:
   esbuild: false
   lmdb: true
   msgpackr-extract: false
-  protobufjs: false

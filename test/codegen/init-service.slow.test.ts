@@ -35,7 +35,7 @@ let startLog = "";
 
 beforeAll(async () => {
   copyClone(clone);
-  made = npm(clone, "run", "--silent", "hawser", "--", "init", service, "--with", "python,go");
+  made = npm(clone, "run", "--silent", "hawser", "--", "init", service, "--with", "python,go,keys");
   install(service);
   const [address, admin] = [`tcp://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
   const http = `http://127.0.0.1:${await freePort()}`;

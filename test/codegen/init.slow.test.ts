@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { packageNameFor } from "../../cli/init/package-name.ts";
+import { type OptionalPart, projectFiles } from "../../cli/init/project-files.ts";
 import { root, runProgram } from "../support/run-program.ts";
 
 /** Tests the decisions of `hawser init` before it writes files. init-service.slow.test.ts runs the result. */
@@ -19,8 +20,8 @@ describe("it writes nothing", () => {
     [[], "init needs a directory (see hawser init --help)"],
     [[""], "init needs a directory (see hawser init --help)"],
     [["a", "b"], "init takes one directory, got a b"],
-    [["new", "--with", "cobol"], 'init takes a client in go or python, not in "cobol"'],
-    [["new", "--protocol", "--with", "cobol"], 'init takes a package in go or python, not in "cobol"'],
+    [["new", "--with", "cobol"], '--with has "cobol", but a service can have only: go, python, cluster, keys'],
+    [["new", "--protocol", "--with", "keys"], '--with has "keys", but a protocol can have only: go, python'],
     [["full", "--protocol"], "full is not empty, it has notes.txt: name a new directory, or an empty one"],
     [["full"], "full is not empty, it has notes.txt: name a new directory, or an empty one"],
     [["full/notes.txt"], "cannot write full/notes.txt: not a directory"],
@@ -46,6 +47,31 @@ test.each([
   ["a".repeat(250), "a".repeat(200)],
 ])("a directory %j makes a package %j", (directory, name) => {
   expect(packageNameFor(directory, ["hawser", "lmdb"], "service")).toBe(name);
+});
+
+test("a service has what serves clusters and keys only by an option", async () => {
+  async function written(parts: readonly OptionalPart[]) {
+    const project = {
+      kind: "service",
+      languages: [],
+      parts,
+      directoryName: "shop",
+      hawser: "file:hawser.tgz",
+    } as const;
+    const files = new Map((await projectFiles(root, project)).map(({ path, content }) => [path, content]));
+    return {
+      packages: Object.keys(JSON.parse(files.get("package.json") ?? "").dependencies),
+      manifests: [...files.keys()].filter((path) => path.startsWith("deploy/kubernetes/")).length,
+      usesTcp: files.get("src/connection.ts")?.includes("tcp://"),
+      sections: files.get("README.md")?.match(/^## (Keys|Clients in)/gm),
+    };
+  }
+  const plain = { packages: ["hawser", "jose"], manifests: 1, usesTcp: false, sections: null };
+  expect(await written([])).toEqual(plain);
+  const packages = [...plain.packages, "sodium-native"];
+  expect(await written(["keys"])).toEqual({ ...plain, packages, usesTcp: true, sections: ["## Keys"] });
+  const grpc = ["@grpc/grpc-js", "@grpc/proto-loader"];
+  expect(await written(["cluster"])).toEqual({ ...plain, packages: [...grpc, ...packages], manifests: 2 });
 });
 
 test("the service that the guides teach is that of the template", () => {

@@ -18,7 +18,8 @@ import { ServiceProcess } from "../support/running-service.ts";
 const root = join(import.meta.dirname, "../..");
 const template = join(root, "templates/typescript");
 const manifests = ["one-server", "three-servers"];
-const fileOf = (name: string) => join(template, `deploy/kubernetes/${name}.yaml`);
+const fileOf = (name: string) =>
+  join(root, "templates", name === "one-server" ? "typescript" : "cluster", `deploy/kubernetes/${name}.yaml`);
 const run = promisify(execFile);
 
 function newFolder(): string {

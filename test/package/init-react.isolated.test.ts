@@ -58,6 +58,11 @@ describeWithBrowser("a new project with a page", () => {
     return { http: addresses.HTTP_ADDRESS, page: `http://localhost:${page}/`, prints, printed: () => printed, stop };
   }
 
+  function runClient(settings: NodeJS.ProcessEnv): string {
+    const options = { cwd: project, env: { ...process.env, ...settings }, encoding: "utf8" } as const;
+    return execFileSync("npm", ["run", "--silent", "client", "--", "plums", "2"], options);
+  }
+
   async function logIn(url: string, label: string, token: string): Promise<Page> {
     const page = await browser.newPage();
     page.setDefaultTimeout(120_000);
@@ -118,6 +123,7 @@ describeWithBrowser("a new project with a page", () => {
     await bob.getByRole("button", { name: "Show more" }).click();
     await shelves(bob).toHaveLength(2 * 16);
     expect(await bob.getByRole("button", { name: "Show more" }).count()).toBe(0);
+    expect(runClient({ URLS: dev.http })).toBe("plums: 2\n");
     await dev.stop();
     expect(dev.printed().match(/page {5}http/g)).toHaveLength(1);
     expect(dev.printed()).not.toMatch(/error|exited/i);
@@ -133,6 +139,7 @@ describeWithBrowser("a new project with a page", () => {
     const page = await logIn(server.http, "Your token", token);
     await add(page, "pears", 3);
     await shelves(page).toEqual(["pears", "3"]);
+    expect(runClient({ URLS: server.http, TOKEN: token })).toBe("plums: 2\n");
   });
 
   test("the guide for Next.js gives a page that is rendered with data, and then is live", {

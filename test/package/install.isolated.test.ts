@@ -114,7 +114,7 @@ test.each(["service", "protocol"] as const)(
     const choice = {
       kind,
       languages: [],
-      hasPage: kind === "service",
+      parts: kind === "service" ? (["react", "cluster"] as const) : [],
       directoryName: "shop",
       hawser: "file:hawser.tgz",
     };

@@ -64,7 +64,11 @@ export class DevProject {
 
   dev(args: readonly string[] = [], env: NodeJS.ProcessEnv = {}): DevRun {
     const command = [...sourceFlags, join(root, "cli/main.ts"), "dev", ...args];
-    const options = { cwd: this.folder, env: { ...process.env, ...this.settings, ...env }, detached: true };
+    const options = {
+      cwd: this.folder,
+      env: { ...process.env, ...this.settings, URLS: this.settings.HTTP_ADDRESS, ...env },
+      detached: true,
+    };
     const run = new DevRun(spawn(process.execPath, command, options));
     this.#runs.push(run);
     return run;

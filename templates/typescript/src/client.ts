@@ -3,13 +3,13 @@
  * `npm run client -- apples 5 order` has a worker fetch them instead.
  * `npm run client -- apples watch` prints their number at each change, until Ctrl+C.
  */
-import { address, keys } from "./connection.ts";
+import { address, credentials } from "./connection.ts";
 import { connect } from "./generated/client.ts";
 
 const [item = "apples", count = "1", how] = process.argv.slice(2);
 
 try {
-  await using client = await connect(address, { ...keys(), connectTimeoutMs: 5_000 });
+  await using client = await connect(address, { ...credentials(), connectTimeoutMs: 5_000 });
   if (count === "watch") {
     for await (const stock of client.read.watch({ item })) console.log(`${item}: ${stock.count}`);
   } else {
