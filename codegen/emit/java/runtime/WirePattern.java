@@ -1,5 +1,6 @@
 package runtime;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
@@ -15,6 +16,7 @@ record WirePattern(int registerCount, WireStep[] steps) {
 
   private static final class Attempt {
     private static final int FAILED = -1;
+    private static final int BLOCK_LENGTH = 4096;
 
     private final WireStep[] steps;
     private final String text;
@@ -22,6 +24,9 @@ record WirePattern(int registerCount, WireStep[] steps) {
 
     /** Pairs for backtracking: a step and its position, or the complement of a register and its earlier value. */
     private int[] stack = new int[16];
+
+    /** The older part of a long stack. One array would need three times its size while it grows. */
+    private final ArrayDeque<int[]> fullBlocks = new ArrayDeque<>(0);
 
     private int depth;
     private int next;
@@ -35,7 +40,11 @@ record WirePattern(int registerCount, WireStep[] steps) {
 
     boolean run(int firstStep, int start) {
       push(firstStep, start);
-      while (depth > 0) {
+      while (depth > 0 || !fullBlocks.isEmpty()) {
+        if (depth == 0) {
+          stack = fullBlocks.pop();
+          depth = BLOCK_LENGTH;
+        }
         at = stack[--depth];
         next = stack[--depth];
         if (next < 0) {
@@ -122,7 +131,11 @@ record WirePattern(int registerCount, WireStep[] steps) {
     }
 
     private void push(int first, int second) {
-      if (depth == stack.length) {
+      if (depth == BLOCK_LENGTH) {
+        fullBlocks.push(stack);
+        stack = new int[BLOCK_LENGTH];
+        depth = 0;
+      } else if (depth == stack.length) {
         stack = Arrays.copyOf(stack, 2 * depth);
       }
       stack[depth++] = first;

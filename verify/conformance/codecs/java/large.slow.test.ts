@@ -1,8 +1,11 @@
-import { expect, test } from "vitest";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { emitJava } from "../../../../codegen/emit/java/emit-java.ts";
 import { lowerSchema } from "../../../../codegen/model/lower.ts";
 import { loadSchema } from "../../../../codegen/schema/load.ts";
-import { isJavaMissing } from "../../../../test/support/java.ts";
+import { compileJava, isJavaMissing, javaSources, outputOf } from "../../../../test/support/java.ts";
 import { anySeed } from "../../../../test/support/seed.ts";
 import { runCodecs } from "../run-codecs.ts";
 
@@ -36,4 +39,40 @@ messages:
 
   const schema = { file: "large.yaml", document: loaded.document, model, randomMessages: 300 };
   expect(await runCodecs((name) => name === "Java", [schema], anySeed())).toMatchObject([{ failures: [] }]);
+});
+
+test.skipIf(isJavaMissing())("a pattern with a group takes 1 MB of text in a heap of 64 MB (needs javac)", async () => {
+  const field = "{ type: string<u32>, pattern: '^(?:[a-z0-9]|-)*$', example: a, doc: Any. }";
+  const text = `protocol: slugs
+doc: Has a long text.
+frame: { tag: u8, maxSize: 2MiB }
+messages: { packet: { Slug: { tag: 1, doc: Any., fields: { text: ${field} } } } }
+`;
+  const loaded = loadSchema(text, "slugs.yaml");
+  if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
+  const folder = mkdtempSync(join(tmpdir(), "hawser-java-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const main = `public class Main {
+  public static void main(String[] args) throws Exception {
+    byte[] frame = java.nio.ByteBuffer.allocate(1_000_005).put((byte) 1).putInt(1_000_000).array();
+    java.util.Arrays.fill(frame, 5, frame.length, (byte) 'a');
+    System.out.println(((slugs.Slug) slugs.PacketMessage.decode(frame)).text().length());
+    frame[frame.length - 1] = '_';
+    try {
+      slugs.PacketMessage.decode(frame);
+    } catch (slugs.WireException refusal) {
+      System.out.println("refused");
+    }
+  }
+}`;
+  const files = [
+    ...emitJava(lowerSchema(loaded.document), { sourceName: "slugs.yaml" }),
+    { name: "Main.java", text: main },
+  ];
+  for (const file of files) {
+    mkdirSync(dirname(join(folder, file.name)), { recursive: true });
+    writeFileSync(join(folder, file.name), file.text);
+  }
+  await compileJava(javaSources(folder), join(folder, "classes"));
+  expect(await outputOf(["java", "-Xmx64m", "-cp", join(folder, "classes"), "Main"])).toBe("1000000\nrefused\n");
 });
