@@ -1,6 +1,7 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
+import { stripVTControlCharacters } from "node:util";
 import { reasonOf } from "../../codegen/output.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { LineError, LineSplitter } from "../state/text-lines.ts";
@@ -105,7 +106,10 @@ export class AdapterProcess {
 /** Yields the lines that begin with a brace. It shows the others, such as the banner of a build tool, to the user. */
 async function* answerLines(stdout: Readable, output: CommandOutput): AsyncGenerator<string, void> {
   let noiseLines = 0;
-  for await (const { text } of linesOf(stdout)) {
+  for await (const line of linesOf(stdout)) {
+    // A build tool may reset its colours after its last line.
+    const start = Math.max(0, line.text.indexOf("{"));
+    const text = stripVTControlCharacters(line.text.slice(0, start)) + line.text.slice(start);
     if (text.startsWith("{")) yield text;
     else if (++noiseLines <= noiseLinesMax) output.printError(`adapter: ${shortened(text)}`);
     else if (noiseLines === noiseLinesMax + 1) output.printError("adapter: … (use standard error for longer logs)");
@@ -113,7 +117,7 @@ async function* answerLines(stdout: Readable, output: CommandOutput): AsyncGener
 }
 
 async function* linesOf(stdout: Readable): AsyncGenerator<{ readonly text: string }, void> {
-  const splitter = new LineSplitter(lineBytesMax);
+  const splitter = new LineSplitter(lineBytesMax, (line) => !line.includes("{"));
   try {
     for await (const chunk of stdout) yield* splitter.push(chunk);
     yield* splitter.end();

@@ -22,6 +22,7 @@ export class LineError extends Error {
 /** Splits a file in UTF-8 or UTF-16 into lines, which end with LF, CRLF or CR. Throws `LineError`. */
 export class LineSplitter {
   readonly #lengthMax: number;
+  readonly #isNoise: (line: string) => boolean;
   #encoding: "utf-8" | "utf-16le" | "utf-16be" | undefined;
   /** The first byte of the file, or half of a unit of UTF-16. */
   #rest: Buffer = Buffer.alloc(0);
@@ -30,8 +31,10 @@ export class LineSplitter {
   #isAfterReturn = false;
   #number = 1;
 
-  constructor(lengthMax: number) {
+  /** `isNoise`: whether a line that is no valid text may pass, with replacement characters. */
+  constructor(lengthMax: number, isNoise: (line: string) => boolean = () => false) {
     this.#lengthMax = lengthMax;
+    this.#isNoise = isNoise;
   }
 
   /** The line that is being read. */
@@ -67,7 +70,8 @@ export class LineSplitter {
   *#endLine(): Generator<TextLine> {
     const number = this.#number++;
     const bytes = this.#encoding?.startsWith("utf-16") ? undefined : Buffer.from(this.#units, "latin1");
-    if (bytes ? !isUtf8(bytes) : !this.#units.isWellFormed()) throw new LineError(number, NO_UNICODE);
+    const isValid = bytes ? isUtf8(bytes) : this.#units.isWellFormed();
+    if (!isValid && !this.#isNoise(this.#units)) throw new LineError(number, NO_UNICODE);
     // `trim` also removes byte order marks, of which joined files have several.
     const text = (bytes?.toString() ?? this.#units).trim();
     this.#units = "";

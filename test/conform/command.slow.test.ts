@@ -69,6 +69,11 @@ test("noise is shown up to a limit, and fails nothing", async () => {
   expect(run.stderr).toMatch(/^(adapter: building\n){20}adapter: ….*\n$/);
 });
 
+test("a banner in Latin-1, and a colour code before an answer, fail nothing", async () => {
+  const run = await conform("process.stdout.write(Buffer.from('gr\\xfc\\xdf dich\\n\\x1b[0m', 'latin1'))");
+  expect(run).toMatchObject(outcome(0, "adapter: gr\ufffd\ufffd dich"));
+});
+
 test("skips are counted, and a run that tests nothing fails", async () => {
   expect(await conform(onEncode("answer = { skip: 'later' }"))).toMatchObject(outcome(0, "skipped 1: later"));
   expect(await conform("", "--only", "*code/m.M")).toMatchObject(outcome(0, "by --only\np: 2 passed"));
