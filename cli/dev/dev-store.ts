@@ -22,7 +22,7 @@ import { type Program, storedProgram, storeProgram } from "./program.ts";
 import { removedValuesIn, storeRemovedValues } from "./removed-values.ts";
 import { type ChangedMessage, changedMessages, conversionsOnlyIn } from "./schema-changes.ts";
 import { OpenQuestion } from "./short-form-words.ts";
-import { type Stalled, stalledIn, versionIn } from "./snapshot-facts.ts";
+import { type Stalled, serviceNameIn, stalledIn, versionIn } from "./snapshot-facts.ts";
 
 /** What a store needs before a program can start on it. */
 export type Preparation =
@@ -38,6 +38,8 @@ export interface Ready extends Pick<Carried, "changes" | "misfits"> {
   readonly type: "ready";
   readonly changedMessages: readonly ChangedMessage[];
   readonly stalled: Stalled;
+  /** The service's name in the store, if the schema now has another one. */
+  readonly formerName: string | undefined;
 }
 
 /**
@@ -59,8 +61,10 @@ export async function prepareStore(
   const version = versionIn(stored?.records ?? []);
   const isDraftGone = from?.shortForm?.isReleased === false && version === (service?.version ?? 0) + 1;
   if (service !== undefined && version > service.version && !isDraftGone) return { type: "tooNew", version };
+  const storedName = serviceNameIn(stored?.records ?? []);
   const ready = {
     type: "ready",
+    formerName: storedName === service?.definition.name ? undefined : storedName,
     changedMessages: from && service ? changedMessages(from, service.definition) : [],
   } as const;
   if (former === undefined || from === undefined || service === undefined || !stored?.records.length) {

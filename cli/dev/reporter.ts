@@ -55,7 +55,10 @@ export class Reporter {
     }
   }
 
-  #served({ changes, misfits, changedMessages, stalled }: Ready, { previous, adminAddress }: Serving): void {
+  #served(
+    { changes, misfits, changedMessages, stalled, formerName }: Ready,
+    { previous, adminAddress }: Serving,
+  ): void {
     const { print, printError } = this.#output;
     if (previous !== undefined) {
       const carried = [...changes, ...misfits.map((text) => `left out: ${text}`)];
@@ -64,6 +67,10 @@ export class Reporter {
       for (const { field, store } of previous.earlier)
         print(`${relative(".", store)} has the former values of ${field}.`);
     }
+    if (formerName !== undefined)
+      this.#once(
+        `The service is renamed. A server with a store of ${formerName} needs otherServiceNames: ["${formerName}"].`,
+      );
     if (changedMessages.length > 0) {
       const names = changedMessages.map(({ family, name }) => `${family} ${name}`);
       printError(list("These messages now mean something else to clients and workers that still run:", names, RESTART));
@@ -106,7 +113,7 @@ function list(head: string, items: readonly string[], tail: string): string {
 }
 
 const ADVICE =
-  "Change the schema, for example by making a new field optional. Or start hawser dev again with --accept-loss, which leaves this data out, or with --reset.";
+  "Correct the conversion or migration that has failed, or change the schema, for example by making a new field optional. Or start hawser dev again with --accept-loss, which leaves this data out, or with --reset.";
 const RESTART = "Start those programs again. Until then such calls fail, or are misread if they are frames over HTTP.";
 
 const TEXTS: Readonly<Record<News, string>> = {

@@ -82,6 +82,8 @@ async function prepare(order: LoadRequest, program: ProgramOptions, settings: Se
     if (order.inspect) (await import("node:inspector")).open();
     return {
       ...options,
+      // This store can belong to no other project.
+      otherServiceNames: [...(options.otherServiceNames ?? []), preparation.formerName ?? []].flat(),
       onReport(report) {
         // The log leaves out messages and stacks, because they can show the data of users.
         if (report.type === "stateMachineError") console.error(report.error);

@@ -1,10 +1,16 @@
 import type { SnapshotRecord } from "../../runtime/engine/inspection/index.ts";
+import { identityIn } from "../../runtime/protocol/replicated/store-identity.ts";
 import { NEVER } from "../../runtime/service/system/failures.ts";
 import { jobTimer } from "../../runtime/service/system/system-jobs.ts";
 
 /** The version of the service that is active. */
 export function versionIn(records: readonly SnapshotRecord[]): number {
   return records.find((record) => record.type === "Service")?.version ?? 1;
+}
+
+/** The name of the service that has written the store. */
+export function serviceNameIn(records: readonly SnapshotRecord[]): string | undefined {
+  return identityIn(records.find((record) => record.type === "Service")?.limits)?.service;
 }
 
 /** The timers and jobs whose handlers have crashed the process. Only an operator starts their next try. */

@@ -42,6 +42,17 @@ test("before the first release the rows follow was, replaces and fallback, and n
   await expect.poll(() => rows("racks").catch(String)).toMatchObject(row);
 });
 
+test("a renamed service keeps its store, also after the next save", async () => {
+  const { project, dev, row, rows } = await started();
+  project.edit("schema.yaml", "service: stock", "service: studio");
+  expect(await dev.prints(READY)).toContain('needs otherServiceNames: ["stock"]');
+  project.edit("schema.yaml", "service: studio", "service: gym");
+  await dev.prints(READY);
+  project.edit(HANDLERS, "60_000", "50_000");
+  await dev.prints(READY);
+  expect(await rows()).toMatchObject(row);
+});
+
 test("a save after a release upgrades the store, and can be changed or taken back until the next release", async () => {
   const { project, dev, row, rows } = await started();
   expect((await runHawser(["release", project.path("schema.yaml")])).exitCode).toBe(0);
