@@ -86,6 +86,11 @@ export function hasKeyPrefixes(format: number): boolean {
   return format > 4;
 }
 
+/** Whether a schedule waits for its time zone until the leader has answered, and not only for a second. */
+export function hasZoneWaits(format: number): boolean {
+  return format > 4;
+}
+
 /** Whether a failed attempt can end its job before `attemptsMax`. */
 export function hasFinalFailures(format: number): boolean {
   return format > 4;

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Action, SessionEvents, ZoneRules } from "../../../generated/tables/messages.ts";
+import { hasZoneWaits } from "../../protocol/replicated/format-features.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext, SessionEndReason, SessionInfo } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
@@ -176,6 +177,9 @@ export class SystemTimers {
   }
 
   #inZone(schedule: Schedule): Schedule | undefined {
+    // A busy leader may write other entries first.
+    const isUnanswered = this.#tables.wantedZones.get(zoneOf(schedule.rule) ?? "") !== undefined;
+    if (isUnanswered && hasZoneWaits(systemCallsOf(this.#calls.context).logFormat())) return schedule;
     const next = this.#after(schedule, schedule.at);
     if (next?.awaitsZone)
       throw ownError(
