@@ -77,7 +77,8 @@ export function removalEffects(
     ].filter((effect) => effect !== false);
   }
   const effects = [
-    read.size > 0 && `Old clients of ${listText(read)} FAIL if their answer would have it.`,
+    read.size > 0 &&
+      `Old clients of ${listText(read)} FAIL for each answer with a place for it, even if that has no value.`,
     calls.length > 0 && `Old calls of ${listText(calls)} FAIL if they send it.`,
     jobs.length > 0 &&
       `${listText(jobs)} needs new workers, and the upgrade FAILS while a waiting job has a value there.`,

@@ -154,6 +154,11 @@ export const ruleTable = {
     text: "At each restart or change of leader, `context.id` and job ids jump to a number from the clock, so a copy of the store does not repeat them. They need 53 bits.",
   },
   drawnIds: { edition: 2, from: "schema", text: "The generated types have `context.newId`." },
+  patientJobs: {
+    edition: 2,
+    from: "active",
+    text: "A new job has 20 attempts by default, which last eight hours. Before, it has 10, which last nine minutes.",
+  },
   finalResults: {
     edition: 2,
     from: "deploy",

@@ -1,5 +1,6 @@
 import type { WorkOptions } from "../protocol/replicated/state-machine.ts";
 import type { JobNames } from "../protocol/shared/job-names.ts";
+import { rulesOf } from "../release/rules.ts";
 import type { HandlerTable } from "./calls/handler-table.ts";
 import type { ServiceDefinition, ServiceTypes } from "./definition.ts";
 import type {
@@ -44,10 +45,25 @@ export interface ServiceCode {
   readonly functions: HandlerTable;
   /** `undefined` unless the schema has `caller`. */
   readonly guard: ServiceGuard | undefined;
-  /** The options that are given beside the handlers of each job type. */
-  readonly workOptions: ReadonlyMap<string, WorkOptions>;
+  /** The options that are given beside the handlers of a job type, with the defaults of a version of the service. */
+  workOptionsIn(version: number, jobType: string): WorkOptions;
   schemaVersionOf(version: number): number;
 }
+
+export function workOptionsLookup(
+  definition: ServiceDefinition,
+  { work = {} }: AnyHandlers,
+): ServiceCode["workOptionsIn"] {
+  const given = new Map(Object.entries(work).map(([name, handler]) => [name, workOptionsOf(handler)]));
+  const patientSince = rulesOf(definition).since("patientJobs");
+  return (version, jobType) => {
+    const options = given.get(jobType) ?? {};
+    return version < patientSince ? options : { ...options, attemptsMax: options.attemptsMax ?? PATIENT_ATTEMPTS };
+  };
+}
+
+/** With the default pauses these last eight hours, which outlasts most outages of a provider. Logs depend on the number. */
+const PATIENT_ATTEMPTS = 20;
 
 export function workOptionsOf({
   done,

@@ -1,5 +1,6 @@
 /** A job that has had its effect does not run again because of the value that its worker returns. */
 
+import { testService } from "hawser/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
@@ -87,6 +88,19 @@ test("edition 1, an older worker and format 4 retry an invalid result, as a prov
   expect(await run("Scan", () => ({}))).toEqual(retried);
   await deploy();
   expect(await ends()).toHaveLength(2);
+});
+
+test.each([
+  [1, 10],
+  [2, 20],
+])("in edition %i, a job has %i attempts by default", async (edition, attempts) => {
+  const build = await (await Project.released(schemaOf(edition))).build();
+  const machine = await testService(() => build.service({ ...handlers, jobs: { Mail: {}, Scan: {}, Book: {} } }));
+  const session: Untyped = await machine.session();
+  await session.submit({ type: "Add", job: "Mail" });
+  let count = 0;
+  for (; await (await session.takeJob("Mail"))?.fail("the provider is down"); count++) await machine.advance(3_600_000);
+  expect(count).toBe(attempts);
 });
 
 test("a worker over HTTP says that its result is invalid", async () => {

@@ -44,7 +44,7 @@ test("says what changes, and releases a loss only when it is accepted", async ()
           Calls of old clients of List FAIL if their answer has a value beyond the old limit.
       - Issue.note
           Its values in issues are DELETED.
-          Old clients of List FAIL if their answer would have it.
+          Old clients of List FAIL for each answer with a place for it, even if that has no value.
           Old calls of Put FAIL if they send it.
           If a field replaces it, give that one from and via. If nobody needs it, write dropped: { Issue.note: null }.
       + Status.Blocked

@@ -120,7 +120,7 @@ export class OrderedQueues {
       capability,
       payload,
       begun: 0,
-      ...planOf(code.workOptions.get(code.jobNames.current(capability)) ?? {}),
+      ...planOf(code.workOptionsIn(context.version, code.jobNames.current(capability))),
     });
   }
 

@@ -184,7 +184,7 @@ export class ServiceActions implements Actions {
   #addJob(job: Message, options: WorkOptions | undefined): WorkId {
     const { context, code, schemaVersion } = this.#calls;
     const payload = code.messages.codec("work").encode(job, schemaVersion);
-    const usual = code.workOptions.get(job.type) ?? {};
+    const usual = code.workOptionsIn(context.version, job.type);
     this.#rules?.jobs.checkFailures(job.type, payload.length);
     let limit: "workPendingMax" | "workPendingBytesMax" = "workPendingMax";
     // The queue asks for the payload only if it has capacity for one more job.
