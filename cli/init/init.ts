@@ -43,7 +43,7 @@ Example:
     if (more.length > 0) throw new CommandError(`init takes one directory, got ${positionals.join(" ")}`);
     const kind = values.protocol ? "protocol" : "service";
     const added = parseWith(values.with, kind);
-    const languages = otherLanguages.filter((name) => added.includes(name));
+    const languages = added.flatMap((name) => otherLanguages.filter((language) => language === name));
     const parts = [...(values.react ? (["react"] as const) : []), ...PARTS.filter((name) => added.includes(name))];
     if (values.protocol && values.react)
       throw new CommandError("a page needs a service: leave out --protocol or --react");
@@ -63,7 +63,7 @@ function parseWith(text: string | undefined, kind: Choice["kind"]): readonly str
   const names = text === undefined ? [] : text.split(",").map((word) => word.trim());
   const known: readonly string[] = kind === "protocol" ? otherLanguages : [...otherLanguages, ...PARTS];
   const unknown = names.find((name) => !known.includes(name));
-  if (unknown === undefined) return names;
+  if (unknown === undefined) return [...new Set(names)];
   throw new CommandError(`--with has "${unknown}", but a ${kind} can have only: ${known.join(", ")}`);
 }
 
