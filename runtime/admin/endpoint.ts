@@ -4,6 +4,7 @@ import { isLoopback } from "../access/local.ts";
 import { formatHttpAddress, resolveHttpAddress } from "../network/http-address.ts";
 import { listenOn } from "../network/listen.ts";
 import { listenError } from "../network/listen-error.ts";
+import { resetIfUnfinished } from "../network/unfinished-answers.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
 import { AdminAnswers } from "./admin-answers.ts";
 import { ForwardedRequests } from "./forwarded-requests.ts";
@@ -63,7 +64,10 @@ export class AdminEndpoint implements AsyncDisposable {
       isLocal,
       forwarded: new ForwardedRequests(options.localOnly, options.logger),
     });
-    this.#http = createServer(httpOptions(), (request, response) => void handler.handle(request, response));
+    this.#http = createServer(httpOptions(), (request, response) => {
+      resetIfUnfinished(response);
+      void handler.handle(request, response);
+    });
     this.#http.maxConnections = limits.adminConnectionsMax;
     // A failed accept, as for lack of file descriptors, costs one request. It must not crash the server that clients
     // use.

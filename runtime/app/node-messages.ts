@@ -3,8 +3,10 @@ import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import type { ReadableStream } from "node:stream/web";
+import { sendHeaders } from "../http/connections/early-headers.ts";
 import type { Incoming } from "../http/exchange.ts";
 import { Problem } from "../http/problem.ts";
+import { checkTransferCoding, connectionHeaders } from "../http/requests/headers.ts";
 import { wholeUrl } from "../http/requests/routes.ts";
 
 /** The path and the query of a request's target, which may be a whole URL. */
@@ -12,7 +14,10 @@ export function localTarget(target = ""): string {
   return wholeUrl.test(target) ? target.replace(wholeUrl, "").replace(/^\/?/, "/") : target;
 }
 
-/** Throws a `Problem` if the request names no valid host. */
+/**
+ * Throws a `Problem` if the request names no valid host, or has an unknown transfer coding. The headers describe the body as
+ * the route gets it, so that the route can pass the request on to `fetch`.
+ */
 export function requestOf(incoming: Incoming, body: Uint8Array, proxies: number, signal: AbortSignal): Request {
   const { method, target, headers, peer } = incoming;
   const isForwardedTls = proxies > 0 && /^https\s*(,|$)/i.test(`${headers["x-forwarded-proto"]}`);
@@ -21,10 +26,14 @@ export function requestOf(incoming: Incoming, body: Uint8Array, proxies: number,
   const origin = `${peer?.isEncrypted || isForwardedTls ? "https" : "http"}://${host}`;
   if (/[/\\?#@]/.test(host) || !URL.canParse(origin))
     throw new Problem(400, "ERR_BAD_REQUEST", "the header Host is not valid");
+  checkTransferCoding(headers);
   const allHeaders = new Headers();
   for (const [name, values = []] of Object.entries(headers))
     for (const value of [values].flat()) allHeaders.append(name, value);
   const hasBody = body.length > 0 && method !== "GET" && method !== "HEAD";
+  for (const name of [...connectionHeaders, "expect"]) allHeaders.delete(name);
+  if (hasBody) allHeaders.set("content-length", `${body.length}`);
+  else if (body.length > 0) allHeaders.delete("content-length");
   return new Request(origin + localTarget(target), {
     method,
     headers: allHeaders,
@@ -42,23 +51,35 @@ export async function sendResponse(answer: Response, response: ServerResponse, s
   const body = answer.body && Readable.fromWeb(answer.body as ReadableStream, { signal }).on("error", () => {});
   // A wrong length would make the caller wait, or corrupt the next answer of its connection.
   response.strictContentLength = true;
-  response.writeHead(answer.status, answer.statusText || undefined, headersOf(answer).flat());
-  if (body !== null && response.req.method !== "HEAD") {
-    response.flushHeaders();
-    for await (const piece of body) if (!response.write(piece)) await once(response, "drain", { signal });
+  const headers = headersOf(answer);
+  response.writeHead(answer.status, answer.statusText || undefined, [...headers].flat());
+  if (body === null || response.req.method === "HEAD") return void response.end();
+  let missingBytes = Number(headers.get("content-length") ?? Number.POSITIVE_INFINITY);
+  // With its last byte an answer of a stated length is complete for the caller, so that piece waits for the end of the stream.
+  let lastPiece: Buffer | undefined;
+  if (missingBytes > 0) sendHeaders(response);
+  for await (const piece of body) {
+    missingBytes -= piece.length;
+    if (missingBytes < 0) throw new RangeError("the body of the Response is longer than its Content-Length");
+    if (missingBytes === 0) lastPiece = piece;
+    else if (!response.write(piece)) await once(response, "drain", { signal });
   }
-  response.end();
+  response.end(lastPiece);
 }
 
-/** A response from `fetch` has a decompressed body, but still the headers with which it has arrived. */
-function headersOf({ headers, type }: Response): readonly (readonly string[])[] {
-  if (type === "default") return [...headers];
-  const codings = headers.get("content-encoding")?.split(",") ?? [];
-  const isDecoded = codings.every((coding) => DECODED.includes(coding.trim().toLowerCase()));
-  return [...headers].filter(([name]) => (name === "content-encoding" ? !isDecoded : !OF_TRANSFER.includes(name)));
+function headersOf(answer: Response): Headers {
+  const headers = new Headers([...answer.headers]);
+  // Node chooses the framing that the caller's version of HTTP has. With another one a broken answer could look complete.
+  headers.delete("transfer-encoding");
+  if (answer.type === "default") return headers;
+  // A response from `fetch` has a decompressed body, but still the headers with which it has arrived.
+  for (const name of connectionHeaders) headers.delete(name);
+  const codings = headers.get("content-encoding")?.split(",");
+  const isDecoded = codings?.every((coding) => DECODED.includes(coding.trim().toLowerCase())) === true;
+  if (isDecoded) for (const name of ["content-encoding", "content-length"]) headers.delete(name);
+  return headers;
 }
 
-const OF_TRANSFER = ["connection", "content-length", "keep-alive", "transfer-encoding"];
 const hasZstd = (process.versions["undici"] ?? "").localeCompare("7.11", "en", { numeric: true }) >= 0;
 /** `fetch` leaves a body as it is, unless it knows all of its codings. */
 const DECODED = ["gzip", "x-gzip", "deflate", "br", ...(hasZstd ? ["zstd"] : [])];

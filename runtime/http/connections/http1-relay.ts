@@ -2,6 +2,8 @@ import { type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse, re
 import { constants, type ServerHttp2Stream } from "node:http2";
 import { type Duplex, duplexPair } from "node:stream";
 import type { TLSSocket } from "node:tls";
+import { connectionHeaders } from "../requests/headers.ts";
+import { sendHeaders } from "./early-headers.ts";
 import { headersOf } from "./node-exchange.ts";
 
 /**
@@ -31,7 +33,7 @@ export function relayAsHttp1(
     headers: innerHeaders(request, hasBody),
     ...ANY_SIZE,
   });
-  if (hasBody) inner.flushHeaders();
+  if (hasBody) sendHeaders(inner);
 
   // A truncated stream ends its body just like a complete one.
   const isCutOff = (): boolean => stream.closed && (!response.writableEnded || stream.rstCode !== NGHTTP2_NO_ERROR);
@@ -55,10 +57,12 @@ export function relayAsHttp1(
 
 function innerHeaders(request: IncomingMessage, hasBody: boolean): OutgoingHttpHeaders {
   // The caller has been told to continue already.
-  const { expect: _, ...headers } = headersOf(request);
-  const isChunked = hasBody && headers["content-length"] === undefined;
+  const { expect: _, "content-length": length, ...headers } = headersOf(request);
+  const chunked = hasBody ? { "transfer-encoding": "chunked" } : {};
+  // The length comes last, because Node reads a `Content-Disposition` that follows it as UTF-8.
+  const framing = length === undefined ? chunked : { "content-length": length };
   // With `close` the program could not read the body after it has answered.
-  return { ...headers, connection: "keep-alive", ...(isChunked && { "transfer-encoding": "chunked" }) };
+  return { ...headers, connection: "keep-alive", ...framing };
 }
 
 function passBack(answer: IncomingMessage, response: ServerResponse, fail: () => void): void {
@@ -74,7 +78,7 @@ function passBack(answer: IncomingMessage, response: ServerResponse, fail: () =>
 }
 
 function forHttp2(headers: OutgoingHttpHeaders): OutgoingHttpHeaders {
-  return Object.fromEntries(Object.entries(headers).filter(([name]) => !ONLY_HTTP1.includes(name)));
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !connectionHeaders.includes(name)));
 }
 
 /**
@@ -98,17 +102,6 @@ const { NGHTTP2_NO_ERROR } = constants;
 const OF_SOCKET = [
   ...["remoteAddress", "remoteFamily", "remotePort", "localAddress", "localPort", "address"],
   ...["encrypted", "authorized", "servername", "getCipher", "getPeerCertificate", "getProtocol"],
-];
-
-/** The connection-specific headers, which HTTP/2 forbids (RFC 9113, section 8.2.2). */
-const ONLY_HTTP1 = [
-  "connection",
-  "http2-settings",
-  "keep-alive",
-  "proxy-connection",
-  "te",
-  "transfer-encoding",
-  "upgrade",
 ];
 
 /** Node limits the headers that it reads, but not those that a program writes. */

@@ -10,6 +10,17 @@ export const mediaTypes: Readonly<Record<Format, string>> = {
   bytes: "application/octet-stream",
 };
 
+/** The headers that are about one connection, and not about the message. HTTP/2 forbids them (RFC 9113, section 8.2.2). */
+export const connectionHeaders: readonly string[] = [
+  "connection",
+  "http2-settings",
+  "keep-alive",
+  "proxy-connection",
+  "te",
+  "transfer-encoding",
+  "upgrade",
+];
+
 /** The length of the longest idempotency key. The protocol allows no more. */
 export const keyCharactersMax = 255;
 
