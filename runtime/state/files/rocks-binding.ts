@@ -29,7 +29,7 @@ export interface Database extends Source {
   close(): void;
 }
 
-/** Throws `InvalidArgumentError` if Node is too old, or the package is missing or has another version. */
+/** Throws `InvalidArgumentError` if Node is too old, or the package is missing, cannot be loaded or has another version. */
 export function loadBinding(): Binding {
   if (loaded !== undefined) return loaded;
   const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
@@ -41,8 +41,7 @@ export function loadBinding(): Binding {
   try {
     binding = requireInstalled(NAME) as Binding;
   } catch (cause) {
-    const problem = `${NEEDED_BY} needs the package ${NAME}, which is missing or was installed under an older Node`;
-    throw new InvalidArgumentError(`${problem}: ${INSTALL}`, { cause });
+    throw new InvalidArgumentError(`${NEEDED_BY} needs the package ${NAME}, ${whyNotLoaded(cause)}`, { cause });
   }
   // An earlier version ended a range silently at a damaged block, so only a tested one is trusted.
   const version = binding.versions["rocksdb-js"];
@@ -52,6 +51,13 @@ export function loadBinding(): Binding {
   binding.RocksDatabase.config({ blockCacheSize: 128 * 2 ** 20, shutdownOnExit: false });
   loaded = binding;
   return binding;
+}
+
+function whyNotLoaded(error: unknown): string {
+  const isInstalled = error instanceof Error && "code" in error && error.code === "ERR_DLOPEN_FAILED";
+  if (!isInstalled) return `which is missing or was installed under an older Node: ${INSTALL}`;
+  // Only the system's loader knows which library is too old, or whether the file is damaged.
+  return `whose binary this system cannot load: ${error.message}. ${SYSTEM_NEEDED}`;
 }
 
 export function hasBinding(): boolean {
@@ -67,4 +73,6 @@ export const BINDING_VERSION = "2.15.0";
 const NAME = "@harperfast/rocksdb-js";
 const NEEDED_BY = "state on disk";
 const INSTALL = `npm install --save-exact ${NAME}@${BINDING_VERSION}`;
+const SYSTEM_NEEDED =
+  "On Linux with glibc it needs glibc 2.34 and the libstdc++ of GCC 12 (GLIBCXX_3.4.30) or later, as Debian 12 and Ubuntu 22.04 have them";
 let loaded: Binding | undefined;
