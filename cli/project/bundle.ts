@@ -122,7 +122,7 @@ const ALONE = [...inRuntime("react/index", "security/index", "service/index"), "
 const FAMILIES = [/^dist\/runtime\/release\//, /^dist\/runtime\/shell\/(alarm|deferred|next-turn|with-timeout)\.js$/];
 const BARE_SERVER = inRuntime("server/index", "engine/lmdb/index", "telemetry/prometheus", "http/index", "admin/index");
 /** The test kit needs these, but not the packages of a service or of `run`. */
-const OF_TEST_KIT = inRuntime("app/options", "shell/traps");
+const OF_TEST_KIT = inRuntime("app/options", "app/as-caller", "app/caller-errors", "shell/traps");
 /** From the barest server to `runService`. Each needs packages that the one before does not. */
 const SERVERS = [
   BARE_SERVER,

@@ -6,22 +6,23 @@ import { subscribePages } from "../client/pages.ts";
 import { type ServiceClient, withMethods } from "../client/service-client.ts";
 import type { AnyWorkerOptions, WorkHandler } from "../client/worker.ts";
 import { limits } from "../http/limits.ts";
+import { manyCallersCapability } from "../protocol/shared/negotiation.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import type { GatewayRoute } from "../server/member/gateway-listener.ts";
-import { type Logger, loggedError } from "../telemetry/logging.ts";
+import { loggedError } from "../telemetry/logged-errors.ts";
+import type { Logger } from "../telemetry/logging.ts";
 import type { Transport } from "../transport/transport.ts";
+import { hasEnded, JobClients } from "./job-clients.ts";
 import type { CheckedApp } from "./options.ts";
 
-/**
- * The two ordinary clients of an app: one takes jobs, and the other makes the calls of jobs and routes. They are separate,
- * because a worker's session ends when it has drained, and when a rule forbids one of its job types.
- */
+/** The ordinary clients of an app: one takes jobs, one makes the calls of all routes, and each running job has one of its own. */
 export class AppClients {
   readonly #app: CheckedApp;
   readonly #gateway: GatewayRoute;
   readonly #logger: Logger;
   readonly #draining = new AbortController();
-  #caller: ServiceClient<ClientCodec> | undefined;
+  readonly #ofJobs = new JobClients(() => this.#open(this.#connectOptions()));
+  #ofRoutes: ServiceClient<ClientCodec> | undefined;
   #worker: Client | undefined;
   #working: Promise<void> | undefined;
   #isClosed = false;
@@ -32,9 +33,9 @@ export class AppClients {
     this.#logger = logger;
   }
 
-  /** Adds the property `client`. The session starts when a function first reads it, and calls wait for the session. */
+  /** Adds the property `client` to the second argument of a route. */
   addClient<Context extends object>(context: Context): Context {
-    return Object.defineProperty(context, "client", { enumerable: true, get: () => this.#client() });
+    return withClient(context, () => this.#clientOfRoutes());
   }
 
   startWorker(): void {
@@ -51,17 +52,23 @@ export class AppClients {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#draining.abort();
-    await Promise.all([this.#worker?.close(), this.#working, this.#caller?.$close()]);
+    await Promise.all([this.#worker?.close(), this.#working, this.#ofRoutes?.$close(), this.#ofJobs.close()]);
   }
 
   /** A refusal ends a client. The next function gets a new one, because rows or an upgrade can change the verdict. */
-  #client(): ServiceClient<ClientCodec> {
-    if (this.#caller !== undefined && this.#caller.$client.connectionState !== "over") return this.#caller;
-    const client = new Client<ClientCodec>(this.#connectOptions());
+  #clientOfRoutes(): ServiceClient<ClientCodec> {
+    if (this.#ofRoutes !== undefined && !hasEnded(this.#ofRoutes)) return this.#ofRoutes;
+    const options = this.#connectOptions();
+    const capabilities = { ...options.capabilities, [manyCallersCapability]: "1" };
+    this.#ofRoutes = this.#open({ ...options, capabilities });
+    return this.#ofRoutes;
+  }
+
+  #open(options: CheckedConnectOptions): ServiceClient<ClientCodec> {
+    const client = new Client<ClientCodec>(options);
     // The calls fail with the reason.
     (this.#isClosed ? client.close() : client.connect()).catch(() => {});
-    this.#caller = withMethods(client, { ...this.#app.calls, subscribePages });
-    return this.#caller;
+    return withMethods(client, { ...this.#app.calls, subscribePages });
   }
 
   async #work(): Promise<void> {
@@ -90,12 +97,15 @@ export class AppClients {
   /** The leader gets only the message of an error, so its stack is logged here. */
   #handlerOf(jobType: string, run: WorkHandler<unknown, unknown>): WorkHandler<unknown, unknown> {
     return async (job, attempt) => {
+      const loan = this.#ofJobs.lend(attempt.signal);
       try {
-        return await run(job, this.addClient(attempt));
+        return await run(job, withClient(attempt, loan.client));
       } catch (error) {
         const fields = { event: "jobThrew", jobType, workId: attempt.workId, attempt: attempt.attempt };
         if (!attempt.signal.aborted) this.#logger.warn({ ...fields, error: loggedError(error) }, "a job has thrown");
         throw error;
+      } finally {
+        loan.end();
       }
     };
   }
@@ -112,6 +122,11 @@ export class AppClients {
       requestTimeoutMs: limits.httpCallTimeoutMs,
     });
   }
+}
+
+/** A session starts when a function first reads `client`, and calls wait for the session. */
+function withClient<Context extends object>(context: Context, client: () => object): Context {
+  return Object.defineProperty(context, "client", { enumerable: true, get: client });
 }
 
 function withFirstFrame(transport: Transport, frame: Uint8Array): Transport {

@@ -24,7 +24,13 @@ export class App {
     this.#server = server;
     this.#drainMs = drainMs;
     this.routes = app.routes;
-    this.routeServer = new RouteServer(this.#clients, logger, this.#observer);
+    this.routeServer = new RouteServer({
+      calls: app.calls,
+      clients: this.#clients,
+      server,
+      logger,
+      observer: this.#observer,
+    });
   }
 
   /** Call this when the server serves. */

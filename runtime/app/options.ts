@@ -25,7 +25,7 @@ export interface AppOptions<Client = never, Claims = unknown, Jobs = object> {
   readonly jobConcurrency?: number | undefined;
   /**
    * Functions for paths of the HTTP address, by patterns such as `"POST /hooks/pay"` and `"/shop/*"`. Everybody who reaches the
-   * address can call them. `address` is the IP address of the request's sender.
+   * address can call them, unless they check the sender, as by `asCaller`. `address` is the IP address of the request's sender.
    */
   readonly routes?:
     | {

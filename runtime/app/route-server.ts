@@ -1,22 +1,52 @@
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from "node:http";
 import { addressOf } from "../access/visitor.ts";
+import type { ClientCodec } from "../client/codec.ts";
+import type { ServiceCalls } from "../client/service-client.ts";
 import { incomingOfNode } from "../http/connections/node-exchange.ts";
 import type { Incoming } from "../http/exchange.ts";
+import type { HttpApi } from "../http/http-api.ts";
 import { limits } from "../http/limits.ts";
-import { callerLeft, overloaded, Problem, problemOf, stopping } from "../http/problem.ts";
+import {
+  callerLeft,
+  migrating,
+  overloaded,
+  Problem,
+  problemOf,
+  stopping,
+  storageFull,
+  wasPostponed,
+} from "../http/problem.ts";
 import type { RequestObserver } from "../http/requests/request-observer.ts";
 import { accountKey } from "../protocol/server/client-accounts.ts";
 import { isRequestError, isSessionError } from "../protocol/shared/errors.ts";
-import { type Logger, loggedError } from "../telemetry/logging.ts";
+import type { Server } from "../server/server.ts";
+import { loggedError } from "../telemetry/logged-errors.ts";
+import type { Logger } from "../telemetry/logging.ts";
+import { admitByApi } from "./api-sender.ts";
 import type { AppClients } from "./app-clients.ts";
+import { offerCaller } from "./as-caller.ts";
+import { problemOfCallerError } from "./caller-errors.ts";
 import { requestOf, sendResponse } from "./node-messages.ts";
 import type { Route } from "./route-table.ts";
 
+interface Parts {
+  readonly calls: ServiceCalls<ClientCodec>;
+  readonly clients: AppClients;
+  readonly server: Server;
+  readonly logger: Logger;
+  readonly observer: RequestObserver;
+}
+
+/** The address at which a request has arrived. */
+interface Front {
+  /** The number of reverse proxies before this server. */
+  readonly proxies: number;
+  readonly api: HttpApi | undefined;
+}
+
 /** Runs the routes for the requests of Node's server, within the limits for bodies and time. */
 export class RouteServer {
-  readonly #clients: AppClients;
-  readonly #logger: Logger;
-  readonly #observer: RequestObserver;
+  readonly #parts: Parts;
   /** The requests whose route has not returned yet. */
   readonly #running = new Map<AbortController, Promise<unknown>>();
   /** The bytes of the bodies of open requests, by sender. */
@@ -24,21 +54,25 @@ export class RouteServer {
   #totalBytes = 0;
   #isDraining = false;
 
-  constructor(clients: AppClients, logger: Logger, observer: RequestObserver) {
-    this.#observer = observer;
-    this.#clients = clients;
-    this.#logger = logger;
+  constructor(parts: Parts) {
+    this.#parts = parts;
   }
 
-  /** Answers a request of HTTP/1.1. `proxies`: the number of reverse proxies before this server. */
-  async serve(route: Route, message: IncomingMessage, response: ServerResponse, proxies: number): Promise<void> {
+  /** Answers a request of HTTP/1.1. */
+  async serve(
+    route: Route,
+    message: IncomingMessage,
+    response: ServerResponse,
+    { proxies, api }: Front,
+  ): Promise<void> {
+    const { calls, clients, server, observer } = this.#parts;
     const incoming = incomingOfNode(message, response);
     const address = addressOf(incoming.headers, incoming.peer?.address, proxies);
     const sender = accountKey({ address, publicKey: undefined });
     const abort = new AbortController();
     const { signal } = abort;
     incoming.whenGone(() => response.writableEnded || abort.abort());
-    const observed = this.#observer.begin(incoming, route.pattern);
+    const observed = observer.begin(incoming, route.pattern);
     observed.address = address;
     let failure: Problem | undefined;
     let heldBytes = 0;
@@ -50,21 +84,24 @@ export class RouteServer {
       if (this.#isDraining) throw stopping();
       const request = requestOf(incoming, body, proxies, signal);
       requests.set(response, request);
-      const answer = route.answer(request, this.#clients.addClient({ address }));
+      offerCaller(request, calls, () => admitByApi(api, calls.codec, incoming, observed));
+      const answer = route.answer(request, clients.addClient({ address }));
       await sendResponse(await this.#inTime(route, answer, abort), response, signal);
       // Nobody reads the body of an answer to HEAD. A router such as Hono drops it, and its source would run for ever.
       if (incoming.method === "HEAD") abort.abort();
     } catch (error) {
       const isAbort = signal.aborted && (error === signal.reason || Object(error).cause === signal.reason);
-      if (!isAbort && !(error instanceof Problem)) this.#logFailure(route, error);
+      // The API has counted and logged its refusal, which the caller gets unless a part of the answer is on its way.
+      const refusal = response.headersSent ? undefined : problemOfCallerError(error);
+      if (!isAbort && refusal === undefined && !(error instanceof Problem)) this.#logFailure(route, error);
       abort.abort();
       if (response.headersSent) response.destroy();
       else {
-        failure = isAbort && !(error instanceof Problem) ? callerLeft() : problemFor(error);
+        failure = isAbort && !(error instanceof Problem) ? callerLeft() : (refusal ?? problemFor(error, server));
         sendProblem(failure, response);
       }
     } finally {
-      this.#observer.end(observed, failure?.reply ?? { status: response.statusCode, headers: {} });
+      observer.end(observed, failure?.reply ?? { status: response.statusCode, headers: {} });
       this.#count(sender, -heldBytes);
     }
   }
@@ -123,7 +160,10 @@ export class RouteServer {
   }
 
   #logFailure({ pattern }: Route, error: unknown): void {
-    this.#logger.error({ event: "requestFailed", route: pattern, error: loggedError(error) }, "a route has failed");
+    this.#parts.logger.error(
+      { event: "requestFailed", route: pattern, error: loggedError(error) },
+      "a route has failed",
+    );
   }
 }
 
@@ -149,18 +189,30 @@ function sendProblem({ reply, json }: Problem, response: ServerResponse): void {
 }
 
 /** The caller is unknown, so it learns only whether another attempt may help. The route may have made other calls before it failed. */
-function problemFor(error: unknown): Problem {
+function problemFor(error: unknown, server: Server): Problem {
   if (error instanceof Problem) return error;
   // Rows or an upgrade can change the verdict on the app's claims.
   if (isSessionError(error) && error.code === "ERR_UNAUTHORIZED") {
     const detail = "the service refuses this route's calls; the server's log says why";
     return new Problem(503, "ERR_INTERNAL", detail, { ...UNKNOWN, headers: { "retry-after": "1" } });
   }
-  const cause = isRequestError(error) || isSessionError(error) ? problemOf(error) : undefined;
-  if (cause === undefined || !TEMPORARY_STATUSES.includes(cause.status))
-    return new Problem(500, "ERR_INTERNAL", "the route has failed; the server's log says why", UNKNOWN);
+  const cause = isRequestError(error) || isSessionError(error) ? problemOfCall(error, server) : undefined;
+  const isTemporary = cause !== undefined && (TEMPORARY_STATUSES.includes(cause.status) || cause.limit !== undefined);
+  if (!isTemporary) return new Problem(500, "ERR_INTERNAL", "the route has failed; the server's log says why", UNKNOWN);
   const headers = { "retry-after": "1", ...cause.reply.headers };
-  return new Problem(503, cause.code, "the service is not available; try again", { ...UNKNOWN, headers });
+  return new Problem(503, cause.code, "the service is not available; try again", {
+    ...UNKNOWN,
+    limit: cause.limit,
+    headers,
+  });
+}
+
+/** The leader postpones a call for several reasons, which only the member's own state tells apart. */
+function problemOfCall(error: Error, server: Server): Problem {
+  const problem = problemOf(error);
+  if (!wasPostponed(error) || problem.outcome !== "not-applied") return problem;
+  if (server.status().commitProblem === "storageFull") return storageFull(problem);
+  return server.mayLockTables ? migrating() : problem;
 }
 
 const UNKNOWN = { outcome: "unknown" } as const;

@@ -2,13 +2,15 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { assertProtected } from "../access/exposure.ts";
 import { checkKeys, text } from "../shell/check-options.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
+import type { CallAsSender } from "./calls/route-calls.ts";
 import { exchangeByFetch } from "./connections/fetch-exchange.ts";
 import { HttpListener, type ListenOptions } from "./connections/listener.ts";
 import { incomingOfNode } from "./connections/node-exchange.ts";
 import { sendToNode } from "./connections/node-reply.ts";
-import type { Peer } from "./exchange.ts";
+import type { Incoming, Peer } from "./exchange.ts";
 import { limits } from "./limits.ts";
 import { type CheckedHttpApiOptions, checkHttpApiOptions, type HttpApiOptions } from "./options.ts";
+import type { ObservedRequest } from "./requests/request-observer.ts";
 import { Responder } from "./responder.ts";
 
 /**
@@ -60,6 +62,11 @@ export class HttpApi implements AsyncDisposable {
 
   /** @internal Whether a path belongs to the API. */
   readonly owns = (path: string): boolean => this.#responder.routes.owns(path);
+
+  /** @internal Checks the sender of a request for one of the program's routes. Rejects with a `Problem`. */
+  admitSender(incoming: Incoming, request: ObservedRequest): Promise<CallAsSender> {
+    return this.#responder.admitSender(incoming, request);
+  }
 
   /** @internal Whether the API has a session with the leader, or gets one within the time of a probe. */
   readonly isLinked = (): Promise<boolean> => this.#responder.isLinked();

@@ -1,5 +1,6 @@
 /** Entry point `hawser/run`: one call that runs a server in production, as the job of its process or as a part of a program. */
 export type { FindUser, Visitor, WebSocketUser } from "../access/visitor.ts";
+export { asCaller, type CallerClient, type CallerOptions } from "../app/as-caller.ts";
 export type { AppOptions } from "../app/options.ts";
 export type { EngineFactory, EngineSettings } from "./engine-factory.ts";
 export type { JwtProvider } from "./jwt/providers.ts";

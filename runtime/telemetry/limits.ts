@@ -14,6 +14,8 @@ export class TelemetryLimits {
   readonly logKeptLinesMax: number = 10;
   /** @internal Number of characters of an application's or a worker's text in a line of the log. */
   readonly logTextLengthMax: number = 1_024;
+  /** @internal Number of an error's causes that one line of the log describes, because a failed batch can have thousands. */
+  readonly logCausesMax: number = 10;
 }
 
 export const limits: TelemetryLimits = new TelemetryLimits();

@@ -5,11 +5,11 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { keysLimit } from "../protocol/shared/overload.ts";
 import { loggableMessageOf } from "../protocol/shared/own-errors.ts";
 import { MORE_TIME_TO_STOP } from "../protocol/shared/snapshot-advice.ts";
-import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { callSafely, warnOnceOf } from "../shell/call-safely.ts";
-import { framesOf, placeOf } from "./error-location.ts";
+import { placeOf } from "./error-location.ts";
 import { limits } from "./limits.ts";
 import { stuckLine } from "./log-lines.ts";
+import { causesOf, classOf, codeOf, loggedError, loggedFailure, messageOf } from "./logged-errors.ts";
 import { keptAdvice, loggedText, loggedTimer } from "./logged-text.ts";
 
 /** Receives log lines: a pino logger, or any object with these methods. */
@@ -29,12 +29,6 @@ export function safeLogger(logger: Logger): Logger {
       (error) => warnOnceOf(logger, LOGGER_THREW, error),
     );
   return { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
-}
-
-/** Describes an error of the program for the log, with its stack. */
-export function loggedError(error: unknown): object {
-  const stack = error instanceof Error ? { stack: framesOf(error) } : {};
-  return { ...classOf(error), message: loggedText(messageOf(error)), ...placeOf(error), ...stack };
 }
 
 const LOGGER_THREW = "the logger threw, and lines of the log are missing";
@@ -250,6 +244,7 @@ const serverLines: Lines<ServerReport> = {
         ...classOf(error),
         ...placeOf(error),
         ...(error instanceof InvalidArgumentError ? { message: error.message } : {}),
+        ...causesOf(error, "hidden"),
       },
     }),
     isFrequent: true,
@@ -307,7 +302,12 @@ const serverLines: Lines<ServerReport> = {
         index,
         ...(timer !== undefined && loggedTimer(timer)),
         ...(workId !== undefined && { workId, capability }),
-        error: { ...classOf(error), ...told, ...placeOf(error) },
+        error: {
+          ...classOf(error),
+          ...told,
+          ...placeOf(error),
+          ...causesOf(error, hasCaller(report) ? "hidden" : "shown"),
+        },
       };
     },
     isFrequent: true,
@@ -521,17 +521,17 @@ const serverLines: Lines<ServerReport> = {
   commitFailed: {
     level: "error",
     message: "commands cannot be written to the log",
-    fields: ({ error }) => ({ error: { ...classOf(error), message: messageOf(error) } }),
+    fields: ({ error }) => ({ error: loggedFailure(error) }),
   },
   failed: {
     level: "error",
     message: "the server has stopped because of an error",
-    fields: ({ error }) => ({ error: { ...classOf(error), message: messageOf(error) } }),
+    fields: ({ error }) => ({ error: loggedFailure(error) }),
   },
   snapshotFailed: {
     level: "error",
     message: "a snapshot could not be stored",
-    fields: ({ index, error }) => ({ index, error: { ...classOf(error), message: messageOf(error) } }),
+    fields: ({ index, error }) => ({ index, error: loggedFailure(error) }),
   },
   loadingStalls: {
     level: "error",
@@ -567,7 +567,7 @@ const serverLines: Lines<ServerReport> = {
   cleanupFailed: {
     level: "warn",
     message: "data that a snapshot replaces could not be deleted",
-    fields: ({ error }) => ({ error: { ...classOf(error), message: messageOf(error) } }),
+    fields: ({ error }) => ({ error: loggedFailure(error) }),
   },
   copiesMissing: {
     level: "error",
@@ -657,19 +657,4 @@ function hasCaller({ call }: ServerReport & { readonly type: "stateMachineError"
 /** The session of an event. */
 function sessionOf(event: object): Readonly<Record<string, unknown>> {
   return "sessionId" in event && event.sessionId !== undefined ? { sessionId: event.sessionId } : {};
-}
-
-/** Describes an error without its message. For invalid bytes this includes the position of the problem. */
-function classOf(error: unknown): Readonly<Record<string, unknown>> {
-  if (!(error instanceof Error)) return { name: typeof error };
-  const path = "path" in error && "offset" in error ? { path: error.path, offset: error.offset } : {};
-  return { name: error.name, ...codeOf(error), ...path };
-}
-
-function codeOf(error: Error): Readonly<Record<string, unknown>> {
-  return "code" in error ? { code: error.code } : {};
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? String(error.message) : textOfThrown(error);
 }

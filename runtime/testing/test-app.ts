@@ -1,3 +1,4 @@
+import { offerCaller } from "../app/as-caller.ts";
 import { type AppOptions, checkApp } from "../app/options.ts";
 import { problemOf, type WorkHandler } from "../client/worker.ts";
 import { appOwner } from "../protocol/server/client-identity.ts";
@@ -5,14 +6,22 @@ import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts
 import { describe } from "../shell/check-options.ts";
 import { StateMachineFault } from "./fault.ts";
 import { testClient } from "./test-client.ts";
-import { Machine, type TestMachine } from "./test-machine.ts";
+import { Machine, type TestMachine, type TestSessionOptions } from "./test-machine.ts";
+import { admitSender, answerRefusal } from "./test-sender.ts";
 import type { Session } from "./test-session.ts";
 import type { TestAttempt } from "./test-work.ts";
 
 /** The workers and routes of a service under test. */
 export interface TestApp {
-  /** Calls the route of a path such as `/hooks/pay`. Rejects with the error that the route throws. */
-  fetch(input: string | Request, init?: RequestInit): Promise<Response>;
+  /**
+   * Calls the route of a path such as `/hooks/pay`. Rejects with the error that the route throws. `caller` stands for the token
+   * that `asCaller` checks on a server, and a refusal of that caller gives the HTTP API's status.
+   */
+  fetch(
+    input: string | Request,
+    init?: RequestInit,
+    caller?: Pick<TestSessionOptions, "user" | "claims">,
+  ): Promise<Response>;
   /**
    * Runs jobs, one after the other, until none is ready. Resolves with the number of attempts. A job that throws fails its
    * attempt, and `advance` ends the pause before the next one.
@@ -41,11 +50,13 @@ export async function testApp(machine: Omit<TestMachine, "session">, options: Ap
   const session = (await machine.sessionWith(calls.codec, caller)) as unknown as Session;
   const client = testClient(session, calls);
   return {
-    async fetch(input, init) {
+    async fetch(input, init, sender) {
       const request = new Request(typeof input === "string" ? new URL(input, "http://localhost") : input, init);
       const { pathname } = new URL(request.url);
       const route = routes.find(request.method, pathname);
-      return route === undefined ? routes.miss(pathname) : route.answer(request, { client, address: "127.0.0.1" });
+      if (route === undefined) return routes.miss(pathname);
+      offerCaller(request, calls, () => admitSender(machine, calls.codec, sender));
+      return route.answer(request, { client, address: "127.0.0.1" }).catch(answerRefusal);
     },
     async runJobs() {
       let count = 0;

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { generateKeyPair } from "hawser/keys";
+import { asCaller } from "hawser/run";
 import { createZmtpTransport } from "hawser/transport/zmtp";
 import { expect, onTestFinished, test } from "vitest";
 import { encodeIntroduction } from "../../runtime/access/app-identity.ts";
@@ -87,6 +88,8 @@ caller: { role: Role }
 types: { Role: { enum: [User, System] } }
 commands:
   Who: { returns: { claims: string } }
+queries:
+  WhoAsks: { returns: { claims: string } }
 jobs:
   Ping: {}
 `;
@@ -103,13 +106,23 @@ function appOf({ service, api }: Build, runAs: object | undefined, pings: unknow
     jobs.add({ type: "Ping" });
     return { claims: JSON.stringify(caller ?? null) };
   };
-  const rules = runAs && { allow: { Who: () => true, Ping: () => true } };
+  const WhoAsks = (_: unknown, { caller }: Untyped) => ({ claims: JSON.stringify(caller ?? null) });
+  const rules = runAs && { allow: { Who: () => true, WhoAsks: () => true, Ping: () => true } };
   return {
-    stateMachine: service({ ...rules, commands: { Who }, jobs: { Ping: {} } }, { upgrade: "manual" }),
+    stateMachine: service(
+      { ...rules, commands: { Who }, queries: { WhoAsks }, jobs: { Ping: {} } },
+      { upgrade: "manual" },
+    ),
     api,
     runAs,
     jobs: { Ping: (job: unknown) => void pings.push(job) },
-    routes: { "/": async (_: Request, { client }: Untyped) => new Response((await client.who()).claims) },
+    routes: {
+      "/": async (_: Request, { client }: Untyped) => new Response((await client.who()).claims),
+      async "/caller"(request: Request) {
+        const caller: Untyped = await asCaller(request);
+        return Response.json([(await caller.who()).claims, (await caller.whoAsks()).claims]);
+      },
+    },
   };
 }
 
@@ -125,6 +138,23 @@ test("members of two releases keep their own claims, whichever leads", async () 
     expect([await textAt(a.url), await textAt(b.url)]).toEqual(['{"role":"User"}', '{"role":"System"}']);
   }
   await until(() => pings.length === 4);
+});
+
+test("a route calls as its caller on each member of two releases, whichever leads", async () => {
+  const [first, second] = await twoReleases();
+  const { settings } = withKeys();
+  const { log, a, b } = await cluster(
+    { ...appOf(first, { role: "System" }), settings },
+    { ...appOf(second, { role: "System" }), settings },
+  );
+  const init = { method: "POST", headers: { authorization: "Bearer ann" } };
+  for (const leader of ["a", "b"]) {
+    await log.lead(leader);
+    for (const { url } of [a, b]) {
+      expect(JSON.parse(await textAt(`${url}/caller`, init))).toEqual(['{"role":"User"}', '{"role":"User"}']);
+      expect((await fetch(`${url}/caller`, { method: "POST" })).status).toBe(401);
+    }
+  }
 });
 
 test("claims that need a pending upgrade are refused until it is active", async () => {
@@ -149,5 +179,6 @@ test("a service without claims or users has an app too", async () => {
   const { b } = await cluster({ ...options(), jobs: undefined }, options());
   expect(await textAt(b.url)).toBe("null");
   await until(() => pings.length === 1);
+  expect(await textAt(`${b.url}/caller`, { method: "POST" })).toBe('["null","null"]');
   await expect(start({ ...options(), runAs: {} })).rejects.toThrow("the schema has no caller");
 });

@@ -1,7 +1,8 @@
-import { type Service, service } from "./generated/server.ts";
+import { type Handlers, type Service, service } from "./generated/server.ts";
 
-export function post(): Service {
+export function post(more: Pick<Handlers, "tenantOf"> = {}): Service {
   return service({
+    ...more,
     caller: (claims, { owner = "", tables }) => (tables.bans.has(owner) ? undefined : claims),
     allow: {
       Send: () => true,

@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { InvalidArgumentError } from "hawser/server";
 import { expect, test, vi } from "vitest";
 import { RouteTable } from "../../runtime/app/route-table.ts";
+import { freePort } from "../support/child-server.ts";
 import { until } from "../support/until.ts";
 import { Barrier, type StageOptions, start, textAt, useLimits } from "./stage.ts";
 
@@ -17,8 +18,17 @@ test("the most specific route answers, and hawser keeps its own paths", async ()
   const answers = await Promise.all(paths.map((path) => textAt(url + path)));
   expect(answers).toEqual(["/*", "/*", "/shop/*", "/shop/*", "GET /shop/cart"]);
   expect(await textAt(`${url}/shop/cart`, { method: "PUT" })).toBe("/shop/cart");
-  for (const path of ["/healthz", "/hawser/readyz", "/openapi.json", "/commands/Send"])
-    expect(await textAt(url + path)).not.toBe("/*");
+  const headers = { authorization: "Bearer ann" };
+  const answerAt = async (path: string) => {
+    const answer = await fetch(url + path, { headers });
+    return [answer.status, await answer.text()];
+  };
+  expect(await Promise.all(["/healthz", "/hawser/readyz", "/openapi.json", "/commands/Send"].map(answerAt))).toEqual([
+    [200, '{"phase":"serving"}\n'],
+    [200, '{"ready":true,"reason":null}\n'],
+    [200, expect.stringMatching(/^\{\s*"openapi":/)],
+    [405, expect.stringContaining('"detail":"this route takes POST"')],
+  ]);
 });
 
 test("other requests go to onRequest, or get 404 and 405", async () => {
@@ -87,7 +97,11 @@ test("a route gets the exact bytes, the public URL and the sender, and sets seve
     },
   });
   const body = Uint8Array.of(0xef, 0xbb, 0xbf, 0xff, 13, 10, 0);
-  const headers = { "x-forwarded-proto": "https", "x-forwarded-for": "192.0.2.7" };
+  const headers = {
+    "x-forwarded-proto": "https",
+    "x-forwarded-host": "forged.example",
+    "x-forwarded-for": "192.0.2.7",
+  };
   const answer = await fetch(`${url}/echo?a=%20`, { method: "POST", body, headers });
   expect([answer.status, new Uint8Array(await answer.arrayBuffer())]).toEqual([201, body]);
   expect(answer.headers.getSetCookie()).toHaveLength(2);
@@ -148,13 +162,28 @@ test.each<[string, string, (body: ReadableStream) => Response]>([
 
 test("a route can pass on the answer of another server, which keeps a coding that fetch does not know", async () => {
   const coded = (body: Uint8Array, coding: string) => () =>
-    new Response(body, { headers: { "content-encoding": coding } });
+    new Response(body, { headers: { "content-encoding": coding, "content-length": `${body.length}` } });
   const other = await start({
     routes: { "/known": coded(gzipSync("far"), "gzip"), "/rare": coded(Uint8Array.of(1), "compress") },
   });
   const { url } = await start({ routes: { "/*": (request) => fetch(other.url + new URL(request.url).pathname) } });
   expect(await textAt(`${url}/known`)).toBe("far");
-  expect((await fetch(`${url}/rare`)).headers.get("content-encoding")).toBe("compress");
+  const headersAt = async (path: string, method: string) => {
+    const { headers } = await fetch(url + path, { method });
+    return [headers.get("content-encoding"), headers.get("content-length")];
+  };
+  for (const method of ["GET", "HEAD"]) {
+    expect(await headersAt("/known", method)).toEqual([null, null]);
+    expect(await headersAt("/rare", method)).toEqual(["compress", "1"]);
+  }
+});
+
+test("the log says why a route's fetch has failed", async () => {
+  const port = await freePort();
+  const { url, logged } = await start({ routes: { "/": () => fetch(`http://127.0.0.1:${port}`) } });
+  expect((await fetch(url)).status).toBe(500);
+  const cause = { code: "ECONNREFUSED", message: `connect ECONNREFUSED 127.0.0.1:${port}` };
+  expect(logged("requestFailed")).toMatchObject([{ error: { message: "fetch failed", cause } }]);
 });
 
 test("requests are counted and logged by their route's pattern", async () => {

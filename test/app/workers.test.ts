@@ -23,6 +23,31 @@ test("a job calls the service, also on a server without HTTP", async () => {
   expect(await receiptOf(client, "a")).toBe("undefined as User");
 });
 
+test("jobs that run together have their own sessions, which later jobs use again", async () => {
+  const barrier = new Barrier();
+  const sessionIds: string[] = [];
+  const stage = await start({
+    jobConcurrency: 2,
+    jobs: {
+      async Deliver({ text }, attempt) {
+        await attempt.client.read({ text });
+        sessionIds.push(attempt.client.$client.sessionId);
+        // A function that hangs gives its session up at the attempt's time limit.
+        if (text === "hangs" && attempt.attempt === 1) await new Promise(() => {});
+        return barrier.wait(attempt, { receipt: "" });
+      },
+    },
+  });
+  const client = await stage.connect();
+  for (const text of ["a", "b", "c", "d"]) await client.send({ text });
+  await until(() => sessionIds.length === 2);
+  barrier.open();
+  for (const text of ["a", "b", "c", "d"]) await receiptOf(client, text);
+  await client.send({ text: "hangs", timeoutMs: 200 });
+  await receiptOf(client, "hangs");
+  expect([new Set(sessionIds).size, sessionIds.at(-1)]).toEqual([2, sessionIds.at(-2)]);
+});
+
 test("a job that throws is logged and repeated, and one that hangs loses its slot", async () => {
   const barrier = new Barrier();
   const stage = await start({

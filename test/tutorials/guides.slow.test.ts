@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { createHmac } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type StartedService, startService } from "hawser";
+import { startService } from "hawser";
 import { testApp, testService } from "hawser/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runHawser } from "../support/run-hawser.ts";
@@ -75,6 +75,24 @@ test("a webhook needs its signature, and counts once, also a week later", async 
   expect(await Promise.all(["a", "a", "b"].map((id) => deliver(id, "right")))).toEqual([204, 204, 204]);
   await machine.advance(7 * DAY_MS);
   expect([await deliver("a", "right"), machine.tables.balances.get("zoë").cents]).toEqual([204, 10]);
+});
+
+test("a clerk's file becomes commands of that clerk, and each delivery counts once", async () => {
+  const { depot, app } = await (await follow("uploads.md")).load("depot.ts");
+  const machine: Untyped = await testService(depot);
+  const { fetch } = await testApp(machine, app);
+  const upload = async (rows: string, role?: string) => {
+    const init = { method: "POST", body: `\ufeffdelivery,item,count\r\n${rows}` };
+    return (await fetch("/deliveries", init, role ? { user: "ann", claims: { role } } : undefined)).status;
+  };
+  const first = 'd-1,"pears, ripe",5\r\n';
+  expect([await upload(first), await upload(first, "Customer")]).toEqual([401, 403]);
+  for (const wrong of ['d-2,"open', "d-2,plums", "d-2,plums,many"])
+    expect(await upload(first + wrong, "Clerk")).toBe(400);
+  expect(machine.tables.stock.size).toBe(0);
+  expect([await upload(first, "Clerk"), await upload(`${first}d-2,"pears, ripe",2`, "Clerk")]).toEqual([200, 200]);
+  expect(await upload("d-1,plums,5", "Clerk")).toBe(422);
+  expect(machine.tables.stock.range()).toEqual([{ item: "pears, ripe", count: 7, changedBy: "ann" }]);
 });
 
 test("an invitation works once and for a week, and no row has its token", async () => {
@@ -160,13 +178,13 @@ describeWithS3("files", () => {
       ...(await Promise.all(names.map(load))),
     );
     const local = "://127.0.0.1:0";
-    const started: StartedService = await startService({
+    const started = await startService({
       stateMachine: drive(),
       api,
       webSocket: true,
       user: ({ token }) => (token ? { name: token, claims: { role: "User" } } : undefined),
       runAs: { role: "Worker" },
-      routes: { "GET /files/*": (request) => signUrl(started.httpAddress, request) },
+      routes: { "GET /files/*": signUrl },
       jobs: { RemoveObject },
       settings: {
         data: join(folder, "data"),

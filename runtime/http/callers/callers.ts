@@ -28,7 +28,16 @@ import type { CatchUp } from "../cluster/catch-up.ts";
 import type { Incoming } from "../exchange.ts";
 import { limits } from "../limits.ts";
 import type { CheckedHttpApiOptions } from "../options.ts";
-import { callerLeft, invalidToken, migrating, noLeader, Problem, problemOf, versionChanged } from "../problem.ts";
+import {
+  callerLeft,
+  invalidToken,
+  migrating,
+  missingToken,
+  noLeader,
+  Problem,
+  problemOf,
+  versionChanged,
+} from "../problem.ts";
 import type { RequestLifetime } from "../requests/request-lifetime.ts";
 import type { ObservedRequest } from "../requests/request-observer.ts";
 import { DerivedCallers } from "./derived-callers.ts";
@@ -205,9 +214,7 @@ export class Callers {
     });
     if (cause === "undecided") throw undecided(reason);
     this.#wrongTokens.wrong(account, digest, performance.now());
-    if (visitor.token !== "") throw invalidToken(reason);
-    const headers = { "www-authenticate": "Bearer" };
-    throw new Problem(401, "ERR_UNAUTHORIZED", "the request needs the header Authorization: Bearer TOKEN", { headers });
+    throw visitor.token === "" ? missingToken() : invalidToken(reason);
   }
 
   /** A program's own HTTP server does not tell hawser where it listens, so only a request shows that tokens are exposed. */

@@ -11,11 +11,12 @@ import { listenOn } from "../../network/listen.ts";
 import { listenError } from "../../network/listen-error.ts";
 import { requestPath } from "../../network/request-path.ts";
 import { parseTcpAddress, type TcpAddress } from "../../network/tcp-address.ts";
+import { resetIfUnfinished } from "../../network/unfinished-answers.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
-import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { checkKeyFits } from "../../security/tls-pair.ts";
 import { warn } from "../../shell/call-safely.ts";
 import { withTimeout } from "../../shell/with-timeout.ts";
+import { stackWithCauses } from "../../telemetry/logged-errors.ts";
 import { limits as transportLimits } from "../../transport/limits.ts";
 import { limits } from "../limits.ts";
 import { askForBody, awaitsContinue } from "./continuation.ts";
@@ -69,6 +70,7 @@ export class HttpListener {
     this.#http.maxConnections = transportLimits.connectionsMax;
     this.#http.on("request", (request, response) => {
       this.#note(request, response);
+      resetIfUnfinished(response);
       void serve(answer, request, response, failed);
     });
     this.#http.on("checkContinue", (request, response) => {
@@ -192,7 +194,7 @@ export class HttpListener {
 }
 
 function warnOfThrown(error: unknown): void {
-  warn(`a handler of HTTP requests threw: ${error instanceof Error ? error.stack : textOfThrown(error)}`);
+  warn(`a handler of HTTP requests threw: ${stackWithCauses(error)}`);
 }
 
 async function serve(

@@ -56,6 +56,13 @@ export class Messages {
     });
   }
 
+  /** A frame of this member's own release falls back to the active version as JSON does, because the leader may run older code. */
+  fitted(sent: Sent, family: ServiceFamily, activeVersion: number): Sent {
+    const { message, version } = this.#codec(family).decode(sent.frame);
+    const versions = new FrameVersions(this.#api.definition, family, true);
+    return { ...sent, frame: versions.named(message, version, activeVersion) };
+  }
+
   /** The `type` that a command claims, which may be any JSON value. */
   typeOfCommand(content: Content): unknown {
     if ("json" in content) return Reflect.get(Object(content.json), "type");

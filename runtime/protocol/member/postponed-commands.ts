@@ -15,9 +15,9 @@ import { indexesOf } from "./unbuilt-indexes.ts";
  * later commands are postponed too: those in the same entry by the replicated state, and the others by `GroupCommit`,
  * which proposes an entry only after it has seen the outcome of the one before.
  *
- * A gateway's commands are refused instead, because all its callers would wait behind one. The commands of a client that has
- * waited for `limits.migrationWaitMaxMs` are refused too. Otherwise a stalled migration would keep that client from the
- * unlocked tables for good.
+ * The commands of a gateway, and of a member's routes, are refused instead, because all their callers would wait behind one. The
+ * commands of a client that has waited for `limits.migrationWaitMaxMs` are refused too. Otherwise a stalled migration would
+ * keep that client from the unlocked tables for good.
  */
 export class PostponedCommands {
   readonly #member: MemberContext;
@@ -33,7 +33,7 @@ export class PostponedCommands {
   #wasBuilding = false;
 
   /**
-   * `isClient`: whether a session is served, and is not that of a gateway. `namesIndexes`: whether the next entry will
+   * `isClient`: whether a session is served, and has only one caller. `namesIndexes`: whether the next entry will
    * name unbuilt indexes.
    */
   constructor(member: MemberContext, isClient: (sessionId: SessionId) => boolean, namesIndexes: () => boolean) {

@@ -15,6 +15,9 @@ import type { Capabilities } from "../../../generated/protocol/messages.ts";
 /** Capabilities with this prefix belong to the protocol, not to the application. */
 export const reservedPrefix = "zraft-";
 
+/** The capability of the session that a member's routes share. Its commands are refused where another client's would be postponed. */
+export const manyCallersCapability = "zraft-many-callers";
+
 /** The owner of the sessions that a leader opens for itself in format 2 of the log. It is neither a key nor a user, so no client can continue one. */
 export const leaderOwner: string = `${reservedPrefix}leader`;
 

@@ -6,6 +6,7 @@ import { NAMED_AFTER_MS } from "../../../runtime/protocol/member/stuck-calls.ts"
 import { limits } from "../../../runtime/server/limits.ts";
 import { problemsOf } from "../../../runtime/server/monitoring/problems.ts";
 import { freePort } from "../../support/child-server.ts";
+import { HeldBuild } from "../../support/held-build.ts";
 import { describeWithEtcd, newPrefix, startEtcd } from "../../support/real-etcd.ts";
 import { type Build, Project, type Untyped } from "../../support/short-project.ts";
 import { eventually, until } from "../../support/until.ts";
@@ -21,7 +22,6 @@ import {
   shelfSchema,
   startShelf,
 } from "../shelf.ts";
-import { HeldBuild } from "./held-build.ts";
 
 const has = ({ reports }: Shelf, type: string) => reports.some((report) => report.type === type);
 const counted = { count: ROWS_PER_PRICE };

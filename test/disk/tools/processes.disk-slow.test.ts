@@ -8,13 +8,13 @@ import { etcdEngine } from "hawser/server/etcd";
 import { expect, onTestFinished, test } from "vitest";
 import { freePort } from "../../support/child-server.ts";
 import { DevProject } from "../../support/dev-project.ts";
+import { HeldBuild } from "../../support/held-build.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
 import { operatorToken } from "../../support/operator-stage.ts";
 import { describeWithEtcd, newPrefix, startEtcd } from "../../support/real-etcd.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 import { Project } from "../../support/short-project.ts";
 import { eventually, until } from "../../support/until.ts";
-import { HeldBuild } from "../indexes/held-build.ts";
 import {
   BY_PRICE,
   filledShelf,

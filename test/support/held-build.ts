@@ -1,6 +1,6 @@
 import type { ServerOptions, StateMachine } from "hawser/server";
-import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
-import { limits } from "../../../runtime/server/limits.ts";
+import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
+import { limits } from "../../runtime/server/limits.ts";
 
 /** Holds a server's builds in the background after their first batch, as if the table were large. */
 export class HeldBuild {

@@ -1,0 +1,197 @@
+/** An answer that breaks off never looks complete, and headers keep their bytes, whichever way curl takes to the server. */
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { type AddressInfo, connect } from "node:net";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { setTimeout as delay } from "node:timers/promises";
+import { connect as connectWithTls } from "node:tls";
+import { describe, expect, onTestFinished, type TestContext, test } from "vitest";
+import { Certificates } from "../support/certificates.ts";
+import { nginxPath, nginxProblem, startNginx } from "../support/nginx.ts";
+import { eventually } from "../support/until.ts";
+import { asCaller } from "./generated/server.ts";
+import { type StageOptions, start, useLimits } from "./stage.ts";
+
+const manual = readFileSync(join(import.meta.dirname, "../../docs/services/other-machines.md"), "utf8");
+const site = /```nginx\n([^`]*)```/.exec(manual)?.[1] ?? "";
+/** The manual of 0.4.0 left nginx at its default. */
+const siteWithHttp10 = site.replace("proxy_http_version 1.1;", "");
+const withoutTls = (text: string) => text.replace(" ssl http2;", ";");
+
+interface Way {
+  readonly version: "--http1.0" | "--http1.1" | "--http2";
+  readonly hasTls?: boolean;
+  readonly site?: string;
+}
+
+/**
+ * Two ways are missing, because nginx hides the failure there whatever the server does: it ends an answer to a client of HTTP/1.0
+ * by an ordinary close, and it takes a reset for the end if it asks in HTTP/1.0 with TLS.
+ */
+const WAYS: Readonly<Record<string, Way>> = {
+  "HTTP/1.0": { version: "--http1.0" },
+  "HTTP/1.1": { version: "--http1.1" },
+  "HTTP/1.0 with TLS": { version: "--http1.0", hasTls: true },
+  "HTTP/1.1 with TLS": { version: "--http1.1", hasTls: true },
+  "HTTP/2": { version: "--http2", hasTls: true },
+  "nginx, HTTP/1.1": { version: "--http1.1", site },
+  "nginx, HTTP/2": { version: "--http2", site },
+  "nginx without TLS": { version: "--http1.1", site: withoutTls(site) },
+  "nginx that asks in HTTP/1.0, HTTP/1.1": { version: "--http1.1", site: siteWithHttp10 },
+  "nginx that asks in HTTP/1.0, HTTP/2": { version: "--http2", site: siteWithHttp10 },
+  "nginx that asks with TLS": { version: "--http2", hasTls: true, site: site.replaceAll("pass http:", "pass https:") },
+};
+
+async function serve(way: Way, { skip }: TestContext, options: StageOptions) {
+  if (way.site !== undefined && nginxPath === undefined && process.env["CI"] === undefined) skip(nginxProblem);
+  const files = way.hasTls ? new Certificates().sign("server") : undefined;
+  const tls = files && { httpAddress: "https://127.0.0.1:0", httpCert: files.certFile, httpKey: files.keyFile };
+  const stage = await start({ ...options, settings: { ...tls, ...(way.site !== undefined && { httpProxies: 1 }) } });
+  let { url } = stage;
+  if (way.site !== undefined) {
+    ({ url } = await startNginx(way.site, new URL(url).host));
+    if (!way.site.includes(" ssl ")) url = url.replace("https", "http");
+  }
+  /** `onOutput` is called when a part of the answer has arrived. The text has a character for each byte. */
+  const curl = (path: string, flags: readonly string[] = [], onOutput = () => {}) =>
+    new Promise<{ readonly isComplete: boolean; readonly text: string }>((resolve) => {
+      const protocol = way.version === "--http2" ? [way.version] : [way.version, "--no-alpn"];
+      const args = [...protocol, "--silent", "--insecure", "--no-buffer", "--noproxy", "*", ...flags, url + path];
+      const child = execFile("curl", args, { encoding: "latin1" }, (error, text) => {
+        resolve({ isComplete: error === null, text });
+      });
+      child.stdout?.once("data", onOutput);
+    });
+  await eventually(async () => expect((await curl("/hawser/healthz")).isComplete).toBe(true));
+  return { ...stage, curl };
+}
+
+/** Sends `ROW`, and ends or fails when the test says so. */
+class Rows {
+  #controller!: ReadableStreamDefaultController<Uint8Array>;
+  readonly stream = () =>
+    new ReadableStream<Uint8Array>({
+      start: (controller) => {
+        this.#controller = controller;
+        controller.enqueue(Buffer.from(ROW));
+      },
+    });
+  readonly end = () => this.#controller.close();
+  readonly fail = () => this.#controller.error(new Error("broken"));
+}
+
+const ROW = "a row\n";
+const UNBUFFERED = { "x-accel-buffering": "no" };
+const NAME = 'attachment; filename="naïve 日本.txt"';
+const NAME_BYTES = Buffer.from(NAME).toString("latin1");
+
+async function otherServer(answer: Parameters<typeof createServer>[1]): Promise<string> {
+  const server = createServer(answer).listen(0, "127.0.0.1");
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server, "listening");
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+describe.each(Object.entries(WAYS))("%s", (_, way) => {
+  test("only a stream that has ended is a complete answer", async (context) => {
+    const rows = new Rows();
+    const { curl } = await serve(way, context, {
+      routes: {
+        "/route": () => new Response(rows.stream(), { headers: UNBUFFERED }),
+        "/coded": () => new Response(rows.stream(), { headers: { ...UNBUFFERED, "transfer-encoding": "identity" } }),
+      },
+      onRequest: (_, response) => pipeline(Readable.from(rows.stream()), response.writeHead(200, UNBUFFERED)),
+    });
+    for (const path of ["/route", "/coded", "/on-request"]) {
+      expect(await curl(path, [], rows.end), path).toEqual({ isComplete: true, text: ROW });
+      expect(await curl(path, [], rows.fail), path).toEqual({ isComplete: false, text: ROW });
+    }
+  });
+
+  test("an answer fails if its source is missing, too short, too long, or fails after its last byte", async (context) => {
+    const other = await otherServer((_, response) =>
+      response.writeHead(200, { "content-length": 500 }).write("abc", () => response.destroy()),
+    );
+    async function* thenFails(...pieces: readonly string[]): AsyncGenerator<Uint8Array> {
+      for (const piece of pieces) yield await delay(5, Buffer.from(piece));
+      throw await delay(5, new Error("broken"));
+    }
+    const withLength = (length: number, ...pieces: readonly string[]) =>
+      new Response(ReadableStream.from(thenFails(...pieces)), { headers: { "content-length": `${length}` } });
+    const routes = {
+      "/missing": () => new Response(ReadableStream.from(thenFails())),
+      "/fetched": () => fetch(other),
+      "/long": () => withLength(2, "ab", "c"),
+      "/late": () => withLength(3, "ab", "c"),
+      "/empty": () => withLength(0),
+    };
+    const { curl } = await serve(way, context, { routes });
+    // nginx answers 502 if it has sent nothing yet.
+    for (const path of Object.keys(routes)) expect((await curl(path, ["--fail"])).isComplete, path).toBe(false);
+  });
+
+  test("a stop breaks an answer off visibly", async (context) => {
+    useLimits({ httpStopTimeoutMs: 20 });
+    const routes = { "/": () => new Response(new Rows().stream(), { headers: UNBUFFERED }) };
+    const { curl, stop } = await serve(way, context, { routes });
+    expect(await curl("/", [], stop)).toEqual({ isComplete: false, text: ROW });
+  });
+
+  test("a route can call as its caller", async (context) => {
+    const whoSends = async (request: Request) => {
+      const caller = await asCaller(request);
+      await caller.send({ text: "a" });
+      return new Response((await caller.read({ text: "a" })).by);
+    };
+    const { curl } = await serve(way, context, { routes: { "/": whoSends } });
+    expect((await curl("/", ["--form", "a=b", "--oauth2-bearer", "ann"])).text).toBe("user ann as User");
+  });
+
+  test("a route passes a request on, with the bytes of its headers and the length of the answer", async (context) => {
+    const other = await otherServer(async (request, response) => {
+      const body = Buffer.concat([...(await request.toArray()), Buffer.from("!")]);
+      const name = request.headers["content-disposition"];
+      response.writeHead(200, { "content-disposition": name, "content-length": body.length }).end(body);
+    });
+    const { curl } = await serve(way, context, { routes: { "/": (request) => fetch(new Request(other, request)) } });
+    const upload = ["--data", "abc", "--header"];
+    const cases: (readonly [flags: string[], body: string, length: number])[] = [
+      [[], "!", 1],
+      [["--head"], "", 1],
+      [["--request", "GET", "--data", "abc"], "!", 1],
+      [[...upload, "expect: 100-continue"], "abc!", 4],
+      [[...upload, "content-length: 3"], "abc!", 4],
+    ];
+    if (way.version === "--http1.1") {
+      cases.push([[...upload, "transfer-encoding: chunked"], "abc!", 4]);
+      cases.push([[...upload, "keep-alive: timeout=5"], "abc!", 4]);
+      cases.push([[...upload, "upgrade: h2c", "--header", "connection: upgrade"], "abc!", 4]);
+    }
+    for (const [flags, body, length] of cases) {
+      const { text } = await curl("/", ["--include", ...flags, "--header", `content-disposition: ${NAME}`]);
+      expect(text, flags.join(" ")).toContain(`content-disposition: ${NAME_BYTES}\r\n`);
+      expect(text, flags.join(" ")).toMatch(new RegExp(`content-length: ${length}\r\n(.+\r\n)*\r\n${body}$`, "i"));
+    }
+  });
+});
+
+// Unlike curl, Node's client ignores that `close_notify` is missing.
+test("a caller of HTTP/1.0 with TLS gets a reset", async (context) => {
+  const rows = new Rows();
+  const routes = { "/": () => new Response(rows.stream()) };
+  const { url } = await serve({ version: "--http1.0", hasTls: true }, context, { routes });
+  const socket = connectWithTls({ port: Number(new URL(url).port), host: "127.0.0.1", rejectUnauthorized: false });
+  socket.once("data", rows.fail).write("GET / HTTP/1.0\r\n\r\n");
+  await expect(once(socket, "close")).rejects.toMatchObject({ code: "ECONNRESET" });
+});
+
+test("a caller of HTTP/1.0 that closes its own side gets a reset, and not the end of the answer", async () => {
+  const { url } = await start({ routes: { "/": () => new Response(new Rows().stream()) } });
+  const socket = connect(Number(new URL(url).port), "127.0.0.1");
+  socket.once("data", () => socket.end()).write("GET / HTTP/1.0\r\n\r\n");
+  await expect(once(socket, "close")).rejects.toMatchObject({ code: "ECONNRESET" });
+});
