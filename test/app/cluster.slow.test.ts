@@ -101,12 +101,12 @@ async function twoReleases(): Promise<readonly [Build, Build]> {
   return [first, await project.build()];
 }
 
-function appOf({ service, api }: Build, runAs: object | undefined, pings: unknown[] = []): Untyped {
+function appOf({ service, api }: Build, runAs: object | undefined, pings: unknown[] = [], newFields = {}): Untyped {
   const Who = (_: unknown, { caller, jobs }: Untyped) => {
     jobs.add({ type: "Ping" });
     return { claims: JSON.stringify(caller ?? null) };
   };
-  const WhoAsks = (_: unknown, { caller }: Untyped) => ({ claims: JSON.stringify(caller ?? null) });
+  const WhoAsks = (_: unknown, { caller }: Untyped) => ({ claims: JSON.stringify(caller ?? null), ...newFields });
   const rules = runAs && { allow: { Who: () => true, WhoAsks: () => true, Ping: () => true } };
   return {
     stateMachine: service(
@@ -155,6 +155,25 @@ test("a route calls as its caller on each member of two releases, whichever lead
       expect((await fetch(`${url}/caller`, { method: "POST" })).status).toBe(401);
     }
   }
+});
+
+test("before a manual upgrade, a query as the caller has the new fields that `client` gets", async () => {
+  const project = await Project.released(FIRST);
+  const stored = { engine: undefined, settings: { data: project.path("data") } };
+  const old = await start({ ...appOf(await project.build(), { role: "System" }), ...stored });
+  await textAt(old.url);
+  await old.stop();
+  await project
+    .edit("WhoAsks: { returns: { claims: string", "WhoAsks: { returns: { claims: string, note: string?")
+    .release();
+  const bothAsk = async (request: Request, { client }: Untyped) => {
+    const caller: Untyped = await asCaller(request);
+    return Response.json([(await client.whoAsks()).note, (await caller.whoAsks()).note]);
+  };
+  const options = appOf(await project.build(), { role: "System" }, [], { note: "new" });
+  const { url, server } = await start({ ...options, ...stored, routes: { "/": bothAsk } });
+  expect(await textAt(url, { headers: { authorization: "Bearer ann" } })).toBe('["new","new"]');
+  expect(server.status().version).toBe(1);
 });
 
 test("claims that need a pending upgrade are refused until it is active", async () => {

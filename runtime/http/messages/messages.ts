@@ -1,5 +1,6 @@
 import { isRequestError } from "../../protocol/shared/errors.ts";
 import type { FamilyCodec, FlowDefinition, Message, ServiceFamily } from "../../service/definition.ts";
+import { attempt } from "../../service/messages/service-messages.ts";
 import { withSortedMaps } from "../../service/messages/sorted-maps.ts";
 import { parseJson, WireError } from "../../wire/index.ts";
 import type { VersionedValue } from "../../wire/json/versions.ts";
@@ -56,11 +57,11 @@ export class Messages {
     });
   }
 
-  /** A frame of this member's own release falls back to the active version as JSON does, because the leader may run older code. */
-  fitted(sent: Sent, family: ServiceFamily, activeVersion: number): Sent {
-    const { message, version } = this.#codec(family).decode(sent.frame);
-    const versions = new FrameVersions(this.#api.definition, family, true);
-    return { ...sent, frame: versions.named(message, version, activeVersion) };
+  /** A frame of a newer version in the active one; `undefined` if it is not newer, or the active version cannot hold it. */
+  olderFrame(frame: Uint8Array, family: ServiceFamily, activeVersion: number): Uint8Array | undefined {
+    const given = this.#codec(family).decode(frame);
+    if (given.version <= activeVersion) return undefined;
+    return attempt(() => new FrameVersions(this.#api.definition, family, true).upTo(given, activeVersion));
   }
 
   /** The `type` that a command claims, which may be any JSON value. */
