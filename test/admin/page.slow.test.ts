@@ -170,7 +170,7 @@ describeWithBrowser("the page", () => {
 
   test("explains every chart and every column, by mouse, keyboard and touch", async () => {
     const served = await crowded(1);
-    const page = await look(served);
+    const page = await look(served, { viewport: { width: 1500, height: 800 } });
     const opened = page.locator("details.explained[open]");
     await page.locator("summary", { hasText: "Read barrier" }).click();
     await opened.getByText("How long a read barrier took, which queries wait for.").waitFor();
