@@ -1,9 +1,6 @@
-import { randomUUID } from "node:crypto";
-import { fstatSync, fsync, ftruncateSync, rmSync, statSync, write } from "node:fs";
-import { open, readlink, realpath, rename, stat } from "node:fs/promises";
-import { dirname, isAbsolute, sep } from "node:path";
+import { fstatSync, fsync, ftruncateSync, statSync, write } from "node:fs";
 import { promisify } from "node:util";
-import { CommandError } from "../command.ts";
+import { replaceFile } from "../replace-file.ts";
 
 export type Write = (bytes: Uint8Array) => Promise<void>;
 
@@ -16,7 +13,7 @@ export interface BackupPlace {
 
 /** Lets `fill` write to the file `out`, or to standard output for `-`. A file is on the disk when this resolves. */
 export function intoPlace<Result>(out: string, fill: (place: BackupPlace) => Promise<Result>): Promise<Result> {
-  if (out !== "-") return atomically(out, fill);
+  if (out !== "-") return intoFile(out, fill);
   return fstatSync(STANDARD_OUTPUT).isFile() ? intoRedirection(fill) : fill(pipe());
 }
 
@@ -27,63 +24,21 @@ export function dropsOutput(): boolean {
   return output.isCharacterDevice() && ["/dev/null", "/dev/zero"].some(isOutput);
 }
 
-/**
- * Follows symbolic links, even to a missing file. Replacing such a link with a file would put the backup on the wrong
- * disk.
- */
-async function targetOf(path: string): Promise<string> {
-  try {
-    return await realpath(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ELOOP") throw error;
-    const target = await readlink(path).catch(() => undefined);
-    // The path is not built with `join`, which would collapse a `..` that follows another link.
-    return target === undefined ? path : targetOf(isAbsolute(target) ? target : dirname(path) + sep + target);
-  }
-}
-
-/** The file keeps its former content unless `fill` succeeds, even if the power fails. */
-async function atomically<Result>(out: string, fill: (place: BackupPlace) => Promise<Result>): Promise<Result> {
-  const path = await targetOf(out);
-  if ((await stat(path).catch(() => undefined))?.isFile() === false || /[/\\]$/.test(path) || /[/\\]$/.test(out)) {
-    throw new CommandError(`${out} is not a regular file: name a file, or write to standard output with --out -`);
-  }
-  const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;
-  const file = await open(partial, "wx", 0o600).catch((error: NodeJS.ErrnoException) => {
-    throw new CommandError(`no file can be created in ${dirname(path)} (${error.code})`, { cause: error });
+function intoFile<Result>(out: string, fill: (place: BackupPlace) => Promise<Result>): Promise<Result> {
+  return replaceFile(out, {
+    noun: "backup",
+    advice: "name a file, or write to standard output with --out -",
+    async fill({ file }) {
+      // The backup overwrites the test write, so no other program can take that disk space in between.
+      const writer = new FileWriter(file.fd, 0);
+      const result = await fill({
+        write: writer.write,
+        rehearse: (trial) => new FileWriter(file.fd, 0).flushed(trial),
+      });
+      await file.truncate(writer.writtenBytes);
+      return result;
+    },
   });
-  const remove = () => rmSync(partial, { force: true });
-  const interrupted = (signal: NodeJS.Signals) => {
-    remove();
-    process.kill(process.pid, signal);
-  };
-  for (const signal of SIGNALS) process.once(signal, interrupted);
-  let result: Result;
-  try {
-    // The backup overwrites the test write, so no other program can take that disk space in between.
-    const writer = new FileWriter(file.fd, 0);
-    result = await fill({ write: writer.write, rehearse: (trial) => new FileWriter(file.fd, 0).flushed(trial) });
-    await file.truncate(writer.writtenBytes);
-    await file.sync();
-  } catch (error) {
-    await file.close();
-    remove();
-    throw error;
-  } finally {
-    for (const signal of SIGNALS) process.off(signal, interrupted);
-  }
-  await file.close();
-  await rename(partial, path).catch((error: NodeJS.ErrnoException) => {
-    // The new file is not deleted, because it may be the only backup of a retired store.
-    const problem = `${path} cannot be replaced (${error.code})`;
-    throw new CommandError(`${problem}. The complete backup is in ${partial}`, { cause: error });
-  });
-  // Windows cannot flush a directory.
-  if (process.platform !== "win32") {
-    await using directory = await open(dirname(path));
-    await directory.sync();
-  }
-  return result;
 }
 
 /**
@@ -155,4 +110,3 @@ const writeAt = promisify(write);
 const flush = promisify(fsync);
 const STANDARD_OUTPUT = 1;
 const MAGIC_BYTES = 4;
-const SIGNALS = ["SIGINT", "SIGTERM"] as const;
