@@ -4,10 +4,10 @@ import { cleaned } from "../../runtime/run/variables.ts";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import type { OwnerRecord } from "../../runtime/server/archive/history/ownership.ts";
 import { ArchiveEndsError } from "../../runtime/server/archive/history/refusals.ts";
-import type { Wanted } from "../../runtime/server/archive/history/restore-plan.ts";
 import { ownerProblem } from "../../runtime/server/archive/owner-refusals.ts";
 import { restoreState } from "../../runtime/server/archive/restore-run.ts";
 import { type TakeOver, takingOver } from "../../runtime/server/archive/take-over.ts";
+import { type StateChoice, wantedBy } from "../../runtime/server/archive/wanted-state.ts";
 import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { PART_KEYS_WARNING, sizeOf, timeOf } from "../describe.ts";
@@ -16,10 +16,7 @@ import { secretOfServer } from "../store/store-options.ts";
 import { listArchive } from "./list-archive.ts";
 import { ONLY_FILES_CHECKED, verifyArchive } from "./verify-archive.ts";
 
-interface Choices {
-  readonly at?: string | undefined;
-  readonly "accept-end"?: boolean | undefined;
-  readonly chain?: string | undefined;
+interface Choices extends StateChoice {
   readonly "take-over"?: boolean | undefined;
   readonly "if-empty"?: boolean | undefined;
   readonly list?: boolean | undefined;
@@ -34,7 +31,7 @@ export async function restoreArchive(
   choices: Choices,
   output: CommandOutput,
 ): Promise<ExitCode> {
-  const wanted = { ...wantedAt(choices.at), chain: choices.chain, acceptsEnd: choices["accept-end"] };
+  const wanted = wantedBy(choices);
   // The key is read as the server reads it, so that the same variable or file gives the same key.
   const key = secretOfServer("backupKey");
   const archive = new Archive(source, key, (problem) => output.printError(`trying again: ${problem}`));
@@ -93,21 +90,6 @@ function takeOverOf(archive: Archive, record: OwnerRecord, choices: Choices): Ta
   if (given === recorded || (given === undefined && !choices["if-empty"])) return takingOver(archive, record, recorded);
   throw new CommandError(
     `${ownerProblem(record, given)}: restore without --take-over, and the start says how to take over`,
-  );
-}
-
-/** A time must name its zone, because a wrong guess would restore a state that is hours away. */
-function wantedAt(text: string | undefined): Wanted {
-  if (text === undefined) return {};
-  if (/^\d{1,15}$/.test(text)) return { index: Number(text) };
-  const [, date, time, zone = ""] =
-    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|[+-]\d\d(?::?\d\d)?)$/i.exec(text) ?? [];
-  const offset = /\d/.test(zone) ? zone.padEnd(5, "0") : "Z";
-  const atUnixMs = Date.parse(`${date}T${time}${offset}`);
-  // `Date.parse` takes the 30th of February for a day in March.
-  if (!Number.isNaN(atUnixMs) && new Date(`${date}`).toJSON().startsWith(`${date}`)) return { atUnixMs };
-  throw new CommandError(
-    `--at is ${JSON.stringify(text)}, it must be an entry, or a time with a zone such as 2026-01-01T12:00:00Z`,
   );
 }
 

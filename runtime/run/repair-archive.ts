@@ -3,29 +3,22 @@
  * A first replay finds how far this code gives the recorded outcomes. A second one ends at the last change of the leader up
  * to there, and its state is uploaded. A restore then begins after the entries that need this code.
  */
-import { type ConsensusEngine, EngineError } from "../engine/consensus.ts";
-import { lmdbEngine } from "../engine/lmdb/index.ts";
+import { EngineError } from "../engine/consensus.ts";
 import { FOR_ROLLBACK } from "../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { Archive } from "../server/archive/archive.ts";
 import type { RestorePlan } from "../server/archive/history/restore-plan.ts";
 import { REPAIR_ATTEMPT, type SnapshotFile, snapshotPath } from "../server/archive/names.ts";
-import { copyPlan } from "../server/archive/restore-archive.ts";
 import { withIntactFiles } from "../server/archive/restore-run.ts";
 import { uploadParts } from "../server/archive/snapshot-upload.ts";
-import { createServer, type Server } from "../server/server.ts";
+import type { Server } from "../server/server.ts";
 import type { ProgramOptions } from "./options.ts";
 import { problemOf } from "./process-control.ts";
+import { type Replay, withServerOn } from "./replaying-server.ts";
 import type { Settings } from "./settings.ts";
-import { optionsFrom, tableLoaderOf } from "./start-service.ts";
-import { isInconclusive, StoreCopy } from "./store-copy.ts";
-
-interface Repair {
-  readonly program: ProgramOptions;
-  readonly settings: Settings;
-  readonly archive: Archive;
-}
+import { optionsFrom } from "./start-service.ts";
+import { isInconclusive } from "./store-copy.ts";
 
 interface Outcome {
   /** The first entry that the code cannot replay, and whether the leader has changed again after it. */
@@ -70,7 +63,7 @@ export async function repairArchive(
   }
 }
 
-async function repairBy(plan: RestorePlan, repair: Repair): Promise<Outcome> {
+async function repairBy(plan: RestorePlan, repair: Replay): Promise<Outcome> {
   const { archive } = repair;
   const failedIndex = await withServerOn(plan, repair, firstFailedEntry);
   const change = plan.leaderChanges.findLast(({ index }) => index <= (failedIndex ?? index));
@@ -98,35 +91,4 @@ async function firstFailedEntry(server: Server): Promise<number | undefined> {
     if (!isOfCode) throw error;
     return server.status().divergedIndex ?? server.appliedIndex + 1;
   }
-}
-
-/** Calls `use` with a server that has not started, on a temporary store that has exactly the plan's entries. */
-async function withServerOn<Result>(
-  plan: RestorePlan,
-  { program, settings, archive }: Repair,
-  use: (server: Server) => Promise<Result>,
-): Promise<Result> {
-  const copy = new StoreCopy("repair");
-  let server: Server | undefined;
-  try {
-    await copyPlan(lmdbEngine({ directory: copy.directory }), archive, plan, tableLoaderOf(settings, program));
-    const options = copy.serverOptions(program, settings);
-    // A state that has diverged must never become the archive's snapshot.
-    server = createServer({
-      ...options,
-      acceptDivergence: undefined,
-      engine: neverLeading(options.engine),
-    });
-    return await use(server);
-  } finally {
-    await server?.stop();
-    copy.remove();
-  }
-}
-
-/** A leader would add entries, for example for timers that are due. */
-function neverLeading(engine: ConsensusEngine): ConsensusEngine {
-  const start = engine.start.bind(engine);
-  engine.start = (application) => start({ ...application, onLeadership() {} });
-  return engine;
 }

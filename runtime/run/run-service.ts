@@ -15,7 +15,7 @@ import { prepareService, type RunningService } from "./start-service.ts";
  * Runs one server, and takes over the process for it. The server reads its settings from flags and environment
  * variables, which `--help` lists; logs JSON; serves probes, metrics, backups and the admin page; and handles signals
  * and systemd. With `--replay-archive` it only tests a restore of the continuous backup, with `--repair-archive` it only
- * stores a missing snapshot there, with `--try-upgrade` it only
+ * stores a missing snapshot there, with `--export-archive` it only writes a state of it as a backup, with `--try-upgrade` it only
  * upgrades a copy of a backup, and with `--roll-back` it only activates the previous release. It then exits.
  *
  * Resolves when the server serves, and never rejects. The process exits when the server stops: with code 0 after a
@@ -38,6 +38,7 @@ export async function runService(options: RunOptions & AppOptions): Promise<Runn
     checkNearMisses(settings, program);
     if (settings.asksForReplay) return await replay(program, settings);
     if (settings.asksForRepair) return await repair(program, settings);
+    if (settings.archiveExport !== undefined) return await exportAndExit(program, settings, settings.archiveExport);
     if (settings.upgradeSource !== undefined) return await tryAndExit(program, settings, settings.upgradeSource);
     if (settings.asksForRollback) return await rollBackAndExit(program, settings);
     const { current } = development;
@@ -83,6 +84,17 @@ async function repair(options: ProgramOptions, settings: Settings): Promise<neve
   const problem = await settings.naming(() => repairArchive(options, settings, print));
   if (problem === undefined) return exit(0, process.stdout);
   return exit(1, process.stderr, `The archive was not repaired: ${problem}`);
+}
+
+async function exportAndExit(
+  options: ProgramOptions,
+  settings: Settings,
+  wanted: NonNullable<Settings["archiveExport"]>,
+): Promise<never> {
+  exitAtSignals();
+  const { exportArchive } = await import("./export-archive.ts");
+  await settings.naming(() => exportArchive(options, settings, wanted, print));
+  return exit(0, process.stdout);
 }
 
 async function tryAndExit(options: ProgramOptions, settings: Settings, source: string): Promise<never> {

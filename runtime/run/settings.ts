@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { withOptionNames } from "../protocol/shared/option-errors.ts";
 import { keyFileText } from "../security/key-file-text.ts";
+import type { StateChoice } from "../server/archive/wanted-state.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { flagOf, type SettingName, settingNames, settingOf } from "./setting-table.ts";
 import { booleanOf, cleaned, shellProblem, variablesOf } from "./variables.ts";
@@ -35,6 +36,8 @@ export class Settings {
   readonly acceptsLoss: boolean;
   /** The backup or archive of `--try-upgrade`, which has none either. */
   readonly upgradeSource: string | undefined;
+  /** The file of `--export-archive`, and the flags that choose its state. */
+  readonly archiveExport: (StateChoice & { readonly path: string }) | undefined;
   /** All variables, including those that are not settings. */
   readonly variables: ReadonlyMap<string, string>;
   /** Warnings about flags and variables that have no effect. They are logged at startup. */
@@ -53,12 +56,13 @@ export class Settings {
     this.acceptsLoss = "accept-loss" in flags;
     if (this.acceptsLoss && !this.asksForRollback && !("try-upgrade" in flags))
       throw new InvalidArgumentError("--accept-loss needs --roll-back or --try-upgrade");
-    const tasks = ["roll-back", "replay-archive", "repair-archive", "try-upgrade"].filter((flag) => flag in flags);
+    const tasks = TASKS.filter((flag) => flag in flags);
     if (tasks.length > 1) throw new InvalidArgumentError(`--${tasks.join(" and --")} exclude each other`);
     const [source, another] = flags["try-upgrade"] ?? [];
     if (source === "" || another !== undefined)
       throw new InvalidArgumentError("--try-upgrade needs one backup or archive");
     this.upgradeSource = source as string | undefined;
+    this.archiveExport = archiveExportIn(flags);
     this.variables = variablesOf(environment);
     this.#defaults = defaults;
     for (const name of settingNames) {
@@ -225,6 +229,10 @@ function parseFlags(args: readonly string[]): Readonly<Record<string, readonly u
       "replay-archive": { type: "boolean", multiple: true },
       "roll-back": { type: "boolean", multiple: true },
       "try-upgrade": { type: "string", multiple: true },
+      "export-archive": { type: "string", multiple: true },
+      at: { type: "string", multiple: true },
+      "accept-end": { type: "boolean", multiple: true },
+      chain: { type: "string", multiple: true },
       "accept-loss": { type: "boolean", multiple: true },
     } as const;
     return parseArgs({ args: [...args], options }).values;
@@ -232,6 +240,15 @@ function parseFlags(args: readonly string[]): Readonly<Record<string, readonly u
     const [problem] = (cause as Error).message.split(/\.\s/);
     throw new InvalidArgumentError(`${problem}; --help lists the settings`, { cause });
   }
+}
+
+function archiveExportIn(flags: ReturnType<typeof parseFlags>): Settings["archiveExport"] {
+  const [path, at, chain] = ["export-archive", "at", "chain"].map((flag) => flags[flag]?.at(-1) as string | undefined);
+  if (path === "") throw new InvalidArgumentError("--export-archive needs the path of a new file");
+  if (path !== undefined) return { path, at, chain, "accept-end": "accept-end" in flags };
+  const stray = ["at", "accept-end", "chain"].find((flag) => flag in flags);
+  if (stray !== undefined) throw new InvalidArgumentError(`--${stray} needs --export-archive`);
+  return undefined;
 }
 
 /** An empty variable counts as not set, because that is how unit files and containers unset one. */
@@ -261,6 +278,7 @@ function readFile(path: string, by: string): Buffer {
   }
 }
 
+const TASKS = ["roll-back", "replay-archive", "repair-archive", "export-archive", "try-upgrade"];
 const OPTIONS: OptionNames = {
   acceptDealers: "acceptDealers",
   address: "address",

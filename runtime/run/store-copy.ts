@@ -1,4 +1,4 @@
-/** A temporary store, on which `--replay-archive` and `--try-upgrade` start a server that nobody else can see. */
+/** A temporary store, on which flags such as `--replay-archive` start a server that nobody else can see. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -221,7 +221,8 @@ async function* chunksOf(archive: Archive, plan: RestorePlan): AsyncGenerator<Ch
   }
 }
 
-async function* entriesOf(archive: Archive, plan: RestorePlan): AsyncGenerator<ArchivedEntry> {
+/** The entries after the plan's snapshot. */
+export async function* entriesOf(archive: Archive, plan: RestorePlan): AsyncGenerator<ArchivedEntry> {
   const files = ahead(plan.logs, LOGS_AHEAD, async (log) => ({
     ...log,
     ...(await archive.read(logPath(log.file), "Entries")),

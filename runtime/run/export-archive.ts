@@ -1,0 +1,50 @@
+/** `--export-archive`: replays an archive up to one entry, and writes that state as a backup. `hawser rows --server` reads it. */
+import { open, rm } from "node:fs/promises";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { Archive } from "../server/archive/archive.ts";
+import { withIntactFiles } from "../server/archive/restore-run.ts";
+import { type StateChoice, wantedBy } from "../server/archive/wanted-state.ts";
+import type { Server } from "../server/server.ts";
+import type { ProgramOptions } from "./options.ts";
+import { withServerOn } from "./replaying-server.ts";
+import type { Settings } from "./settings.ts";
+import { optionsFrom } from "./start-service.ts";
+
+/** Rejects if the file exists, or if this code does not give the recorded outcomes. */
+export async function exportArchive(
+  program: ProgramOptions,
+  settings: Settings,
+  { path, ...choice }: StateChoice & { readonly path: string },
+  print: (line: string) => void,
+): Promise<void> {
+  const wanted = wantedBy(choice);
+  const { continuousBackup: backup } = optionsFrom(settings, program);
+  if (backup === undefined) throw new InvalidArgumentError("--export-archive needs BACKUP_TO or --backup-to");
+  const archive = new Archive(backup.to, backup.key, (problem) => print(`Trying again: ${problem}`));
+  try {
+    const index = await withIntactFiles(archive, wanted, print, (plan) =>
+      withServerOn(plan, { program, settings, archive }, (server) => writeBackup(server, path)),
+    );
+    if (index === undefined) throw new InvalidArgumentError(`${archive.name} has no state of a continuous backup`);
+    print(`Replayed up to entry ${index}.`);
+  } finally {
+    archive.close();
+  }
+}
+
+/** Resolves with the last entry of the backup. */
+async function writeBackup(server: Server, path: string): Promise<number> {
+  await server.start();
+  const { divergedIndex } = server.status();
+  if (divergedIndex !== undefined)
+    throw new InvalidArgumentError(`this code diverges at entry ${divergedIndex}: use the code that wrote it`);
+  await using file = await open(path, "wx", 0o600);
+  try {
+    for await (const bytes of server.idleBackup(() => {})) await file.appendFile(bytes);
+    await file.sync();
+  } catch (error) {
+    await rm(path);
+    throw error;
+  }
+  return server.appliedIndex;
+}
