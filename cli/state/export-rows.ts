@@ -3,10 +3,11 @@ import { jsonText, rowShapeOf, withIsoTimes } from "../../runtime/service/inspec
 import { keyIn } from "../../runtime/wire/json/versions.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { escaped } from "../store/log-lines.ts";
-import { columnsOf } from "./csv/columns.ts";
+import { type Column, columnsOf } from "./csv/columns.ts";
 import type { CsvOptions } from "./csv/dialect.ts";
+import type { RowWriter } from "./csv/write-csv.ts";
 import { type ListRequest, type OpenSource, printAll, reading } from "./lists.ts";
-import { type TableShape, tableShapeOf } from "./table-shape.ts";
+import { shapeInVersion, type TableShape, tableShapeOf } from "./table-shape.ts";
 
 export interface ExportOptions {
   readonly table: string;
@@ -48,19 +49,23 @@ export function exportRows(request: ListRequest, options: ExportOptions, output:
       ({ isRemoved }) => !isRemoved || !shape.isShortForm,
     );
     if (order !== undefined) columns.sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
-    const { CsvWriter } = await import("./csv/write-csv.ts");
-    const writer = new CsvWriter(columns, csv, hasVersion ? String(version) : undefined);
+    const writer = await writerOf(columns, csv, hasVersion ? String(version) : undefined);
     // CSV has no escapes for control characters. A file needs them as they are, but a terminal would obey them.
     const shown = (text: string) =>
       process.stdout.isTTY ? text.replace(/^\ufeff/, "").replace(/[^\t\n]+/g, escaped) : text;
     output.print(shown(writer.header));
     await printAll(batches, (lines) => shown(writer.rows(lines.map(converted))), output);
-    const atRisk = [...writer.columnsAtRisk].join(", ");
-    if (atRisk !== "")
-      output.printError(
-        `warning: a spreadsheet may change dates or control characters in ${atRisk}. --escape-text prevents that`,
-      );
+    if (writer.warning !== undefined) output.printError(`warning: ${writer.warning}`);
   });
+}
+
+async function writerOf(columns: readonly Column[], csv: CsvOptions, version: string | undefined): Promise<RowWriter> {
+  if (csv.dialect === "postgres-text") {
+    const { PostgresWriter } = await import("./csv/write-postgres.ts");
+    return new PostgresWriter(columns, version);
+  }
+  const { CsvWriter } = await import("./csv/write-csv.ts");
+  return new CsvWriter(columns, csv, version);
 }
 
 /** In the short form, rows have the fields and names of their release. */
@@ -69,11 +74,7 @@ async function exportedShape(source: OpenSource, table: string, version: Version
   const shape = await tableShapeOf(schema, table);
   // A server that reports no shapes runs hawser 0.3.0, whose rows have the fields and names of its newest release.
   if (!shape.isShortForm || schema?.shapes === undefined || typeof version !== "number") return shape;
-  const fields = shape.row.fields.flatMap((field) => {
-    const name = keyIn(field, { version });
-    return name === undefined ? [] : [{ ...field, name }];
-  });
-  return { ...shape, row: { ...shape.row, fields } };
+  return shapeInVersion(shape, version).shape;
 }
 
 async function keyFirstOrderOf(

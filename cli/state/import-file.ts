@@ -5,6 +5,7 @@ import { CommandError } from "../command.ts";
 import type { InputFile } from "../input-file.ts";
 import { BATCH_LINES } from "./admin-commands.ts";
 import type { CsvOptions } from "./csv/dialect.ts";
+import { type FilledFields, withFilledFields } from "./filled-fields.ts";
 import { importedRow } from "./import-json.ts";
 import type { TimeOptions, TimeRules } from "./import-times.ts";
 import { Spool } from "./spool.ts";
@@ -27,6 +28,7 @@ export interface FileOptions {
 export interface FileContext {
   /** `undefined` only for JSON lines, if the service does not report the table's types. */
   readonly shape: TableShape | undefined;
+  readonly filled?: FilledFields | undefined;
   /** The version that the rows must have. */
   readonly version: number;
   readonly warn: (text: string) => void;
@@ -60,7 +62,13 @@ async function* csvBatches(file: InputFile, options: FileOptions, context: FileC
   const copy = new Spool<string>();
   try {
     for await (const text of decoded(chunks, RECORD_LENGTH_MAX)) copy.append(text);
-    for (const batch of readCsv(copy, columns, { ...csv, times, versionOf, warn: context.warn })) {
+    for (const batch of readCsv(copy, columns, {
+      ...csv,
+      times,
+      versionOf,
+      filled: context.filled,
+      warn: context.warn,
+    })) {
       yield batch;
       // Lets the timer of the progress run.
       await setImmediate();
@@ -86,7 +94,7 @@ function tooLarge({ name }: InputFile, size: string): CommandError {
 async function* jsonBatches(
   file: InputFile,
   options: FileOptions,
-  { shape, warn }: FileContext,
+  { shape, filled, warn }: FileContext,
 ): AsyncGenerator<RowBatch> {
   const { path, encoding, times } = options;
   const isPipe = fileSizeOf(path) === undefined;
@@ -99,7 +107,8 @@ async function* jsonBatches(
       throw new LineError(number, `each line must be one complete object; ${cure}`);
     }
     try {
-      return { number, text: shape === undefined ? text : importedRow(text, shape, rules) };
+      if (shape === undefined) return { number, text };
+      return { number, text: importedRow(filled ? withFilledFields(text, filled, shape) : text, shape, rules) };
     } catch (error) {
       throw error instanceof ValueError ? new LineError(number, error.message) : error;
     }

@@ -108,7 +108,7 @@ export function withoutBytesPrefix(text: string): string {
 function importedScalar(json: unknown, shape: AnnotatedShape, rules: TimeRules): unknown {
   if (shape.time !== undefined) {
     const text = typeof json === "string" ? json : jsonText(json);
-    const isNumber = /^-?[\d.]+$/.test(text);
+    const isNumber = /^-?\d+(?:\.\d+)?$/.test(text);
     const time = isNumber ? timeOfNumber(text, shape.time, rules) : timeOfText(text, shape.time, rules);
     if (String(time) === text) return json;
     return shape.kind === "bigint" ? String(time) : new RoundedNumber(String(time));

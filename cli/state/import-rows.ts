@@ -11,6 +11,7 @@ import { withProgress } from "../progress.ts";
 import { countText } from "../schema/schema-file.ts";
 import { escaped } from "../store/log-lines.ts";
 import { type AdminCommandLine, type AdminCommands, inBatches, RefusedLine } from "./admin-commands.ts";
+import { adviceForLine, filledFieldsOf } from "./filled-fields.ts";
 import { batchesOf, type FileOptions, type RowBatch } from "./import-file.ts";
 import { importedRow } from "./import-json.ts";
 import { ImportPlan, type RowLine } from "./import-plan.ts";
@@ -22,6 +23,8 @@ import { LineError } from "./text-lines.ts";
 import { ValueError } from "./value-error.ts";
 
 export interface ImportOptions extends FileOptions {
+  /** The values of `--fill`, each as `FIELD=VALUE`. */
+  readonly fills?: readonly string[] | undefined;
   readonly onlyNew: boolean;
   /** Whether to apply each line in turn, without looking for conflicts between lines. */
   readonly isInOrder: boolean;
@@ -40,13 +43,15 @@ export async function importRows(
   const service = served(orders.leader);
   const schema = await service.schema();
   const summary = (await service.tables()).find(({ name }) => name === options.table);
-  const needsShape = options.csv !== undefined || Object.values(options.times).some(Boolean);
+  const needsShape = (options.csv ?? options.fills) !== undefined || Object.values(options.times).some(Boolean);
   const shape = needsShape || (schema && summary) ? await tableShapeOf(schema, options.table) : undefined;
   const file = inputFile(options.path);
   const rowImport = new Import(orders, options, { canCheck: schema !== undefined, summary }, file.name, output);
+  const rowsVersion = options.version ?? orders.leader.version ?? 1;
   try {
-    const version = options.version ?? orders.leader.version ?? 1;
-    const batches = batchesOf(file, options, { shape, version, warn: (text) => rowImport.note(`warning: ${text}`) });
+    const context = { version: rowsVersion, warn: (text: string) => rowImport.note(`warning: ${text}`) };
+    const filled = shape && options.fills && filledFieldsOf(options.fills, { ...context, shape }, options.times);
+    const batches = batchesOf(file, options, { ...context, shape, filled });
     if (options.was !== undefined) await rowImport.repair(batches, storedRowIn(options.was, shape));
     else
       await withProgress(
@@ -59,6 +64,9 @@ export async function importRows(
     const column = error instanceof LineError && error.column !== undefined ? `, column ${error.column}` : "";
     const place = error instanceof LineError ? `${file.name}, line ${error.number}${column}: ` : "";
     if (isRefused) output.printError(escaped(place + error.message));
+    const refusedText = error instanceof RefusedLine && options.was === undefined ? error.line?.text : undefined;
+    const advice = shape && refusedText && adviceForLine(refusedText, shape, rowsVersion);
+    if (advice) output.printError(advice);
     if (options.was === undefined && (isRefused || orders.doneCount > 0)) {
       const done = orders.doneCount === 0 ? "No row is" : `${orders.doneCount} of the rows are`;
       const next = isRefused ? ". Fix the cause, and" : " for sure. You can";

@@ -1,11 +1,14 @@
-import { isoTimeOf, NANOSECONDS_IN, parseIsoTime, type TimeUnit } from "../../runtime/service/inspection/iso-times.ts";
+import { isoTimeOf, NANOSECONDS_IN, type TimeUnit } from "../../runtime/service/inspection/iso-times.ts";
 import type { TimeAnnotation } from "../../runtime/service/inspection/row-shapes.ts";
+import { DATE_ORDERS, type DateOrder, parseTime } from "./time-texts.ts";
 import { shown, ValueError } from "./value-error.ts";
 
 /** What the user says about the times of a file. */
 export interface TimeOptions {
   /** What its numbers count. `days` are those of spreadsheets, in UTC. */
   readonly unit?: TimeUnit | "days" | undefined;
+  /** The order of day, month and year in dates that are not ISO 8601. */
+  readonly dateOrder?: DateOrder | undefined;
   /** Whether a time without an offset is in UTC. */
   readonly isUtc?: boolean | undefined;
   /** Whether to drop the digits that a field cannot hold. */
@@ -22,10 +25,31 @@ export interface TimeRules extends TimeOptions {
 
 /** Returns the time in the field's unit. Throws `ValueError`. */
 export function timeOfText(text: string, { unit }: TimeAnnotation, options: TimeOptions): bigint {
-  const time = parseIsoTime(text);
+  const time = parseTime(text, options.dateOrder);
   if (time !== undefined && (time.hasOffset || options.isUtc)) return inUnit(time.nanoseconds, unit, text, options);
-  const otherwise = time === undefined ? ", and check that the day exists" : ", or give --utc if it is in UTC";
-  throw new ValueError(`${shown(text)} is not an unambiguous time: ${ISO_ADVICE}${otherwise}`);
+  if (/^[-+]?infinity$/i.test(text))
+    throw new ValueError(`${shown(text)} is not a moment that a time can hold: ${infinityAdvice(text)}`);
+  const advice = time === undefined ? dateAdvice(text, options) : `${ISO_ADVICE}, or give --utc if it is in UTC`;
+  throw new ValueError(`${shown(text)} is not an unambiguous time: ${advice}`);
+}
+
+function infinityAdvice(text: string): string {
+  const [sign, bound] = text.startsWith("-") ? ["-", "greatest(…, '0001-01-01Z')"] : ["", "least(…, '9999-12-31Z')"];
+  return `in PostgreSQL, select nullif(…, '${sign}infinity') for no value, or ${bound} for a far date`;
+}
+
+/** Names the orders in which the text is a real day. Even a single one is not assumed, because other rows may fit several. */
+function dateAdvice(text: string, { dateOrder, isUtc }: TimeOptions): string {
+  const orders = DATE_ORDERS.filter((order) => parseTime(text, order) !== undefined);
+  const [first] = orders;
+  if (first === undefined) {
+    const hasShortYear = /^\d\d?([-./])\d\d?\1\d\d(?!\d)/.test(text);
+    if (hasShortYear) return `write its year with four digits${dateOrder ? "" : ", and give --date-order"}`;
+    return `${ISO_ADVICE}, and check that the day exists`;
+  }
+  if (dateOrder !== undefined) return `it does not fit --date-order ${dateOrder}, but ${orders.join(" or ")}`;
+  const zone = isUtc || parseTime(text, first)?.hasOffset ? "" : ", and --utc if it is in UTC";
+  return `give --date-order ${orders.join(" or ")}${zone}. Or ${ISO_ADVICE}`;
 }
 
 /** The same for a number as JSON writes it. */

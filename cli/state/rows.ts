@@ -8,10 +8,11 @@ import { type ImportOptions, importRows } from "./import-rows.ts";
 import { TIME_UNITS } from "./import-times.ts";
 import { printList } from "./lists.ts";
 import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from "./source.ts";
+import { DATE_ORDERS } from "./time-texts.ts";
 
 export const rowsCommand: Command = discreet({
   name: "rows",
-  summary: "print, import, repair or delete the rows of a service",
+  summary: "print, export, import, repair or delete the rows of a service",
   usage: `Prints the tables of a service with their sizes, or the rows of one, as JSON lines or CSV. The first parts of a key
 select the rows that begin with them. Write -- before a part that begins with a dash.
 
@@ -38,15 +39,17 @@ Options:
   --last-id ID        moves context.id above this number instead of the keys. 0 leaves it as it is
   --encoding NAME     the encoding of a file that is neither UTF-8 nor UTF-16, such as windows-1252
   --time-unit UNIT    what the file's numbers for times count: s, ms, us, ns, or a spreadsheet's days in UTC
+  --date-order ORDER  reads dates that are not ISO 8601: dmy for 15.02.2026, mdy for 02/15/2026, ymd for 2026/02/15
   --utc               reads dates and times without an offset as UTC
   --truncate-times    drops the digits of a time that its field cannot hold, such as microseconds
+  --fill FIELD=VALUE  gives every row this value for a field that the file lacks. Give it once for each
   --delete            deletes the row with this complete key
   --csv               prints or reads CSV, with a column "$version". A FILE that ends in .csv or .tsv needs no --csv
   --delimiter CHAR    a comma, a semicolon, | or tab. Default: a comma, or what the file uses
   --decimal CHAR      the decimal mark: a point or a comma. Default: a point, or what the file's numbers show
   --skip-column NAME  leaves this column of a CSV file out. Give it once for each
   --raw               CSV for programs: no byte order mark, no "$version", no apostrophes against spreadsheets
-  --dialect NAME      who wrote the file: spreadsheet, raw, or postgres-text for the default format of COPY
+  --dialect NAME      who wrote the file, or will read it: spreadsheet, raw, or postgres-text for PostgreSQL's COPY
   --null TEXT         reads raw CSV in which TEXT stands for no value, such as '\\N' or NULL
   --escape-text       prints CSV with escapes for the texts that a spreadsheet would still change, such as a CRLF
 ${stateUsage}
@@ -61,7 +64,8 @@ Examples:
 
   async run(args, output) {
     const { values, positionals } = parseOptions("rows", args, { ...stateOptions, ...OPTIONS });
-    const [source, [place, ...parts]] = sourceIn("rows", positionals);
+    const [source, operands] = sourceIn("rows", positionals);
+    const [place, ...parts] = operands;
     if (!values.put) refuseOptions("rows", values, IMPORT_OPTIONS, "without --put");
     if (place === undefined) {
       refuseOptions("rows", values, [...EXPORT_OPTIONS, ...CSV_OPTIONS, "put", "delete"], "without a table");
@@ -73,7 +77,7 @@ Examples:
       const [from, to, after] = [values.from, values.to, values.after].map(keyOf);
       const prefix = parts.length === 0 ? undefined : JSON.stringify(parts);
       const parameters = parametersOf({ table, index, prefix, from, to, after, reverse: values.reverse });
-      const csv = csvOptionsOf(values, values.csv === true);
+      const csv = exportedCsvOf(values);
       const hasVersion = values["with-version"] === true || (csv !== undefined && !csv.isRaw);
       const keyParts = index === undefined ? parts.length : 0;
       const options = {
@@ -115,6 +119,14 @@ async function deleteRow(orders: AdminCommands, path: string, key: readonly stri
   if (orders.changedCount === 0) output.printError("no row has this key");
   else output.print("1 row deleted");
   return orders.changedCount === 0 ? 1 : 0;
+}
+
+function exportedCsvOf(values: Values): CsvOptions | undefined {
+  const csv = csvOptionsOf(values, values.csv === true || values.dialect !== undefined);
+  if (csv?.dialect === undefined || csv.dialect === "spreadsheet") return csv;
+  const fixed = csv.dialect === "postgres-text" ? ["delimiter", "decimal", "iso-times"] : [];
+  refuseOptions("rows", values, ["escape-text", ...fixed], `with --dialect ${csv.dialect}`);
+  return { ...csv, isRaw: true };
 }
 
 function csvOptionsOf(values: Values, isCsv: boolean): CsvOptions | undefined {
@@ -174,9 +186,11 @@ function importOptionsOf(values: Values, table: string, path: string): ImportOpt
     path,
     was,
     encoding,
+    fills: values.fill,
     csv: csvOptionsOf(values, values.csv === true || values.dialect !== undefined || /\.[ct]sv$/i.test(path)),
     times: {
       unit: choiceOf("time-unit", values["time-unit"], [...TIME_UNITS, "days"]),
+      dateOrder: choiceOf("date-order", values["date-order"], DATE_ORDERS),
       isUtc: values.utc,
       truncates: values["truncate-times"],
     },
@@ -212,10 +226,11 @@ const IMPORT_OPTIONS = [
   "time-unit",
   "utc",
   "truncate-times",
-  "dialect",
+  "date-order",
+  "fill",
   "null",
 ];
-const CSV_OPTIONS = ["csv", "raw", "delimiter", "decimal"];
+const CSV_OPTIONS = ["csv", "raw", "delimiter", "decimal", "dialect"];
 
 const OPTIONS = {
   from: { type: "string" },
@@ -235,6 +250,8 @@ const OPTIONS = {
   encoding: { type: "string" },
   "in-order": { type: "boolean" },
   "time-unit": { type: "string" },
+  "date-order": { type: "string" },
+  fill: { type: "string", multiple: true },
   utc: { type: "boolean" },
   "truncate-times": { type: "boolean" },
   dialect: { type: "string" },

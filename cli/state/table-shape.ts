@@ -1,6 +1,7 @@
 import { type AnnotatedShape, rowShapeOf, tableRowsOf } from "../../runtime/service/inspection/row-shapes.ts";
 import { isShortForm } from "../../runtime/service/upgrades/layouts.ts";
 import type { JsonRecordShape, JsonShapes } from "../../runtime/wire/json/shapes.ts";
+import { keyIn } from "../../runtime/wire/json/versions.ts";
 import { CommandError } from "../command.ts";
 import { storedShapes } from "./stored-schema.ts";
 
@@ -33,4 +34,19 @@ export async function tableShapeOf(reported: ReportedSchema | undefined, table: 
   if (row !== undefined) return { row, shapes, isShortForm: isShortForm(reported.schema), isStrict: reported.isStrict };
   const names = Object.keys(tableRowsOf(shapes) ?? {});
   throw new CommandError(`the service has no table '${table}', only ${names.join(", ")}`);
+}
+
+/** The rows as one version has them. `names` has the name in that version for the current name of each of its fields. */
+export function shapeInVersion(
+  all: TableShape,
+  version: number,
+): { readonly shape: TableShape; readonly names: ReadonlyMap<string, string> } {
+  const names = new Map<string, string>();
+  const fields = all.row.fields.flatMap((field) => {
+    const name = keyIn(field, { version });
+    if (name === undefined) return [];
+    names.set(field.name, name);
+    return [{ ...field, name }];
+  });
+  return { shape: { ...all, row: { ...all.row, fields } }, names };
 }

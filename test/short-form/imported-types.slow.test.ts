@@ -65,6 +65,8 @@ describe.each(FORMS)("in the %s form", (form) => {
     [MS / 1000, "--time-unit s", MS],
     ["2026-01-31 09:30:00.000854+00", "--truncate-times", MS],
     ["2026-01-31 09:30", "--utc", MS],
+    ["31.01.2026 10:30+01", "--date-order dmy", MS],
+    ["01/31/2026 9:30 AM Z", "--date-order mdy", MS],
   ])("the time %j needs %s", async (given, option, at) => {
     const { put, stored } = await start(form);
     const files = [[`id,at\n1,${given}`, "--csv"], [JSON.stringify({ id: 2, times: [given] })]] as const;
@@ -77,6 +79,32 @@ describe.each(FORMS)("in the %s form", (form) => {
       { id: 2, times: [at] },
     ]);
   });
+});
+
+test("--fill gives a value to a field that the file lacks, and overrides none", async () => {
+  const { definition } = await buildService<Untyped>(`service: things
+tables:
+  things: { fields: { tenant: string, id: id, at: time, note: string? }, key: [tenant, id] }
+commands:
+  Run: {}
+`);
+  const { put, stored } = await serveThings(service(definition, handlers));
+  const fills = ["--fill", "Tenant=a=b", "--fill", "at=31.01.2026 09:30", "--date-order", "dmy", "--utc"];
+  for (const [content, ...args] of [["id\n1", "--csv"], ['{"id":2}']] as const) {
+    expect(await put(content, ...args)).toMatchObject(refused("--fill at=VALUE --fill tenant=VALUE"));
+    expect(await put(content, ...args, ...fills)).toMatchObject(DONE);
+  }
+  expect(await put("id,tenant\n3,c", "--csv", ...fills)).toMatchObject(refused("--skip-column"));
+  expect(await put('{"id":3,"tenant":"c"}', ...fills)).toMatchObject(refused("the row has tenant"));
+  expect(await put("id,tenant\n3,c", "--csv", "--skip-column", "tenant", ...fills)).toMatchObject(DONE);
+  for (const [fill, problem] of [
+    ["note=", "must be like"],
+    ["nota=a", "the fields are"],
+    ["tenant=b", "twice"],
+    ["id=x", '--fill id: "x" is not a number'],
+  ] as const)
+    expect(await put("{}", ...fills, "--fill", fill)).toMatchObject({ ...refused(problem), exitCode: 2 });
+  expect(await stored()).toEqual([1, 2, 3].map((id) => ({ tenant: "a=b", id, at: MS })));
 });
 
 test("an export of the short form keeps its look, and imports even with times in 1970", async () => {

@@ -8,6 +8,7 @@ import { TIME_UNITS, type TimeOptions, timeOfText } from "../../cli/state/import
 import { LineIndex } from "../../cli/state/line-index.ts";
 import { Spool } from "../../cli/state/spool.ts";
 import { tableShapeOf } from "../../cli/state/table-shape.ts";
+import { postgresTimeOf } from "../../cli/state/time-texts.ts";
 import { annotatedShapes } from "../../codegen/json/annotated-shapes.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
@@ -63,7 +64,27 @@ test.each<[unknown, TimeOptions, number | string]>([
   ["1969-12-31 23:59:59.9995Z", { truncates: true }, -1],
   ["2026-01-01", {}, "--utc"],
   ["2026-01-01", { isUtc: true }, Date.UTC(2026, 0)],
-  ["infinity", {}, "not an unambiguous time"],
+  ["infinity", {}, "nullif(…, 'infinity')"],
+  ["-infinity", {}, "greatest(…"],
+  ["10000-01-01 00:59:59.999+01", {}, Date.UTC(10_000, 0) - 1],
+  ["+010000-02-29T00:00:00.000Z", {}, Date.UTC(10_000, 1, 29)],
+  ["10100-02-29 00:00+00", {}, "check that the day exists"],
+  ["0001-12-31 19:03:58-04:56:02 BC", {}, Date.parse("0001-01-01T00:00Z")],
+  ["15.02.2026", {}, "give --date-order dmy, and --utc"],
+  ["01/02/2026", { isUtc: true }, "give --date-order dmy or mdy. "],
+  ["15.02.2026", { dateOrder: "dmy" }, "--utc"],
+  ["15.02.2026", { dateOrder: "mdy" }, "does not fit --date-order mdy, but dmy"],
+  ["15.02.26", { dateOrder: "dmy" }, "year with four digits"],
+  ["30.02.2026", { dateOrder: "dmy" }, "check that the day exists"],
+  ["15.02/2026", { dateOrder: "dmy" }, "not an unambiguous time"],
+  ["1.2.2026", { dateOrder: "dmy", isUtc: true }, Date.UTC(2026, 1, 1)],
+  ["1/2/2026", { dateOrder: "mdy", isUtc: true }, Date.UTC(2026, 0, 2)],
+  ["2026/1/31 9:30", { dateOrder: "ymd", isUtc: true }, MS],
+  ["31-01-2026, 10:30:00 +01:00", { dateOrder: "dmy" }, MS],
+  ["1/31/2026 12:30 AM", { dateOrder: "mdy", isUtc: true }, Date.UTC(2026, 0, 31, 0, 30)],
+  ["1/31/2026, 12:30:00\u202fPM", { dateOrder: "mdy", isUtc: true }, Date.UTC(2026, 0, 31, 12, 30)],
+  ["1/31/2026 13:30 PM", { dateOrder: "mdy", isUtc: true }, "not an unambiguous time"],
+  [ISO, { dateOrder: "dmy" }, MS],
 ])("the time %j with %j gives %j", (at, options, expected) => {
   const read = () => imported(JSON.stringify({ at }), options).at;
   if (typeof expected === "string") expect(read).toThrow(expected);
@@ -94,6 +115,26 @@ test("a blank cell gets no default in a version that has its field", async () =>
 test("a time in any unit is read back from its text", () => {
   const property = fc.property(fc.bigInt(-(10n ** 10n), 10n ** 11n), fc.constantFrom(...TIME_UNITS), (value, unit) => {
     expect(timeOfText(isoTimeOf(value, unit) ?? "", { unit }, {})).toBe(value);
+  });
+  fc.assert(property);
+});
+
+test("a time of any year is read back as PostgreSQL and JavaScript write it", () => {
+  const property = fc.property(fc.date({ min: new Date("-004000-01-01"), noInvalidDate: true }), (date) => {
+    const value = BigInt(date.getTime());
+    for (const text of [postgresTimeOf(value, "ms"), date.toJSON()])
+      expect(timeOfText(text, { unit: "ms" }, {})).toBe(value);
+  });
+  fc.assert(property);
+});
+
+test("a time is read as its country writes it", () => {
+  const dates = fc.date({ min: new Date("1000-01-01"), max: new Date("9999-01-01"), noInvalidDate: true });
+  const countries = fc.constantFrom(["de", "dmy"], ["en-GB", "dmy"], ["nl", "dmy"], ["en-US", "mdy"], ["ja", "ymd"]);
+  const property = fc.property(dates, countries, (date, [locale, dateOrder]) => {
+    const text = date.toLocaleString(locale, { timeZone: "UTC" });
+    const seconds = BigInt(Math.floor(date.getTime() / 1000));
+    expect(timeOfText(text, { unit: "s" }, { dateOrder, isUtc: true })).toBe(seconds);
   });
   fc.assert(property);
 });

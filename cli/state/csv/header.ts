@@ -14,6 +14,7 @@ export function placesOf(
   { line, cells }: CsvRecord,
   columns: readonly Column[],
   skipped: readonly string[],
+  filled: readonly string[],
 ): readonly Place[] {
   const known: readonly Place[] = [...columns, VERSION_PROPERTY, ESCAPED_COLUMN];
   const names = cells.map((cell) => cell?.trim() ?? "");
@@ -27,12 +28,20 @@ export function placesOf(
     else if (other !== undefined)
       throw refusal(`can be ${namesOf(place)[0]} or ${namesOf(other)[0]}: write it as the schema does`);
     else if (places.includes(place)) throw refusal(`repeats column ${places.indexOf(place) + 1}`);
+    else if (typeof place !== "string" && filled.includes(place.name))
+      throw refusal("is in the file, and --fill is only for a missing column. --skip-column leaves it out");
     else places.push(place);
   }
-  const missing = columns.filter((column) => !column.mayBeLeftOut && !places.includes(column));
+  const missing = columns
+    .filter((column) => !column.mayBeLeftOut && !places.includes(column) && !filled.includes(column.name))
+    .map(({ name }) => name);
   if (missing.length > 0)
-    throw new LineError(line, `no column is named ${missing.map(({ name }) => name).join(" or ")}`);
+    throw new LineError(line, `no column is named ${missing.join(" or ")}. ${fillAdvice(missing)}`);
   return places.slice(0, places.findLastIndex((place) => place !== "unnamed") + 1);
+}
+
+export function fillAdvice(missing: readonly string[]): string {
+  return `${missing.map((name) => `--fill ${name}=VALUE`).join(" ")} gives all rows the same value`;
 }
 
 export function namesOf(place: Place): readonly string[] {

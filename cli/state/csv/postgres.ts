@@ -17,6 +17,12 @@ export function cellsOfCopyLine(line: string, delimiter: string): readonly (stri
   return cells.map((cell) => (cell === "\\N" ? undefined : cell.replace(ESCAPE, unescaped)));
 }
 
+/** The inverse of `cellsOfCopyLine`, with tabs between the cells. */
+export function copyLineOf(cells: readonly (string | undefined)[]): string {
+  const escaped = (cell: string) => cell.replace(/[\\\n\r\t]/g, (character) => JSON.stringify(character).slice(1, -1));
+  return cells.map((cell) => (cell === undefined ? "\\N" : escaped(cell))).join("\t");
+}
+
 /** Whether `COPY TO` can have written all backslashes of this cell in its text format. */
 export function hasOnlyCopyEscapes(cell: string): boolean {
   return cell === "\\N" || !cell.replace(/\\[\\bfnrtv]/g, "").includes("\\");
@@ -58,6 +64,11 @@ export function parsePostgresArray(text: string): PostgresArray {
   const items = array(1);
   if (at < text.length) throw invalid();
   return items;
+}
+
+/** The inverse of `parsePostgresArray`, for one dimension. */
+export function postgresArrayOf(items: readonly (string | undefined)[]): string {
+  return `{${items.map((item) => (item === undefined ? "NULL" : `"${item.replace(/["\\]/g, "\\$&")}"`))}}`;
 }
 
 function unescaped(sequence: string, character: string | undefined): string {

@@ -1,5 +1,6 @@
 import { MIXED_VERSION, VERSION_PROPERTY } from "../../../runtime/protocol/replicated/system-port.ts";
 import { type Deciders, defaultOf, withConstants } from "../../../runtime/wire/json/deciders.ts";
+import type { FilledFields } from "../filled-fields.ts";
 import type { TimeOptions } from "../import-times.ts";
 import { LineError, type TextLine } from "../text-lines.ts";
 import { shown, ValueError } from "../value-error.ts";
@@ -15,6 +16,7 @@ import { ESCAPED_COLUMN } from "./spreadsheet-text.ts";
 
 export interface ReadOptions extends CsvOptions {
   readonly times?: TimeOptions | undefined;
+  readonly filled?: FilledFields | undefined;
   /** The version of a row, given the one in its own cell. */
   readonly versionOf?: (marked: number | undefined) => number;
   readonly warn: (text: string) => void;
@@ -48,15 +50,16 @@ export function* readCsv(
   if (survey === undefined) throw new LineError(1, "the file is empty: it needs a line with the names of the columns");
   const { header, places } = survey;
   const rules = survey.finish();
-  const absent = columns.filter((column) => !places.includes(column));
+  const absent = columns.filter((column) => !places.includes(column) && !options.filled?.has(column.name));
+  const filled = [...(options.filled ?? [])].map(([name, json]) => `"${name}":${json}`);
   const nulls = absent.flatMap(({ name, empty }) => (empty === "null" ? [`"${name}":null`] : []));
   const conditional = columns.filter((column) => column.empty === "conditional" && places.includes(column));
   const rowOf = (record: CsvRecord): TextLine => {
     if (!rules.isRaw && header.cells.every((cell, at) => cell === record.cells[at]))
       throw new LineError(record.line, "the line repeats the names of the columns: remove it");
-    const text = `{${[...propertiesOf(record, places, rules, options), ...nulls]}}`;
-    const filled = conditional.find((column) => getsDefault(column, JSON.parse(text)));
-    if (filled) throw new LineError(record.line, EMPTY_CELL, `${places.indexOf(filled) + 1} (${filled.name})`);
+    const text = `{${[...propertiesOf(record, places, rules, options), ...filled, ...nulls]}}`;
+    const emptied = conditional.find((column) => getsDefault(column, JSON.parse(text)));
+    if (emptied) throw new LineError(record.line, EMPTY_CELL, `${places.indexOf(emptied) + 1} (${emptied.name})`);
     return { number: record.line, text };
   };
   for (const records of recordsOf(pieces, layout))
@@ -78,7 +81,7 @@ class Survey {
 
   constructor(header: CsvRecord, columns: readonly Column[], layout: Layout, options: ReadOptions) {
     this.header = header;
-    this.places = placesOf(header, columns, options.skipped ?? []);
+    this.places = placesOf(header, columns, options.skipped ?? [], [...(options.filled?.keys() ?? [])]);
     this.#layout = layout;
     this.#options = options;
     const table = columns[0]?.table;

@@ -8,8 +8,15 @@ import type { CsvOptions } from "./dialect.ts";
 import { readingsOf } from "./numbers.ts";
 import { ESCAPED_COLUMN, NEEDS_QUOTES, needsEscaping, protect, SAVED_DIGITS_MAX } from "./spreadsheet-text.ts";
 
-/** Turns the JSON lines of a table into CSV that `readCsv` reads back as the same rows. Its texts end without a line break. */
-export class CsvWriter {
+/** Turns the JSON lines of a table into a file that `readCsv` reads back as the same rows. Its texts end without a line break. */
+export interface RowWriter {
+  readonly header: string;
+  /** Says which of the values so far the file's reader may change. */
+  readonly warning: string | undefined;
+  rows(lines: readonly string[]): string;
+}
+
+export class CsvWriter implements RowWriter {
   /** The columns with a text that a spreadsheet may change, and that was not escaped. */
   readonly columnsAtRisk: Set<string> = new Set();
   readonly #columns: readonly Column[];
@@ -28,6 +35,15 @@ export class CsvWriter {
     const names = [...this.#columns.map(({ name }) => name), ...this.#version.map(() => VERSION_PROPERTY)];
     if (this.#options.escapesText) names.push(ESCAPED_COLUMN);
     return (this.#options.isRaw ? "" : "\ufeff") + this.#text([names]);
+  }
+
+  get warning(): string | undefined {
+    const atRisk = [...this.columnsAtRisk].join(", ");
+    if (atRisk !== "")
+      return `a spreadsheet may change dates or control characters in ${atRisk}. --escape-text prevents that`;
+    const bytes = this.#columns.filter(({ shape }) => shape.kind === "bytes").map(({ name }) => name);
+    if (!this.#options.isRaw || bytes.length === 0) return undefined;
+    return `a bytea of PostgreSQL would store the digits in ${bytes.join(", ")} as text. --dialect postgres-text prevents that`;
   }
 
   rows(lines: readonly string[]): string {
@@ -53,16 +69,17 @@ export class CsvWriter {
   }
 
   #text(records: readonly (readonly (string | undefined)[])[]): string {
-    const { delimiter = "," } = this.#options;
-    return stringify(records as unknown[], { delimiter, quoted_match: NEEDS_QUOTES, eof: false });
+    const { delimiter = ",", isRaw } = this.#options;
+    const needsQuotes = isRaw && records[0]?.length === 1 ? [NEEDS_QUOTES, LONE_END_OF_COPY] : NEEDS_QUOTES;
+    return stringify(records as unknown[], { delimiter, quoted_match: needsQuotes, eof: false });
   }
 
   #cell(column: Column, value: unknown, isFirst: boolean): string | undefined {
     if (value === undefined || (value === null && column.empty === "null")) return undefined;
     if (isNumeric(column)) return this.#number(column, value);
     if (column.kind === "boolean") return String(value);
-    // An import skips a row without any value, so the first cell shows even an empty text.
-    if (value === "" && column.empty === "text" && !isFirst) return undefined;
+    // An import skips a row without any value, so the first cell shows even an empty text. A database reads an empty cell as NULL.
+    if (value === "" && column.empty === "text" && !isFirst && !this.#options.isRaw) return undefined;
     const text = typeof value === "string" && column.kind !== "json" ? value : jsonText(value);
     return this.#options.isRaw ? text : protect(text);
   }
@@ -81,3 +98,6 @@ export class CsvWriter {
     return (delimiter !== "," || decimal !== ".") && readingsOf(local).length > 1 ? `${local}0` : local;
   }
 }
+
+/** PostgreSQL stops reading at a line with only this text, unless it is in quotes. */
+const LONE_END_OF_COPY = /^\\\.$/;

@@ -70,10 +70,13 @@ const csvRows: Parser<typeof csv> = {
 const jsonRows: Parser<typeof json> = {
   name: "json.rows",
   module: "cli/state/import-json.ts",
-  seeds: ['{"instant":"2026-01-31T09:30:00.123456+01:00","json":{"a":1769851800000},"token":"\\\\x00","enum":"open"}'],
-  dictionary: ["Z", "46023.5", "1e999", "-0", "null", "__proto__"],
+  seeds: [
+    '{"instant":"2026-01-31T09:30:00.123456+01:00","json":{"a":1769851800000},"token":"\\\\x00","enum":"open"}',
+    '{"instant":"15.02.2026, 9:30 PM +01","json":{"a":"10000-01-01 00:59:59.999+01","b":"0044-03-15 12:00+00 BC"}}',
+  ],
+  dictionary: ["Z", "46023.5", "1e999", "-0", "null", "__proto__", " BC", "infinity", "/"],
   run({ importedRow }, input) {
-    const rules = { isExport: true, truncates: true, warn() {} };
+    const rules = { isExport: true, truncates: true, dateOrder: "dmy", warn() {} } as const;
     const row = importedRow(Buffer.from(input).toString(), table, rules);
     assert.equal(importedRow(row, table, rules), row);
   },
