@@ -114,6 +114,22 @@ test("an invitation works once and for a week, and no row has its token", async 
   expect(machine.tables.members.range()).toEqual([{ user: "bob", mail: "bob@example.com" }]);
 });
 
+test("an address is unique in any letter case, also against an import", async () => {
+  const { people } = await (await follow("unique-addresses.md")).load("people.ts");
+  const machine: Untyped = await testService(people);
+  const session = await machine.session();
+  const save = async (id: number, mail: string) => (await session.submit({ type: "Save", id, mail })).type;
+  expect([await save(1, "Zoë@Example.com"), await save(2, " ZOE\u0308@example.COM")]).toEqual(["SaveResult", "Taken"]);
+  expect([await save(1, "ZOË@example.com"), await save(2, "zoe@example.com")]).toEqual(["SaveResult", "SaveResult"]);
+  expect(await session.query({ type: "Find", mail: "zoë@EXAMPLE.com" })).toMatchObject({
+    id: 1,
+    mail: "ZOË@example.com",
+  });
+  await machine.operator.put("users", { id: 3, mail: "Bo@example.com" });
+  await expect(machine.operator.put("users", { id: 4, mail: "BO@example.com" })).rejects.toThrow("byMail");
+  expect([await save(4, "bo@example.com"), machine.tables.users.size]).toEqual(["Taken", 3]);
+});
+
 test("totals follow orders that change, move and are deleted", async () => {
   const { sales } = await (await follow("totals.md")).load("sales.ts");
   const machine: Untyped = await testService(sales);
