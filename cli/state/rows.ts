@@ -18,6 +18,7 @@ select the rows that begin with them. Write -- before a part that begins with a 
 
 Usage:
   hawser rows SOURCE [TABLE[.INDEX] [PART...]] [--from KEY] [--to KEY] [--after KEY] [--reverse] [--limit COUNT]
+  hawser rows SOURCE [TABLE...] --sqlite FILE [--at TIME|ENTRY] [--server PROGRAM]
   hawser rows URL... TABLE --put [FILE] [--csv] [--new | --was ROW]
   hawser rows URL... TABLE PART... --delete
 
@@ -52,6 +53,10 @@ Options:
   --dialect NAME      who wrote the file, or will read it: spreadsheet, raw, or postgres-text for PostgreSQL's COPY
   --null TEXT         reads raw CSV in which TEXT stands for no value, such as '\\N' or NULL
   --escape-text       prints CSV with escapes for the texts that a spreadsheet would still change, such as a CRLF
+  --sqlite FILE       writes all tables, or the named ones, into a SQLite file as of one entry. Needs Node 22.13.
+                      SOURCE can then also be an archive, whose key is in HAWSER_BACKUP_KEY or HAWSER_BACKUP_KEY_FILE
+  --server PROGRAM    for an archive: the service's program, which applies the entries after the last snapshot
+  --at TIME|ENTRY     for an archive: an earlier state. With --accept-end and --chain NAME, as in hawser restore
 ${stateUsage}
 
 Exit codes: 0 done; 1 a row was refused, or there was none to delete; 2 the command could not run, or was cut off.
@@ -60,11 +65,20 @@ Examples:
   hawser rows http://127.0.0.1:7001 invoices.byCustomer acme
   hawser rows shop.backup customers --with-version > customers.jsonl
   hawser rows http://127.0.0.1:7001 customers --csv > customers.csv
-  hawser rows http://127.0.0.1:7001 customers --put customers.csv`,
+  hawser rows http://127.0.0.1:7001 customers --put customers.csv
+  hawser rows http://127.0.0.1:7001 --sqlite shop.db`,
 
   async run(args, output) {
     const { values, positionals } = parseOptions("rows", args, { ...stateOptions, ...OPTIONS });
     const [source, operands] = sourceIn("rows", positionals);
+    if (values.sqlite !== undefined) {
+      refuseOptions("rows", values, NOT_WITH_SQLITE, "with --sqlite");
+      if (values.sqlite === "" || values.sqlite === "-") throw usageError("rows", "--sqlite needs the path of a file");
+      const { exportSqlite } = await import("./sqlite/export-sqlite.ts");
+      await exportSqlite({ source, values, path: values.sqlite, tables: operands }, output);
+      return 0;
+    }
+    refuseOptions("rows", values, ["at", "accept-end", "chain", "server"], "without --sqlite");
     const [place, ...parts] = operands;
     if (!values.put) refuseOptions("rows", values, IMPORT_OPTIONS, "without --put");
     if (place === undefined) {
@@ -231,8 +245,14 @@ const IMPORT_OPTIONS = [
   "null",
 ];
 const CSV_OPTIONS = ["csv", "raw", "delimiter", "decimal", "dialect"];
+const NOT_WITH_SQLITE = [...EXPORT_OPTIONS, ...IMPORT_OPTIONS, ...CSV_OPTIONS, "put", "delete", "as"];
 
 const OPTIONS = {
+  sqlite: { type: "string" },
+  server: { type: "string" },
+  at: { type: "string" },
+  "accept-end": { type: "boolean" },
+  chain: { type: "string" },
   from: { type: "string" },
   to: { type: "string" },
   after: { type: "string" },

@@ -4,11 +4,18 @@ import { familyNamed, keyFieldsOf, storedTimerName, timerKeyOf } from "../../cod
 import { isVersioned } from "../../codegen/plan/frame-parts.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import type { Catalog } from "../../runtime/engine/inspection/index.ts";
-import type { FamilyCodec, Message, ServiceDefinition, TableDefinition } from "../../runtime/service/definition.ts";
+import { lacksFieldOf } from "../../runtime/protocol/shared/removed-fields.ts";
+import {
+  type FamilyCodec,
+  isConverted,
+  type Message,
+  type ServiceDefinition,
+  type TableDefinition,
+} from "../../runtime/service/definition.ts";
 import { isShortForm, type Layout } from "../../runtime/service/upgrades/layouts.ts";
 import * as wire from "../../runtime/wire/index.ts";
 import { converted } from "../../runtime/wire/json/converted-values.ts";
-import type { JsonRecordShape, JsonShapes } from "../../runtime/wire/json/shapes.ts";
+import type { JsonRecordShape, JsonShape, JsonShapes } from "../../runtime/wire/json/shapes.ts";
 import { CommandError } from "../command.ts";
 import { ownFunctions } from "../schema/own-functions.ts";
 import { loadedSchema } from "./stored-schema.ts";
@@ -16,6 +23,8 @@ import { loadedSchema } from "./stored-schema.ts";
 export interface StoredDefinition extends ServiceDefinition {
   /** The last release whose conversion computes a field, by `TABLE.FIELD`. */
   readonly computedSince: ReadonlyMap<string, number>;
+  /** The versions in which each unique index is unique, by `TABLE.INDEX`. */
+  readonly uniqueIndexes: ReadonlyMap<string, { readonly since: number; readonly removed: number }>;
 }
 
 /** As much of a service's definition as reading its state needs. A store never chooses a module, so `functions` is the user's path. */
@@ -44,6 +53,7 @@ export async function storedDefinition(catalog: Catalog, functions: string | und
   return {
     ...(gaps && { convertedIn: gaps.convertedIn(), removedFields: gaps.ofDefinition("service") }),
     computedSince: computedFields(document),
+    uniqueIndexes: uniqueIndexesOf(model),
     name: model.protocol,
     versions: model.versions.map(({ number }) => number),
     codecs: Object.fromEntries(codecs),
@@ -59,6 +69,24 @@ export async function storedDefinition(catalog: Catalog, functions: string | und
   };
 }
 
+/** Whether only the service's own functions can bring a row from one of these releases into the other. */
+export function needsService(definition: ServiceDefinition, message: string, stored: number, active: number): boolean {
+  return (
+    isConverted(definition, "row", message, Math.min(stored, active), Math.max(stored, active)) ||
+    lacksFieldOf(active, stored, definition.removedFields?.row?.[message])
+  );
+}
+
+/** The definition has no unique indexes, because a tool only reads. */
+function uniqueIndexesOf({ tables = {} }: Model): StoredDefinition["uniqueIndexes"] {
+  const entries = Object.entries(tables).flatMap(([table, { unique = {} }]) =>
+    Object.entries(unique).map(
+      ([index, { since = 1, removed = Infinity }]) => [`${table}.${index}`, { since, removed }] as const,
+    ),
+  );
+  return new Map(entries);
+}
+
 function computedFields({ shortForm, tables = {} }: SchemaDocument): StoredDefinition["computedSince"] {
   const computed = new Map<string, number>();
   const conversions = Object.values(shortForm?.conversions ?? {}).toSorted((a, b) => a.since - b.since);
@@ -72,6 +100,10 @@ function computedFields({ shortForm, tables = {} }: SchemaDocument): StoredDefin
 
 /** Reads as the running service does, so that an export is the same from both. */
 function withoutRemovedFields({ encode, decode }: FamilyCodec, shapes: JsonShapes, type: string): FamilyCodec {
+  const hasRemovedField = (shape: JsonShape) =>
+    shape.kind === "record" && shape.fields.some(({ versions }) => versions?.removed !== undefined);
+  // The copies take a tenth of an export's time.
+  if (!Object.values(shapes).some(hasRemovedField)) return { encode, decode };
   return {
     encode,
     decode(frame) {

@@ -1,12 +1,10 @@
 import type { ExportedRow, RowSelection, ScheduledState } from "../../runtime/protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
-import { lacksFieldOf } from "../../runtime/protocol/shared/removed-fields.ts";
-import { isConverted } from "../../runtime/service/definition.ts";
 import { ServiceInspection } from "../../runtime/service/inspection/service-inspection.ts";
 import { ServiceMessages } from "../../runtime/service/messages/service-messages.ts";
 import type { Database } from "../../runtime/service/tables/database.ts";
 import type { StoredTable } from "../../runtime/service/tables/stored-table.ts";
-import type { StoredDefinition } from "./stored-definition.ts";
+import { needsService, type StoredDefinition } from "./stored-definition.ts";
 
 /** Shows the state of a directory or a backup, which lack the functions of conversions. */
 export class StoredInspection extends ServiceInspection {
@@ -37,10 +35,8 @@ export class StoredInspection extends ServiceInspection {
     if (super.isMixed(table)) return true;
     const { activeVersion: active } = this.#database;
     const { message } = table.definition;
-    const needsService = (release: number) =>
-      isConverted(this.#definition, "row", message, Math.min(release, active), Math.max(release, active)) ||
-      lacksFieldOf(active, release, this.#definition.removedFields?.row?.[message]);
-    return this.#definition.versions.some(needsService) && this.#releasesIn(table).some(needsService);
+    const isUnreadable = (release: number) => needsService(this.#definition, message, release, active);
+    return this.#definition.versions.some(isUnreadable) && this.#releasesIn(table).some(isUnreadable);
   }
 
   #releasesIn(table: StoredTable): readonly number[] {

@@ -13,7 +13,7 @@ import {
   StateChunks,
 } from "../../runtime/engine/inspection/index.ts";
 import type { Inspection } from "../../runtime/protocol/replicated/system-port.ts";
-import { readBackup } from "../../runtime/server/backup/backup-file.ts";
+import { type BackupBytes, readBackup } from "../../runtime/server/backup/backup-file.ts";
 import type { Database } from "../../runtime/service/tables/database.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { RowFiles } from "./row-files.ts";
@@ -57,15 +57,27 @@ export function storedSchemaIn(path: string, output: CommandOutput): Promise<str
   });
 }
 
+/** Lets `use` read the records of a data directory's snapshot or of a backup, with all rows among them. */
+export function withAllRecords<Result>(
+  path: string,
+  output: CommandOutput,
+  use: (records: AsyncIterable<SnapshotRecord>) => Promise<Result>,
+): Promise<Result> {
+  return reading(path, output, "records", use);
+}
+
+/** Where the rows of a checkpoint go: to a `RowFiles`, among the other records, or nowhere. */
+type RowTarget = RowFiles | "records" | undefined;
+
 async function reading<Result>(
   path: string,
   output: CommandOutput,
-  rows: RowFiles | undefined,
+  rows: RowTarget,
   read: (records: AsyncIterable<SnapshotRecord>) => Promise<Result>,
 ): Promise<Result> {
   try {
     const isStore = (await stat(path)).isDirectory() || (await isMemberSource(path));
-    const records = isStore ? directoryRecords(path, rows, output) : backupRecords(path);
+    const records = isStore ? directoryRecords(path, rows, output) : backupRecords(fileBytes(path));
     return await read(records);
   } catch (cause) {
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
@@ -129,23 +141,28 @@ async function inspectionOf(
   return { inspection: new StoredInspection(database, definition, scheduled), version };
 }
 
-async function* backupRecords(path: string): AsyncGenerator<SnapshotRecord> {
-  for await (const { records } of readBackup(createReadStream(path))) yield* records;
+export async function* backupRecords(bytes: BackupBytes): AsyncGenerator<SnapshotRecord> {
+  for await (const { records } of readBackup(bytes)) yield* records;
+}
+
+/** Opens the file only when it is read, because a stream that fails without a reader would end the process. */
+export async function* fileBytes(path: string): AsyncGenerator<Uint8Array> {
+  yield* createReadStream(path);
 }
 
 async function* directoryRecords(
   directory: string,
-  rows: RowFiles | undefined,
+  rows: RowTarget,
   output: CommandOutput,
 ): AsyncGenerator<SnapshotRecord> {
   const isMember = await isMemberSource(directory);
   const source = await (isMember ? openMemberSource : openDirectorySource)(directory);
   try {
     const { snapshot } = source;
-    const chunks = chunksWithoutRows(snapshot);
+    const chunks = rows === "records" ? snapshot?.chunks() : chunksWithoutRows(snapshot);
     if (snapshot === undefined || chunks === undefined)
       throw new CommandError(`${directory} has no snapshot yet. ${CURRENT_STATE}`);
-    if (snapshot.onDisk !== undefined) rows?.useCheckpoint(await snapshot.onDisk.open());
+    if (snapshot.onDisk !== undefined && rows instanceof RowFiles) rows.useCheckpoint(await snapshot.onDisk.open());
     let [index, count] = [0, 0];
     for await (const record of readSnapshot(chunks, snapshot.index)) {
       if (record.type === "Start") index = record.appliedIndex;

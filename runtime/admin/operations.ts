@@ -22,18 +22,18 @@ export interface OperatorRoute {
 /** The routes that change the service or expose its data, by path. */
 export function operatorRoutes(server: Server): Readonly<Record<string, OperatorRoute>> {
   let backupCount = 0;
-  const backup = async (response: ServerResponse) => {
+  const backup = async (parameters: URLSearchParams, response: ServerResponse) => {
     if (backupCount >= limits.adminBackupsMax) return refusal(503, "too many backups are in progress: try again later");
     backupCount += 1;
     try {
-      return await sendBackup(server.backup(), response);
+      return await sendBackup(parameters.has("export") ? server.backupForExport() : server.backup(), response);
     } finally {
       backupCount -= 1;
     }
   };
   return {
     "/api/leader": route("GET", async () => json(200, leaderOf(server))),
-    "/api/backup": route("GET", (_, response) => backup(response)),
+    "/api/backup": route("GET", backup),
     "/api/snapshot": route("POST", async () => json(200, await server.snapshot())),
     "/api/upgrade": route("POST", async (parameters) => {
       const before = server.status().logFormat;

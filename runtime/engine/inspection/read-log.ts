@@ -50,7 +50,7 @@ export async function hasData(open: () => Promise<LogSource>): Promise<boolean> 
  * Whether an entry can change the state. Other entries carry only checks and limits, and can follow the snapshot of a
  * clean shutdown.
  */
-export function mayChangeState({ records, service = [] }: AppliedEntry): boolean {
+export function mayChangeState({ records, service = [] }: Pick<AppliedEntry, "records" | "service">): boolean {
   return records.length > 0 || service.some(({ type }) => ["Wake", "Version", "EndSessions", "Format"].includes(type));
 }
 

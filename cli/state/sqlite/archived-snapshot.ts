@@ -1,0 +1,93 @@
+/** An archive has a snapshot, and the entries after it. Only the service's own program can apply those. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { mayChangeState, type SnapshotRecord } from "../../../runtime/engine/inspection/index.ts";
+import { Archive } from "../../../runtime/server/archive/archive.ts";
+import type { RestorePlan } from "../../../runtime/server/archive/history/restore-plan.ts";
+import { entriesOf, snapshotBytes } from "../../../runtime/server/archive/restore-archive.ts";
+import { withIntactFiles } from "../../../runtime/server/archive/restore-run.ts";
+import { type StateChoice, wantedBy } from "../../../runtime/server/archive/wanted-state.ts";
+import { CommandError, type CommandOutput } from "../../command.ts";
+import { timeOf } from "../../describe.ts";
+import { onInterrupt } from "../../on-interrupt.ts";
+import { secretOfServer } from "../../store/store-options.ts";
+import { backupRecords, fileBytes } from "../stored-state.ts";
+
+export interface ArchiveValues extends StateChoice {
+  /** The program that runs the service. */
+  readonly server?: string | undefined;
+}
+
+type Use<Result> = (records: AsyncIterable<SnapshotRecord>) => Promise<Result>;
+
+export async function withArchivedSnapshot<Result>(
+  address: string,
+  values: ArchiveValues,
+  output: CommandOutput,
+  use: Use<Result>,
+): Promise<Result> {
+  const wanted = wantedBy(values);
+  if (values.server !== undefined) return withReplay(values.server, replayFlags(address, values), output, use);
+  const archive = new Archive(address, secretOfServer("backupKey"), (problem) =>
+    output.printError(`trying again: ${problem}`),
+  );
+  try {
+    const result = await withIntactFiles(archive, wanted, output.printError, async (plan) => {
+      if (await hasLaterChanges(archive, plan)) reportLaterChanges(plan, values, output);
+      return use(backupRecords(snapshotBytes(archive, plan)));
+    });
+    if (result === undefined) throw new CommandError(`${archive.name} has no state of a continuous backup`);
+    return result;
+  } finally {
+    archive.close();
+  }
+}
+
+async function hasLaterChanges(archive: Archive, plan: RestorePlan): Promise<boolean> {
+  for await (const entry of entriesOf(archive, plan)) if (mayChangeState(entry)) return true;
+  return false;
+}
+
+/** The snapshot will do for a user who has named no moment, as it does for a data directory. */
+function reportLaterChanges({ snapshot }: RestorePlan, { at }: ArchiveValues, output: CommandOutput): void {
+  const problem = `only the service's code can apply the entries after the snapshot of ${timeOf(snapshot.atUnixMs)}`;
+  const advice = "name its program, as in --server dist/server.js";
+  if (at !== undefined)
+    throw new CommandError(`${problem}: ${advice}, or take the snapshot with --at ${snapshot.index}`);
+  output.printError(`warning: the latest changes are left out, because ${problem}: ${advice}`);
+}
+
+function replayFlags(address: string, { at, chain, "accept-end": acceptsEnd }: ArchiveValues): readonly string[] {
+  const flags = [`--backup-to=${address}`];
+  if (at !== undefined) flags.push(`--at=${at}`);
+  if (chain !== undefined) flags.push(`--chain=${chain}`);
+  if (acceptsEnd) flags.push("--accept-end");
+  return flags;
+}
+
+/** The backup goes through a file, because the program's own code may print to its standard output. */
+async function withReplay<Result>(program: string, flags: readonly string[], output: CommandOutput, use: Use<Result>) {
+  const folder = mkdtempSync(join(tmpdir(), "hawser-rows-"));
+  const backup = join(folder, "backup");
+  const child = spawn(process.execPath, [resolve(program), ...flags, `--export-archive=${backup}`], {
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  const cleanUp = () => {
+    child.kill();
+    rmSync(folder, { recursive: true, force: true });
+  };
+  try {
+    using _ = onInterrupt(cleanUp);
+    for (const input of [child.stdout, child.stderr]) createInterface({ input }).on("line", output.printError);
+    const [exitCode, signal] = await once(child, "close");
+    if (exitCode !== 0)
+      throw new CommandError(`${program} has not replayed the archive: it ended with ${signal ?? exitCode}`);
+    return await use(backupRecords(fileBytes(backup)));
+  } finally {
+    cleanUp();
+  }
+}

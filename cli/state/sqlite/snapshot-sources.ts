@@ -1,0 +1,41 @@
+/** Gets one snapshot with all its rows from a running service, a directory, a backup or an archive. */
+import { stat } from "node:fs/promises";
+import { isMemberSource, type SnapshotRecord } from "../../../runtime/engine/inspection/index.ts";
+import { Archive } from "../../../runtime/server/archive/archive.ts";
+import { findLeader } from "../../cluster/admin-client.ts";
+import type { CommandOutput } from "../../command.ts";
+import { refuseOptions, type Source, type StateValues } from "../source.ts";
+import { backupRecords, withAllRecords } from "../stored-state.ts";
+import { type ArchiveValues, withArchivedSnapshot } from "./archived-snapshot.ts";
+
+export interface SnapshotChoice {
+  readonly source: Source;
+  readonly values: StateValues & ArchiveValues;
+}
+
+/** `use` is called again if it fails at a damaged file of an archive, and others can replace that file. */
+export async function withSnapshot<Result>(
+  { source, values }: SnapshotChoice,
+  output: CommandOutput,
+  use: (records: AsyncIterable<SnapshotRecord>) => Promise<Result>,
+): Promise<Result> {
+  const archive = await archiveAddressIn(source);
+  if (archive !== undefined) return withArchivedSnapshot(archive, values, output, use);
+  refuseOptions("rows", values, ["at", "accept-end", "chain", "server"], "without an archive");
+  if ("path" in source) return withAllRecords(source.path, output, use);
+  const leader = await findLeader("rows", source.urls, values);
+  async function* download(): AsyncGenerator<Uint8Array> {
+    yield* await leader.read("api/backup?export");
+  }
+  return use(backupRecords(download()));
+}
+
+async function archiveAddressIn(source: Source): Promise<string | undefined> {
+  if ("urls" in source) return undefined;
+  if (/^s3:\/\//i.test(source.path)) return source.path;
+  const isDirectory = (await stat(source.path).catch(() => undefined))?.isDirectory();
+  if (!isDirectory || (await isMemberSource(source.path))) return undefined;
+  const archive = new Archive(source.path, undefined);
+  const chains = await archive.chains().finally(() => archive.close());
+  return chains.length > 0 ? source.path : undefined;
+}
