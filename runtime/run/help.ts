@@ -23,8 +23,8 @@ copy, and exits: with 0 if a restore starts, 1 if it fails, and 2 if the test co
 With --repair-archive it stores the snapshot that BACKUP_TO lacks between the entries of this code and those of newer
 code, and exits likewise.
 
-With --export-archive FILE it replays BACKUP_TO, writes the state as a new backup file, and exits. --at, --accept-end and
---chain choose the state, as they do for hawser restore.
+With --export-archive FILE it replays BACKUP_TO, writes the state as a new backup file, and exits. --at, --accept-end
+and --chain choose the state, as they do for hawser restore.
 
 With --try-upgrade SOURCE it serves nothing. It upgrades a temporary copy of a backup file or an archive, shows rows
 before and after, and exits: with 0 if the upgrade passes, 1 if it fails, and 2 if it could not be tried.
