@@ -1,10 +1,11 @@
 /** Which store may serve with an archive. Each test follows the advice that the refusal prints. */
 import { cpSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { connect } from "hawser/client";
+import { connect, createClient } from "hawser/client";
 import { startService } from "hawser/run";
 import { limits } from "hawser/server";
 import { beforeEach, describe, expect, test, vi } from "vitest";
+import { problemOf } from "../../runtime/run/process-control.ts";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
@@ -58,6 +59,24 @@ async function refused(data: string, code: string, settings: object = {}) {
 
 const copy = (from: string, to: string) => cpSync(at(from), at(to), { recursive: true });
 
+/** Leaves an empty mount point in the archive's place. The result mounts the disk again. */
+function unmount(): () => void {
+  renameSync(at("archive"), at("disk"));
+  return () => {
+    renameSync(at("archive"), at("hidden"));
+    renameSync(at("disk"), at("archive"));
+  };
+}
+
+/** An idle leader would notice a change of the archive only at its next check. */
+async function stopAfterCommand({ address, server }: Awaited<ReturnType<typeof launch>>): Promise<void> {
+  const client = createClient({ members: { a: address } });
+  cleanup(() => client.close());
+  client.connect().catch(() => {});
+  order(client, "late").catch(() => {});
+  await server.stopped;
+}
+
 describe.each([
   ["with an owner", {}],
   ["without an owner", UNNAMED],
@@ -106,6 +125,106 @@ describe.each([
     await expect(server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
     expect(await restored()).toBe("a,b");
   });
+
+  test("an older copy that has started on an empty mount point exits before it writes to the archive", async () => {
+    await putBack();
+    const before = files();
+    const mount = unmount();
+    const old = await launch({ data: at("old"), ...named });
+    await ship(old, "x");
+    mount();
+    await expect(stopAfterCommand(old)).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
+    expect(files()).toEqual(before);
+    expect(await serveOnce("data", "c", named)).toBe("a,b,c");
+  });
+
+  test("the right store continues its history when the archive is mounted late", async () => {
+    for (const command of "ab") await serveOnce("data", command, named);
+    const mount = unmount();
+    const started = await launch({ data: at("data"), ...named });
+    await ship(started, "c");
+    expect(started.server.status().continuousBackup?.warnings).toMatchObject([{ kind: "was_empty" }]);
+    mount();
+    await ship(started, "d");
+    expect(started.server.status().continuousBackup).toEqual({ ageMs: expect.any(Number) });
+    expect(await restored()).toBe("a,b,c,d");
+  });
+
+  test("an archive that is put back to an earlier state gets a snapshot with the next upload", async () => {
+    const started = await launch({ data: at("data"), ...named });
+    await ship(started, "a");
+    const before = new Set(files());
+    await ship(started, "b");
+    // The end of the client's session must not be on its way, or only the next check would find the loss.
+    await until(() => started.events.filter((event) => event === "sessionEnded").length === 2);
+    await until(() => started.server.status().continuousBackup?.ageMs === 0);
+    for (const path of files()) if (!before.has(path)) rmSync(path);
+    await ship(started, "c");
+    expect(await restored()).toBe("a,b,c");
+  });
+
+  test("an older copy that has filled an emptied archive exits when the deleted chains return", async () => {
+    await putBack();
+    unmount();
+    Object.assign(limits, { archiveLookMs: 20 });
+    const old = await launch({ data: at("old"), ...named });
+    await ship(old, "x");
+    copy("disk", "archive");
+    await expect(old.server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
+    await old.stop().catch(() => {});
+    const { message, takingOver } = await refused("old", "ERR_STORE_OUTDATED", named);
+    expect(message).toContain("--chain CHAIN --take-over");
+    const error = await launch({ data: at("empty"), ...named }).catch((thrown) => thrown);
+    expect(problemOf(error)).toMatch(/no single answer.*\(ERR_INVALID_ARGUMENT\)$/);
+    expect(await restored("--chain", "2")).toBe("a,b");
+    expect(await serveOnce("old", "y", takingOver)).toBe("a,x,y");
+    expect(await restored()).toBe("a,x,y");
+  });
+
+  test.each(["idle", "busy"])("so does an undetected copy that is %s, and the real store starts", async (mood) => {
+    await serveOnce("data", "a", named);
+    cpSync(at("data"), at("snapshot"), { recursive: true, filter: (path) => !path.includes("/home-") });
+    await serveOnce("data", "b", named);
+    unmount();
+    Object.assign(limits, { archiveLookMs: 20 });
+    const old = await launch({ data: at("snapshot"), ...named });
+    await until(() => old.events.includes("backupBegan"));
+    if (mood === "busy") await ship(old, "x");
+    copy("disk", "archive");
+    await expect(old.server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
+    expect(await serveOnce("data", "c", named)).toBe("a,b,c");
+  });
+});
+
+test("another deployment that has started on an empty mount point exits before it writes to the archive", async () => {
+  await serveOnce("data", "a");
+  copy("data", "clone");
+  const before = files();
+  const mount = unmount();
+  const staging = await launch({ data: at("clone"), ...STAGING });
+  await ship(staging, "x");
+  mount();
+  await expect(stopAfterCommand(staging)).rejects.toMatchObject({ code: "ERR_ARCHIVE_NOT_OWNED" });
+  expect(files()).toEqual(before);
+});
+
+test("an upload does not create the folder of its chain", async () => {
+  const upload = new Archive(at("archive"), undefined).write("chain/log", { type: "Entries", payloads: [] });
+  await expect(upload).rejects.toThrow("ENOENT");
+});
+
+test("a move leaves no gap in the archive", async () => {
+  const first = await launch({ data: at("data") });
+  await ship(first, "a");
+  await first.server.retire();
+  await writeFile(at("file"), first.server.backup());
+  await first.stop();
+  expect(await restore(at("file"), "--data", at("moved"), "--move")).toMatchObject({ code: 0 });
+  expect(await serveOnce("moved", "b")).toBe("a,b");
+  expect(await restore(at("archive"), "--verify")).toMatchObject({ code: 0 });
+  // Without the moved store's snapshot, a restore replays the entry that has retired the first one.
+  for (const path of files()) if (/\/000002-.*\/snapshot-/.test(path)) rmSync(path);
+  expect(await restored()).toBe("a,b");
 });
 
 test("another deployment neither restores itself nor starts from a copy, until it takes over", async () => {

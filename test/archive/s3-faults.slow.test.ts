@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -119,6 +119,35 @@ describeWithS3("behind a faulty proxy", (kind) => {
     const record = await archive.replaceOwner(before, claimant);
     await expect(archive.replaceOwner(before, claimant)).rejects.toMatchObject({ code: "ERR_ARCHIVE_NOT_OWNED" });
     expect(await archive.ownerRecord()).toEqual(record);
+  });
+
+  test("an older copy leaves no file in a bucket that gets its archive back during an upload", async () => {
+    const [real, empty] = [await bucket(), await bucket()];
+    await (await run(real.to, "a", { owner: "shop" })).stop();
+    cpSync(at("data"), at("old"), { recursive: true });
+    await (await run(real.to, "b", { owner: "shop" })).stop();
+    const { Contents: before } = await admin.send(new sdk.ListObjectsV2Command({ Bucket: real.Bucket }));
+    const { client, server } = await start("old", { continuousBackup: { to: empty.to, owner: "shop" } });
+    await until(() => server.status().continuousBackup?.ageMs === 0);
+    let isReplaced = false;
+    fault = async ({ method }, _, relay) => {
+      if (method === "PUT" && !isReplaced) {
+        isReplaced = true;
+        const { Contents = [] } = await admin.send(new sdk.ListObjectsV2Command({ Bucket: empty.Bucket }));
+        for (const { Key } of Contents) await admin.send(new sdk.DeleteObjectCommand({ Bucket: empty.Bucket, Key }));
+        for (const { Key } of before ?? [])
+          await admin.send(
+            new sdk.CopyObjectCommand({ Bucket: empty.Bucket, Key, CopySource: `${real.Bucket}/${Key}` }),
+          );
+      }
+      return relay();
+    };
+    await order(client, "x");
+    await until(() => isReplaced);
+    order(client, "y").catch(() => {});
+    await expect(server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
+    const { Contents } = await admin.send(new sdk.ListObjectsV2Command({ Bucket: empty.Bucket }));
+    expect(Contents?.map(({ Key }) => Key)).toEqual(before?.map(({ Key }) => Key));
   });
 
   test("a server starts although its archive does not answer", async () => {

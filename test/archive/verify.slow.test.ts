@@ -209,7 +209,7 @@ test("a member that saw the store begin warns of an empty archive when it first 
     migrator: undefined,
     codeVersion: 1,
     refusesEntries: false,
-    isOnDisk: false,
+    kind: { place: "directory", isOnDisk: false },
     wasCopy: () => false,
     fail: (error) => expect.fail(error.message),
     confirm: async () => {},

@@ -195,7 +195,7 @@ export class ArchiveModel {
       deployment: undefined,
       admittedUnder: undefined,
       isRestorePending: false,
-      isOnDisk: false,
+      kind: { place: "directory", isOnDisk: false },
       isCopy: false,
     };
     const candidate = { ...unnamed, storeId: STORE_ID, history, writer, newestUnixMs: this.#now };
@@ -339,6 +339,7 @@ function placeOf(files: Map<string, Uint8Array>): Place {
     },
     create: () => Promise.reject(new Error("the model has no owner")),
     read: async (path) => files.get(path),
+    has: async (path) => files.has(path),
     folders: async () => [...new Set(pathsAt("").map((path) => path.slice(0, path.indexOf("/"))))],
     files: async (folder, prefix = "") => pathsAt(`${folder}/${prefix}`).map((path) => path.slice(folder.length + 1)),
     async remove(folder, names) {

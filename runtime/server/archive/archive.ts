@@ -90,14 +90,20 @@ export class Archive {
     return bytes && unsealPlain(path, bytes, decodeOriginMessage);
   }
 
+  /** Only this creates a chain's folder, so that no later upload begins the chain anew on another disk. */
   async writeOrigin(chain: Chain, origin: Origin): Promise<void> {
     const path = originPath(chain);
+    await this.#place.makeFolder?.(chain.name).catch(this.#unavailable);
     await this.#place.write(path, sealPlain(path, encodeOriginMessage(origin))).catch(this.#unavailable);
   }
 
   async ownerRecord(): Promise<OwnerRecord> {
     const number = lastOwnerNumberIn(await this.#place.files(OWNER_FOLDER).catch(this.#unavailable));
     return { number, owner: number === 0 ? undefined : await this.#ownerIn(ownerPath(number)) };
+  }
+
+  async has(path: string): Promise<boolean> {
+    return this.#place.has(path).catch(this.#unavailable);
   }
 
   async hasOwnerRecord(number: number): Promise<boolean> {
@@ -109,6 +115,7 @@ export class Archive {
     const number = before.number + 1;
     const path = ownerPath(number);
     const owner: Owner = { ...store, type: "Owner", atUnixMs: Date.now(), nonce: newEpoch() };
+    await this.#place.makeFolder?.(OWNER_FOLDER).catch(this.#unavailable);
     await this.#place.create(path, sealPlain(path, encodeOwnerMessage(owner))).catch(this.#unavailable);
     // The write's own result would not do: its retry fails at the file of its first try.
     if ((await this.#ownerIn(path))?.nonce === owner.nonce) return { number, owner };
@@ -155,6 +162,12 @@ export class Archive {
     if (names.includes(ORIGIN)) await this.#removeNamed(chain, [ORIGIN]);
     if (names.length === 0) this.#emptied.add(chain.name);
     return names.length > 0;
+  }
+
+  /** Removes a chain if the storage permits that. In any case `chains` leaves it out from now on. */
+  async discard(chain: Chain): Promise<void> {
+    this.#emptied.add(chain.name);
+    await this.remove(chain).catch(() => {});
   }
 
   /** Removes the parts that a leader has uploaded. Those of a repair stay, because it may still be running. */

@@ -13,6 +13,7 @@ export function directoryPlace(directory: string): Place {
   const namesIn = (folder: string) => readdir(join(root, folder)).catch(ifMissing([]));
   return {
     name: root,
+    makeFolder: (folder) => makeDirectory(join(root, folder)),
     async write(path, bytes) {
       const target = join(root, path);
       const draft = `${target}.new`;
@@ -35,6 +36,7 @@ export function directoryPlace(directory: string): Place {
       await syncDirectory(dirname(target));
     },
     read: (path) => readFile(join(root, path)).catch(ifMissing(undefined)),
+    has: (path) => stat(join(root, path)).then(() => true, ifMissing(false)),
     folders: () => namesIn(""),
     files: async (folder, prefix = "") => (await namesIn(folder)).filter((name) => name.startsWith(prefix)),
     async remove(folder, names) {
@@ -47,7 +49,6 @@ export function directoryPlace(directory: string): Place {
 }
 
 async function writeFlushed(path: string, bytes: Uint8Array, flags: "w" | "wx"): Promise<void> {
-  await makeDirectory(dirname(path));
   const file = await open(path, flags, 0o600);
   try {
     await file.writeFile(bytes);

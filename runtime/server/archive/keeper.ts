@@ -59,6 +59,11 @@ export class ArchiveKeeper {
     );
   }
 
+  /** Notes that the archive has the chains of earlier leaders, as it does once its disk is mounted. */
+  foundEarlierChains(): void {
+    this.#warnings.set("was_empty", undefined);
+  }
+
   /** Call this regularly while the leader's chain is complete. `chains` are all, newest first. */
   async check(opening: Opening, chains: readonly Chain[]): Promise<void> {
     const { chain: own, origin, tree, reused } = opening;

@@ -11,14 +11,16 @@ import {
   type Objection,
   type OwnerRecord,
   objectionTo,
+  type StoreKind,
 } from "./history/ownership.ts";
+import { parentOf } from "./history/succession.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
 import { type OwnershipError, refusalOf, takeOverCode } from "./owner-refusals.ts";
 import { readView } from "./read-tree.ts";
 
 export interface GuardedStore {
   readonly replicated: ReplicatedState;
-  readonly isOnDisk: boolean;
+  readonly kind: StoreKind;
   wasCopy(): boolean;
 }
 
@@ -31,6 +33,7 @@ export class OwnerGuard {
   /** The archive as it was before the store was loaded, until the store has passed. */
   #atStart: ArchiveView | undefined;
   #admittedUnder: OwnerRecord | undefined;
+  #admittedWriter: string | undefined;
 
   constructor(options: CheckedContinuousBackup, store: GuardedStore) {
     this.#options = options;
@@ -86,6 +89,7 @@ export class OwnerGuard {
       });
     }
     this.#admittedUnder = record;
+    this.#admittedWriter = writer;
     this.isUnchecked = false;
   }
 
@@ -113,7 +117,9 @@ export class OwnerGuard {
     // fails. The other writer may be a test, or this very cluster, which gets its name in a rolling restart.
     const hasPassedUnnamed = store.deployment === undefined && this.#admittedUnder?.number === 0;
     const isTakenOver = (view.record.owner?.deposed.length ?? 0) > 0;
-    return hasPassedUnnamed && !isTakenOver ? new Error(refusal.message) : refusal;
+    // A leader that the archive does not know was compared with another one, such as an empty mount point.
+    const hasPassedElsewhere = store.writer === this.#admittedWriter && parentOf(view.tree, store) === undefined;
+    return hasPassedUnnamed && !isTakenOver && !hasPassedElsewhere ? new Error(refusal.message) : refusal;
   }
 
   #candidate(writer: string | undefined): Candidate {
@@ -123,7 +129,7 @@ export class OwnerGuard {
       storeId: service.identity?.storeId,
       history,
       newestUnixMs,
-      isOnDisk: this.#store.isOnDisk,
+      kind: this.#store.kind,
       isCopy: this.#store.wasCopy(),
       isRestorePending: service.owedGap !== undefined,
       writer,

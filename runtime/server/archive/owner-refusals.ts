@@ -7,6 +7,7 @@ import {
   hasAllEntries,
   type Objection,
   type OwnerRecord,
+  type StoreKind,
 } from "./history/ownership.ts";
 import type { Branch, ChainNode } from "./history/tree.ts";
 import { lastFileOf } from "./names.ts";
@@ -41,8 +42,7 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
   const { record, tree } = view;
   const histories = `This store ends with entry ${store.history.index} of ${timeOf(store.newestUnixMs)}, and ${archivedHistory(view)}`;
   // `--take-over` keeps the recorded name, so another deployment takes over at its start.
-  const flags = `${store.isOnDisk ? " --on-disk" : ""}${objection === "otherDeployment" ? "" : " --take-over"}`;
-  const restore = `run hawser restore ${quoted(address)} --data NEW_DIR${flags} (in a cluster, --etcd with a new --prefix), and start on that store`;
+  const restore = restoreAdvice(store.kind, view, address, objection !== "otherDeployment");
   const takeOver = takeOverAdvice(view, store.deployment);
   const forArchive = `To continue the archive's history, keep this store aside, ${restore}`;
   const forStore = `To continue this store's history, and give up what only the archive has, ${takeOver}`;
@@ -92,6 +92,15 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
   }
 }
 
+function restoreAdvice(kind: StoreKind, { tree }: ArchiveView, address: string, takesOver: boolean): string {
+  const { flags, next } = RESTORES[kind.place];
+  const command = [`hawser restore ${quoted(address)}`, flags];
+  if (kind.isOnDisk) command.push("--on-disk");
+  if (tree.live.length > 1) command.push("--chain CHAIN");
+  if (takesOver) command.push("--take-over");
+  return `run ${command.join(" ")}, and ${next}`;
+}
+
 /** A restored store has left the archive's history on purpose, and may still have all of its entries. */
 function lacksEntries(store: Candidate, { tree }: ArchiveView): boolean {
   return tree.live.length > 0 && !hasAllEntries({ ...store, history: { ...store.history, restoreIndex: 0 } }, tree);
@@ -119,7 +128,7 @@ function takeOverAdvice(view: ArchiveView, deployment: string | undefined): stri
   return `start once with BACKUP_TAKE_OVER=${code}`;
 }
 
-function archivedHistory({ tree }: ArchiveView): string {
+export function archivedHistory({ tree }: ArchiveView): string {
   const ends = tree.live.map((branch) => {
     const [head] = branch.nodes;
     const { index, atUnixMs } = lastFileOf(head) ?? head.origin;
@@ -139,9 +148,18 @@ function timeOf(unixMs: number): string {
 }
 
 /** Quotes a text for a shell, which would take the `&` of an address for its own. */
-function quoted(text: string): string {
+export function quoted(text: string): string {
   return /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
+const RESTORES = {
+  directory: { flags: "--data NEW_DIR", next: "start on that store" },
+  cluster: { flags: "--etcd ETCD --prefix NEW_PREFIX", next: "start all members with that ETCD_PREFIX" },
+  clusterWithSnapshots: {
+    flags:
+      "--etcd ETCD --prefix NEW_PREFIX --snapshots SNAPSHOTS --member MEMBER --snapshots-address SNAPSHOTS_ADDRESS",
+    next: "start all members with that ETCD_PREFIX, beginning with the one whose settings the command has",
+  },
+} as const;
 const MAY_BE_TEST = "If that store was a test with these settings, stop it, and continue this store's history";
 const FOR_COPY = "If this server is a copy for tests, set BACKUP_TO=off";

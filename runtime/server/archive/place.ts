@@ -2,12 +2,16 @@
 export interface Place {
   /** For messages. It has no secret. */
   readonly name: string;
+  /** Given if a file needs its folder to exist. */
+  makeFolder?(folder: string): Promise<void>;
   /** Stores a whole file durably, or nothing. A write that rejects may have stored it, or may yet do so. */
   write(path: string, bytes: Uint8Array): Promise<void>;
   /** Like `write`, but leaves an existing file as it is. Read the file to learn which of several writers has won. */
   create(path: string, bytes: Uint8Array): Promise<void>;
   /** Resolves with `undefined` if there is no such file. */
   read(path: string): Promise<Uint8Array | undefined>;
+  /** Needs no permission to read the file. */
+  has(path: string): Promise<boolean>;
   /** The names of the folders. A place that was never written has none. */
   folders(): Promise<readonly string[]>;
   /** The names of a folder's files that begin with `prefix`. */

@@ -39,6 +39,7 @@ export function s3Place(address: string, onRetry?: OnRetry): Place {
       });
     },
     read: (path) => reader.read(path),
+    has: (path) => reader.has(path),
     folders: () => reader.list("", "", "folders"),
     files: (folder, start = "") => reader.list(`${folder}/`, start, "files"),
     // Stores differ in the checksum that they want for a deletion of many objects, and some lack that call.

@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
 import { limits } from "../limits.ts";
 import type { OnRetry } from "./place.ts";
-import { type Attempt, type S3Connection, S3Error, type Sdk } from "./s3-connection.ts";
+import { type Attempt, type S3Connection, S3Error, type Sdk, statusOf } from "./s3-connection.ts";
 import { FILE_BYTES_MAX } from "./sealing.ts";
 
 interface S3Folder {
@@ -18,6 +18,8 @@ export class S3Reader {
   readonly #folder: S3Folder;
   readonly #onRetry: OnRetry | undefined;
   #hasAnswered = false;
+  /** Set once the provider has refused the head of a file that it lists. */
+  #onlyLists = false;
 
   constructor(connection: S3Connection, folder: S3Folder, onRetry: OnRetry | undefined) {
     this.#connection = connection;
@@ -52,6 +54,22 @@ export class S3Reader {
     return this.#withRetries(path, get, () => sizeMax).catch((error) =>
       isMissing(error) ? undefined : Promise.reject(error),
     );
+  }
+
+  /** Providers charge less for a head than for a listing. But its errors have no body, so only a listing proves an absence. */
+  async has(path: string): Promise<boolean> {
+    const { sdk, Bucket, prefix } = this.#folder;
+    const head = ({ client, options, watch }: Attempt) =>
+      client.send(watch(new sdk.HeadObjectCommand({ Bucket, Key: prefix + path })), options);
+    let status: number | undefined;
+    try {
+      if (!this.#onlyLists && (await this.#connection.request(head)).ETag) return true;
+    } catch (error) {
+      status = statusOf((error as S3Error).cause ?? error);
+    }
+    const isListed = (await this.list("", path, "files")).includes(path);
+    this.#onlyLists ||= isListed && status === FORBIDDEN;
+    return isListed;
   }
 
   async list(folder: string, start: string, kind: "folders" | "files"): Promise<readonly string[]> {
@@ -108,6 +126,7 @@ export class S3Reader {
   }
 }
 
+const FORBIDDEN = 403;
 const PAUSE_MIN_MS = 250;
 const PAUSE_MAX_MS = 10_000;
 const FIRST_TIMEOUT_FRACTION = 1 / 15;

@@ -90,7 +90,10 @@ function bodyOf(path: string, file: FileMessage, key: string | undefined): Uint8
     return file.body;
   }
   if (key === undefined) throw new InvalidArgumentError(`${path} is encrypted: set HAWSER_BACKUP_KEY`);
-  if (!idOf(key).equals(file.keyId)) throw new InvalidArgumentError(`${path} is encrypted with another key`);
+  if (!idOf(key).equals(file.keyId))
+    throw new InvalidArgumentError(
+      `${path} is encrypted with another key: set HAWSER_BACKUP_KEY to the key that the server had then`,
+    );
   const decipher = createDecipheriv(CIPHER, ...secretsOf(key, file.salt));
   decipher.setAAD(Buffer.from(path)).setAuthTag(file.mac);
   try {

@@ -1,4 +1,6 @@
+import { readLogEntry } from "../../engine/log-reading.ts";
 import { encodeEntry } from "../../protocol/replicated/entry-format.ts";
+import type { LogFormat } from "../../protocol/replicated/log-formats.ts";
 import type { Point } from "./names.ts";
 
 /** An applied entry of the log. */
@@ -27,6 +29,13 @@ export function withGapFilled(entry: ShippedEntry, gapLength: number): readonly 
     epochBefore: position === 0 ? entry.epochBefore : epoch,
     payload: position === gapLength ? entry.payload : filler,
   }));
+}
+
+/** A restore must not retire its store. The rest of that entry is archived, because the moved store continues after it. */
+export function withoutRetirement(payload: Uint8Array, format: LogFormat): Uint8Array {
+  const entry = readLogEntry({ index: 0, term: 0, payload });
+  const service = entry.service?.filter(({ type }) => type !== "Retire");
+  return encodeEntry({ ...entry, type: "LogEntry", service }, format);
 }
 
 /** The entries for a gap of this length fit into one file of the archive. */

@@ -33,6 +33,8 @@ export type ShipperEvent =
   /** `spareBytes`: the space for entries that a restore would find on a disk like this member's, if that limits them. */
   | { readonly type: "logStored"; readonly task: Task; readonly spareBytes?: number | undefined }
   | { readonly type: "looked"; readonly task: Task; readonly finding: Finding }
+  /** Nothing was uploaded, because the archive no longer has this chain as it was written. */
+  | { readonly type: "lost"; readonly task: Task; readonly chain: Chain }
   | { readonly type: "failed"; readonly task: Task; readonly problem: string };
 
 export interface StoredParts {
@@ -202,6 +204,7 @@ export class ShipperCore {
     else if (event.type === "partsStored") term.unmarked = event;
     else if (event.type === "markStored") term.markStored(now);
     else if (event.type === "looked") term.checked(event.finding, now, this.#limits);
+    else if (event.type === "lost") term.lost(event.chain, task);
     else if (event.type === "failed" && task.type === "open") term.wanted ??= task.cause;
     else if (event.type === "logStored" && task.type === "storeLog") {
       const bytes = task.entries.reduce((sum, entry) => sum + costOf(entry), 0);
@@ -307,6 +310,8 @@ class Term {
   /** Set from a check that finds another writer, until checks have found none for long enough. */
   #rivalSeenAt: number | undefined;
   #hasLoss = false;
+  /** Set while the entries wait for the next chain. */
+  #isChainLost = false;
   #retakenAt = Number.NEGATIVE_INFINITY;
 
   constructor(now: number) {
@@ -315,7 +320,7 @@ class Term {
   }
 
   get chain(): Chain | undefined {
-    return this.opening?.chain;
+    return this.#isChainLost ? undefined : this.opening?.chain;
   }
 
   versionChanged(): void {
@@ -338,6 +343,7 @@ class Term {
     const { origin, reused } = opening;
     this.opening = opening;
     this.unstored = undefined;
+    this.#isChainLost = false;
     this.openedAt = now;
     this.logBytes = 0;
     this.attempts = 0;
@@ -356,8 +362,22 @@ class Term {
     this.snapshotBytes = this.unmarked?.byteLength;
     this.unmarked = undefined;
     this.checkDueAt = now;
+    if (this.#isChainLost) return;
     this.#hasLoss = false;
     if (!this.hasGap) this.unsafeSince = undefined;
+  }
+
+  lost(chain: Chain, task: Task): void {
+    if (task.type === "storeMark") this.unmarked = undefined;
+    if (chain !== this.chain) return;
+    this.#isChainLost = true;
+    this.#replaceLostFiles();
+  }
+
+  #replaceLostFiles(): void {
+    this.#hasLoss = true;
+    this.unsafeSince ??= this.openedAt;
+    this.wanted = "Repair";
   }
 
   /** The newest state must not depend on a damaged file. */
@@ -371,9 +391,7 @@ class Term {
     const turnMs = RIVAL_CHECKS * archiveLookMs;
     this.checkDueAt = now + archiveLookMs;
     if (finding === "loss") {
-      this.#hasLoss = true;
-      this.unsafeSince ??= this.openedAt;
-      this.wanted = "Repair";
+      this.#replaceLostFiles();
     } else if (finding === "renumber") {
       this.wanted = "Repair";
     } else if (finding === "rival") {

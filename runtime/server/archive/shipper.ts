@@ -15,6 +15,7 @@ import { withTimeout } from "../../shell/with-timeout.ts";
 import { limits } from "../limits.ts";
 import type { Archive } from "./archive.ts";
 import { ArchiveProbe } from "./archive-probe.ts";
+import { ChainLostError, ChainWriter } from "./chain-writer.ts";
 import { isReplayable, releaseOf } from "./history/code-changes.ts";
 import type { ArchiveView } from "./history/ownership.ts";
 import { ArchiveKeeper, type KeepingMember } from "./keeper.ts";
@@ -26,7 +27,7 @@ import { OwnershipError } from "./owner-refusals.ts";
 import { programDigest } from "./program-digest.ts";
 import { readView } from "./read-tree.ts";
 import { idOf } from "./sealing.ts";
-import type { ShippedEntry } from "./shipped-entries.ts";
+import { type ShippedEntry, withoutRetirement } from "./shipped-entries.ts";
 import {
   type ContinuousBackupStatus,
   type Finding,
@@ -77,6 +78,11 @@ export class Shipper {
   #hasSkipped: boolean;
   /** The paths of the files that were stored since the last chain began. */
   #written: string[] = [];
+  readonly #chainWriters = new WeakMap<Chain, ChainWriter>();
+  /** The chain whose origin was last sent, successfully or not. */
+  #triedChain: Chain | undefined;
+  /** The names of the chains that the archive had when it was last compared with the store. */
+  #comparedChains = new Set<string>();
   /** The last chain of this leadership, and the entry of the snapshot that completes it. */
   #current: { readonly opening: Opening; snapshotIndex: number | undefined } | undefined;
   /** Set until this leadership has a snapshot, if this code may be unable to replay the archive's entries of that release. */
@@ -113,7 +119,7 @@ export class Shipper {
   applying(stored: Uint8Array): (applied: Pick<LogEntry, "service" | "skips">) => void {
     const { replicated } = this.#member;
     const { service, appliedIndex: indexBefore } = replicated;
-    const [payload, epochBefore, { version, format }] = [
+    const [copy, epochBefore, { version, format, isRetired: wasRetired }] = [
       Buffer.from(stored),
       service.epochs.at(-1)?.epoch ?? 0,
       service,
@@ -123,9 +129,10 @@ export class Shipper {
       this.#hasSkipped ||= applied.skips !== undefined;
       if (indexBefore === 0 && replicated.newestUnixMs >= this.#createdAtUnixMs)
         this.#newStoreUnixMs = replicated.newestUnixMs;
-      // Skips the entries of a retired store, because a restore must not retire its store, and those of format 1, which
-      // cannot tell histories apart.
-      if (service.isRetired || !hasServiceState(service.format)) return;
+      // Skips the entries of a retired store, which its successor may lack, and those of format 1, which cannot tell
+      // histories apart.
+      if (wasRetired || !hasServiceState(service.format)) return;
+      const payload = service.isRetired ? withoutRetirement(copy, service.format) : copy;
       const epoch = service.epochs.at(-1)?.epoch ?? 0;
       const entry = { index: replicated.appliedIndex, epoch, atUnixMs: replicated.newestUnixMs, epochBefore, payload };
       // A restore starts at a snapshot, so it never needs what precedes the first entry.
@@ -228,7 +235,7 @@ export class Shipper {
     if (source === undefined || current === undefined) return false;
     if (current.snapshotIndex === this.#member.replicated.appliedIndex) return false;
     const { storeId, writer } = current.opening.chain;
-    const view = await readView(this.#archive, storeId);
+    const view = await this.#readView(storeId);
     // A stopped member cannot confirm its leadership, and must not number a chain above those of a successor.
     if (view.tree.nodes[0]?.chain.writer !== writer || writer !== this.#writer) return false;
     const opening = await this.#openOn(view, { storeId, writer }, "Routine");
@@ -267,6 +274,7 @@ export class Shipper {
 
   async #perform(task: Task): Promise<void> {
     const failed = (error: unknown): ShipperEvent => {
+      if (error instanceof ChainLostError) return { type: "lost", task, chain: error.chain };
       if (error instanceof OwnershipError) {
         // Nothing more may be uploaded, so the stop has nothing to wait for or to report.
         this.setLeading(false);
@@ -301,12 +309,17 @@ export class Shipper {
     const writer = this.#writer ?? "";
     const identity = () => this.#member.replicated.service.identity?.storeId;
     if (identity() === undefined) await this.#member.confirm();
-    const view = await readView(this.#archive, identity());
+    const view = await this.#readView(identity());
     // Confirms the leadership, because a former leader must not number a chain above those of its successor.
     await this.#member.confirm();
     const storeId = identity();
     if (storeId === undefined) throw new Error("a log in format 1 cannot be archived: run hawser upgrade");
     return this.#openOn(view, { storeId, writer }, cause);
+  }
+
+  async #readView(storeId: string | undefined): Promise<ArchiveView> {
+    if (this.#current !== undefined) await this.#writerOf(this.#current.opening.chain).discardStrays();
+    return readView(this.#archive, storeId);
   }
 
   async #openOn(
@@ -317,6 +330,7 @@ export class Shipper {
     await this.guard.admit(view, writer);
     const { tree } = view;
     const chains = tree.nodes.map(({ chain }) => chain);
+    this.#comparedChains = new Set(chains.map(({ name }) => name));
     const foreign = chains.find((chain) => chain.storeId !== storeId);
     if (foreign !== undefined) {
       const advice = "if this server should have its data, stop it and restore; otherwise give it another place";
@@ -327,6 +341,7 @@ export class Shipper {
     // A follower that saw the store begin may first lead weeks later, with a disk that is not mounted.
     const isStoreNew = unixMs - (this.#newStoreUnixMs ?? Number.NEGATIVE_INFINITY) < NEW_STORE_MS;
     if (chains.length === 0 && !isStoreNew) this.#keeper?.foundEmpty();
+    if (chains.some((other) => other.writer !== writer)) this.#keeper?.foundEarlierChains();
     const chain = chainOf((chains[0]?.number ?? 0) + 1, unixMs, storeId, writer);
     const { history } = this.#member.replicated;
     const atUnixMs = Math.floor(unixMs);
@@ -353,7 +368,12 @@ export class Shipper {
 
   async #storeOrigin(opening: Opening): Promise<void> {
     const { chain, origin, reused } = opening;
+    // The archive that answers after a failure may be another one than this chain was opened on.
+    if (chain === this.#triedChain) await this.#readmit(chain);
+    this.#triedChain = chain;
     await this.#archive.writeOrigin(chain, origin);
+    this.#chainWriters.set(chain, new ChainWriter(this.#archive, chain));
+    this.#comparedChains.add(chain.name);
     this.#written = [originPath(chain)];
     if (chain.writer === this.#writer) this.#current = { opening, snapshotIndex: undefined };
     if (reused !== undefined) this.#chainIsComplete(chain, reused.snapshot);
@@ -378,9 +398,11 @@ export class Shipper {
     // Parts are removed before the upload, so that attempts and restarts which keep failing do not fill the storage.
     if (attempt > 1) await this.#archive.removeParts(chain);
     if (this.#current !== undefined) await this.#keeper?.removeAbandonedParts(this.#current.opening);
-    const stored = await uploadParts(this.#archive, upload, source, () => {
+    const write = async (path: string, content: ContentMessage) => {
       if (chain.writer !== this.#writer) throw new Error("this member no longer leads");
-    });
+      await this.#writerOf(chain).write(path, content);
+    };
+    const stored = await uploadParts({ write }, upload, source);
     this.#written.push(...partPathsOf(stored.snapshot));
     return stored;
   }
@@ -394,7 +416,7 @@ export class Shipper {
 
   /** Asks again whether this store is the owner. A former leader may only lag behind, so it must not judge that. */
   async #readmit({ storeId, writer }: Chain): Promise<void> {
-    const view = await readView(this.#archive, storeId);
+    const view = await this.#readView(storeId);
     await this.#member.confirm();
     await this.guard.admit(view, writer);
   }
@@ -402,8 +424,12 @@ export class Shipper {
   async #write(chain: Chain, path: string, content: ContentMessage): Promise<void> {
     // One more entry of a replaced store would make its history live again.
     if (await this.guard.hasNewerRecord()) await this.#readmit(chain);
-    await this.#archive.write(path, content);
+    await this.#writerOf(chain).write(path, content);
     this.#written.push(path);
+  }
+
+  #writerOf(chain: Chain): ChainWriter {
+    return this.#chainWriters.get(chain) as ChainWriter;
   }
 
   async #check(opening: Opening): Promise<Finding> {
@@ -416,7 +442,10 @@ export class Shipper {
       await this.#member.confirm();
       return "rival";
     }
-    // Deleted chains have come back. Retention and older releases go by the numbers, so the next chain must be above them.
+    // Deleted chains that have come back may show that this store is outdated.
+    if (chains.some(({ name }) => !this.#comparedChains.has(name))) await this.#readmit(own);
+    this.#comparedChains = new Set(chains.map(({ name }) => name));
+    // Retention and older releases go by the numbers, so the next chain must be above them.
     if (chains.some(({ name, number }) => number >= own.number && name !== own.name)) return "renumber";
     await this.#keeper?.check(opening, chains);
     return undefined;

@@ -6,12 +6,11 @@ import { PART_BYTES, type StoredParts } from "./shipper-core.ts";
 /** Yields the bytes of a backup, and shows each chunk of its snapshot to `see`. */
 export type BackupSource = (see: (chunk: Uint8Array) => void) => AsyncIterable<Uint8Array>;
 
-/** Uploads a snapshot without its marker. `beforePart` can end the upload by throwing. */
+/** Uploads a snapshot without its marker. */
 export async function uploadParts(
-  archive: Archive,
+  archive: Pick<Archive, "write">,
   { chain, attempt }: Pick<SnapshotFile, "chain" | "attempt">,
   source: BackupSource,
-  beforePart?: () => void,
 ): Promise<StoredParts> {
   let point: Point | undefined;
   let [partCount, byteLength] = [0, 0];
@@ -19,7 +18,6 @@ export async function uploadParts(
     point ??= pointOf(chunk);
   });
   for await (const part of inParts(bytes)) {
-    beforePart?.();
     partCount += 1;
     byteLength += part.length;
     await archive.write(partPath({ chain, attempt }, partCount), { type: "BackupPart", bytes: part });

@@ -1,11 +1,12 @@
 import type { Member } from "../../../generated/protocol/messages.ts";
-import { NotLeaderError, UnavailableError } from "../../engine/consensus.ts";
+import { type ConsensusEngine, NotLeaderError, UnavailableError } from "../../engine/consensus.ts";
 import type { MemberCore } from "../../protocol/member/member-core.ts";
 import type { Answers, MemberState } from "../../protocol/member/member-events.ts";
 import { readNotes } from "../../protocol/member/member-notes.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { rulesOf } from "../../release/rules.ts";
+import type { StoreKind } from "../archive/history/ownership.ts";
 import { Shipper } from "../archive/shipper.ts";
 import type { BackupSource } from "../archive/snapshot-upload.ts";
 import { backupFrames } from "../backup/backup-file.ts";
@@ -51,7 +52,7 @@ export class MemberBackups {
         migrator: migratorOf(state.stateMachine),
         codeVersion: state.versions.version,
         refusesEntries: options.refuseEntries.length > 0,
-        isOnDisk: storage?.isOnDisk === true,
+        kind: { place: placeOf(options.engine), isOnDisk: storage?.isOnDisk === true },
         wasCopy: () => options.engine.home?.wasCopy === true,
         confirm: () => shell.call({ type: "confirm" }),
         backup: (see) => this.backup(see),
@@ -171,4 +172,9 @@ export class MemberBackups {
     this.#copies.set(copyId, store);
     return this.#shell.call({ type: "backup", copyId }).finally(() => this.#copies.delete(copyId));
   }
+}
+
+function placeOf({ isSingleMember, stateHome }: ConsensusEngine): StoreKind["place"] {
+  if (isSingleMember) return "directory";
+  return stateHome === undefined ? "cluster" : "clusterWithSnapshots";
 }

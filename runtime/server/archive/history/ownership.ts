@@ -22,6 +22,12 @@ export interface ArchiveView {
   readonly tree: HistoryTree;
 }
 
+/** Decides the flags with which `hawser restore` replaces a store. `clusterWithSnapshots`: the members keep them on their disks. */
+export interface StoreKind {
+  readonly place: "directory" | "cluster" | "clusterWithSnapshots";
+  readonly isOnDisk: boolean;
+}
+
 /** A store that wants to serve and to write. */
 export interface Candidate {
   readonly deployment: string | undefined;
@@ -29,7 +35,7 @@ export interface Candidate {
   readonly storeId: string | undefined;
   readonly history: History;
   readonly newestUnixMs: number;
-  readonly isOnDisk: boolean;
+  readonly kind: StoreKind;
   /** Whether the engine has found the store in another location. Many copies go unnoticed. */
   readonly isCopy: boolean;
   /** Whether the store was restored, and its log does not say so yet. */

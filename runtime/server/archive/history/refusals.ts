@@ -14,7 +14,7 @@ export function noSuchState(): Error {
 
 export function ambiguous(problem: string): Error {
   return new InvalidArgumentError(
-    `the archive has no single answer, because ${problem}: see --list, and choose by --chain. The last event backupBegan in a server's log names its newest chain`,
+    `the archive has no single answer, because ${problem}: see hawser restore ARCHIVE --list, and restore with --chain NAME --take-over. The last event backupBegan in a server's log names its newest chain`,
   );
 }
 

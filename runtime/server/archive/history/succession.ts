@@ -43,15 +43,51 @@ export function originOf(tree: HistoryTree, leader: Successor): Origin {
   return { type: "Origin", cause, atUnixMs, index, epochs, branchIndex, continues, replaces, restores, code };
 }
 
-/** The branch that a store continues: that of its own chains, or a live one of which it has every entry. */
+/**
+ * The branch that a store continues: that of its own chains, or a live one of which it has every entry. A branch that has
+ * missed a history gives its store no such standing.
+ */
 export function parentOf(
   tree: HistoryTree,
   { writer, history }: { readonly writer: string | undefined; readonly history: History },
 ): Branch | undefined {
-  return (
+  const parent =
     tree.branches.find(({ nodes }) => nodes.some(({ chain }) => chain.writer === writer)) ??
-    tree.live.find(({ nodes }) => hasReached(history, positionOf(nodes[0].history)))
-  );
+    tree.live.find(({ nodes }) => hasReached(history, positionOf(nodes[0].history)));
+  if (parent === undefined || hasMissedHistory(tree, parent)) return undefined;
+  // A store that has written nothing since it found the archive empty has no branch of its own yet.
+  const isIdleFirst = ({ chain, origin }: ChainNode) =>
+    chain.writer === writer && origin.cause === "First" && origin.index === history.index;
+  return parent.nodes.some(isIdleFirst) && parent.nodes[0].history.index > history.index ? undefined : parent;
+}
+
+/**
+ * Whether a leader of this branch found the archive empty while chains with other entries were away. Those chains would have
+ * refused it. A branch that has that leader's entries, or replaces them, came later, and is only a rival.
+ */
+function hasMissedHistory({ live }: HistoryTree, own: Branch): boolean {
+  const firsts = own.nodes.filter(({ origin }) => origin.cause === "First");
+  return live.some((other) => {
+    const [head] = other.nodes;
+    if (contains(own.nodes[0].history, head) || replacesWriterOf(own, head)) return false;
+    return firsts.some((first) => !hasEntriesOf(head.history, first) && !replacesWriterOf(other, first));
+  });
+}
+
+/** A restored store still has the entries before its restore. */
+function contains(history: History, node: ChainNode): boolean {
+  return hasReached({ ...history, restoreIndex: 0 }, positionOf(node.history));
+}
+
+function replacesWriterOf({ nodes }: Branch, { chain }: ChainNode): boolean {
+  return nodes.some(({ origin }) => chain.writer in origin.replaces);
+}
+
+/** A leader may begin its chain before its first entry, so its epoch is that of the entry after the origin. */
+function hasEntriesOf({ epochs }: History, { origin, history }: ChainNode): boolean {
+  const leaderEpoch = epochAt(history, origin.index + 1);
+  const mayHaveForgotten = epochAt({ epochs }, origin.index + 1) === undefined;
+  return mayHaveForgotten || epochs.some(({ epoch }) => epoch === leaderEpoch);
 }
 
 function lastArchived(tree: HistoryTree, parent: Branch | undefined, history: History): Position | undefined {
@@ -66,7 +102,7 @@ function causeOf(tree: HistoryTree, parent: Branch | undefined, leader: Successo
   const [live] = tree.live;
   if (live === undefined) return "First";
   // A store that continues no branch replaces them all. Unless it was restored, an operator has chosen it.
-  if (cause === "Leader" && parent === undefined) return isNewlyRestored(tree, history) ? "Restore" : "Takeover";
+  if (parent === undefined) return isNewlyRestored(tree, history) ? "Restore" : "Takeover";
   // The leader has seen no sign of its rival for long enough.
   if (cause === "Takeover") return cause;
   const isForeign = (branch: Branch) => branch !== parent || !hasReached(history, positionOf(branch.nodes[0].history));
@@ -79,11 +115,12 @@ function causeOf(tree: HistoryTree, parent: Branch | undefined, leader: Successo
 }
 
 /** A restore may replace any history, but only once: an old copy of the restored store must not do it again. */
-export function isNewlyRestored({ nodes, live }: HistoryTree, history: History): boolean {
+export function isNewlyRestored(tree: HistoryTree, history: History): boolean {
+  const { nodes, live } = tree;
   const epoch = epochAt(history, history.restoreIndex);
   // A store that has forgotten the epoch of its restore may only replace a history that it contains.
   if (epoch === undefined)
-    return live.some((branch) => hasReached({ ...history, restoreIndex: 0 }, positionOf(branch.nodes[0].history)));
+    return live.some((branch) => contains(history, branch.nodes[0]) && !hasMissedHistory(tree, branch));
   return !nodes.some(
     ({ origin }) => origin.restores.includes(epoch) || origin.epochs.some((start) => start.epoch === epoch),
   );
