@@ -9,7 +9,7 @@ import { storedDefinition } from "../state/stored-definition.ts";
 /** Loads the tables of a backup by the schema in its catalog, for `--on-disk`. */
 export function catalogLoader(engine: ConsensusEngine | undefined, functions: string | undefined): LoadTables {
   if (engine?.stateHome === undefined)
-    throw usageError("restore", "--on-disk needs --data, or --etcd with --snapshots");
+    throw usageError("restore", "--on-disk needs --data, or --etcd with --snapshots, --member and --snapshots-address");
   loadBinding();
   return async (chunks, stored) => {
     const definition = await storedDefinition(await takeCatalog(chunks), functions);

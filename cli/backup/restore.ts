@@ -46,7 +46,7 @@ Options:
   --if-empty              succeed and change nothing if the store has data, for use in start scripts
   --if-archived           succeed and change nothing if the archive has no state yet, as at a first deployment
 ${storeUsage}
-  --snapshots DIR         keep the snapshot out of etcd, in the empty snapshots.directory of one member
+  --snapshots DIR         keep the snapshot out of etcd, in the snapshots.directory of one stopped member
   --member NAME           the memberId of that member
   --snapshots-address URL its snapshots.address
   --snapshots-cert FILE   its certificate for an address with https://. Default: --cert

@@ -4,6 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { EngineError } from "../engine/consensus.ts";
 import { hasData, openDirectorySource } from "../engine/inspection/index.ts";
 import type { MachineVersions } from "../protocol/replicated/machine-versions.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { Archive } from "../server/archive/archive.ts";
 import { type ArchiveView, chosenEntry } from "../server/archive/history/ownership.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
@@ -15,6 +16,7 @@ import type { RestoreTarget } from "../server/backup/fill-store.ts";
 import { limits } from "../server/limits.ts";
 import type { Logger } from "../telemetry/logging.ts";
 import type { Certificates } from "./certificates.ts";
+import { refuseOlderArchive } from "./former-snapshots.ts";
 import { etcdOptionsOf, membershipOf, membersOf, mustExist } from "./membership.ts";
 import type { Settings } from "./settings.ts";
 
@@ -48,6 +50,7 @@ export async function autoRestore(
       const advice = "Correct DATA, ETCD or ETCD_PREFIX. If this server is to be a copy, give it no BACKUP_TO";
       throw new EngineError("ERR_STORE_REPLACED", `the store has no data, but the service runs: ${sign}. ${advice}`);
     }
+    await refuseOlderArchive(view, archive.address, settings, loadTables !== undefined);
     const reached = await restoreState(
       archive,
       chosenEntry(view) ?? {},
@@ -58,6 +61,8 @@ export async function autoRestore(
     const fields = { event: "restored", index: reached.index, at: new Date(reached.atUnixMs).toJSON() };
     log.warn(fields, "the store had no data, and was restored from the archive");
   } catch (error) {
+    // A wrong setting needs no code in its message, but a wrong key or a choice of histories has its row on the page for on call.
+    if (error instanceof InvalidArgumentError) error.message += ` (${error.code})`;
     if (!(error instanceof EngineError && error.code === "ERR_STORE_NOT_EMPTY")) throw error;
     // Another member was faster. If it has the only snapshot on its disk, it must start first.
     await delay(ARCHIVE_TURNS * limits.archiveEveryMs);

@@ -51,7 +51,9 @@ export async function repairArchive(
         `Stored the snapshot of entry ${snapshot.index} in ${snapshot.chain.name}. Now restore into an empty store, and start the code that ran last.`,
       );
     else if (own.failedIndex === undefined)
-      print("This code replays all entries, so a restore starts with it. Nothing was stored.");
+      print(
+        "This code replays all entries, so a restore starts with it. Nothing was stored. To deploy other code, first start this code on the restored store, and stop it cleanly.",
+      );
     else
       return `this code cannot replay entry ${own.failedIndex}, and no snapshot is missing before it: use the code, files and settings that wrote it; hawser restore --list shows its time`;
     return undefined;

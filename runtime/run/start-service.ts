@@ -143,6 +143,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
       const loadTables = tableLoaderOf(settings, options);
       await restoreIfLost(server, { settings, certificates: credentials.certificates, log, versions, loadTables });
       await settings.naming(() => server.start());
+      await checkSnapshots(server, settings, log);
       const listeners = { addresses: server.addresses, http: web?.endpoint, adminAddress };
       logEndpoints({ program: options, settings, isDev, ...listeners }, member, log);
       app?.start();
@@ -191,6 +192,14 @@ async function restoreIfLost(server: Server, restoring: Omit<RestoringServer, "s
   const stopping = new AbortController();
   const stopped = server.stopped.finally(() => stopping.abort());
   await Promise.race([stopped, autoRestore(backup, { ...restoring, signal: stopping.signal })]);
+}
+
+async function checkSnapshots(server: Server, settings: Settings, log: Logger): Promise<void> {
+  const directory = settings.text("snapshots");
+  if (directory === undefined) return;
+  const { warnOfLostEntries } = await import("./former-snapshots.ts");
+  // The engine reports the files that it cannot read, and serves without them.
+  await warnOfLostEntries(directory, () => server.history, log).catch(() => {});
 }
 
 async function leave(

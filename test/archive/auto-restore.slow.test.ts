@@ -1,12 +1,14 @@
-import { writeFileSync } from "node:fs";
+import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "hawser/client";
 import { type StartedService, startService } from "hawser/run";
 import { beforeEach, expect, test } from "vitest";
+import { withoutSecrets } from "../../runtime/protocol/shared/without-secrets.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
 import { bytes, desk, text } from "../support/desk.ts";
+import { order } from "../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
-import { eventually } from "../support/until.ts";
+import { eventually, until } from "../support/until.ts";
 import { at, files, freshStage, restore, saying, start } from "./stage.ts";
 
 beforeEach(freshStage);
@@ -76,5 +78,60 @@ describeWithEtcd("members that keep snapshots on their disks", () => {
       ...emptyDisk,
     });
     expect(again.server.status().phase).toBe("serving");
+  });
+
+  /** The archive has the command "a", and the snapshot of the member a also has "late". Then etcd is lost. */
+  async function loseEtcd() {
+    const etcd = (await startEtcd(1)).endpoints.join();
+    const address = `tcp://127.0.0.1:${await freePort()}`;
+    const snapshotsAddress = `http://127.0.0.1:${await freePort()}`;
+    const own = { etcd, member: "a", members: `a=${address}`, address, snapshots: at("a"), snapshotsAddress };
+    const settings = { ...own, snapshotsInEtcd: false, backupOwner: "production" };
+    const { server, stop } = await startLost({ ...settings, mustExist: false });
+    const client = await connect({ members: { a: address } });
+    await order(client, "a");
+    await until(() => server.status().continuousBackup?.ageMs === 0);
+    renameSync(at("archive"), at("away"));
+    writeFileSync(at("archive"), "");
+    await order(client, "late");
+    await client.close();
+    await stop();
+    rmSync(at("archive"));
+    renameSync(at("away"), at("archive"));
+    const lost = { ...settings, etcdPrefix: "new/" };
+    const { code, message } = await startLost(lost).catch((error) => error);
+    expect(code).toBe("ERR_ARCHIVE_OUTDATED");
+    const [fromSnapshot = [], fromArchive = []] = [...message.matchAll(/hawser restore (.*?)\. /g)].map(([, args]) =>
+      args.split(" "),
+    );
+    return { settings, lost, members: { a: address }, fromSnapshot, fromArchive };
+  }
+
+  test("do not restore an archive that is behind, and the printed command restores their snapshot", async () => {
+    const { lost, members, fromSnapshot } = await loseEtcd();
+    expect(withoutSecrets(fromSnapshot[0])).toBe(fromSnapshot[0]);
+    expect(await restore(...fromSnapshot)).toMatchObject({ code: 0 });
+    const { message } = await startLost(lost).catch((error) => error);
+    await startLost({ ...lost, backupTakeOver: /BACKUP_TAKE_OVER=([\w-]+)/.exec(message)?.[1] });
+    expect(await commandsOf(members)).toBe("a,late");
+  });
+
+  test("are warned of the entries that a restore of the archive has left behind", async () => {
+    const { settings, lost, members, fromArchive } = await loseEtcd();
+    expect(await restore(...fromArchive)).toMatchObject({ code: 0 });
+    const events: unknown[] = [];
+    const note = ({ event }: { event?: unknown }) => void events.push(event);
+    const logger = { debug: note, info: note, warn: note, error: note };
+    const started = await startService({
+      stateMachine: desk({ version: 1 }),
+      logger,
+      settings: { ...lost, adminAddress: "off", backupTo: at("archive") },
+    });
+    cleanup(() => started.stop());
+    expect(await commandsOf(members)).toBe("a");
+    expect(events).toContain("entriesLeftBehind");
+    await started.stop();
+    expect(await restore(at("a"), "--check")).toEqual(saying(0, `backup of entry ${started.server.appliedIndex},`));
+    await expect(startLost(settings)).rejects.toThrow(/--prefix NEW_PREFIX --snapshots SNAPSHOTS --member MEMBER/);
   });
 });

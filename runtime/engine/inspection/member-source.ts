@@ -2,6 +2,8 @@
 import { open, readdir, readFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { SnapshotManifest } from "../../../generated/member-snapshots/messages.ts";
+import type { History } from "../../../generated/protocol/messages.ts";
+import { identityIn } from "../../protocol/replicated/store-identity.ts";
 import { ignoreMissing, STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
 import { checkpointOf, readCheckpoint, withRows } from "../../state/files/with-rows.ts";
 import { EngineError } from "../consensus.ts";
@@ -9,12 +11,23 @@ import { errorCodeOf, unusableDirectory } from "../data-directory.ts";
 import { DamagedSnapshotError } from "../etcd/snapshots/snapshot-errors.ts";
 import { chunksOf, decodeManifest } from "../etcd/snapshots/snapshot-files.ts";
 import { dataFile } from "../lmdb/lmdb-data-file.ts";
+import { readSnapshotChunk } from "../log-reading.ts";
 import type { LocalSnapshot, LocalSource, OnDamage } from "./log-source.ts";
 
 /** One snapshot of a member. The entries after it are only in etcd. */
 export interface MemberSource extends LocalSource {
   readonly snapshot: LocalSnapshot;
   readonly manifestPath: string;
+}
+
+/** What the first chunk of a snapshot says about its state. */
+export interface SnapshotHead {
+  /** That of its manifest. */
+  readonly path: string;
+  /** The id that a restore keeps. */
+  readonly storeId: string | undefined;
+  readonly history: History;
+  readonly atUnixMs: number;
 }
 
 interface FoundSnapshot {
@@ -40,10 +53,35 @@ export async function openMemberSource(path: string): Promise<MemberSource> {
   }
 }
 
+/** The highest entry first. Leaves out damaged snapshots, and those of format 1, which has no history. */
+export async function snapshotHeadsIn(directory: string): Promise<readonly SnapshotHead[]> {
+  const names = (await readdir(directory).catch(ignoreMissing)) ?? [];
+  const heads = await Promise.all(names.filter(isManifest).map((name) => headOf(join(directory, name))));
+  return heads.filter((head) => head !== undefined).sort((a, b) => b.history.index - a.history.index);
+}
+
+async function headOf(path: string): Promise<SnapshotHead | undefined> {
+  try {
+    const { manifest } = await readManifest(path);
+    if (manifest === undefined) return undefined;
+    await using opened = await open(partsPathOf(path));
+    const first = await chunksOf(opened, manifest.parts, partsPathOf(path)).next();
+    const [start, service] = first.done ? [] : readSnapshotChunk(first.value, manifest.index).records;
+    if (start?.type !== "Start" || service?.type !== "Service") return undefined;
+    const { epochs = [], restoreIndex = 0, newestAt: atUnixMs, limits } = service;
+    const history = { index: start.appliedIndex, epochs, restoreIndex };
+    return { path, storeId: identityIn(limits)?.storeId, history, atUnixMs };
+  } catch (error) {
+    // A running member may have just replaced the snapshot.
+    if (error instanceof DamagedSnapshotError || errorCodeOf(error) === "ENOENT") return undefined;
+    throw explained(error, dirname(path));
+  }
+}
+
 async function openSnapshot({ path, manifest }: FoundSnapshot): Promise<MemberSource> {
   if (manifest === undefined) throw new DamagedSnapshotError(`${path} is damaged`);
   const { index, parts } = manifest;
-  const partsPath = path.replace(/manifest$/, "parts");
+  const partsPath = partsPathOf(path);
   const opened = await open(partsPath).catch(ignoreMissing);
   if (opened === undefined) throw new DamagedSnapshotError(`${partsPath} is missing`);
   const stored = async function* (): AsyncGenerator<Uint8Array> {
@@ -95,6 +133,11 @@ async function newestIn(directory: string): Promise<FoundSnapshot> {
   const stores = new Set(found.map(({ manifest }) => manifest?.storeId));
   const [newest] = found.sort((a, b) => (b.manifest?.index ?? 0) - (a.manifest?.index ?? 0));
   if (newest !== undefined && stores.size === 1) return newest;
+  const heads = await snapshotHeadsIn(directory);
+  const lastOfEach = [...stores].map((storeId) => found.find(({ manifest }) => manifest?.storeId === storeId));
+  const ends = lastOfEach.map((last) => heads.find(({ path }) => path === last?.path));
+  const successor = ends.find((end) => ends.every((other) => end && other && (end === other || succeeds(end, other))));
+  if (successor !== undefined) return readManifest(successor.path);
   const choices = found.map(({ path, manifest }) => `${path}${manifest === undefined ? " (damaged)" : ""}`);
   const reason = stores.has(undefined) ? "a damaged manifest" : "snapshots of several stores";
   const advice = "Give one of these files instead; hawser restore FILE --check shows its time";
@@ -104,6 +147,12 @@ async function newestIn(directory: string): Promise<FoundSnapshot> {
   );
 }
 
+/** Whether a store of the same service was restored later than another. The time shows if the former one has served again. */
+function succeeds(own: SnapshotHead, other: SnapshotHead): boolean {
+  const isSameService = own.storeId !== undefined && own.storeId === other.storeId;
+  return isSameService && own.history.restoreIndex > other.history.restoreIndex && own.atUnixMs >= other.atUnixMs;
+}
+
 async function readManifest(path: string): Promise<FoundSnapshot> {
   try {
     return { path, manifest: decodeManifest(await readFile(path), basename(path, ".manifest")) };
@@ -111,6 +160,10 @@ async function readManifest(path: string): Promise<FoundSnapshot> {
     if (error instanceof DamagedSnapshotError) return { path, manifest: undefined };
     throw error;
   }
+}
+
+function partsPathOf(manifestPath: string): string {
+  return manifestPath.replace(/manifest$/, "parts");
 }
 
 function isManifest(path: string): boolean {
