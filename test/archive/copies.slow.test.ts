@@ -149,6 +149,7 @@ test.each([
   async (record) => {
     const archive = new Archive(at("archive"), undefined);
     const chain = chainOf(2, 9_000, randomUUID(), "second");
+    mkdirSync(at(`archive/${chain.name}`), { recursive: true });
     const logs: LogFile[] = [];
     for (const one of [{ type: "RollCall" }, { type: "RollCall" }, record] as const) {
       const [index, atUnixMs] = [logs.length + 2, 9_000];

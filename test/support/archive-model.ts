@@ -195,7 +195,7 @@ export class ArchiveModel {
       deployment: undefined,
       admittedUnder: undefined,
       isRestorePending: false,
-      kind: { place: "directory", isOnDisk: false },
+      kind: { place: "directory", isOnDisk: false } as const,
       isCopy: false,
     };
     const candidate = { ...unnamed, storeId: STORE_ID, history, writer, newestUnixMs: this.#now };
