@@ -3,7 +3,7 @@
  * Each event names the cures that suit it, so a needless refusal is a bug too.
  */
 import { renameSync, rmSync } from "node:fs";
-import type { Code, Deployment } from "./deployment.ts";
+import { type Code, type Deployment, mustSucceed } from "./deployment.ts";
 import type { Machine } from "./machine.ts";
 import { Violation } from "./record.ts";
 import type { World } from "./world.ts";
@@ -50,7 +50,7 @@ export const useNewPrefix: Cure = {
 /** `code` has written the archive's newest entries. */
 export function keepArchive(code: Code): Cure {
   return {
-    advice: /hawser restore (\S+) --data NEW_DIR.*? --take-over/,
+    advice: /hawser restore (\S+) --(?:data NEW_DIR|etcd ETCD).*? --take-over/,
     async follow(service, archive) {
       service.code = code;
       await service.restore(archive, "--take-over");
@@ -67,6 +67,19 @@ export function repairArchive(former: Code): Cure {
     },
   };
 }
+
+/** Runs the command that the member with the highest entry has printed. */
+export const restoreLaterSnapshot: Cure = {
+  advice: /(To continue from the snapshot), run this/,
+  async follow(service) {
+    const offers = service.setup.machines.flatMap(({ lastWords = "" }) => {
+      const [, index, command] = /a snapshot of entry (\d+).*? hawser (restore .*?)\. /.exec(lastWords) ?? [];
+      return command === undefined ? [] : { index: Number(index), command };
+    });
+    const [latest] = offers.sort((a, b) => b.index - a.index);
+    mustSucceed(await service.hawser(...(latest?.command.split(" ") ?? [])));
+  },
+};
 
 export function restoreSnapshots({ volume }: Machine, aside: string): Cure {
   return {

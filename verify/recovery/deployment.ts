@@ -58,6 +58,10 @@ export class Deployment {
     return leader;
   }
 
+  async exited(): Promise<void> {
+    await waitFor("right rows", "the outdated servers exit", () => this.setup.machines.every(({ isUp }) => !isUp));
+  }
+
   leader(): Promise<Machine> {
     const { machines } = this.setup;
     return waitFor("recovers", "a server leads", async () => {
@@ -69,6 +73,10 @@ export class Deployment {
   /** Gives the deployment empty volumes, and a cluster a new prefix. */
   emptyStore(): void {
     for (const { volume } of this.setup.machines) rmSync(volume, { recursive: true, force: true });
+    this.losePrefix();
+  }
+
+  losePrefix(): void {
     this.#prefix += 1;
   }
 

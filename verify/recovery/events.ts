@@ -8,6 +8,7 @@ import {
   keepStore,
   moveRowsAway,
   repairArchive,
+  restoreLaterSnapshot,
   restoreSnapshots,
   useNewPrefix,
 } from "./advice.ts";
@@ -33,6 +34,9 @@ export const events: Readonly<Record<string, Event>> = {
   "put-back-snapshot": { fits: onOneMachine, run: (world) => putBack(world, "snapshot") },
   "put-back-rsync": { fits: onOneMachine, run: (world) => putBack(world, "rsync") },
   "miss-mount": { fits: (profile) => onOneMachine(profile) && withArchive(profile), run: missMount },
+  "mount-late": { fits: withArchive, run: mountLate },
+  "mount-under-copy": { fits: (profile) => onOneMachine(profile) && withArchive(profile), run: mountUnderCopy },
+  "lose-etcd": { fits: (profile) => profile.isCluster && withArchive(profile), run: loseEtcd },
   staging: { fits: withArchive, run: startStaging },
   "lose-member": { fits: ({ isCluster }) => isCluster, run: loseMember },
   "lose-volumes": { fits: withArchive, run: (world) => loseVolumes(world).then(() => bringUp(world, useNewPrefix)) },
@@ -95,6 +99,62 @@ async function missMount(world: World): Promise<void> {
   service.emptyStore();
   renameSync(unmounted.path, volume);
   await startOutdated(world, unmounted);
+}
+
+/** The service starts before the archive's disk is mounted. Once it says that it has caught up, a restore must lack nothing. */
+async function mountLate(world: World): Promise<void> {
+  const { service } = world;
+  await service.end(anySignal(world));
+  const mount = unmountArchive(world);
+  await bringUp(world);
+  await work(world);
+  mount();
+  await work(world);
+  await loseVolumes(world);
+  await bringUp(world, useNewPrefix);
+}
+
+/** An older copy starts before the archive's disk is mounted. It must exit then, and leave the archive to the real store. */
+async function mountUnderCopy(world: World): Promise<void> {
+  const { service, random, copies, newPath } = world;
+  const [machine] = service.setup.machines;
+  await takeCopy(world);
+  await work(world);
+  await service.end(anySignal(world));
+  const real = newPath();
+  renameSync(machine.volume, real);
+  copyVolume((copies.at(-1) as Saved).path, machine.volume, "cp");
+  const mount = unmountArchive(world);
+  await bringUp(world);
+  await service.archived();
+  mount();
+  await machine.post("/commands/Pay", { name: "lost", delayMs: 3_600_000 }, "lost");
+  await service.exited();
+  rmSync(machine.volume, { recursive: true });
+  if (random.happens(0.5)) renameSync(real, machine.volume);
+  await bringUp(world);
+}
+
+/** The archive is away for the last payments, so only the snapshots of the stop have them when etcd is lost. */
+async function loseEtcd(world: World): Promise<void> {
+  const { service } = world;
+  const mount = unmountArchive(world);
+  writeFileSync(archiveOf(world), "");
+  await service.pay();
+  await service.stop();
+  mount();
+  service.losePrefix();
+  await bringUp(world, restoreLaterSnapshot, keepStore);
+}
+
+/** The result mounts the disk again, and hides what is at its place. */
+function unmountArchive(world: World): () => void {
+  const [archive, disk] = [archiveOf(world), world.newPath()];
+  renameSync(archive, disk);
+  return () => {
+    renameSync(archive, world.newPath());
+    renameSync(disk, archive);
+  };
 }
 
 /** With an archive, payments may be lost only if the operator was asked, and has chosen the older history. */
