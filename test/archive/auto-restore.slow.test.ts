@@ -2,7 +2,6 @@ import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "hawser/client";
 import { type StartedService, startService } from "hawser/run";
 import { beforeEach, expect, test } from "vitest";
-import { withoutSecrets } from "../../runtime/protocol/shared/without-secrets.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
 import { bytes, desk, text } from "../support/desk.ts";
@@ -109,7 +108,6 @@ describeWithEtcd("members that keep snapshots on their disks", () => {
 
   test("do not restore an archive that is behind, and the printed command restores their snapshot", async () => {
     const { lost, members, fromSnapshot } = await loseEtcd();
-    expect(withoutSecrets(fromSnapshot[0])).toBe(fromSnapshot[0]);
     expect(await restore(...fromSnapshot)).toMatchObject({ code: 0 });
     const { message } = await startLost(lost).catch((error) => error);
     await startLost({ ...lost, backupTakeOver: /BACKUP_TAKE_OVER=([\w-]+)/.exec(message)?.[1] });

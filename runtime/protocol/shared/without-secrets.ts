@@ -57,5 +57,5 @@ const keyFileName = /\.(?:key|pub)$/;
 /** Matches three capitals. A path such as /Users/Bob followed by a UUID has fewer, and so does not match. */
 const threeCapitals = /(?:[A-Z][^A-Z]*){3}/;
 const words = /[A-Z]?[a-z]{3,}|[A-Z]{5,}/g;
-/** Matches tokens as `openssl rand -hex 16` writes them, and longer ones, but not the name of a snapshot. */
-const longHexadecimal = /\b[0-9a-f]{32,}\b(?!\.manifest|\.parts)/gi;
+/** Matches tokens as `openssl rand -hex 16` writes them, and longer ones. */
+const longHexadecimal = /\b[0-9a-f]{32,}\b/gi;

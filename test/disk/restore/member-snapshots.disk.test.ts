@@ -14,6 +14,11 @@ const succeeded = { exitCode: 0, stderr: expect.stringMatching(/^((checking|rest
 
 const RELEASED = join(import.meta.dirname, "../../released/fixtures/e0564ad/etcd-member-snapshots");
 
+function addReleasedSnapshots(directory: string): void {
+  for (const name of readdirSync(RELEASED).filter((each) => each.endsWith(".gz")))
+    writeFileSync(join(directory, basename(name, ".gz")), gunzipSync(readFileSync(join(RELEASED, name))));
+}
+
 describeWithEtcd("a member's snapshots", () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
@@ -59,8 +64,12 @@ describeWithEtcd("a member's snapshots", () => {
     await cluster.expectRows();
 
     await cluster.stop("c");
+    const ofRestored = await runHawser(["restore", cluster.directoryOf("c"), "--check"]);
     cpSync(saved, cluster.directoryOf("c"), { recursive: true });
-    const mixed = await runHawser(["restore", cluster.directoryOf("c"), "--check"]);
+    const withFormer = await runHawser(["restore", cluster.directoryOf("c"), "--check"]);
+    expect(withFormer).toMatchObject({ ...succeeded, stdout: ofRestored.stdout });
+    addReleasedSnapshots(cluster.directoryOf("c"));
+    const mixed = await runHawser(["rows", cluster.directoryOf("c")]);
     expect(mixed).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("snapshots of several stores") });
     const [chosen = ""] = /\S+\.manifest/.exec(mixed.stderr) ?? [];
     expect(await runHawser(["restore", chosen, "--check"])).toMatchObject(succeeded);
@@ -77,8 +86,7 @@ describeWithEtcd("a member's snapshots", () => {
 
 test("the snapshots of the first release that had them restore, unless a damaged one may be newer", async () => {
   const saved = newDirectory();
-  for (const name of readdirSync(RELEASED).filter((each) => each.endsWith(".gz")))
-    writeFileSync(join(saved, basename(name, ".gz")), gunzipSync(readFileSync(join(RELEASED, name))));
+  addReleasedSnapshots(saved);
   expect(await runHawser(["restore", saved, "--data", newDirectory()])).toMatchObject(succeeded);
   writeFileSync(join(saved, `${"0".repeat(64)}.manifest`), "damaged");
   expect(await runHawser(["log", saved])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("(damaged)") });
