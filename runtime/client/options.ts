@@ -1,4 +1,4 @@
-import { observationOf, transportOf } from "#needs-node";
+import { checkVersion1, observationOf, transportOf } from "#needs-node";
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Member } from "../../generated/protocol/messages.ts";
 import type { ClientEffect, ClientSessionOptions, Staleness } from "../protocol/client/client-events.ts";
@@ -210,12 +210,7 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
   const protocolVersionMax = protocolVersion(options.protocolVersionMax);
   const sessionTimeoutMs =
     optionalDuration("sessionTimeoutMs", options.sessionTimeoutMs) ?? pageTimeoutMs(protocolVersionMax);
-  if (sessionTimeoutMs !== undefined && protocolVersionMax === 1) {
-    throw wrongOption(
-      "sessionTimeoutMs",
-      `is ${sessionTimeoutMs}, but version 1 of the protocol cannot ask for it: leave it out, or let protocolVersionMax be 2`,
-    );
-  }
+  if (protocolVersionMax === 1) checkVersion1(sessionTimeoutMs);
   const { handlers, workMax } = checkWorkerOptions(options);
   if (workMax !== undefined && !hasServices(protocolVersionMax)) {
     throw wrongOption("protocolVersionMax", `is ${protocolVersionMax}, but the option work needs 3`);

@@ -27,13 +27,11 @@ export function decodeSessionToken(token: unknown, protocolVersionMax: ProtocolV
   const { checksum, sessionTimeout, ...session } = decoded(token);
   const computed = checksumOf({ ...session, sessionTimeout });
   if (checksum !== computed) {
-    throw new InvalidArgumentError(
-      `session is damaged: its checksum is ${checksum}, its content's is ${computed}; start a new session without it`,
-    );
+    throw new InvalidArgumentError("session is damaged: its checksum is wrong; start a new session without it");
   }
   if (session.protocolVersionMax > protocolVersionMax) {
     throw new InvalidArgumentError(
-      `session was started by a client of version ${session.protocolVersionMax} and is answered in it, protocolVersionMax is ${protocolVersionMax}: let it be ${session.protocolVersionMax}, or start a new session`,
+      `session needs protocolVersionMax ${session.protocolVersionMax}, not ${protocolVersionMax}: raise it, or start a new session`,
     );
   }
   return { ...session, sessionTimeoutMs: sessionTimeout };

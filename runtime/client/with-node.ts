@@ -3,6 +3,7 @@ import type { Member } from "../../generated/protocol/messages.ts";
 import type { ClientStatus } from "../protocol/client/client-events.ts";
 import type { ClientSession } from "../protocol/client/client-session.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { checkCurveOptions } from "../security/curve-options.ts";
 import { clientLog } from "../telemetry/logging.ts";
 import { type CheckedObservation, checkObservation, type ObservationOptions } from "../telemetry/options.ts";
@@ -23,11 +24,17 @@ export { copyIn } from "../protocol/shared/own-bytes.ts";
 /** Older servers speak version 1 only. */
 export const openingVersion: ProtocolVersion = 1;
 
+/** Throws `InvalidArgumentError` unless a client with this option can be limited to version 1 of the protocol. */
+export function checkVersion1(sessionTimeoutMs: number | undefined): void {
+  if (sessionTimeoutMs === undefined) return;
+  throw wrongOption(
+    "sessionTimeoutMs",
+    `is ${sessionTimeoutMs}, but version 1 of the protocol cannot ask for it: leave it out, or let protocolVersionMax be 2`,
+  );
+}
+
 /** The transport that the options of `connect` choose. */
-export function transportOf({
-  transport,
-  curve,
-}: Pick<ConnectOptions, "transport" | "curve" | "protocolVersionMax">): Transport {
+export function transportOf({ transport, curve }: Pick<ConnectOptions, "transport" | "curve">): Transport {
   // `serverKey` is required, because without it the client might be talking to an impostor.
   if (curve === undefined || checkCurveOptions(curve).serverKey !== undefined)
     return resolveTransport(transport, curve);

@@ -14,9 +14,12 @@ type WithNode = typeof import("./with-node.ts");
 /** Every server that speaks WebSocket knows version 2, so a page need not load the codec of version 1. */
 export const openingVersion: WithNode["openingVersion"] = 2;
 
+export const checkVersion1: WithNode["checkVersion1"] = () => {
+  throw new InvalidArgumentError("protocolVersionMax is 1, which needs Node");
+};
+
 export function transportOf(options: Parameters<WithNode["transportOf"]>[0]): Transport {
-  const { transport = webSocket(), curve, protocolVersionMax } = options;
-  if (protocolVersionMax === 1) throw new InvalidArgumentError("protocolVersionMax is 1, which needs Node");
+  const { transport = webSocket(), curve } = options;
   if (curve !== undefined) throw new InvalidArgumentError("curve needs Node: here, connect to wss:// with a token");
   if (typeof transport === "string") {
     throw new InvalidArgumentError(`transport is ${describe(transport)}, which needs Node: here, leave it out`);

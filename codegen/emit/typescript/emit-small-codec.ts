@@ -121,15 +121,15 @@ class VersionForms {
     const choice = choiceOf(frame);
     if (choice === undefined) throw unsupportedFeature("messages without a tag");
     if (bodyIn(this.#version, family).parts.length > 1) throw unsupportedFeature("a header with fields");
-    const nested = held === undefined ? [] : [...this.#cases(held, family).values()];
-    const others = [...this.#cases(choice, family).values()].filter((text) => !nested.includes(text));
-    const cases = held === undefined ? others : [`...${this.#nestedCases(held, family)}`, ...others];
-    return this.#constant(`${name}_messages`, `wire.messages<${typeName}>("${typeName}", ${objectText(cases)})`);
-  }
-
-  /** The messages that can stand inside another one. */
-  #nestedCases(held: ChoiceStep, family: Family): string {
-    return this.#constants.declareCases(`${family.name}_nested`, this.#version.number, this.#cases(held, family));
+    const formOf = (cases: readonly string[]) => `wire.messages<${typeName}>("${typeName}", ${objectText(cases)})`;
+    const all = this.#cases(choice, family);
+    if (held === undefined) return this.#constant(`${name}_messages`, formOf([...all.values()]));
+    // The messages that hold others seldom change, so versions share them as a function of those others.
+    const nested = this.#cases(held, family);
+    const holding = [...all].flatMap(([key, text]) => (nested.get(key) === text ? [] : text));
+    const holder = this.#constant(`${name}_holder`, `(nested: wire.Cases) => ${formOf(["...nested", ...holding])}`);
+    const table = this.#constants.declareCases(`${name}_nested`, this.#version.number, nested);
+    return this.#constant(`${name}_messages`, `${holder}(${table})`);
   }
 
   /** The form of a step. Only steps of messages have a family. */
@@ -163,7 +163,7 @@ class VersionForms {
         return `wire.sized(${sizeForm(step, "length")}, ${this.#form(step.step, family)})`;
       case "held":
         if (family?.held === undefined) break;
-        return `wire.messages("${family.typeName}", ${this.#nestedCases(family.held, family)})`;
+        return `wire.messages("${family.typeName}", nested)`;
       case "sequence":
         return `wire.struct(${this.#fields(step, family)})`;
       default:

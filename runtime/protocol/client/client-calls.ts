@@ -270,7 +270,7 @@ export class ClientCalls {
       case "ResponseEvicted": {
         this.#settle(call);
         const text =
-          "the command was applied, but its result is missing: the server no longer keeps it, or reports that it cannot be sent";
+          "the command was applied, but its result is missing: the server no longer keeps it, or cannot send it";
         this.#output.reject(call, new RequestError("ERR_RESPONSE_EVICTED", "applied", text));
         return;
       }

@@ -18,9 +18,6 @@ export const reservedPrefix = "zraft-";
 /** The capability of the session that a member's routes share. Its commands are refused where another client's would be postponed. */
 export const manyCallersCapability = "zraft-many-callers";
 
-/** The owner of the sessions that a leader opens for itself in format 2 of the log. It is neither a key nor a user, so no client can continue one. */
-export const leaderOwner: string = `${reservedPrefix}leader`;
-
 /** What a client states about itself in its capabilities. */
 export interface ClientOffer {
   /** The newest version that the client speaks. */

@@ -1,6 +1,6 @@
 import type { SnapshotRecord, WorkStage } from "../../../../generated/log/messages.ts";
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
-import { askedWorkMax, leaderOwner } from "../../shared/negotiation.ts";
+import { askedWorkMax } from "../../shared/negotiation.ts";
 import { copyOfPayload } from "../application-bytes.ts";
 import type { CurrentEntry } from "../current-entry.ts";
 import { hasLeaderScheduling } from "../format-features.ts";
@@ -13,7 +13,7 @@ import { JobRates } from "./job-rates.ts";
 import type { JobUsage } from "./job-reserve.ts";
 import { JobRoutes, type RouteParts, type RouteRecord } from "./job-routes.ts";
 import { KeyPrefixes } from "./key-prefixes.ts";
-import type { Worker } from "./workers.ts";
+import { leaderOwner, type Worker } from "./workers.ts";
 
 /** Stores a server request for a session. Returns false if the session does not exist or its outbox is full. */
 export type SendJob = (sessionId: SessionId, payload: Uint8Array) => boolean;

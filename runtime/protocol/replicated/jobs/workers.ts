@@ -1,5 +1,5 @@
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
-import { askedWorkMax } from "../../shared/negotiation.ts";
+import { askedWorkMax, reservedPrefix } from "../../shared/negotiation.ts";
 import type { SessionInfo } from "../state-machine.ts";
 import type { Job } from "./job.ts";
 import { type IsolationLevel, isolationOf } from "./job-isolation.ts";
@@ -77,3 +77,6 @@ export class GatewayWorker extends Turn {
     return line !== "uncounted";
   }
 }
+
+/** The owner of the sessions that a leader opens for itself in format 2 of the log. It is neither a key nor a user, so no client can continue one. */
+export const leaderOwner: string = `${reservedPrefix}leader`;

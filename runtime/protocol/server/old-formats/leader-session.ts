@@ -1,8 +1,8 @@
 import type { LogRecord } from "../../../../generated/log/messages.ts";
 import type { RequestId, SessionId } from "../../../../generated/protocol/messages.ts";
+import { leaderOwner } from "../../replicated/jobs/workers.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import type { RunningAttempt } from "../../replicated/state-effect.ts";
-import { leaderOwner } from "../../shared/negotiation.ts";
 import type { ServerOutput } from "../server-output.ts";
 
 /**

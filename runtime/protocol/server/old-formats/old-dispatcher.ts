@@ -3,9 +3,10 @@ import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../../genera
 import type { Job } from "../../replicated/jobs/job.ts";
 import { extensionIn } from "../../replicated/jobs/job-extensions.ts";
 import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
+import { leaderOwner } from "../../replicated/jobs/workers.ts";
 import type { RunningAttempt, StateEffect } from "../../replicated/state-effect.ts";
 import { cancelNotice, recallNotice } from "../../shared/job-notices.ts";
-import { askedWorkVersions, leaderOwner, takesNotices } from "../../shared/negotiation.ts";
+import { askedWorkVersions, takesNotices } from "../../shared/negotiation.ts";
 import { saysUnknownRecall } from "../../shared/old-protocols/error-texts.ts";
 import { readsIn } from "../../shared/poll-notices.ts";
 import { isDismissed, type JobContent, JobDelivery, overNotice } from "../jobs/job-delivery.ts";
