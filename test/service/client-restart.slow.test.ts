@@ -94,7 +94,9 @@ test("a session that ended meanwhile is refused, and a token that is none too", 
   await expect(connect({ ...options, session: "text" as never })).rejects.toThrow('session is "text"');
   await expect(connect({ members: options.members, session: token })).rejects.toThrow("without saveSession");
   await expect(connect({ ...options, saveSession: 5 as never })).rejects.toThrow("saveSession is 5");
-  await expect(connect({ ...options, session: token, protocolVersionMax: 1 })).rejects.toThrow("answered in it");
+  await expect(connect({ ...options, session: token, protocolVersionMax: 1 })).rejects.toThrow(
+    "needs protocolVersionMax",
+  );
 });
 
 test("a session that cannot be stored does not begin; one that was stored goes on in version 1 too", async () => {
