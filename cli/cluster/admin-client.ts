@@ -206,7 +206,8 @@ async function ask(asking: Asking, method: string, path: string, sent?: string):
   const request = send(new URL(path, endpoint), { method, headers, timeout, agent: false, ...(signal && { signal }) });
   let silence: Error | undefined;
   request.on("timeout", () => {
-    silence = new Error(`it has sent nothing for ${timeout / 1_000} s`);
+    const outcome = method === "GET" ? "" : ". It may still carry out the request, so check hawser status";
+    silence = new Error(`it has sent nothing for ${timeout / 1_000} s${outcome}`);
     request.destroy(silence);
   });
   const failure = (what: string, cause: NodeJS.ErrnoException) =>

@@ -1,5 +1,6 @@
 /** `--export-archive`: replays an archive up to one entry, and writes that state as a backup. `hawser rows --server` reads it. */
 import { open, rm } from "node:fs/promises";
+import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { Archive } from "../server/archive/archive.ts";
 import { withIntactFiles } from "../server/archive/restore-run.ts";
@@ -23,7 +24,7 @@ export async function exportArchive(
   const archive = new Archive(backup.to, backup.key, (problem) => print(`Trying again: ${problem}`));
   try {
     const index = await withIntactFiles(archive, wanted, print, (plan) =>
-      withServerOn(plan, { program, settings, archive }, (server) => writeBackup(server, path)),
+      withServerOn(plan, { program, settings, archive }, (server) => writeBackup(server, program, path)),
     );
     if (index === undefined) throw new InvalidArgumentError(`${archive.name} has no state of a continuous backup`);
     print(`Replayed up to entry ${index}.`);
@@ -33,11 +34,15 @@ export async function exportArchive(
 }
 
 /** Resolves with the last entry of the backup. */
-async function writeBackup(server: Server, path: string): Promise<number> {
+async function writeBackup(server: Server, { stateMachine }: ProgramOptions, path: string): Promise<number> {
   await server.start();
-  const { divergedIndex } = server.status();
+  const { divergedIndex, version = 1 } = server.status();
   if (divergedIndex !== undefined)
     throw new InvalidArgumentError(`this code diverges at entry ${divergedIndex}: use the code that wrote it`);
+  if (version < versionsOf(stateMachine).oldestVersion)
+    throw new InvalidArgumentError(
+      `this code no longer runs version ${version}, which that state has: use its own code`,
+    );
   await using file = await open(path, "wx", 0o600);
   try {
     for await (const bytes of server.idleBackup(() => {})) await file.appendFile(bytes);

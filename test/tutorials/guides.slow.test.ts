@@ -95,6 +95,25 @@ test("a clerk's file becomes commands of that clerk, and each delivery counts on
   expect(machine.tables.stock.range()).toEqual([{ item: "pears, ripe", count: 7, changedBy: "ann" }]);
 });
 
+test("a clerk's file with more rows than the clerk's rate allows at once is taken whole", async () => {
+  const { folder, load } = await follow("uploads.md");
+  const [{ depot, app }, { api }] = [await load("depot.ts"), await load("generated/http.ts")];
+  const addresses = { address: "tcp://127.0.0.1:0", httpAddress: "http://127.0.0.1:0", adminAddress: "off" };
+  await using started = await startService({
+    ...app,
+    stateMachine: depot(),
+    api,
+    user: () => ({ name: "ann", claims: { role: "Clerk" } }),
+    admission: { perClient: { requestsPerSecond: 20, burstSeconds: 1 } },
+    settings: { ...addresses, data: join(folder, "data"), logLevel: "error" },
+  });
+  const rows = Array.from({ length: 70 }, (_, at) => `d-${at},item ${at},1`);
+  const body = ["delivery,item,count", ...rows].join("\n");
+  const headers = { authorization: "Bearer ann" };
+  expect((await fetch(`${started.httpAddress}/deliveries`, { method: "POST", headers, body })).status).toBe(200);
+  expect(started.server.serviceStatus().tableSizes).toMatchObject([{ name: "stock", rows: 70 }]);
+});
+
 test("an invitation works once and for a week, and no row has its token", async () => {
   const { team } = await (await follow("invitations.md")).load("team.ts");
   const machine: Untyped = await testService(team);

@@ -60,9 +60,9 @@ test("an encrypted archive gives its snapshot, and with the service's program an
     await until(() => Date.now() > paidAt + 5);
   }
   await shipped();
-  const writeProgram = (handlers: string) =>
+  const writeProgram = (handlers: string, generated = build.folder) =>
     project.write(
-      `import { run, service } from "${build.folder}/server.ts";
+      `import { run, service } from "${generated}/server.ts";
       import { bankHandlers } from "${import.meta.dirname}/bank.ts";
       await run(service(${handlers}));`,
       "server.ts",
@@ -97,6 +97,12 @@ test("an encrypted archive gives its snapshot, and with the service's program an
   await server.stop();
   expect(await exported(archive, path)).not.toContain("warning");
   expect(state()[0]).toBe(7);
+
+  project.edit("commands:", "commands:\n  Close: {}");
+  await project.release();
+  const next = await project.build();
+  writeProgram("{ commands: { ...bankHandlers.commands, Close() {} } }", next.folder);
+  expect(await refused(archive, path, "--server", program)).toContain("no longer runs version 1");
 });
 
 describeWithS3("an archive in S3", () => {
