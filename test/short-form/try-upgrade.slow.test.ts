@@ -58,7 +58,7 @@ async function writeServer(project: Project, handlers = "", options = "{}"): Pro
     while (server.status().continuousBackup?.ageMs > 0) await delay(20);
     await writeFile("club.backup", server.backup());
     if (!process.env.KEEPS_SESSION) await client.$client.close();
-    await server.stop();
+    if (!process.env.CRASHES) await server.stop();
     process.exit();`;
   project.write(program, "server.ts");
 }
@@ -242,9 +242,9 @@ async function expectSnapshotOnly(place: (project: Project) => Promise<string>):
   const project = await served();
   const archive = await place(project);
   const backup = { BACKUP_TO: archive, HAWSER_BACKUP_KEY: KEY };
-  // The first start uploads the snapshot, and the second one reuses it.
+  // The first start uploads the snapshot, and the second one reuses it. Its clean stop would upload another.
   await runServer(project, [], { ...backup, ...joining([]) });
-  await runServer(project, [], { ...backup, ...joining(["Di Ng"], 50) });
+  await runServer(project, [], { ...backup, ...joining(["Di Ng"], 50), CRASHES: "1" });
   await releaseSplit(project);
   await writeServer(project, splitting());
   const tried = await attempt(project, backup, archive);
@@ -270,7 +270,8 @@ describeWithS3(
 test("an archive whose rows are all in later entries does not pass", { timeout: TIMEOUT_MS }, async () => {
   const project = await Project.released(schema);
   await writeServer(project);
-  for (const names of [[], NAMES]) await runServer(project, [], { BACKUP_TO: "archive", ...joining(names) });
+  await runServer(project, [], { BACKUP_TO: "archive", ...joining([]) });
+  await runServer(project, [], { BACKUP_TO: "archive", ...joining(NAMES), CRASHES: "1" });
   await releaseSplit(project);
   await writeServer(project, splitting());
   expect(await attempt(project, {}, "archive")).toMatchObject(ending(2, /has no rows yet/));
