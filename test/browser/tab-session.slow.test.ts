@@ -282,7 +282,8 @@ describeWithBrowser("the session of a tab", () => {
       .toBe(true);
     const begin = (options: string) => tab.evaluate(`begin("${server.address}", ${options}).catch(({ code }) => code)`);
     expect(await begin("{}")).toBe("ERR_SESSION_EXPIRED");
-    await tab.evaluate("location.reload()");
+    // This page has no client either, so only `begin` tells it from the next one.
+    await tab.evaluate("globalThis.begin = undefined; location.reload()");
     await expect
       .poll(() => tab.evaluate("globalThis.begin !== undefined && globalThis.client === undefined"))
       .toBe(true);
