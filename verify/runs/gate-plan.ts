@@ -1,5 +1,5 @@
 /**
- * The gate is what every change must pass; `.ci/run` starts it on a bare machine. It must stay below ten minutes on
+ * The gate is what every change must pass; `.ci/run` starts it on a bare machine. It must stay below 15 minutes on
  * two cores: what does not fit belongs to the full run.
  */
 import { gateCommands } from "./checks.ts";
