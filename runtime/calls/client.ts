@@ -186,36 +186,36 @@ class ClientShell {
   }
 
   #start(flow: Flow | undefined, message: TypedMessage, given: FlowCallOptions | undefined, receiver: Receiver): Call {
-    const options = given === undefined ? {} : given;
-    checkKeys(options, ["timeoutMs", "signal"], "the options of a call");
-    const { signal } = options;
-    const timeoutMs = duration("timeoutMs", options.timeoutMs, this.#timeoutMs);
+    if (given !== undefined) checkKeys(given, ["timeoutMs", "signal"], "the options of a call");
+    const signal = given?.signal;
+    const timeoutMs = duration("timeoutMs", given?.timeoutMs, this.#timeoutMs);
     if (signal?.aborted) {
       const problem = `${message.type} was not sent: it was aborted`;
       throw new RequestError("ERR_ABORTED", "not-applied", problem, { cause: signal.reason });
     }
-    // A `finally` would delay the promise, so that a later answer could reach the program first.
-    const call: Call = {
-      flow,
-      message,
-      timeoutMs,
-      offer: receiver.offer,
-      resolve(answer) {
-        unwatch?.();
-        receiver.resolve(answer);
-      },
-      reject(error) {
-        unwatch?.();
-        receiver.reject(error);
-      },
-    };
-    const unwatch: (() => void) | undefined = signal && this.#aborts.watch(signal, call);
+    const { offer, resolve, reject } = receiver;
+    const call: Call = { flow, message, timeoutMs, offer, resolve, reject, progress: undefined };
+    if (signal) this.#watch(signal, call);
     try {
       this.#step((now) => this.#core.start(call, now));
     } catch (error) {
       call.reject(error);
     }
     return call;
+  }
+
+  /** A `finally` would delay the promise, so that a later answer could reach the program first. */
+  #watch(signal: AbortSignal, call: Call): void {
+    const { resolve, reject } = call;
+    const unwatch = this.#aborts.watch(signal, call);
+    call.resolve = (answer) => {
+      unwatch();
+      resolve(answer);
+    };
+    call.reject = (error) => {
+      unwatch();
+      reject(error);
+    };
   }
 
   #passOn(message: TypedMessage): boolean {

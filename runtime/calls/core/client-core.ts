@@ -1,5 +1,6 @@
 import { Fifo } from "../../protocol/collections/fifo.ts";
 import { RequestError, type RequestErrorCode } from "../../protocol/shared/errors.ts";
+import { Chain, type Place } from "./chain.ts";
 import { type Calls, type Flow, idOf, isInOrder, isPartial, type TypedMessage, withId } from "./flows.ts";
 import { firstId, IdTable } from "./id-table.ts";
 import { limits } from "./limits.ts";
@@ -41,6 +42,8 @@ export interface Call extends Receiver {
   /** The core drops the fields once they are sent, so that abandoned calls do not keep payloads in memory. */
   message: TypedMessage;
   readonly timeoutMs: number;
+  /** The core's own record, from `start` until it forgets the call. */
+  progress?: Place<Progress> | undefined;
 }
 
 /** Gets the outcome of a call. The core calls either `resolve` or `reject`, once. */
@@ -55,6 +58,8 @@ interface Progress {
   readonly call: Call;
   readonly number: number;
   state: "waiting" | "sent" | "abandoned" | "lost";
+  /** Its place in the queue of its flow. */
+  queued: Place<Progress> | undefined;
   id: unknown;
   /** The waiting request, unless the client has yet to choose its id. */
   frame: Uint8Array | undefined;
@@ -90,10 +95,10 @@ export class ClientCore {
   readonly #settings: ClientSettings;
   readonly #effects: ClientEffects;
   readonly #flowsByAnswer = new Map<string, Flow>();
-  readonly #progress = new Map<Call, Progress>();
+  readonly #progress = new Chain<Progress>();
   readonly #counts = { waiting: 0, sent: 0, abandoned: 0, lost: 0 };
   /** Each flow has a queue, so that a flow without free ids does not hold up the others. */
-  readonly #queues = new Map<Flow | undefined, Set<Progress>>();
+  readonly #queues = new Map<Flow | undefined, Chain<Progress>>();
   readonly #ids = new IdTable<Progress>();
   readonly #inbox = new Fifo<Arrival>();
   #started = 0;
@@ -136,23 +141,27 @@ export class ClientCore {
       });
     }
     const dueAt = now + call.timeoutMs;
+    const { id, frame } = this.#prepare(call);
     const progress: Progress = {
       call,
       number: this.#started++,
       state: "waiting",
-      ...this.#prepare(call),
+      queued: undefined,
+      id,
+      frame,
       oneWayBefore: 0,
       lostAt: Number.POSITIVE_INFINITY,
       bytes: 0,
       unreadBytes: 0,
       dueAt,
     };
-    this.#progress.set(call, progress);
+    call.progress = this.#progress.add(progress);
     this.#counts.waiting++;
-    this.#queues.set(call.flow, (this.#queues.get(call.flow) ?? new Set<Progress>()).add(progress));
+    if (!this.#queues.has(call.flow)) this.#queues.set(call.flow, new Chain());
+    progress.queued = this.#queues.get(call.flow)?.add(progress);
     this.nextDeadline = Math.min(this.nextDeadline, dueAt);
     this.sendWaiting();
-    if (this.#queues.get(call.flow)?.has(progress)) this.#copyMessage(progress);
+    if (progress.queued?.isInChain) this.#copyMessage(progress);
   }
 
   receive(message: TypedMessage, frameBytes: number, now: number): void {
@@ -177,7 +186,7 @@ export class ClientCore {
 
   /** The program has taken an offered answer. */
   taken(call: Call, bytes: number, now: number): void {
-    const progress = this.#progress.get(call);
+    const progress = call.progress?.item;
     if (progress?.state !== "sent") return;
     this.#countUnread(progress, -bytes);
     progress.dueAt = now + call.timeoutMs;
@@ -186,7 +195,7 @@ export class ClientCore {
   /** Takes all calls of one signal together, so that none of them is sent in the place of another. */
   abort(calls: Iterable<Call>, cause: unknown, now: number): void {
     for (const call of calls) {
-      const progress = this.#progress.get(call);
+      const progress = call.progress?.item;
       if (progress === undefined || !isAwaited(progress)) continue;
       this.#giveUp(progress, { code: "ERR_ABORTED", reason: "it was aborted", cause }, now);
     }
@@ -196,7 +205,7 @@ export class ClientCore {
   deadline(now: number): void {
     this.nextDeadline = Number.POSITIVE_INFINITY;
     const starved = new Set<Flow>();
-    for (const progress of this.#progress.values()) {
+    for (const progress of this.#progress) {
       const { call, state, dueAt } = progress;
       if (state === "waiting" && dueAt <= now && call.flow !== undefined) starved.add(call.flow);
       this.#checkTime(progress, now);
@@ -311,7 +320,7 @@ export class ClientCore {
   #disconnect(failure: Failure): void {
     if (!this.#settings.reconnects) this.#end ??= failure;
     const stateOfSent = this.#effects.wasEstablished() ? "sent" : "waiting";
-    for (const progress of this.#progress.values()) {
+    for (const progress of this.#progress) {
       const { call, state } = progress;
       if (state === "waiting" && this.#end === undefined) continue;
       this.#forget(progress);
@@ -341,7 +350,7 @@ export class ClientCore {
       this.#sentBytes -= progress.bytes;
       progress.bytes = 0;
     }
-    if (this.#progress.has(progress.call)) this.#schedule(progress);
+    if (progress.call.progress !== undefined) this.#schedule(progress);
   }
 
   #schedule({ state, dueAt, lostAt }: Progress): void {
@@ -350,8 +359,9 @@ export class ClientCore {
 
   #oldestReady(): { readonly progress: Progress; readonly id: unknown } | undefined {
     let oldest: { readonly progress: Progress; readonly id: unknown } | undefined;
-    for (const [flow, [progress]] of this.#queues) {
+    for (const { first: progress } of this.#queues.values()) {
       if (progress === undefined || (oldest !== undefined && oldest.progress.number < progress.number)) continue;
+      const { flow } = progress.call;
       const free = flow === undefined ? { id: undefined } : this.#ids.findFree(flow, progress.id);
       if (free !== undefined) oldest = { progress, id: free.id };
     }
@@ -377,7 +387,7 @@ export class ClientCore {
 
   #isBlockedByLostCalls(flow: Flow): boolean {
     if (this.#ids.findFree(flow, undefined) !== undefined) return false;
-    const expected = [...this.#progress.values()].filter(({ state }) => state === "sent" || state === "abandoned");
+    const expected = [...this.#progress].filter(({ state }) => state === "sent" || state === "abandoned");
     return !expected.some(({ call }) => call.flow?.match === flow.match);
   }
 
@@ -391,7 +401,7 @@ export class ClientCore {
       this.#oneWaySent++;
       call.resolve(undefined);
     } else {
-      this.#queues.get(flow)?.delete(progress);
+      this.#queues.get(flow)?.delete(progress.queued);
       progress.bytes = frame.length + limits.flowMessageOverheadBytes;
       this.#sentBytes += progress.bytes;
       this.#move(progress, "sent");
@@ -473,11 +483,12 @@ export class ClientCore {
 
   #forget(progress: Progress): void {
     const { call, state, id } = progress;
-    this.#progress.delete(call);
+    this.#progress.delete(call.progress);
+    call.progress = undefined;
     this.#counts[state]--;
     this.#sentBytes -= progress.bytes;
     if (progress.unreadBytes > 0) this.#countUnread(progress, -progress.unreadBytes);
-    if (state === "waiting") this.#queues.get(call.flow)?.delete(progress);
+    if (state === "waiting") this.#queues.get(call.flow)?.delete(progress.queued);
     else if (call.flow !== undefined) this.#ids.release(call.flow, id);
   }
 }

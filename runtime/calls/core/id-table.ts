@@ -6,22 +6,21 @@ import type { Flow, IdRange } from "./flows.ts";
  * they can share answers. All flows without `match` share the single id `undefined`.
  */
 export class IdTable<Call> {
-  readonly #calls = new Map<string, Call>();
-  /** Where the search for a free id starts, by field. Going round delays the reuse of an id for as long as possible. */
-  readonly #next = new Map<string | undefined, number>();
+  readonly #byField = new Map<string | undefined, FieldIds<Call>>();
 
   get(flow: Flow, id: unknown): Call | undefined {
-    return this.#calls.get(keyOf(flow, id));
+    return this.#idsOf(flow).get(keyOf(id));
   }
 
   reserve(flow: Flow, id: unknown, call: Call): void {
-    this.#calls.set(keyOf(flow, id), call);
-    const next = this.#next.get(flow.match);
-    if (next !== undefined && String(next) === String(id)) this.#next.set(flow.match, next + 1);
+    const ids = this.#idsOf(flow);
+    const key = keyOf(id);
+    ids.set(key, call);
+    if (ids.next === key) ids.next = key + 1;
   }
 
   release(flow: Flow, id: unknown): void {
-    this.#calls.delete(keyOf(flow, id));
+    this.#idsOf(flow).delete(keyOf(id));
   }
 
   /** Finds the id for a call: `given`, or else any of the flow's range. Returns `undefined` if the call must wait. */
@@ -30,14 +29,23 @@ export class IdTable<Call> {
       return this.get(flow, given) === undefined ? { id: given } : undefined;
     }
     const { type, min, max } = flow.ids;
-    let candidate = this.#next.get(flow.match) ?? min;
+    const ids = this.#idsOf(flow);
+    let candidate = ids.next ?? min;
     for (let tried = 0; tried <= max - min; tried++, candidate++) {
       if (candidate < min || candidate > max) candidate = min;
-      if (this.get(flow, candidate) !== undefined) continue;
-      this.#next.set(flow.match, candidate);
+      if (ids.get(candidate) !== undefined) continue;
+      ids.next = candidate;
       return { id: idTypes[type](candidate) };
     }
     return undefined;
+  }
+
+  #idsOf({ match }: Flow): FieldIds<Call> {
+    const known = this.#byField.get(match);
+    if (known !== undefined) return known;
+    const ids = new FieldIds<Call>();
+    this.#byField.set(match, ids);
+    return ids;
   }
 }
 
@@ -45,10 +53,46 @@ export function firstId({ type, min }: IdRange): unknown {
   return idTypes[type](min);
 }
 
-function keyOf({ match = "" }: Flow, id: unknown): string {
-  if (typeof id !== "object") return `${match}=${id}`;
-  const plain = (_key: string, value: unknown) => (typeof value === "bigint" ? String(value) : value);
-  return `${match}:${JSON.stringify(withPlainBytes(id), plain)}`;
+type Key = number | string;
+
+/** The calls by the values of one field. Counted ids lie close together, so most get the slot of their low bits, and not the map. */
+class FieldIds<Call> {
+  /** Where the search for a free id starts. Going round delays the reuse of an id for as long as possible. */
+  next: number | undefined;
+  readonly #slots = new Array<{ readonly key: Key; readonly call: Call } | undefined>(SLOTS);
+  readonly #others = new Map<Key, Call>();
+
+  get(key: Key): Call | undefined {
+    const entry = this.#slots[slotOf(key)];
+    return entry?.key === key ? entry.call : this.#others.get(key);
+  }
+
+  /** The key must be free. */
+  set(key: Key, call: Call): void {
+    if (this.#slots[slotOf(key)] === undefined) this.#slots[slotOf(key)] = { key, call };
+    else this.#others.set(key, call);
+  }
+
+  delete(key: Key): void {
+    if (this.#slots[slotOf(key)]?.key === key) this.#slots[slotOf(key)] = undefined;
+    else this.#others.delete(key);
+  }
+}
+
+function slotOf(key: Key): number {
+  return typeof key === "number" ? key & (SLOTS - 1) : 0;
+}
+
+/** An integer has the same key as a number, a bigint and a string, because the search for a free id counts in numbers. */
+function keyOf(id: unknown): Key {
+  if (Number.isSafeInteger(id)) return id as number;
+  if (typeof id === "object") {
+    const plain = (_key: string, value: unknown) => (typeof value === "bigint" ? String(value) : value);
+    return `:${JSON.stringify(withPlainBytes(id), plain)}`;
+  }
+  const text = String(id);
+  const number = Number(text);
+  return Number.isSafeInteger(number) && String(number) === text ? number : `=${text}`;
 }
 
 /** A `Buffer` and a `Uint8Array` with the same bytes have different JSON. */
@@ -59,3 +103,5 @@ function withPlainBytes(value: unknown): unknown {
 }
 
 const idTypes = { number: Number, bigint: BigInt, string: String };
+/** A power of two, and the default of `inFlightMax`. */
+const SLOTS = 256;

@@ -1,4 +1,5 @@
 import { Fifo } from "../../protocol/collections/fifo.ts";
+import { Chain, type Place } from "./chain.ts";
 import {
   type Calls,
   type Flow,
@@ -57,6 +58,14 @@ export interface Request extends VersionedMessage {
   readonly bytes: number;
   /** Whether it came after the connection had begun to end. */
   readonly isLate: boolean;
+  /** Present while its handler runs and its results count. */
+  running: Place<Running> | undefined;
+}
+
+interface Running {
+  readonly request: Request;
+  /** That of the request's connection. */
+  readonly generation: number;
 }
 
 interface Outgoing {
@@ -68,10 +77,10 @@ interface Outgoing {
 
 /** Shared by the successive connections of a ROUTER's peer, which sees them as one connection. */
 interface PeerLoad {
-  /** The requests whose handlers count toward `inFlightMax`, with the generation of their connection. */
-  readonly running: Map<Request, number>;
+  /** The requests whose handlers count toward `inFlightMax`. */
+  readonly running: Chain<Running>;
   /** The connections whose requests wait, oldest first. Only the first may start a handler. */
-  readonly waiting: Set<ServerCore>;
+  readonly waiting: Chain<ServerCore>;
 }
 
 /**
@@ -94,12 +103,13 @@ export class ServerCore {
   readonly #effects: ServerEffects;
   readonly #requests = new Fifo<Request>();
   readonly #outgoing = new Fifo<Outgoing>();
-  /** The running handlers. */
-  readonly #running = new Set<Request>();
   /** When each handler's time is over, earliest first. A handler that waits for the peer to read has no entry. */
   readonly #handlerDeadlines = new Map<Request, number>();
   #phase: "open" | "ending" | "lost" | "closed" = "open";
-  #load: PeerLoad = { running: new Map(), waiting: new Set() };
+  #load: PeerLoad = { running: new Chain(), waiting: new Chain() };
+  /** This connection's place among those that wait. */
+  #waiting: Place<ServerCore> | undefined;
+  #runningCount = 0;
   /** How many connections of the same peer came before this one. */
   #generation = 0;
   #requestBytes = 0;
@@ -150,7 +160,7 @@ export class ServerCore {
   /** When to call `deadline`. */
   get nextDeadline(): number {
     if (this.#phase === "closed") return Number.POSITIVE_INFINITY;
-    const [handlerAt = Number.POSITIVE_INFINITY] = this.#handlerDeadlines.values();
+    const handlerAt = this.#handlerDeadlines.values().next().value ?? Number.POSITIVE_INFINITY;
     const blockedAt = this.#blockedAt ?? Number.POSITIVE_INFINITY;
     return Math.min(this.#closesAt, this.#stallsAt, this.#reclaimsAt, blockedAt, handlerAt);
   }
@@ -172,7 +182,7 @@ export class ServerCore {
     const flow = this.#calls.flows.find(({ ask, versions }) => ask === message.type && versions.includes(version));
     const bytes = frameBytes + limits.flowMessageOverheadBytes;
     const isLate = !this.isOpen && !(this.#phase === "ending" && this.#takesOneWay && flow === undefined);
-    const request = { message, version, flow, id: flow && idOf(message, flow), bytes, isLate };
+    const request = { message, version, flow, id: flow && idOf(message, flow), bytes, isLate, running: undefined };
     if (isInOrder(flow)) this.#receivedInOrder++;
     // A refusal would tell the client that its earlier messages have arrived.
     const mayRefuse = this.#phase === "ending" && flow !== undefined && this.dropped.oneWay === 0;
@@ -183,7 +193,7 @@ export class ServerCore {
     const overflows = this.#effects.setReading === undefined && this.#requestBytes > this.#settings.queueBytesMax;
     this.#requests.push(request);
     this.#requestBytes += bytes;
-    this.#load.waiting.add(this);
+    this.#waiting ??= this.#load.waiting.add(this);
     if (overflows) this.#overflow("of the peer's requests wait for handlers", now);
     else this.advance(now);
   }
@@ -199,7 +209,7 @@ export class ServerCore {
   /** Takes a result of a handler. `next` says, once the connection has capacity, whether the handler shall give another. */
   answer(request: Request, result: unknown, now: number, next?: (wantsMore: boolean) => void): void {
     const { flow } = request;
-    if (this.#running.has(request) && flow !== undefined && this.#canSend) {
+    if (request.running !== undefined && flow !== undefined && this.#canSend) {
       try {
         const frame = this.#encode(request, flow, result);
         if (isPartial(result as TypedMessage, flow)) {
@@ -296,7 +306,7 @@ export class ServerCore {
     }
     this.#isAdvancing = false;
     if (this.#hasFailed && this.#requests.size > 0) this.close(now);
-    const isIdle = this.#running.size === 0 && this.#requests.size === 0;
+    const isIdle = this.#runningCount === 0 && this.#requests.size === 0;
     if (this.#phase === "lost" && (this.#settings.drains ? isIdle : this.#requests.size === 0)) this.close(now);
     if (!this.#canSend) return;
     const isFull = !this.#effects.canWrite();
@@ -334,7 +344,7 @@ export class ServerCore {
   #failCall(request: Request, cause: unknown): void {
     const error = new PeerError("ERR_PEER_HANDLER", `the handler of ${request.message.type} failed`, { cause });
     this.#effects.report(error);
-    if (!this.#running.has(request)) return;
+    if (request.running === undefined) return;
     this.#refuse(request, error);
     if (!this.#settings.endsAtFailure) return;
     this.#hasFailed = true;
@@ -364,8 +374,8 @@ export class ServerCore {
   /** The earlier connections have had their time to end. A handler that hangs there would block the peer for good. */
   #reclaimSlots(now: number): void {
     this.#reclaimsAt = Number.POSITIVE_INFINITY;
-    for (const [request, generation] of this.#load.running) {
-      if (generation < this.#generation) this.#load.running.delete(request);
+    for (const { request, generation } of this.#load.running) {
+      if (generation < this.#generation) this.#load.running.delete(request.running);
     }
     this.#wakeOldest();
     this.advance(now);
@@ -375,7 +385,7 @@ export class ServerCore {
   #reportBlocked(): void {
     this.#blockedAt = Number.POSITIVE_INFINITY;
     if (!this.isOpen) return;
-    const types = new Set(Array.from(this.#load.running.keys(), ({ message }) => message.type));
+    const types = new Set(Array.from(this.#load.running, ({ request }) => request.message.type));
     const problem = `requests have waited ${this.#settings.stallTimeoutMs} ms for the handlers of ${[...types].join(", ")}`;
     this.#effects.report(new PeerError("ERR_PEER_BLOCKED", `${problem}; set handlerTimeoutMs`));
   }
@@ -392,12 +402,13 @@ export class ServerCore {
   }
 
   #stopWaiting(): void {
-    this.#load.waiting.delete(this);
+    this.#load.waiting.delete(this.#waiting);
+    this.#waiting = undefined;
     this.#wakeOldest();
   }
 
   #wakeOldest(): void {
-    const [oldest] = this.#load.waiting;
+    const oldest = this.#load.waiting.first;
     if (oldest !== undefined && oldest !== this) oldest.#effects.wake();
   }
 
@@ -413,7 +424,7 @@ export class ServerCore {
   #startNext(now: number): boolean {
     const request = this.#requests.first;
     if (request === undefined || this.#hasFailed) return false;
-    const [oldest] = this.#load.waiting;
+    const oldest = this.#load.waiting.first;
     if (oldest !== this || (isInOrder(request.flow) && this.#runningInOrder !== undefined)) return false;
     const isBehindGap = this.#isAfterGap && isInOrder(request.flow) && this.#canSend;
     if (!isBehindGap && !request.isLate && this.#load.running.size >= this.#settings.inFlightMax) return false;
@@ -429,8 +440,8 @@ export class ServerCore {
 
   #start(request: Request, now: number): void {
     if (isInOrder(request.flow)) this.#runningInOrder = request;
-    this.#running.add(request);
-    this.#load.running.set(request, this.#generation);
+    this.#runningCount++;
+    request.running = this.#load.running.add({ request, generation: this.#generation });
     this.#startClock(request, now);
     this.#effects.handle(request);
   }
@@ -457,9 +468,11 @@ export class ServerCore {
   }
 
   #finish(request: Request, now: number): void {
-    if (!this.#running.delete(request)) return;
+    if (request.running === undefined) return;
+    this.#load.running.delete(request.running);
+    request.running = undefined;
+    this.#runningCount--;
     this.#handlerDeadlines.delete(request);
-    this.#load.running.delete(request);
     this.#wakeOldest();
     if (request === this.#runningInOrder) this.#runningInOrder = undefined;
     this.#noteProgress(now);
