@@ -1,4 +1,5 @@
 import { type BundleMeasurements, bundle } from "./show/bundle.ts";
+import { type CallsMeasurements, calls } from "./show/calls.ts";
 import { type CodecMeasurements, codec } from "./show/codec.ts";
 import { type CodegenMeasurements, codegen } from "./show/codegen.ts";
 import { type EditingMeasurements, editing } from "./show/editing.ts";
@@ -25,6 +26,7 @@ import { storesDetails, storesResults } from "./stores/tables.ts";
 export interface Measurements {
   readonly stores: StoresMeasurements;
   readonly codec: CodecMeasurements;
+  readonly calls: CallsMeasurements;
   readonly languages: LanguagesMeasurements;
   readonly bundle: BundleMeasurements;
   readonly codegen: CodegenMeasurements;
@@ -57,6 +59,7 @@ export interface Benchmark<Own> {
 export const benchmarks: { readonly [Each in Name]: Benchmark<Measurements[Each]> } = {
   stores: { show: { result: storesResults, details: storesDetails }, runsBuild: true },
   codec: { show: codec },
+  calls: { show: calls, runsBuild: true },
   languages: { show: languages },
   bundle: { show: bundle },
   codegen: { show: codegen, runsBuild: true },

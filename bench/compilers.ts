@@ -11,7 +11,7 @@ export type Compile = (schema: string, module: string) => Promise<void>;
 
 /**
  * The compilers of hawser and of the compared libraries. `npx` fetches those of protobufjs, protobuf-es and bebop when
- * they are needed, because they have 300 MB and only two benchmarks use them.
+ * they are needed, because they have 300 MB and only a few benchmarks use them.
  */
 export const compilers: Readonly<Record<CompiledLibrary, Compile>> = {
   hawser: inFolder(async (folder, schema, module) => {

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import type { Receive, Send, Stack } from "./stack.ts";
+import type { Send, Stack } from "./stack.ts";
 
 /**
  * The reference: a good use of `node:net`. A message is a 32-bit length and its bytes. All messages of one event-loop
@@ -25,7 +25,7 @@ export const tcp: Stack = {
   },
 };
 
-function sender(socket: Socket): Send {
+export function sender(socket: Socket): Send {
   const writer = new TurnWriter(socket);
   return (message) => writer.send(message);
 }
@@ -79,7 +79,7 @@ class TurnWriter {
 }
 
 /** Cuts a connection's bytes into messages. Complete messages are views, and others are copied once. */
-function readMessages(socket: Socket, received: Receive): void {
+export function readMessages(socket: Socket, received: (message: Buffer) => void): void {
   let rest: Buffer | undefined;
   let partial: Buffer | undefined;
   let partialBytes = 0;
