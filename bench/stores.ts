@@ -5,12 +5,12 @@ import type { Cell, Ratio, Tail } from "./stores/measurements.ts";
 import { flushCount } from "./stores/meters.ts";
 import { measureTails } from "./stores/open-loop.ts";
 import { type Contest, type Options, parseOptions, usage } from "./stores/options.ts";
-import { hasShape, type NamedShape, type WorkloadName } from "./stores/plan.ts";
+import { type Effort, hasShape, type NamedShape, type WorkloadName } from "./stores/plan.ts";
 import { ProcessGroup, type RunningStack } from "./stores/process-group.ts";
 import { versionsOf } from "./stores/programs.ts";
 import { ratiosOf } from "./stores/ratios.ts";
 import { shapeTables } from "./stores/tables.ts";
-import { type Effort, measureShape, warmUp } from "./stores/turns.ts";
+import { measureShape, warmUp } from "./stores/turns.ts";
 
 const results = { cells: [] as Cell[], tails: [] as Tail[], ratios: [] as Ratio[] };
 let group: ProcessGroup | undefined;
@@ -53,7 +53,9 @@ async function measure(group: ProcessGroup, { workload, stacks, shapes }: Contes
   const paced = shapes.find(({ perSecond }) => perSecond !== undefined);
   const shortKeyMs = paced && options.effortOf(paced).shortKeyMs;
   const runningStacks = await Promise.all(stacks.map((stack) => group.start(workload, stack, shortKeyMs)));
-  for (const shape of options.sabotage ? [] : shapes) {
+  // The longest warm-up comes first, because the later shapes use the code that it has compiled.
+  const ordered = shapes.toSorted((a, b) => options.effortOf(b).warmUpCalls - options.effortOf(a).warmUpCalls);
+  for (const shape of options.sabotage ? [] : ordered) {
     const able = runningStacks.filter(({ stack }) => hasShape(stack, shape));
     if (able.length === 0) continue;
     const found = await resultsOf(workload, shape, able, options.effortOf(shape));

@@ -13,8 +13,10 @@ export interface ClientCalls {
   /** Opens the connections for the next turns. */
   connect(shape: Shape): Promise<void>;
   disconnect(): Promise<void>;
-  /** Each caller begins an operation when its last one has ended, until the time or the count is reached. */
-  turn(durationMs: number, countMax: number): Promise<Turn>;
+  /** Like `turn`, but makes exactly `count` operations, however long they take, and measures nothing. */
+  warmUp(count: number): Promise<void>;
+  /** Each caller begins an operation when its last one has ended, until the time is over. */
+  turn(durationMs: number): Promise<Turn>;
   /** The percentiles of all turns since the last call. */
   takeLatencies(): Promise<{ readonly p50Ms: number; readonly p99Ms: number }>;
   /** Operations begin when they are due, on one connection after the other. */
@@ -68,12 +70,16 @@ const calls: ClientCalls = {
     await Promise.all(callers.map((caller) => caller.close?.()));
     callers = [];
   },
-  async turn(durationMs, countMax) {
+  async warmUp(count) {
+    let left = count;
+    await closedLoop(() => left-- > 0);
+    latencies = [];
+  },
+  async turn(durationMs) {
     const countBefore = latencies.length;
     const usedBefore = process.cpuUsage();
     const startedAt = performance.now();
-    const [endAt, endCount] = [startedAt + durationMs, countBefore + countMax];
-    await Promise.all(callers.flatMap((caller) => range(inFlight).map(() => repeat(caller, endAt, endCount))));
+    await closedLoop((now) => now < startedAt + durationMs);
     const { user, system } = process.cpuUsage(usedBefore);
     return {
       count: latencies.length - countBefore,
@@ -118,14 +124,18 @@ const calls: ClientCalls = {
   },
 };
 
-async function repeat(caller: Caller, endAt: number, endCount: number): Promise<void> {
+async function closedLoop(mayBegin: (now: number) => boolean): Promise<void> {
+  await Promise.all(callers.flatMap((caller) => range(inFlight).map(() => repeat(caller, mayBegin))));
+}
+
+async function repeat(caller: Caller, mayBegin: (now: number) => boolean): Promise<void> {
   let now = performance.now();
-  do {
+  while (mayBegin(now)) {
     const sentAt = now;
     await caller.operate();
     now = performance.now();
     latencies.push(now - sentAt);
-  } while (now < endAt && latencies.length < endCount);
+  }
 }
 
 function paced({ perSecond, durationMs, seed }: Pace): Promise<Delays> {

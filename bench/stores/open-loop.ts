@@ -2,9 +2,9 @@
 import { progress } from "../report.ts";
 import type { PacedTurn } from "./client.child.ts";
 import type { Tail } from "./measurements.ts";
-import type { NamedShape } from "./plan.ts";
+import type { Effort, NamedShape } from "./plan.ts";
 import type { RunningStack } from "./process-group.ts";
-import { type Effort, inOrderOf, timeOf } from "./turns.ts";
+import { inOrderOf, timeOf } from "./turns.ts";
 
 /** Throws if a result is wrong. */
 export async function measureTails(

@@ -1,7 +1,6 @@
 import { parseArgs } from "node:util";
-import { hasShape, type NamedShape, type Stack, type WorkloadName, workloads } from "./plan.ts";
+import { type Effort, hasShape, type NamedShape, type Stack, type WorkloadName, workloads } from "./plan.ts";
 import type { NodeFlags } from "./process-group.ts";
-import type { Effort } from "./turns.ts";
 
 export interface Options {
   readonly contests: readonly Contest[];
@@ -39,17 +38,17 @@ export function parseOptions(args: string[]): Options | undefined {
     })
     .filter(({ stacks }) => stacks.length > 0);
   if (contests.length === 0) throw new Error("None of these stacks has one of these workloads and shapes.");
-  const [rounds, turnMs, warmUpMs, shortKeyMs] = (["rounds", "turn-ms", "warm-up-ms", "key-ms"] as const).map(
+  const [rounds, turnMs, warmUpCalls, shortKeyMs] = (["rounds", "turn-ms", "warm-up-calls", "key-ms"] as const).map(
     (option) => count(option, values[option]),
   );
   return {
     contests,
     effortOf(shape) {
-      const usual = isShort ? SHORT : { ...FULL, ...shape.turns, warmUpMs: shape.warmUpMs ?? FULL.warmUpMs };
+      const usual = isShort ? SHORT : { ...FULL, ...shape.effort };
       return {
         rounds: rounds ?? usual.rounds,
         turnMs: turnMs ?? usual.turnMs,
-        warmUpMs: warmUpMs ?? usual.warmUpMs,
+        warmUpCalls: warmUpCalls ?? usual.warmUpCalls,
         shortKeyMs: shortKeyMs ?? usual.shortKeyMs,
       };
     },
@@ -77,8 +76,9 @@ function namesOf(things: readonly { readonly name: string }[]): string[] {
   return [...new Set(things.map(({ name }) => name))];
 }
 
-const FULL: Effort = { rounds: 21, turnMs: 200, warmUpMs: 8_000, shortKeyMs: 5_000 };
-const SHORT: Effort = { rounds: 1, turnMs: 100, warmUpMs: 300, shortKeyMs: 1_000 };
+/** A turn is long enough that one major collection, which can take 150 ms, does not decide its rate. */
+const FULL: Effort = { rounds: 3, turnMs: 3_000, warmUpCalls: 30_000, shortKeyMs: 5_000 };
+const SHORT: Effort = { rounds: 1, turnMs: 100, warmUpCalls: 100, shortKeyMs: 1_000 };
 
 const OPTIONS = {
   workloads: { type: "string" },
@@ -86,7 +86,7 @@ const OPTIONS = {
   shapes: { type: "string" },
   rounds: { type: "string" },
   "turn-ms": { type: "string" },
-  "warm-up-ms": { type: "string" },
+  "warm-up-calls": { type: "string" },
   "key-ms": { type: "string" },
   "server-flag": { type: "string", multiple: true },
   "client-flag": { type: "string", multiple: true },
@@ -104,7 +104,7 @@ export const usage: string = `npm run bench -- stores [OPTIONS]    compares haws
   --shapes A,B         connections, and calls on each or a second: ${namesOf(Object.values(workloads).flatMap(({ shapes }) => shapes)).join(", ")}
   --rounds N           turns of each stack in each shape
   --turn-ms N          the length of a turn
-  --warm-up-ms N       the length of the warm-up in each shape
+  --warm-up-calls N    the calls of each stack before its turns in each shape
   --key-ms N           how long the stores keep a key in the open loop. Longer keys make a larger state
   --server-flag=FLAG   a flag for the Node of hawser and Fastify, such as --cpu-prof; may be repeated
   --client-flag=FLAG   the same for all clients

@@ -34,10 +34,17 @@ export interface NamedShape extends Shape {
   readonly title: string;
   /** The rate of an open loop. Other shapes are closed loops. */
   readonly perSecond?: number;
-  /** Default: many short turns. */
-  readonly turns?: { readonly rounds: number; readonly turnMs?: number };
-  /** For shapes with few calls a second, in which Node needs longer until it has compiled their code. */
-  readonly warmUpMs?: number;
+  /** Where the shape differs from the usual effort of a full run. */
+  readonly effort?: Partial<Effort>;
+}
+
+export interface Effort {
+  readonly rounds: number;
+  readonly turnMs: number;
+  /** The calls that each stack makes in a shape before it is measured. */
+  readonly warmUpCalls: number;
+  /** How long a key lives in an open loop. */
+  readonly shortKeyMs: number;
 }
 
 export interface Stack {
@@ -48,11 +55,14 @@ export interface Stack {
   readonly shapes?: readonly string[];
 }
 
-const LONE = { ...shape(1, 1, "one at a time"), warmUpMs: 15_000 };
+const LONE = shape(1, 1, "one at a time");
 const CONNECTIONS = shape(64, 1, "64 connections");
 const IN_FLIGHT = shape(1, 1_000, "1,000 in flight");
-/** For shapes in which stacks are far apart, so that the run does not take longer than it must. */
-const FEW = { turns: { rounds: 11 } };
+/** Only a tenth of the service's calls are commands, so it needs a long warm-up. The lone calls follow, and find most code compiled. */
+const SERVICE_SHAPES: readonly NamedShape[] = [
+  { ...LONE, effort: { rounds: 5, warmUpCalls: 10_000 } },
+  { ...CONNECTIONS, effort: { rounds: 5, warmUpCalls: 200_000 } },
+];
 
 const HAWSER: Stack = { name: "hawser", title: "hawser", server: "bank" };
 const VALKEY: Stack = { name: "valkey", title: "Valkey", server: "valkey" };
@@ -62,13 +72,13 @@ const POSTGRES: Stack = { name: "postgres", title: "PostgreSQL", server: "postgr
 export const workloads: Readonly<Record<WorkloadName, Workload>> = {
   service: {
     title: "Calls of a service",
-    shapes: [LONE, { ...CONNECTIONS, warmUpMs: 20_000 }],
+    shapes: SERVICE_SHAPES,
     stacks: [{ ...HAWSER, server: "service" }, VALKEY, POSTGRES],
     commandShare: 0.1,
   },
   http: {
     title: "Calls of a service over HTTP",
-    shapes: [LONE, { ...CONNECTIONS, warmUpMs: 20_000 }],
+    shapes: SERVICE_SHAPES,
     stacks: [
       { ...HAWSER, server: "service" },
       { name: "fastify-valkey", title: "Fastify with Valkey", server: "fastify-valkey" },
@@ -80,7 +90,7 @@ export const workloads: Readonly<Record<WorkloadName, Workload>> = {
   "zipf-1.5": zipf("Transfers with hot accounts", 1.5),
   transfers: {
     title: "Transfers",
-    shapes: [LONE, CONNECTIONS, { ...IN_FLIGHT, ...FEW }],
+    shapes: [LONE, CONNECTIONS, IN_FLIGHT],
     stacks: [
       HAWSER,
       VALKEY,
@@ -90,7 +100,7 @@ export const workloads: Readonly<Record<WorkloadName, Workload>> = {
   },
   cluster: {
     title: "Transfers on three members",
-    shapes: [LONE, CONNECTIONS, IN_FLIGHT].map((each) => ({ ...each, ...FEW })),
+    shapes: [{ ...LONE, effort: { warmUpCalls: 1_000 } }, CONNECTIONS, IN_FLIGHT],
     stacks: [{ ...HAWSER, server: "cluster" }],
   },
   open: {
@@ -101,14 +111,14 @@ export const workloads: Readonly<Record<WorkloadName, Workload>> = {
         name: "64@2000",
         title: "2,000 transfers a second",
         perSecond: 2_000,
-        turns: { rounds: 3, turnMs: 14_000 },
+        effort: { turnMs: 14_000 },
       },
     ],
     stacks: [{ ...HAWSER, server: "metered" }, VALKEY],
   },
   jobs: {
     title: "Jobs",
-    shapes: [{ ...IN_FLIGHT, ...FEW }],
+    shapes: [IN_FLIGHT],
     stacks: [HAWSER, { name: "bullmq", title: "BullMQ on Valkey", server: "valkey" }, POSTGRES],
   },
   features: {
@@ -122,8 +132,8 @@ export const workloads: Readonly<Record<WorkloadName, Workload>> = {
   },
   backup: {
     title: "Transfers with a backup",
-    // A turn is just below two intervals of the backup, so that it causes as many files as a sustained load would.
-    shapes: [{ ...IN_FLIGHT, turns: { rounds: 5, turnMs: 1_900 } }],
+    // A turn is just below three intervals of the backup, so that it causes as many files as a sustained load would.
+    shapes: [{ ...IN_FLIGHT, effort: { turnMs: 2_900 } }],
     stacks: [
       { ...HAWSER, title: "none", server: "metered" },
       { name: "hawser-backup", title: "a continuous backup", server: "backup" },
@@ -135,11 +145,11 @@ export function hasShape(stack: Stack, shape: NamedShape): boolean {
   return stack.shapes?.includes(shape.name) ?? true;
 }
 
-/** The workload that SpacetimeDB publishes. Its turns are longer, because 2,560 calls take a while to begin and to end. */
+/** The workload that SpacetimeDB publishes. */
 function zipf(title: string, exponent: number): Workload {
   return {
     title,
-    shapes: [{ ...shape(64, 40, "64 connections with 40 calls each"), turns: { rounds: 7, turnMs: 600 } }],
+    shapes: [shape(64, 40, "64 connections with 40 calls each")],
     stacks: [HAWSER, { ...HAWSER, name: "hawser-no-keys", title: "hawser without keys" }, VALKEY, POSTGRES],
     accounts: 100_000,
     exponent,

@@ -4,19 +4,10 @@ import { median } from "../measure.ts";
 import type { Turn } from "./client.child.ts";
 import type { Cell } from "./measurements.ts";
 import { flushCount, processorUs } from "./meters.ts";
-import { type NamedShape, type WorkloadName, workloads } from "./plan.ts";
+import { type Effort, type NamedShape, type WorkloadName, workloads } from "./plan.ts";
 import type { RunningStack } from "./process-group.ts";
 import type { Measured } from "./ratios.ts";
 import type { RunningServer } from "./servers.ts";
-
-export interface Effort {
-  readonly rounds: number;
-  readonly turnMs: number;
-  /** The time that each stack gets to warm up in a shape. */
-  readonly warmUpMs: number;
-  /** How long a key lives in an open loop. */
-  readonly shortKeyMs: number;
-}
 
 /**
  * Node still compiles after tens of thousands of calls, and each shape needs other code. All stacks warm up at the same
@@ -25,12 +16,13 @@ export interface Effort {
 export async function warmUp(
   shape: NamedShape,
   runningStacks: readonly RunningStack[],
-  { warmUpMs }: Effort,
+  { warmUpCalls }: Effort,
 ): Promise<void> {
   await Promise.all(
-    runningStacks.map(async ({ client }) => {
+    runningStacks.map(async ({ client, server }) => {
       await client.call("connect", shape);
-      await client.call("turn", warmUpMs, WARM_UP_CALLS_MAX);
+      await client.call("warmUp", warmUpCalls);
+      await untilIdle(server);
     }),
   );
 }
@@ -43,12 +35,6 @@ export async function measureShape(
   { rounds, turnMs }: Effort,
 ): Promise<Measured[]> {
   const turns = new Map(runningStacks.map((running) => [running, [] as MeteredTurn[]]));
-  for (const { client, server } of runningStacks) {
-    // The first turn after the warm-up does not count.
-    await client.call("turn", turnMs, Number.MAX_SAFE_INTEGER);
-    await client.call("takeLatencies");
-    await untilIdle(server);
-  }
   for (let round = 0; round < rounds; round++) {
     for (const running of inOrderOf(round, runningStacks)) {
       turns.get(running)?.push(await meteredTurn(running, turnMs));
@@ -92,7 +78,7 @@ interface MeteredTurn extends Turn {
 async function meteredTurn({ client, server }: RunningStack, turnMs: number): Promise<MeteredTurn> {
   const flushes = () => flushCount(server.place.directory) ?? Number.NaN;
   const [usBefore, flushesBefore] = [timeOf(server), flushes()];
-  const turn = await client.call("turn", turnMs, Number.MAX_SAFE_INTEGER);
+  const turn = await client.call("turn", turnMs);
   await untilIdle(server);
   return { ...turn, serverUs: timeOf(server) - usBefore, flushes: flushes() - flushesBefore };
 }
@@ -134,8 +120,6 @@ function rounded(value: number): number {
   return Number(value.toPrecision(3));
 }
 
-/** Limits the warm-up. Each call leaves a key, so a fast stack would otherwise start with a much larger state. */
-const WARM_UP_CALLS_MAX = 200_000;
 const IDLE_MS = 25;
 const IDLE_SHARE = 0.3;
 const IDLE_WAIT_MAX_MS = 10_000;

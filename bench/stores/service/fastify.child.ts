@@ -2,6 +2,7 @@
 import fastify, { type FastifyReply, type FastifyRequest } from "fastify";
 import { HOST, REFUSED } from "../task.ts";
 import { createTables, postgresStore } from "./postgres.ts";
+import { ROUTES } from "./routes.ts";
 import { CallError, type Calls, type Code } from "./task.ts";
 import { userOf } from "./tokens.ts";
 import { valkeyStore } from "./valkey.ts";
@@ -27,12 +28,12 @@ const app = fastify().setErrorHandler((error, _, reply) => {
   return reply.code(STATUSES[error.code]).send({ code: error.code });
 });
 
-route("/commands/v2/Open", { first: id, count }, {}, async (calls, { body }) => {
+route(ROUTES.Open, { first: id, count }, {}, async (calls, { body }) => {
   await calls.open(body.first, body.count);
   return {};
 });
 route(
-  "/commands/v2/Transfer",
+  ROUTES.Transfer,
   { from: id, to: id, amount: { type: "integer", minimum: 1 } },
   { balance: { type: "integer" } },
   async (calls, { body, headers }, reply) => {
@@ -40,11 +41,11 @@ route(
     return balance === REFUSED ? reply.code(409).send({ code: "ERR_REFUSED" }) : { balance };
   },
 );
-route("/queries/v2/GetAccount", { id }, { account }, async (calls, { body }) => ({
+route(ROUTES.GetAccount, { id }, { account }, async (calls, { body }) => ({
   account: await calls.get(body.id),
 }));
 route(
-  "/queries/v2/ListAccounts",
+  ROUTES.ListAccounts,
   { from: id, limit: count },
   { accounts: { type: "array", items: account } },
   async (calls, { body }) => ({ accounts: await calls.list(body.from, body.limit) }),

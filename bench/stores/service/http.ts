@@ -1,6 +1,7 @@
 /** The client of hawser's HTTP API and of Fastify: JSON by undici's lowest interface, on a connection that stays open. */
 import { Client, type Dispatcher } from "undici";
 import { HOST, type Place, REFUSED } from "../task.ts";
+import { ROUTES } from "./routes.ts";
 import { CallError, type Connect } from "./task.ts";
 
 export function byHttp({ ports }: Place): Connect {
@@ -15,13 +16,13 @@ export function byHttp({ ports }: Place): Connect {
       });
     }
     return {
-      open: async (first, count) => fieldsOf(await post("/commands/v2/Open", { first, count })),
+      open: async (first, count) => fieldsOf(await post(ROUTES.Open, { first, count })),
       async transfer(key, from, to, amount) {
-        const answer = await post("/commands/v2/Transfer", { from, to, amount }, key);
+        const answer = await post(ROUTES.Transfer, { from, to, amount }, key);
         return answer.status === 409 ? REFUSED : fieldsOf(answer).balance;
       },
-      get: async (id) => fieldsOf(await post("/queries/v2/GetAccount", { id })).account,
-      list: async (from, limit) => fieldsOf(await post("/queries/v2/ListAccounts", { from, limit })).accounts,
+      get: async (id) => fieldsOf(await post(ROUTES.GetAccount, { id })).account,
+      list: async (from, limit) => fieldsOf(await post(ROUTES.ListAccounts, { from, limit })).accounts,
       close: () => client.close(),
     };
   };
