@@ -48,10 +48,18 @@ export class Chain<Item> {
     this.#size--;
   }
 
-  /** Yields the items that are in the chain when the loop begins, unless they have left before their turn. */
-  *[Symbol.iterator](): Generator<Item> {
-    const places: Place<Item>[] = [];
-    for (let place = this.#first; place !== undefined; place = place.next) places.push(place);
-    for (const place of places) if (place.isInChain) yield place.item;
+  /** Visits the items that are in the chain now, unless they have left before their turn. */
+  forEach(visit: (item: Item) => void): void {
+    for (const place of this.#places()) if (place.isInChain) visit(place.item);
+  }
+
+  toArray(): Item[] {
+    return this.#places().map(({ item }) => item);
+  }
+
+  #places(): Place<Item>[] {
+    const places = new Array<Place<Item>>(this.#size);
+    for (let place = this.#first, index = 0; place !== undefined; place = place.next) places[index++] = place;
+    return places;
   }
 }

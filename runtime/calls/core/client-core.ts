@@ -205,11 +205,11 @@ export class ClientCore {
   deadline(now: number): void {
     this.nextDeadline = Number.POSITIVE_INFINITY;
     const starved = new Set<Flow>();
-    for (const progress of this.#progress) {
+    this.#progress.forEach((progress) => {
       const { call, state, dueAt } = progress;
       if (state === "waiting" && dueAt <= now && call.flow !== undefined) starved.add(call.flow);
       this.#checkTime(progress, now);
-    }
+    });
     const reason = this.#stallReason(starved);
     if (reason !== undefined) {
       this.#disconnect({ code: "ERR_DISCONNECTED", reason });
@@ -320,12 +320,12 @@ export class ClientCore {
   #disconnect(failure: Failure): void {
     if (!this.#settings.reconnects) this.#end ??= failure;
     const stateOfSent = this.#effects.wasEstablished() ? "sent" : "waiting";
-    for (const progress of this.#progress) {
+    this.#progress.forEach((progress) => {
       const { call, state } = progress;
-      if (state === "waiting" && this.#end === undefined) continue;
+      if (state === "waiting" && this.#end === undefined) return;
       this.#forget(progress);
       if (isAwaited(progress)) call.reject(errorOf(call, state === "sent" ? stateOfSent : state, failure));
-    }
+    });
     if (this.#end !== undefined) this.nextDeadline = Number.POSITIVE_INFINITY;
     const unconfirmed = this.#oneWaySent - this.#oneWayArrived;
     this.#oneWayArrived = this.#oneWaySent;
@@ -387,7 +387,7 @@ export class ClientCore {
 
   #isBlockedByLostCalls(flow: Flow): boolean {
     if (this.#ids.findFree(flow, undefined) !== undefined) return false;
-    const expected = [...this.#progress].filter(({ state }) => state === "sent" || state === "abandoned");
+    const expected = this.#progress.toArray().filter(({ state }) => state === "sent" || state === "abandoned");
     return !expected.some(({ call }) => call.flow?.match === flow.match);
   }
 

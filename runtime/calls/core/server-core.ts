@@ -374,7 +374,7 @@ export class ServerCore {
   /** The earlier connections have had their time to end. A handler that hangs there would block the peer for good. */
   #reclaimSlots(now: number): void {
     this.#reclaimsAt = Number.POSITIVE_INFINITY;
-    for (const { request, generation } of this.#load.running) {
+    for (const { request, generation } of this.#load.running.toArray()) {
       if (generation < this.#generation) this.#load.running.delete(request.running);
     }
     this.#wakeOldest();
@@ -385,7 +385,7 @@ export class ServerCore {
   #reportBlocked(): void {
     this.#blockedAt = Number.POSITIVE_INFINITY;
     if (!this.isOpen) return;
-    const types = new Set(Array.from(this.#load.running, ({ request }) => request.message.type));
+    const types = new Set(this.#load.running.toArray().map(({ request }) => request.message.type));
     const problem = `requests have waited ${this.#settings.stallTimeoutMs} ms for the handlers of ${[...types].join(", ")}`;
     this.#effects.report(new PeerError("ERR_PEER_BLOCKED", `${problem}; set handlerTimeoutMs`));
   }
