@@ -80,7 +80,7 @@ interface ConditionalDefault {
   readonly isNot: boolean;
 }
 
-interface RecordShape {
+export interface RecordShape {
   readonly kind: "record";
   readonly fields: readonly {
     readonly name: string;

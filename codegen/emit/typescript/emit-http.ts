@@ -9,6 +9,7 @@ import { type UrlField, urlFieldsOf } from "../../openapi/url-parameters.ts";
 import { modelOfVersion, openApiOfVersion, patchBetween } from "../../openapi/versions.ts";
 import type { SchemaDocument } from "../../schema/document.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
+import { printJsonWriters } from "./emit-json-writers.ts";
 import { printSourceFile } from "./source-file.ts";
 
 /** Emits `http.ts` for a schema that describes a service: the `api` for `runService` and `httpApi`. */
@@ -20,6 +21,8 @@ export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaD
     const typeName = familyNamed(model, name)?.typeName ?? "";
     return { name, value: `json.${typeName.charAt(0).toLowerCase()}${typeName.slice(1)}Json` };
   });
+  const answers = ["result", "queryResult"].flatMap((name) => familyNamed(model, name) ?? []);
+  const writers = printJsonWriters(model, answers);
   const usual = urlFields(model);
   const openApi = JSON.stringify(openApiDocument(model, calls));
   const versions = model.versions.map(({ number }) => {
@@ -42,6 +45,9 @@ export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaD
     "  readonly json: {",
     ...codecs.map(({ name, value }) => `    readonly ${name}: typeof ${value};`),
     "  };",
+    "  readonly writers?: Readonly<",
+    "    Record<string, Readonly<Record<string, { write(message: unknown): string; hidesFields: boolean }>>>",
+    "  >;",
     "  readonly textFields: Readonly<Record<string, readonly string[]>>;",
     "  readonly listFields: Readonly<Record<string, readonly { name: string; hasTexts: boolean; isRequired: boolean }[]>>;",
     "  readonly openApi: string;",
@@ -53,6 +59,9 @@ export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaD
     "  definition,",
     "  json: {",
     ...codecs.map(({ name, value }) => `    ${name}: ${value},`),
+    "  },",
+    "  writers: {",
+    ...[...writers.entries].flatMap(([{ name }, lines]) => [`    ${name}: {`, ...lines.map((line) => `      ${line}`), "    },"]),
     "  },",
     "  textFields: {",
     ...byQuery(usual.textFields),
@@ -66,6 +75,7 @@ export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaD
     "  },",
     `  unversionedRisks: ${JSON.stringify(unversionedRisks(model, calls))},`,
     "};",
+    ...writers.functions,
   ];
   return [{ name: "http.ts", text: printSourceFile(statements, options) }];
 }

@@ -6,6 +6,11 @@ export interface ApiDefinition {
   readonly definition: ServiceDefinition;
   /** The JSON codec of each family that the routes take or give. */
   readonly json: { readonly [Family in ServiceFamily]?: FamilyJson };
+  /**
+   * Faster writers for decoded answers of the newest version, by family and message. A message may have none.
+   * @internal
+   */
+  readonly writers?: Readonly<Record<string, Readonly<Record<string, AnswerWriter>>>>;
   /** For each query, the fields whose JSON is a string. The URL of a watch has their values without quotes. */
   readonly textFields: Readonly<Record<string, readonly string[]>>;
   /**
@@ -28,6 +33,13 @@ export interface ApiVersion {
   readonly openApiPatch: string;
   readonly textFields?: ApiDefinition["textFields"];
   readonly listFields?: Readonly<Record<string, readonly ListField[]>>;
+}
+
+/** @internal */
+export interface AnswerWriter {
+  write(message: Message): string;
+  /** Whether the message has fields that only older versions show. */
+  readonly hidesFields: boolean;
 }
 
 /** A field of a query that is a list. */

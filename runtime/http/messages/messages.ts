@@ -8,7 +8,7 @@ import { offHeap, type Reply } from "../exchange.ts";
 import { limits } from "../limits.ts";
 import { Problem, tooNew, tooOld } from "../problem.ts";
 import { type Format, mediaTypes } from "../requests/headers.ts";
-import type { ApiDefinition, FamilyJson } from "./api-definition.ts";
+import type { AnswerWriter, ApiDefinition, FamilyJson } from "./api-definition.ts";
 import { type Decoded, FrameVersions, fieldOf } from "./frame-versions.ts";
 import { fieldsOfUrl } from "./url-fields.ts";
 
@@ -34,11 +34,16 @@ export class Messages {
   readonly version: number | undefined;
   readonly #api: ApiDefinition;
   readonly #showsDroppedFields: boolean;
+  readonly #newest: number | undefined;
+  readonly #writers: ReadonlyMap<string, ReadonlyMap<string, AnswerWriter>>;
 
   constructor(api: ApiDefinition, version: number | undefined, showsDroppedFields = false) {
     this.#showsDroppedFields = showsDroppedFields;
     this.#api = api;
     this.version = version;
+    this.#newest = api.definition.versions.at(-1);
+    const families = Object.entries(api.writers ?? {});
+    this.#writers = new Map(families.map(([family, writers]) => [family, new Map(Object.entries(writers))]));
   }
 
   /**
@@ -185,6 +190,8 @@ export class Messages {
     const { version } = this;
     const own = version === undefined ? undefined : { version };
     const showsAll = own === undefined;
+    const writer = source === this.#newest ? this.#writers.get(family)?.get(message.type) : undefined;
+    if (writer !== undefined && (showsAll ? !writer.hidesFields : version === source)) return writer.write(message);
     const hidesDropped = !(showsAll && this.#showsDroppedFields);
     const view = family === "work" ? own : { version: version ?? source, showsAll, ...(hidesDropped && { source }) };
     return this.#json(family).toJson(message as never, { view });
