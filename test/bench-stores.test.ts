@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { contestTable } from "../bench/show/contests.ts";
 import { callAt, poissonTimes } from "../bench/stores/arrivals.ts";
-import { mainContests, worstLoss } from "../bench/stores/headline.ts";
+import { storesHeadline } from "../bench/stores/headline.ts";
 import { type Load, transfers } from "../bench/stores/loads.ts";
 import type { Cell, Position } from "../bench/stores/measurements.ts";
 import { zipfNumbers } from "../bench/stores/random.ts";
@@ -168,22 +168,22 @@ describe("the pages of the benchmark stores", () => {
     return { versions: {}, cells, tails: [], ratios: [] };
   }
 
-  test("name a loss, and mark the winner", () => {
+  test("mark the winner", () => {
     const figures = figuresOf({ hawser: 100, valkey: 200, sqlite: 400 });
-    expect(contestTable(worstLoss(figures)).split("\n").slice(2)).toEqual([
-      "| Transfers, one at a time | 100 | 400 (SQLite) | 4.0 times slower |",
-    ]);
     expect(storesResults(figures).match(/\*\*.*?\*\*/g)).toEqual(["**400**"]);
   });
 
-  test("name no loss if there is none", () => {
-    expect(worstLoss(figuresOf({ hawser: 300, valkey: 200 }))).toEqual([]);
+  test("name a loss", () => {
+    const figures = figuresOf({ hawser: 100, bullmq: 50, postgres: 400 }, { workload: "jobs", shape: "1x1000" });
+    expect(contestTable(storesHeadline(figures)).split("\n").slice(2)).toEqual([
+      expect.stringMatching(/^\| \[Jobs\].* \| 100 \| 400 \(PostgreSQL\) \| 4.0 times slower \|$/),
+    ]);
   });
 
   test("compare the service with its fastest rival", () => {
     const rates = { hawser: 900, "fastify-postgres": 100, "fastify-valkey": 300 };
-    expect(contestTable(mainContests(figuresOf(rates, { workload: "http", shape: "64x1" })))).toContain(
-      "| Calls of a service over HTTP, 64 connections | 900 | 300 (Fastify with Valkey) | 3.0 times faster |",
+    expect(contestTable(storesHeadline(figuresOf(rates, { workload: "http", shape: "64x1" })))).toContain(
+      "nine queries to one command | 900 | 300 (Fastify with Valkey) | 3.0 times faster |",
     );
   });
 

@@ -3,10 +3,11 @@ import { join } from "node:path";
 import { benchmarks, type Measurements, type Name, names } from "../benchmarks.ts";
 import { drawBars } from "../charts/bar-chart.ts";
 import { MISSING, table } from "../markdown.ts";
+import { callsHeadline } from "../show/calls.ts";
 import { codecHeadline } from "../show/codec.ts";
 import { contestTable } from "../show/contests.ts";
-import { largestLedgers } from "../show/ledger.ts";
-import { mainContests, worstLoss } from "../stores/headline.ts";
+import { largestLedgers, ledgerHeadline } from "../show/ledger.ts";
+import { storesHeadline } from "../stores/headline.ts";
 import { storesCeilings, storesChart } from "../stores/tables.ts";
 import { type Recording, readRecording } from "./recording-file.ts";
 
@@ -34,12 +35,14 @@ export function pagesOf(root: string, recording: Recording): ReadonlyMap<string,
 type Parts = Readonly<Record<string, string>>;
 
 function headline(recording: Recording): string {
-  const { stores, codec } = recording.figures;
-  if (stores === undefined || codec === undefined) return MISSING;
-  const method = `[Measured side by side](bench/README.md#results) on ${machineText(recording)}.`;
-  const worst = worstLoss(stores);
-  const others = mainContests(stores).filter(({ task }) => task !== worst[0]?.task);
-  return `${contestTable([...others, codecHeadline(codec), ...worst])}\n\n${method}`;
+  const { codec, calls, stores, ledger } = recording.figures;
+  const contests = [
+    codec && codecHeadline(codec),
+    calls && callsHeadline(calls),
+    stores && storesHeadline(stores),
+    ledger && ledgerHeadline(ledger),
+  ].flatMap((rows) => rows ?? []);
+  return `${contestTable(contests)}\n\n[Measured side by side](bench/README.md#results) on ${machineText(recording)}.`;
 }
 
 function growth(recording: Recording): string {
@@ -93,5 +96,5 @@ function fill(file: string, text: string, parts: Parts): string {
 }
 
 /** The benchmarks whose results have their own place on the page. The others share a table. */
-const FIRST: readonly Name[] = ["stores", "codec"];
+const FIRST: readonly Name[] = ["stores", "codec", "calls"];
 const CHART = "charts/stores.svg";

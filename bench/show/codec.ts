@@ -50,10 +50,22 @@ export const codec: Show<CodecMeasurements> = {
     protocols.length === 0 ? casesTable(libraries) : `${casesTable(libraries)}\n\n${protocolsTable(protocols)}`,
 };
 
-/** The README's comparison. */
-export function codecHeadline({ libraries }: CodecMeasurements): Contest {
-  const rate = (library: string): number => 1e9 / caseOf(libraryOf(libraries, library), STREAM).decodeNs;
-  return { task: "Messages decoded", ours: rate("hawser"), rival: "protobuf.js", theirs: rate("protobufjs") };
+/** The README's comparison: encoding and decoding together, beside the library that comes closest or wins. */
+export function codecHeadline({ libraries }: CodecMeasurements): readonly Contest[] {
+  const own = caseOf(libraryOf(libraries, "hawser"), STREAM);
+  const contests = libraries
+    .filter(({ library }) => !library.startsWith("hawser"))
+    .map((other) => {
+      const { encodeNs, decodeNs } = caseOf(other, STREAM);
+      const ownEncodeNs = encodeNs / factorOf(libraries, other, STREAM, "encodeNs");
+      return {
+        task: "[A codec](bench/README.md#codec): mixed messages, each encoded and decoded",
+        ours: 1e9 / (ownEncodeNs + own.decodeNs),
+        rival: other.library,
+        theirs: 1e9 / (encodeNs + decodeNs),
+      };
+    });
+  return contests.toSorted((a, b) => a.ours / a.theirs - b.ours / b.theirs).slice(0, 1);
 }
 
 function streamTable(libraries: readonly LibraryMeasurements[]): string {

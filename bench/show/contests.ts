@@ -17,7 +17,7 @@ export function contestTable(contests: readonly Contest[]): string {
     `${rate(theirs)} (${rival})`,
     verdict(ours / theirs),
   ]);
-  return table(["In one second", "hawser", "The other", "hawser is"], rows, 4);
+  return table(["In one second", "hawser", "The fastest other", "hawser is"], rows, 4);
 }
 
 function verdict(ratio: number): string {

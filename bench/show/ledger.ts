@@ -1,4 +1,5 @@
 import { count, table, tenths } from "../markdown.ts";
+import type { Contest } from "./contests.ts";
 import type { Show } from "./show.ts";
 
 export interface LedgerMeasurements {
@@ -49,6 +50,16 @@ export function largestLedgers({ grown }: LedgerMeasurements): string {
   const largest = largestOf(grown);
   return `${sizesTable(largest)}\n\n${readsTable(largest)}`;
 }
+
+/** The README's comparison: the two stores that keep the largest ledger on a disk. Empty if one was not measured. */
+export function ledgerHeadline({ grown }: LedgerMeasurements): readonly Contest[] {
+  const [ours, theirs] = [ON_DISK, POSTGRES].map((store) => largestOf(grown).find(({ name }) => name === store));
+  if (ours === undefined || theirs === undefined) return [];
+  const task = `[A ledger](bench/README.md#ledger) on disk: transfers with keys, at ${count(ours.rows)} rows`;
+  return [{ task, ours: ours.perSecond, rival: theirs.name, theirs: theirs.perSecond }];
+}
+
+const [ON_DISK, POSTGRES] = ["hawser on disk", "PostgreSQL"];
 
 function largestOf(grown: readonly GrownLedger[]): readonly GrownLedger[] {
   const most = Math.max(...grown.map(({ rows }) => rows));

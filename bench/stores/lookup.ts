@@ -37,5 +37,3 @@ export function stackTitle({ workload, stack }: Position): string {
   return workloads[workload].stacks.find(({ name }) => name === stack)?.title ?? stack;
 }
 
-/** The workloads in which hawser's rate is compared with those of other stores. */
-export const CONTESTED: readonly WorkloadName[] = ["service", "http", "zipf-0", "zipf-1.5", "transfers", "jobs"];

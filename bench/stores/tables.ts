@@ -1,7 +1,7 @@
 /** The recorded measurements as Markdown, and as a chart. The sentences are true whichever stack is faster. */
 import type { BarChart } from "../charts/bar-chart.ts";
 import { factor, table } from "../markdown.ts";
-import { CONTESTED, cellOf, fastest, isOurs, shapeTitle, stackTitle } from "./lookup.ts";
+import { cellOf, fastest, isOurs, shapeTitle, stackTitle } from "./lookup.ts";
 import type { Cell, Ratio, Spread, StoresMeasurements, Tail } from "./measurements.ts";
 import { type Stack, type WorkloadName, workloads } from "./plan.ts";
 
@@ -139,3 +139,6 @@ function numberText(value: number | undefined): string {
 }
 
 const NONE = "–";
+
+/** The workloads in which hawser's rate is compared with those of other stores. */
+const CONTESTED: readonly WorkloadName[] = ["service", "http", "zipf-0", "zipf-1.5", "transfers", "jobs"];
