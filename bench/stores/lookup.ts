@@ -36,4 +36,3 @@ export function shapeTitle({ workload, shape }: Position): string {
 export function stackTitle({ workload, stack }: Position): string {
   return workloads[workload].stacks.find(({ name }) => name === stack)?.title ?? stack;
 }
-

@@ -7,7 +7,7 @@ import { IdTable } from "../../runtime/calls/core/id-table.ts";
 test("a chain has the items of a set, in its order, also if a visit deletes others", () => {
   const step = fc.tuple(fc.constantFrom("add", "add", "delete", "visit"), fc.nat(20));
   fc.assert(
-    fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+    fc.property(fc.array(step, { maxLength: 60 }), (steps): void => {
       const [chain, set] = [new Chain<number>(), new Set<number>()];
       const places: ReturnType<typeof chain.add>[] = [];
       for (const [kind, at] of steps) {
@@ -32,7 +32,7 @@ const flow: Flow = { method: "get", versions: [1], ask: "Get", answers: ["Got"],
 test("ids that share a slot stay apart", () => {
   const ids = [0, 256, 512, -256, 2 ** 32, 2 ** 53, 2n ** 53n + 1n, 0.5, "0256", "a", "", Uint8Array.of(0), { a: 0 }];
   fc.assert(
-    fc.property(fc.array(fc.nat(ids.length - 1), { maxLength: 60 }), (toggled) => {
+    fc.property(fc.array(fc.nat(ids.length - 1), { maxLength: 60 }), (toggled): void => {
       const [table, used] = [new IdTable<number>(), new Set<number>()];
       for (const at of toggled) {
         if (used.delete(at)) table.release(flow, ids[at]);

@@ -20,7 +20,8 @@ export const connectEs: Stack = {
         for (const account of accountsIn(range)) yield account;
       },
     };
-    const server = createServer(connectNodeAdapter({ routes: (router) => router.service(Echoes, handlers) }));
+    // The generated module has no types.
+    const server = createServer(connectNodeAdapter({ routes: (router) => router.service(Echoes, handlers as never) }));
     await once(server.listen(0, HOST), "listening");
     return (server.address() as AddressInfo).port;
   },

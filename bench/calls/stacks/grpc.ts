@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { join } from "node:path";
-import { Readable } from "node:stream";
+import { Readable, type Writable } from "node:stream";
 import { promisify } from "node:util";
 import * as grpc from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
@@ -20,7 +20,7 @@ export const grpcJs: Stack = {
   serve() {
     const echo: grpc.handleUnaryCall<Page, Page> = ({ request }, answer) => answer(null, request);
     const list: grpc.handleServerStreamingCall<Range, Account> = (call) =>
-      Readable.from(accountsIn(call.request)).pipe(call);
+      Readable.from(accountsIn(call.request)).pipe(call as unknown as Writable);
     const server = new grpc.Server(OPTIONS);
     server.addService(service, { echo, list });
     return promisify(server.bindAsync.bind(server))(`${HOST}:0`, grpc.ServerCredentials.createInsecure());

@@ -61,7 +61,11 @@ export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaD
     ...codecs.map(({ name, value }) => `    ${name}: ${value},`),
     "  },",
     "  writers: {",
-    ...[...writers.entries].flatMap(([{ name }, lines]) => [`    ${name}: {`, ...lines.map((line) => `      ${line}`), "    },"]),
+    ...[...writers.entries].flatMap(([{ name }, lines]) => [
+      `    ${name}: {`,
+      ...lines.map((line) => `      ${line}`),
+      "    },",
+    ]),
     "  },",
     "  textFields: {",
     ...byQuery(usual.textFields),
