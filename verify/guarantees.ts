@@ -25,12 +25,14 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "These hold when": notAGuarantee,
   "Old peers get less": notAGuarantee,
   "The threat model": notAGuarantee,
+  "The known bugs": notAGuarantee,
 
   "An answered command is committed": { nemesis: [kept], simulator: ["answered means committed"] },
   "A command is applied at most once": {
     nemesis: [once, "a session's commands count once"],
     simulator: ["exactly once"],
   },
+  "A caller over HTTP has no session": notAGuarantee,
   "The commands of one client": { nemesis: [inOrder, "the client waits for a closed table"], simulator: ["order"] },
   "A failed call reports": { nemesis: ["outcomes are true"], simulator: ["honest outcome"] },
   "It never guesses": { nemesis: ["outcomes are true"], simulator: ["honest outcome"] },
@@ -137,8 +139,10 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     nemesis: ["a refusal names its limit"],
     simulator: ["rates", "retry delay", "quiescence"],
   },
-  "An error in your own functions": { nemesis: ["an error of a handler reaches its caller", "no process fails"] },
-  "Only an error in `restore`": { nemesis: ["no process fails"] },
+  "An error that your own function throws": { nemesis: ["an error of a handler reaches its caller", "no process fails"] },
+  "The exceptions are": { nemesis: ["no process fails"] },
+  "A strict command that does not end": notAGuarantee,
+  "An error of work that a handler has left behind": notAGuarantee,
   "Buffers are never shared": { nemesis: ["a call fails only for its own bad input"], simulator: ["honest outcome"] },
 
   "Each answer waits until": { nemesis: [kept, refusedStart] },
@@ -147,9 +151,9 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "a flipped bit": { nemesis: [refusedStart] },
   "a second process": { nemesis: [kept, "a displaced server answers nothing"] },
 
-  "A value crosses a release": { releases: ["right answers", "right access", "right jobs", "right events"] },
+  "In edition 2, a value crosses a release": { releases: ["right answers", "right access", "right jobs", "right events"] },
   "Otherwise the call or the upgrade": { releases: ["confirmed refusals", "right rows"] },
-  "Removals that hawser 0.3.0": notAGuarantee,
+  "Releases that were made in an earlier edition": notAGuarantee,
   "An answered command keeps its outcome": { nemesis: [kept], simulator: ["divergence found"] },
   "The log has a digest": { simulator: ["divergence found", "equal outcomes pass"] },
   "Every follower and every restart": {
