@@ -80,12 +80,16 @@ export function setU16Le(target: Target, offset: number, value: number): void {
   target.view.setUint16(offset, value, true);
 }
 
+/**
+ * Sets the low 32 bits of `value`. `setInt32` would cut off the others too. But once it gets a number outside its range,
+ * V8 may stop inlining it at that place for good, and every message then takes up to twice as long.
+ */
 export function setU32(target: Target, offset: number, value: number): void {
-  target.view.setInt32(offset, value);
+  target.view.setInt32(offset, value | 0);
 }
 
 export function setU32Le(target: Target, offset: number, value: number): void {
-  target.view.setInt32(offset, value, true);
+  target.view.setInt32(offset, value | 0, true);
 }
 
 export function writeU8(target: Target, offset: number, value: number, path: string): void {
