@@ -170,27 +170,19 @@ export function readU53Le(bytes: Uint8Array, offset: number, path: string): numb
   return safeUnsigned(readU32Le(bytes, offset + 4), readU32Le(bytes, offset), offset, path);
 }
 
+/** This has no shortcut for small values and calls no `setU32`, so that V8 can inline it for several fields of a message. */
 export function writeI53(target: Target, offset: number, value: number, path: string): void {
-  if (typeof value === "number" && (value | 0) === value) {
-    // Most ids are small and need no division.
-    setU32(target, offset, value >> 31);
-    setU32(target, offset + 4, value);
-    return;
-  }
   if (!Number.isSafeInteger(value)) throw badSafeInteger(path, offset, value);
-  setU32(target, offset, Math.floor(value * twoToMinus32));
-  setU32(target, offset + 4, value);
+  const { view } = target;
+  view.setInt32(offset, Math.floor(value * twoToMinus32) | 0);
+  view.setInt32(offset + 4, value | 0);
 }
 
 export function writeI53Le(target: Target, offset: number, value: number, path: string): void {
-  if (typeof value === "number" && (value | 0) === value) {
-    setU32Le(target, offset, value);
-    setU32Le(target, offset + 4, value >> 31);
-    return;
-  }
   if (!Number.isSafeInteger(value)) throw badSafeInteger(path, offset, value);
-  setU32Le(target, offset, value);
-  setU32Le(target, offset + 4, Math.floor(value * twoToMinus32));
+  const { view } = target;
+  view.setInt32(offset, value | 0, true);
+  view.setInt32(offset + 4, Math.floor(value * twoToMinus32) | 0, true);
 }
 
 export function writeU53(target: Target, offset: number, value: number, path: string): void {

@@ -128,3 +128,19 @@ describe("bools and UUIDs", () => {
     expect(() => wire.writeUuid(wire.targetOf(target), 0, "no", "X.id")).toThrow('X.id is "no", expected a UUID');
   });
 });
+
+test("a DataView gets only 32-bit integers, because V8 may stop inlining a call that gets another number", () => {
+  const given: number[] = [];
+  class RecordingView extends DataView<ArrayBuffer> {
+    override setInt32(offset: number, value: number, isLittle?: boolean): void {
+      given.push(value);
+      super.setInt32(offset, value, isLittle);
+    }
+  }
+  const bytes = new Uint8Array(8);
+  const target = { bytes, view: new RecordingView(bytes.buffer) };
+  for (const write of [wire.writeU32, wire.writeU32Le]) write(target, 0, 2 ** 32 - 1, "number");
+  for (const write of [wire.writeI53, wire.writeI53Le])
+    for (const value of [Number.MAX_SAFE_INTEGER, -0]) write(target, 0, value, "number");
+  expect(given).toEqual([-1, -1, 0x1f_ffff, -1, 0, 0, -1, 0x1f_ffff, 0, 0]);
+});
