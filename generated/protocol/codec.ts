@@ -821,25 +821,25 @@ function writeClientFrame(
   version: ProtocolVersion,
 ): number {
   wire.setU32(target, start, 0x7a726166);
-  wire.setU8(target, start + 4, 0x74);
+  target.bytes[start + 4] = 0x74;
   switch (version) {
     case 1:
-      wire.setU8(target, start + 5, 1);
+      target.bytes[start + 5] = 1;
       return writeClientMessageV1(target, start + 6, message);
     case 2:
-      wire.setU8(target, start + 5, 2);
+      target.bytes[start + 5] = 2;
       return writeClientMessageV2(target, start + 6, message);
     case 3:
-      wire.setU8(target, start + 5, 3);
+      target.bytes[start + 5] = 3;
       return writeClientMessageV3(target, start + 6, message);
     case 4:
-      wire.setU8(target, start + 5, 4);
+      target.bytes[start + 5] = 4;
       return writeClientMessageV4(target, start + 6, message);
     case 5:
-      wire.setU8(target, start + 5, 5);
+      target.bytes[start + 5] = 5;
       return writeClientMessageV5(target, start + 6, message);
     case 6:
-      wire.setU8(target, start + 5, 6);
+      target.bytes[start + 5] = 6;
       return writeClientMessageV6(target, start + 6, message);
     default:
       throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5, 6");
@@ -851,28 +851,28 @@ function writeClientMessageV1(target: wire.Target, start: number, message: Clien
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeCreateSessionV1(target, start + 1, message);
     case "ContinueSession":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeContinueSessionV1(target, start + 1, message);
     case "KeepAlive":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeKeepAlive(target, start + 1, message);
     case "ClientRequest":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeClientRequestV1(target, start + 1, message);
     case "ServerRequestAck":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeServerRequestAck(target, start + 1, message);
     case "CloseSession":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeCloseSession(target, start + 1, message);
     case "ConnectionClosed":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return start + 1;
     case "Query":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeQueryV1(target, start + 1, message);
     case "Batch":
       throw wire.notInVersion("message.type", start, message.type, 1);
@@ -917,11 +917,11 @@ function writeCapabilities(target: wire.Target, start: number, value: Capabiliti
       const entryKeyEnd = wire.writeString(target, offset + 2, entryKey, "", offset);
       const entryKeyLength = entryKeyEnd - (offset + 2);
       if (entryKeyLength > 65535) throw wire.tooLarge("", offset, entryKeyLength, "bytes", 65535);
-      wire.setU16(target, offset, entryKeyLength);
+      target.view.setUint16(offset, entryKeyLength);
       const entryValueEnd = wire.writeString(target, entryKeyEnd + 2, entryValue, "", entryKeyEnd);
       const entryValueLength = entryValueEnd - (entryKeyEnd + 2);
       if (entryValueLength > 65535) throw wire.tooLarge("", entryKeyEnd, entryValueLength, "bytes", 65535);
-      wire.setU16(target, entryKeyEnd, entryValueLength);
+      target.view.setUint16(entryKeyEnd, entryValueLength);
       offset = entryValueEnd;
       count++;
     }
@@ -933,7 +933,7 @@ function writeCapabilities(target: wire.Target, start: number, value: Capabiliti
   }
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   return offset;
 }
 
@@ -946,7 +946,7 @@ function writeContinueSessionV1(target: wire.Target, start: number, message: Con
   if (sessionIdLength < 1) {
     throw wire.lengthOutOfRange("ContinueSession.sessionId", start, sessionIdLength, "the smallest is 1");
   }
-  wire.setU8(target, start, sessionIdLength);
+  target.bytes[start] = sessionIdLength;
   const nonce = message.nonce;
   wire.writeI64(target, sessionIdEnd, nonce, "ContinueSession.nonce");
   if (nonce === 0n) throw wire.outOfRange("ContinueSession.nonce", sessionIdEnd, nonce, "which is not allowed");
@@ -993,7 +993,7 @@ function writeServerRequestAck(target: wire.Target, start: number, message: Serv
 
 function writeCloseSession(target: wire.Target, start: number, message: CloseSession): number {
   const reason = message.reason;
-  wire.setU8(target, start, tagOfCloseReason(reason, "CloseSession.reason", start));
+  target.bytes[start] = tagOfCloseReason(reason, "CloseSession.reason", start);
   return start + 1;
 }
 
@@ -1017,7 +1017,7 @@ function writeQueryV1(target: wire.Target, start: number, message: Query): numbe
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("Query.correlationId", start, correlationIdLength, "the smallest is 1");
   }
-  wire.setU16(target, start, correlationIdLength);
+  target.view.setUint16(start, correlationIdLength);
   const payload = message.payload;
   const payloadEnd = wire.writeBytes(target, correlationIdEnd + 4, payload, "Query.payload", correlationIdEnd);
   const payloadLength = payloadEnd - (correlationIdEnd + 4);
@@ -1035,34 +1035,34 @@ function writeClientMessageV2(target: wire.Target, start: number, message: Clien
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeCreateSessionV2(target, start + 1, message);
     case "ContinueSession":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeContinueSessionV1(target, start + 1, message);
     case "KeepAlive":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeKeepAlive(target, start + 1, message);
     case "ClientRequest":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeClientRequestV1(target, start + 1, message);
     case "ServerRequestAck":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeServerRequestAck(target, start + 1, message);
     case "CloseSession":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeCloseSession(target, start + 1, message);
     case "ConnectionClosed":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return start + 1;
     case "Query":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeQueryV1(target, start + 1, message);
     case "Batch":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeClientBatchV2(target, start + 1, message);
     case "RequestTrace":
-      wire.setU8(target, start, 10);
+      target.bytes[start] = 10;
       return writeRequestTrace(target, start + 1, message);
     case "Watch":
       throw wire.notInVersion("message.type", start, message.type, 2);
@@ -1088,7 +1088,7 @@ function writeCreateSessionV2(target: wire.Target, start: number, message: Creat
   wire.writeI64(target, capabilitiesEnd, nonce, "CreateSession.nonce");
   if (nonce === 0n) throw wire.outOfRange("CreateSession.nonce", capabilitiesEnd, nonce, "which is not allowed");
   const sessionTimeout = message.sessionTimeout;
-  wire.setU8(target, capabilitiesEnd + 8, sessionTimeout === undefined ? 0 : 1);
+  target.bytes[capabilitiesEnd + 8] = sessionTimeout === undefined ? 0 : 1;
   let sessionTimeoutEnd = capabilitiesEnd + 9;
   if (sessionTimeout !== undefined) {
     wire.writeU32(target, capabilitiesEnd + 9, sessionTimeout, "CreateSession.sessionTimeout");
@@ -1113,7 +1113,7 @@ function writeClientBatchV2Items(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -1137,31 +1137,31 @@ function writeInnerClientMessageV2(target: wire.Target, start: number, message: 
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
     switch (message.type) {
       case "CreateSession":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeCreateSessionV2(target, start + 1, message);
       case "ContinueSession":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeContinueSessionV1(target, start + 1, message);
       case "KeepAlive":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeKeepAlive(target, start + 1, message);
       case "ClientRequest":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeClientRequestV1(target, start + 1, message);
       case "ServerRequestAck":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return writeServerRequestAck(target, start + 1, message);
       case "CloseSession":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return writeCloseSession(target, start + 1, message);
       case "ConnectionClosed":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return start + 1;
       case "Query":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeQueryV1(target, start + 1, message);
       case "RequestTrace":
-        wire.setU8(target, start, 10);
+        target.bytes[start] = 10;
         return writeRequestTrace(target, start + 1, message);
       case "Watch":
         throw wire.notInVersion(".type", start, message.type, 2);
@@ -1201,49 +1201,49 @@ function writeClientMessageV3(target: wire.Target, start: number, message: Clien
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeCreateSessionV2(target, start + 1, message);
     case "ContinueSession":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeContinueSessionV3(target, start + 1, message);
     case "KeepAlive":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeKeepAlive(target, start + 1, message);
     case "ClientRequest":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeClientRequestV3(target, start + 1, message);
     case "ServerRequestAck":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeServerRequestAck(target, start + 1, message);
     case "CloseSession":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeCloseSession(target, start + 1, message);
     case "ConnectionClosed":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return start + 1;
     case "Query":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeQueryV3(target, start + 1, message);
     case "Batch":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeClientBatchV3(target, start + 1, message);
     case "RequestTrace":
-      wire.setU8(target, start, 10);
+      target.bytes[start] = 10;
       return writeRequestTrace(target, start + 1, message);
     case "Watch":
-      wire.setU8(target, start, 11);
+      target.bytes[start] = 11;
       return writeWatch(target, start + 1, message);
     case "WatchCredit":
-      wire.setU8(target, start, 12);
+      target.bytes[start] = 12;
       return writeWatchCredit(target, start + 1, message);
     case "Unwatch":
-      wire.setU8(target, start, 13);
+      target.bytes[start] = 13;
       return writeUnwatch(target, start + 1, message);
     case "FinishWork":
-      wire.setU8(target, start, 14);
+      target.bytes[start] = 14;
       return writeFinishWorkV3(target, start + 1, message);
     case "TakeWork":
-      wire.setU8(target, start, 15);
+      target.bytes[start] = 15;
       return writeTakeWork(target, start + 1, message);
     case "GroupWatches":
       throw wire.notInVersion("message.type", start, message.type, 3);
@@ -1260,12 +1260,12 @@ function writeContinueSessionV3(target: wire.Target, start: number, message: Con
   if (sessionIdLength < 1) {
     throw wire.lengthOutOfRange("ContinueSession.sessionId", start, sessionIdLength, "the smallest is 1");
   }
-  wire.setU8(target, start, sessionIdLength);
+  target.bytes[start] = sessionIdLength;
   const nonce = message.nonce;
   wire.writeI64(target, sessionIdEnd, nonce, "ContinueSession.nonce");
   if (nonce === 0n) throw wire.outOfRange("ContinueSession.nonce", sessionIdEnd, nonce, "which is not allowed");
   const seen = message.seen;
-  wire.setU8(target, sessionIdEnd + 8, seen === undefined ? 0 : 1);
+  target.bytes[sessionIdEnd + 8] = seen === undefined ? 0 : 1;
   let seenEnd = sessionIdEnd + 9;
   if (seen !== undefined) {
     const seenEndField = writePosition(target, sessionIdEnd + 9, seen, "ContinueSession.seen");
@@ -1306,7 +1306,7 @@ function writeClientRequestV3(target: wire.Target, start: number, message: Clien
   const createdAt = message.createdAt;
   wire.writeI53(target, payloadEnd, createdAt, "ClientRequest.createdAt");
   const idempotencyKey = message.idempotencyKey;
-  wire.setU8(target, payloadEnd + 8, idempotencyKey === undefined ? 0 : 1);
+  target.bytes[payloadEnd + 8] = idempotencyKey === undefined ? 0 : 1;
   let idempotencyKeyEnd = payloadEnd + 9;
   if (idempotencyKey !== undefined) {
     const idempotencyKeyEndField = wire.writeString(target, payloadEnd + 10, idempotencyKey, "ClientRequest.idempotencyKey", payloadEnd + 9);
@@ -1317,11 +1317,11 @@ function writeClientRequestV3(target: wire.Target, start: number, message: Clien
     if (idempotencyKeyLength < 1) {
       throw wire.lengthOutOfRange("ClientRequest.idempotencyKey", payloadEnd + 9, idempotencyKeyLength, "the smallest is 1");
     }
-    wire.setU8(target, payloadEnd + 9, idempotencyKeyLength);
+    target.bytes[payloadEnd + 9] = idempotencyKeyLength;
     idempotencyKeyEnd = idempotencyKeyEndField;
   }
   const caller = message.caller;
-  wire.setU8(target, idempotencyKeyEnd, caller === undefined ? 0 : 1);
+  target.bytes[idempotencyKeyEnd] = caller === undefined ? 0 : 1;
   let callerEnd = idempotencyKeyEnd + 1;
   if (caller !== undefined) {
     const callerEndField = wire.writeString(target, idempotencyKeyEnd + 2, caller, "ClientRequest.caller", idempotencyKeyEnd + 1);
@@ -1329,7 +1329,7 @@ function writeClientRequestV3(target: wire.Target, start: number, message: Clien
     if (callerLength > 255) {
       throw wire.tooLarge("ClientRequest.caller", idempotencyKeyEnd + 1, callerLength, "bytes", 255);
     }
-    wire.setU8(target, idempotencyKeyEnd + 1, callerLength);
+    target.bytes[idempotencyKeyEnd + 1] = callerLength;
     callerEnd = callerEndField;
   }
   return callerEnd;
@@ -1345,7 +1345,7 @@ function writeQueryV3(target: wire.Target, start: number, message: Query): numbe
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("Query.correlationId", start, correlationIdLength, "the smallest is 1");
   }
-  wire.setU16(target, start, correlationIdLength);
+  target.view.setUint16(start, correlationIdLength);
   const payload = message.payload;
   const payloadEnd = wire.writeBytes(target, correlationIdEnd + 4, payload, "Query.payload", correlationIdEnd);
   const payloadLength = payloadEnd - (correlationIdEnd + 4);
@@ -1356,13 +1356,13 @@ function writeQueryV3(target: wire.Target, start: number, message: Query): numbe
   const createdAt = message.createdAt;
   wire.writeI53(target, payloadEnd, createdAt, "Query.createdAt");
   const caller = message.caller;
-  wire.setU8(target, payloadEnd + 8, caller === undefined ? 0 : 1);
+  target.bytes[payloadEnd + 8] = caller === undefined ? 0 : 1;
   let callerEnd = payloadEnd + 9;
   if (caller !== undefined) {
     const callerEndField = wire.writeString(target, payloadEnd + 10, caller, "Query.caller", payloadEnd + 9);
     const callerLength = callerEndField - (payloadEnd + 10);
     if (callerLength > 255) throw wire.tooLarge("Query.caller", payloadEnd + 9, callerLength, "bytes", 255);
-    wire.setU8(target, payloadEnd + 9, callerLength);
+    target.bytes[payloadEnd + 9] = callerLength;
     callerEnd = callerEndField;
   }
   return callerEnd;
@@ -1384,7 +1384,7 @@ function writeClientBatchV3Items(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -1408,46 +1408,46 @@ function writeInnerClientMessageV3(target: wire.Target, start: number, message: 
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
     switch (message.type) {
       case "CreateSession":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeCreateSessionV2(target, start + 1, message);
       case "ContinueSession":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeContinueSessionV3(target, start + 1, message);
       case "KeepAlive":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeKeepAlive(target, start + 1, message);
       case "ClientRequest":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeClientRequestV3(target, start + 1, message);
       case "ServerRequestAck":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return writeServerRequestAck(target, start + 1, message);
       case "CloseSession":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return writeCloseSession(target, start + 1, message);
       case "ConnectionClosed":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return start + 1;
       case "Query":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeQueryV3(target, start + 1, message);
       case "RequestTrace":
-        wire.setU8(target, start, 10);
+        target.bytes[start] = 10;
         return writeRequestTrace(target, start + 1, message);
       case "Watch":
-        wire.setU8(target, start, 11);
+        target.bytes[start] = 11;
         return writeWatch(target, start + 1, message);
       case "WatchCredit":
-        wire.setU8(target, start, 12);
+        target.bytes[start] = 12;
         return writeWatchCredit(target, start + 1, message);
       case "Unwatch":
-        wire.setU8(target, start, 13);
+        target.bytes[start] = 13;
         return writeUnwatch(target, start + 1, message);
       case "FinishWork":
-        wire.setU8(target, start, 14);
+        target.bytes[start] = 14;
         return writeFinishWorkV3(target, start + 1, message);
       case "TakeWork":
-        wire.setU8(target, start, 15);
+        target.bytes[start] = 15;
         return writeTakeWork(target, start + 1, message);
       case "GroupWatches":
         throw wire.notInVersion(".type", start, message.type, 3);
@@ -1471,13 +1471,13 @@ function writeWatch(target: wire.Target, start: number, message: Watch): number 
   if (payloadLength > 2147483647) throw wire.tooLarge("Watch.payload", start + 6, payloadLength, "bytes", 2147483647);
   wire.setU32(target, start + 6, payloadLength);
   const caller = message.caller;
-  wire.setU8(target, payloadEnd, caller === undefined ? 0 : 1);
+  target.bytes[payloadEnd] = caller === undefined ? 0 : 1;
   let callerEnd = payloadEnd + 1;
   if (caller !== undefined) {
     const callerEndField = wire.writeString(target, payloadEnd + 2, caller, "Watch.caller", payloadEnd + 1);
     const callerLength = callerEndField - (payloadEnd + 2);
     if (callerLength > 255) throw wire.tooLarge("Watch.caller", payloadEnd + 1, callerLength, "bytes", 255);
-    wire.setU8(target, payloadEnd + 1, callerLength);
+    target.bytes[payloadEnd + 1] = callerLength;
     callerEnd = callerEndField;
   }
   return callerEnd;
@@ -1515,13 +1515,13 @@ function writeFinishWorkV3(target: wire.Target, start: number, message: FinishWo
   const outcome = message.outcome;
   const outcomeEnd = writeWorkOutcomeV3(target, start + 28, outcome, "FinishWork.outcome");
   const caller = message.caller;
-  wire.setU8(target, outcomeEnd, caller === undefined ? 0 : 1);
+  target.bytes[outcomeEnd] = caller === undefined ? 0 : 1;
   let callerEnd = outcomeEnd + 1;
   if (caller !== undefined) {
     const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
     const callerLength = callerEndField - (outcomeEnd + 2);
     if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
-    wire.setU8(target, outcomeEnd + 1, callerLength);
+    target.bytes[outcomeEnd + 1] = callerLength;
     callerEnd = callerEndField;
   }
   return callerEnd;
@@ -1532,13 +1532,13 @@ function writeWorkOutcomeV3(target: wire.Target, start: number, value: WorkOutco
   try {
     switch (value.type) {
       case "Done":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeWorkOutcomeV3Done(target, start + 1, value);
       case "Failed":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeWorkOutcomeV3Failed(target, start + 1, value);
       case "Returned":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
@@ -1563,7 +1563,7 @@ function writeWorkOutcomeV3Failed(target: wire.Target, start: number, value: Wor
   const problemLength = problemEnd - (start + 2);
   if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
   if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
-  wire.setU16(target, start, problemLength);
+  target.view.setUint16(start, problemLength);
   return problemEnd;
 }
 
@@ -1582,7 +1582,7 @@ function writeTakeWork(target: wire.Target, start: number, message: TakeWork): n
   if (capabilityLength > 65535) {
     throw wire.tooLarge("TakeWork.capability", start + 16, capabilityLength, "bytes", 65535);
   }
-  wire.setU16(target, start + 16, capabilityLength);
+  target.view.setUint16(start + 16, capabilityLength);
   const countField = message.count;
   wire.writeU16(target, capabilityEnd, countField, "TakeWork.count");
   return capabilityEnd + 2;
@@ -1593,52 +1593,52 @@ function writeClientMessageV4(target: wire.Target, start: number, message: Clien
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeCreateSessionV2(target, start + 1, message);
     case "ContinueSession":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeContinueSessionV3(target, start + 1, message);
     case "KeepAlive":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeKeepAlive(target, start + 1, message);
     case "ClientRequest":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeClientRequestV3(target, start + 1, message);
     case "ServerRequestAck":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeServerRequestAck(target, start + 1, message);
     case "CloseSession":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeCloseSession(target, start + 1, message);
     case "ConnectionClosed":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return start + 1;
     case "Query":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeQueryV3(target, start + 1, message);
     case "Batch":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeClientBatchV4(target, start + 1, message);
     case "RequestTrace":
-      wire.setU8(target, start, 10);
+      target.bytes[start] = 10;
       return writeRequestTrace(target, start + 1, message);
     case "Watch":
-      wire.setU8(target, start, 11);
+      target.bytes[start] = 11;
       return writeWatch(target, start + 1, message);
     case "WatchCredit":
-      wire.setU8(target, start, 12);
+      target.bytes[start] = 12;
       return writeWatchCredit(target, start + 1, message);
     case "Unwatch":
-      wire.setU8(target, start, 13);
+      target.bytes[start] = 13;
       return writeUnwatch(target, start + 1, message);
     case "FinishWork":
-      wire.setU8(target, start, 14);
+      target.bytes[start] = 14;
       return writeFinishWorkV4(target, start + 1, message);
     case "TakeWork":
-      wire.setU8(target, start, 15);
+      target.bytes[start] = 15;
       return writeTakeWork(target, start + 1, message);
     case "GroupWatches":
-      wire.setU8(target, start, 16);
+      target.bytes[start] = 16;
       return start + 1;
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
@@ -1661,7 +1661,7 @@ function writeClientBatchV4Items(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -1685,49 +1685,49 @@ function writeInnerClientMessageV4(target: wire.Target, start: number, message: 
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
     switch (message.type) {
       case "CreateSession":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeCreateSessionV2(target, start + 1, message);
       case "ContinueSession":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeContinueSessionV3(target, start + 1, message);
       case "KeepAlive":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeKeepAlive(target, start + 1, message);
       case "ClientRequest":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeClientRequestV3(target, start + 1, message);
       case "ServerRequestAck":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return writeServerRequestAck(target, start + 1, message);
       case "CloseSession":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return writeCloseSession(target, start + 1, message);
       case "ConnectionClosed":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return start + 1;
       case "Query":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeQueryV3(target, start + 1, message);
       case "RequestTrace":
-        wire.setU8(target, start, 10);
+        target.bytes[start] = 10;
         return writeRequestTrace(target, start + 1, message);
       case "Watch":
-        wire.setU8(target, start, 11);
+        target.bytes[start] = 11;
         return writeWatch(target, start + 1, message);
       case "WatchCredit":
-        wire.setU8(target, start, 12);
+        target.bytes[start] = 12;
         return writeWatchCredit(target, start + 1, message);
       case "Unwatch":
-        wire.setU8(target, start, 13);
+        target.bytes[start] = 13;
         return writeUnwatch(target, start + 1, message);
       case "FinishWork":
-        wire.setU8(target, start, 14);
+        target.bytes[start] = 14;
         return writeFinishWorkV4(target, start + 1, message);
       case "TakeWork":
-        wire.setU8(target, start, 15);
+        target.bytes[start] = 15;
         return writeTakeWork(target, start + 1, message);
       case "GroupWatches":
-        wire.setU8(target, start, 16);
+        target.bytes[start] = 16;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
@@ -1754,13 +1754,13 @@ function writeFinishWorkV4(target: wire.Target, start: number, message: FinishWo
   const outcome = message.outcome;
   const outcomeEnd = writeWorkOutcomeV4(target, start + 28, outcome, "FinishWork.outcome");
   const caller = message.caller;
-  wire.setU8(target, outcomeEnd, caller === undefined ? 0 : 1);
+  target.bytes[outcomeEnd] = caller === undefined ? 0 : 1;
   let callerEnd = outcomeEnd + 1;
   if (caller !== undefined) {
     const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
     const callerLength = callerEndField - (outcomeEnd + 2);
     if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
-    wire.setU8(target, outcomeEnd + 1, callerLength);
+    target.bytes[outcomeEnd + 1] = callerLength;
     callerEnd = callerEndField;
   }
   return callerEnd;
@@ -1771,13 +1771,13 @@ function writeWorkOutcomeV4(target: wire.Target, start: number, value: WorkOutco
   try {
     switch (value.type) {
       case "Done":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeWorkOutcomeV4Done(target, start + 1, value);
       case "Failed":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeWorkOutcomeV4Failed(target, start + 1, value);
       case "Returned":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
@@ -1802,12 +1802,12 @@ function writeWorkOutcomeV4Failed(target: wire.Target, start: number, value: Wor
   const problemLength = problemEnd - (start + 2);
   if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
   if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
-  wire.setU16(target, start, problemLength);
+  target.view.setUint16(start, problemLength);
   const cause = value.cause;
-  wire.setU8(target, problemEnd, cause === undefined ? 0 : 1);
+  target.bytes[problemEnd] = cause === undefined ? 0 : 1;
   let causeEnd = problemEnd + 1;
   if (cause !== undefined) {
-    wire.setU8(target, problemEnd + 1, tagOfFailureCause(cause, ".cause", problemEnd + 1));
+    target.bytes[problemEnd + 1] = tagOfFailureCause(cause, ".cause", problemEnd + 1);
     causeEnd = problemEnd + 2;
   }
   return causeEnd;
@@ -1829,52 +1829,52 @@ function writeClientMessageV5(target: wire.Target, start: number, message: Clien
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeCreateSessionV2(target, start + 1, message);
     case "ContinueSession":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeContinueSessionV3(target, start + 1, message);
     case "KeepAlive":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeKeepAlive(target, start + 1, message);
     case "ClientRequest":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeClientRequestV3(target, start + 1, message);
     case "ServerRequestAck":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeServerRequestAck(target, start + 1, message);
     case "CloseSession":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeCloseSession(target, start + 1, message);
     case "ConnectionClosed":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return start + 1;
     case "Query":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeQueryV3(target, start + 1, message);
     case "Batch":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeClientBatchV5(target, start + 1, message);
     case "RequestTrace":
-      wire.setU8(target, start, 10);
+      target.bytes[start] = 10;
       return writeRequestTrace(target, start + 1, message);
     case "Watch":
-      wire.setU8(target, start, 11);
+      target.bytes[start] = 11;
       return writeWatch(target, start + 1, message);
     case "WatchCredit":
-      wire.setU8(target, start, 12);
+      target.bytes[start] = 12;
       return writeWatchCredit(target, start + 1, message);
     case "Unwatch":
-      wire.setU8(target, start, 13);
+      target.bytes[start] = 13;
       return writeUnwatch(target, start + 1, message);
     case "FinishWork":
-      wire.setU8(target, start, 14);
+      target.bytes[start] = 14;
       return writeFinishWorkV4(target, start + 1, message);
     case "TakeWork":
-      wire.setU8(target, start, 15);
+      target.bytes[start] = 15;
       return writeTakeWork(target, start + 1, message);
     case "GroupWatches":
-      wire.setU8(target, start, 16);
+      target.bytes[start] = 16;
       return start + 1;
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
@@ -1897,7 +1897,7 @@ function writeClientBatchV5Items(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -1921,49 +1921,49 @@ function writeInnerClientMessageV5(target: wire.Target, start: number, message: 
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
     switch (message.type) {
       case "CreateSession":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeCreateSessionV2(target, start + 1, message);
       case "ContinueSession":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeContinueSessionV3(target, start + 1, message);
       case "KeepAlive":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeKeepAlive(target, start + 1, message);
       case "ClientRequest":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeClientRequestV3(target, start + 1, message);
       case "ServerRequestAck":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return writeServerRequestAck(target, start + 1, message);
       case "CloseSession":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return writeCloseSession(target, start + 1, message);
       case "ConnectionClosed":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return start + 1;
       case "Query":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeQueryV3(target, start + 1, message);
       case "RequestTrace":
-        wire.setU8(target, start, 10);
+        target.bytes[start] = 10;
         return writeRequestTrace(target, start + 1, message);
       case "Watch":
-        wire.setU8(target, start, 11);
+        target.bytes[start] = 11;
         return writeWatch(target, start + 1, message);
       case "WatchCredit":
-        wire.setU8(target, start, 12);
+        target.bytes[start] = 12;
         return writeWatchCredit(target, start + 1, message);
       case "Unwatch":
-        wire.setU8(target, start, 13);
+        target.bytes[start] = 13;
         return writeUnwatch(target, start + 1, message);
       case "FinishWork":
-        wire.setU8(target, start, 14);
+        target.bytes[start] = 14;
         return writeFinishWorkV4(target, start + 1, message);
       case "TakeWork":
-        wire.setU8(target, start, 15);
+        target.bytes[start] = 15;
         return writeTakeWork(target, start + 1, message);
       case "GroupWatches":
-        wire.setU8(target, start, 16);
+        target.bytes[start] = 16;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
@@ -1978,52 +1978,52 @@ function writeClientMessageV6(target: wire.Target, start: number, message: Clien
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeCreateSessionV2(target, start + 1, message);
     case "ContinueSession":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeContinueSessionV3(target, start + 1, message);
     case "KeepAlive":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeKeepAlive(target, start + 1, message);
     case "ClientRequest":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeClientRequestV3(target, start + 1, message);
     case "ServerRequestAck":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeServerRequestAck(target, start + 1, message);
     case "CloseSession":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeCloseSession(target, start + 1, message);
     case "ConnectionClosed":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return start + 1;
     case "Query":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeQueryV3(target, start + 1, message);
     case "Batch":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeClientBatchV6(target, start + 1, message);
     case "RequestTrace":
-      wire.setU8(target, start, 10);
+      target.bytes[start] = 10;
       return writeRequestTrace(target, start + 1, message);
     case "Watch":
-      wire.setU8(target, start, 11);
+      target.bytes[start] = 11;
       return writeWatch(target, start + 1, message);
     case "WatchCredit":
-      wire.setU8(target, start, 12);
+      target.bytes[start] = 12;
       return writeWatchCredit(target, start + 1, message);
     case "Unwatch":
-      wire.setU8(target, start, 13);
+      target.bytes[start] = 13;
       return writeUnwatch(target, start + 1, message);
     case "FinishWork":
-      wire.setU8(target, start, 14);
+      target.bytes[start] = 14;
       return writeFinishWorkV6(target, start + 1, message);
     case "TakeWork":
-      wire.setU8(target, start, 15);
+      target.bytes[start] = 15;
       return writeTakeWork(target, start + 1, message);
     case "GroupWatches":
-      wire.setU8(target, start, 16);
+      target.bytes[start] = 16;
       return start + 1;
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
@@ -2046,7 +2046,7 @@ function writeClientBatchV6Items(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -2070,49 +2070,49 @@ function writeInnerClientMessageV6(target: wire.Target, start: number, message: 
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
     switch (message.type) {
       case "CreateSession":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeCreateSessionV2(target, start + 1, message);
       case "ContinueSession":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeContinueSessionV3(target, start + 1, message);
       case "KeepAlive":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeKeepAlive(target, start + 1, message);
       case "ClientRequest":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeClientRequestV3(target, start + 1, message);
       case "ServerRequestAck":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return writeServerRequestAck(target, start + 1, message);
       case "CloseSession":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return writeCloseSession(target, start + 1, message);
       case "ConnectionClosed":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return start + 1;
       case "Query":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeQueryV3(target, start + 1, message);
       case "RequestTrace":
-        wire.setU8(target, start, 10);
+        target.bytes[start] = 10;
         return writeRequestTrace(target, start + 1, message);
       case "Watch":
-        wire.setU8(target, start, 11);
+        target.bytes[start] = 11;
         return writeWatch(target, start + 1, message);
       case "WatchCredit":
-        wire.setU8(target, start, 12);
+        target.bytes[start] = 12;
         return writeWatchCredit(target, start + 1, message);
       case "Unwatch":
-        wire.setU8(target, start, 13);
+        target.bytes[start] = 13;
         return writeUnwatch(target, start + 1, message);
       case "FinishWork":
-        wire.setU8(target, start, 14);
+        target.bytes[start] = 14;
         return writeFinishWorkV6(target, start + 1, message);
       case "TakeWork":
-        wire.setU8(target, start, 15);
+        target.bytes[start] = 15;
         return writeTakeWork(target, start + 1, message);
       case "GroupWatches":
-        wire.setU8(target, start, 16);
+        target.bytes[start] = 16;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
@@ -2139,13 +2139,13 @@ function writeFinishWorkV6(target: wire.Target, start: number, message: FinishWo
   const outcome = message.outcome;
   const outcomeEnd = writeWorkOutcomeV6(target, start + 28, outcome, "FinishWork.outcome");
   const caller = message.caller;
-  wire.setU8(target, outcomeEnd, caller === undefined ? 0 : 1);
+  target.bytes[outcomeEnd] = caller === undefined ? 0 : 1;
   let callerEnd = outcomeEnd + 1;
   if (caller !== undefined) {
     const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
     const callerLength = callerEndField - (outcomeEnd + 2);
     if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
-    wire.setU8(target, outcomeEnd + 1, callerLength);
+    target.bytes[outcomeEnd + 1] = callerLength;
     callerEnd = callerEndField;
   }
   return callerEnd;
@@ -2156,13 +2156,13 @@ function writeWorkOutcomeV6(target: wire.Target, start: number, value: WorkOutco
   try {
     switch (value.type) {
       case "Done":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeWorkOutcomeV6Done(target, start + 1, value);
       case "Failed":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeWorkOutcomeV6Failed(target, start + 1, value);
       case "Returned":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
@@ -2187,16 +2187,16 @@ function writeWorkOutcomeV6Failed(target: wire.Target, start: number, value: Wor
   const problemLength = problemEnd - (start + 2);
   if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
   if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
-  wire.setU16(target, start, problemLength);
+  target.view.setUint16(start, problemLength);
   const cause = value.cause;
-  wire.setU8(target, problemEnd, cause === undefined ? 0 : 1);
+  target.bytes[problemEnd] = cause === undefined ? 0 : 1;
   let causeEnd = problemEnd + 1;
   if (cause !== undefined) {
-    wire.setU8(target, problemEnd + 1, tagOfFailureCause(cause, ".cause", problemEnd + 1));
+    target.bytes[problemEnd + 1] = tagOfFailureCause(cause, ".cause", problemEnd + 1);
     causeEnd = problemEnd + 2;
   }
   const isResultInvalid = value.isResultInvalid;
-  wire.setU8(target, causeEnd, isResultInvalid === undefined ? 0 : 1);
+  target.bytes[causeEnd] = isResultInvalid === undefined ? 0 : 1;
   let isResultInvalidEnd = causeEnd + 1;
   if (isResultInvalid !== undefined) {
     wire.writeBool(target, causeEnd + 1, isResultInvalid, ".isResultInvalid");
@@ -4482,25 +4482,25 @@ function writeServerFrame(
   version: ProtocolVersion,
 ): number {
   wire.setU32(target, start, 0x7a726166);
-  wire.setU8(target, start + 4, 0x74);
+  target.bytes[start + 4] = 0x74;
   switch (version) {
     case 1:
-      wire.setU8(target, start + 5, 1);
+      target.bytes[start + 5] = 1;
       return writeServerMessageV1(target, start + 6, message);
     case 2:
-      wire.setU8(target, start + 5, 2);
+      target.bytes[start + 5] = 2;
       return writeServerMessageV2(target, start + 6, message);
     case 3:
-      wire.setU8(target, start + 5, 3);
+      target.bytes[start + 5] = 3;
       return writeServerMessageV3(target, start + 6, message);
     case 4:
-      wire.setU8(target, start + 5, 4);
+      target.bytes[start + 5] = 4;
       return writeServerMessageV4(target, start + 6, message);
     case 5:
-      wire.setU8(target, start + 5, 5);
+      target.bytes[start + 5] = 5;
       return writeServerMessageV5(target, start + 6, message);
     case 6:
-      wire.setU8(target, start + 5, 6);
+      target.bytes[start + 5] = 6;
       return writeServerMessageV6(target, start + 6, message);
     default:
       throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5, 6");
@@ -4512,31 +4512,31 @@ function writeServerMessageV1(target: wire.Target, start: number, message: Serve
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeSessionCreatedV1(target, start + 1, message);
     case "SessionContinued":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeSessionContinuedV1(target, start + 1, message);
     case "SessionRejected":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeSessionRejectedV1(target, start + 1, message);
     case "SessionClosed":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeSessionClosedV1(target, start + 1, message);
     case "KeepAliveResponse":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeKeepAliveResponse(target, start + 1, message);
     case "ClientResponse":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeClientResponseV1(target, start + 1, message);
     case "ServerRequest":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return writeServerRequestV1(target, start + 1, message);
     case "RequestError":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeRequestErrorV1(target, start + 1, message);
     case "QueryResponse":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeQueryResponseV1(target, start + 1, message);
     case "QueryError":
       throw wire.notInVersion("message.type", start, message.type, 1);
@@ -4569,7 +4569,7 @@ function writeSessionCreatedV1(target: wire.Target, start: number, message: Sess
   if (sessionIdLength < 1) {
     throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
   }
-  wire.setU8(target, start, sessionIdLength);
+  target.bytes[start] = sessionIdLength;
   const nonce = message.nonce;
   wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
   if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
@@ -4585,7 +4585,7 @@ function writeSessionContinuedV1(target: wire.Target, start: number, message: Se
 
 function writeSessionRejectedV1(target: wire.Target, start: number, message: SessionRejected): number {
   const reason = message.reason;
-  wire.setU8(target, start, tagOfRejectionReasonV1(reason, "SessionRejected.reason", start));
+  target.bytes[start] = tagOfRejectionReasonV1(reason, "SessionRejected.reason", start);
   const nonce = message.nonce;
   wire.writeI64(target, start + 1, nonce, "SessionRejected.nonce");
   if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
@@ -4600,7 +4600,7 @@ function writeSessionRejectedV1(target: wire.Target, start: number, message: Ses
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionRejected.leaderId", start + 9, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, start + 9, leaderIdLength);
+    target.view.setUint16(start + 9, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   wire.moveBehindBits(target, start + 9, leaderIdEnd, leaderIdFirstByte, 1);
@@ -4633,7 +4633,7 @@ function tagOfRejectionReasonV1(value: RejectionReason, path: string, offset: nu
 
 function writeSessionClosedV1(target: wire.Target, start: number, message: SessionClosed): number {
   const reason = message.reason;
-  wire.setU8(target, start, tagOfSessionCloseReason(reason, "SessionClosed.reason", start));
+  target.bytes[start] = tagOfSessionCloseReason(reason, "SessionClosed.reason", start);
   // These fields share bytes, so positions count eighths of a byte.
   const leaderId = message.leaderId;
   wire.putBits(target, start + 1, 1, leaderId === undefined ? 0 : 1, false);
@@ -4645,7 +4645,7 @@ function writeSessionClosedV1(target: wire.Target, start: number, message: Sessi
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionClosed.leaderId", start + 1, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, start + 1, leaderIdLength);
+    target.view.setUint16(start + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   wire.moveBehindBits(target, start + 1, leaderIdEnd, leaderIdFirstByte, 1);
@@ -4720,7 +4720,7 @@ function writeRequestFailureV1(target: wire.Target, start: number, value: Reques
   try {
     switch (value.type) {
       case "ResponseEvicted":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return start + 1;
       case "NotLeader":
         throw wire.notInVersion(".type", start, value.type, 1);
@@ -4756,7 +4756,7 @@ function writeQueryResponseV1(target: wire.Target, start: number, message: Query
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("QueryResponse.correlationId", start, correlationIdLength, "the smallest is 1");
   }
-  wire.setU16(target, start, correlationIdLength);
+  target.view.setUint16(start, correlationIdLength);
   const result = message.result;
   const resultEnd = wire.writeBytes(target, correlationIdEnd + 4, result, "QueryResponse.result", correlationIdEnd);
   const resultLength = resultEnd - (correlationIdEnd + 4);
@@ -4772,40 +4772,40 @@ function writeServerMessageV2(target: wire.Target, start: number, message: Serve
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeSessionCreatedV2(target, start + 1, message);
     case "SessionContinued":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeSessionContinuedV2(target, start + 1, message);
     case "SessionRejected":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeSessionRejectedV2(target, start + 1, message);
     case "SessionClosed":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeSessionClosedV2(target, start + 1, message);
     case "KeepAliveResponse":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeKeepAliveResponse(target, start + 1, message);
     case "ClientResponse":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeClientResponseV2(target, start + 1, message);
     case "ServerRequest":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return writeServerRequestV1(target, start + 1, message);
     case "RequestError":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeRequestErrorV2(target, start + 1, message);
     case "QueryResponse":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeQueryResponseV1(target, start + 1, message);
     case "QueryError":
-      wire.setU8(target, start, 10);
+      target.bytes[start] = 10;
       return writeQueryErrorV2(target, start + 1, message);
     case "ClusterChanged":
-      wire.setU8(target, start, 11);
+      target.bytes[start] = 11;
       return writeClusterChangedV2(target, start + 1, message);
     case "Batch":
-      wire.setU8(target, start, 12);
+      target.bytes[start] = 12;
       return writeServerBatchV2(target, start + 1, message);
     case "EpochBegan":
       throw wire.notInVersion("message.type", start, message.type, 2);
@@ -4832,7 +4832,7 @@ function writeSessionCreatedV2(target: wire.Target, start: number, message: Sess
   if (sessionIdLength < 1) {
     throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
   }
-  wire.setU8(target, start, sessionIdLength);
+  target.bytes[start] = sessionIdLength;
   const nonce = message.nonce;
   wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
   if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
@@ -4841,7 +4841,7 @@ function writeSessionCreatedV2(target: wire.Target, start: number, message: Sess
   const members = message.members;
   const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
   const leaderId = message.leaderId;
-  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = membersEnd + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
@@ -4849,11 +4849,11 @@ function writeSessionCreatedV2(target: wire.Target, start: number, message: Sess
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   const serverTime = message.serverTime;
-  wire.setU8(target, leaderIdEnd, serverTime === undefined ? 0 : 1);
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
   let serverTimeEnd = leaderIdEnd + 1;
   if (serverTime !== undefined) {
     wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
@@ -4866,7 +4866,7 @@ function writeMembers(target: wire.Target, start: number, value: Members, path: 
   if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -4888,7 +4888,7 @@ function writeMember(target: wire.Target, start: number, value: Member, path: st
     const memberIdEnd = wire.writeString(target, start + 2, memberId, ".memberId", start);
     const memberIdLength = memberIdEnd - (start + 2);
     if (memberIdLength > 65535) throw wire.tooLarge(".memberId", start, memberIdLength, "bytes", 65535);
-    wire.setU16(target, start, memberIdLength);
+    target.view.setUint16(start, memberIdLength);
     const address = value.address;
     const addressEnd = wire.writeString(target, memberIdEnd + 2, address, ".address", memberIdEnd);
     const addressLength = addressEnd - (memberIdEnd + 2);
@@ -4897,7 +4897,7 @@ function writeMember(target: wire.Target, start: number, value: Member, path: st
     if (addressLength > 1024) {
       throw wire.lengthOutOfRange(".address", memberIdEnd, addressLength, "the largest is 1024");
     }
-    wire.setU16(target, memberIdEnd, addressLength);
+    target.view.setUint16(memberIdEnd, addressLength);
     return addressEnd;
   } catch (error) {
     throw wire.within(error, path);
@@ -4913,7 +4913,7 @@ function writeSessionContinuedV2(target: wire.Target, start: number, message: Se
   const members = message.members;
   const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
   const leaderId = message.leaderId;
-  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = membersEnd + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
@@ -4921,11 +4921,11 @@ function writeSessionContinuedV2(target: wire.Target, start: number, message: Se
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   const serverTime = message.serverTime;
-  wire.setU8(target, leaderIdEnd, serverTime === undefined ? 0 : 1);
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
   let serverTimeEnd = leaderIdEnd + 1;
   if (serverTime !== undefined) {
     wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
@@ -4936,12 +4936,12 @@ function writeSessionContinuedV2(target: wire.Target, start: number, message: Se
 
 function writeSessionRejectedV2(target: wire.Target, start: number, message: SessionRejected): number {
   const reason = message.reason;
-  wire.setU8(target, start, tagOfRejectionReasonV2(reason, "SessionRejected.reason", start));
+  target.bytes[start] = tagOfRejectionReasonV2(reason, "SessionRejected.reason", start);
   const nonce = message.nonce;
   wire.writeI64(target, start + 1, nonce, "SessionRejected.nonce");
   if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
   const leaderId = message.leaderId;
-  wire.setU8(target, start + 9, leaderId === undefined ? 0 : 1);
+  target.bytes[start + 9] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = start + 10;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, start + 12, leaderId, "SessionRejected.leaderId", start + 10);
@@ -4949,11 +4949,11 @@ function writeSessionRejectedV2(target: wire.Target, start: number, message: Ses
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionRejected.leaderId", start + 10, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, start + 10, leaderIdLength);
+    target.view.setUint16(start + 10, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   const retryAfter = message.retryAfter;
-  wire.setU8(target, leaderIdEnd, retryAfter === undefined ? 0 : 1);
+  target.bytes[leaderIdEnd] = retryAfter === undefined ? 0 : 1;
   let retryAfterEnd = leaderIdEnd + 1;
   if (retryAfter !== undefined) {
     wire.writeU32(target, leaderIdEnd + 1, retryAfter, "SessionRejected.retryAfter");
@@ -4962,7 +4962,7 @@ function writeSessionRejectedV2(target: wire.Target, start: number, message: Ses
   const members = message.members;
   const membersEnd = writeMembers(target, retryAfterEnd, members, "SessionRejected.members");
   const detail = message.detail;
-  wire.setU8(target, membersEnd, detail === undefined ? 0 : 1);
+  target.bytes[membersEnd] = detail === undefined ? 0 : 1;
   let detailEnd = membersEnd + 1;
   if (detail !== undefined) {
     const detailEndField = wire.writeString(target, membersEnd + 3, detail, "SessionRejected.detail", membersEnd + 1);
@@ -4973,7 +4973,7 @@ function writeSessionRejectedV2(target: wire.Target, start: number, message: Ses
     if (detailLength > 1024) {
       throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailLength, "the largest is 1024");
     }
-    wire.setU16(target, membersEnd + 1, detailLength);
+    target.view.setUint16(membersEnd + 1, detailLength);
     detailEnd = detailEndField;
   }
   return detailEnd;
@@ -5004,9 +5004,9 @@ function tagOfRejectionReasonV2(value: RejectionReason, path: string, offset: nu
 
 function writeSessionClosedV2(target: wire.Target, start: number, message: SessionClosed): number {
   const reason = message.reason;
-  wire.setU8(target, start, tagOfSessionCloseReason(reason, "SessionClosed.reason", start));
+  target.bytes[start] = tagOfSessionCloseReason(reason, "SessionClosed.reason", start);
   const leaderId = message.leaderId;
-  wire.setU8(target, start + 1, leaderId === undefined ? 0 : 1);
+  target.bytes[start + 1] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = start + 2;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, start + 4, leaderId, "SessionClosed.leaderId", start + 2);
@@ -5014,7 +5014,7 @@ function writeSessionClosedV2(target: wire.Target, start: number, message: Sessi
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionClosed.leaderId", start + 2, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, start + 2, leaderIdLength);
+    target.view.setUint16(start + 2, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   return leaderIdEnd;
@@ -5050,19 +5050,19 @@ function writeRequestFailureV2(target: wire.Target, start: number, value: Reques
   try {
     switch (value.type) {
       case "ResponseEvicted":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return start + 1;
       case "NotLeader":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeRequestFailureV2NotLeader(target, start + 1, value);
       case "InvalidRequest":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeRequestFailureV2InvalidRequest(target, start + 1, value);
       case "Overloaded":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeRequestFailureV2Overloaded(target, start + 1, value);
       case "SessionExpired":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return start + 1;
       case "KeyReused":
         throw wire.notInVersion(".type", start, value.type, 2);
@@ -5082,13 +5082,13 @@ function writeRequestFailureV2(target: wire.Target, start: number, value: Reques
 
 function writeRequestFailureV2NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
   const leaderId = value.leaderId;
-  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = start + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
     const leaderIdLength = leaderIdEndField - (start + 3);
     if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    wire.setU16(target, start + 1, leaderIdLength);
+    target.view.setUint16(start + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   return leaderIdEnd;
@@ -5104,7 +5104,7 @@ function writeRequestFailureV2InvalidRequest(
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  wire.setU16(target, start, detailLength);
+  target.view.setUint16(start, detailLength);
   return detailEnd;
 }
 
@@ -5128,7 +5128,7 @@ function writeQueryErrorV2(target: wire.Target, start: number, message: QueryErr
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
   }
-  wire.setU16(target, start, correlationIdLength);
+  target.view.setUint16(start, correlationIdLength);
   const reason = message.reason;
   const reasonEnd = writeQueryFailureV2(target, correlationIdEnd, reason, "QueryError.reason");
   return reasonEnd;
@@ -5139,16 +5139,16 @@ function writeQueryFailureV2(target: wire.Target, start: number, value: QueryFai
   try {
     switch (value.type) {
       case "NotLeader":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeQueryFailureV2NotLeader(target, start + 1, value);
       case "InvalidRequest":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeQueryFailureV2InvalidRequest(target, start + 1, value);
       case "Overloaded":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeQueryFailureV2Overloaded(target, start + 1, value);
       case "SessionExpired":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
@@ -5160,13 +5160,13 @@ function writeQueryFailureV2(target: wire.Target, start: number, value: QueryFai
 
 function writeQueryFailureV2NotLeader(target: wire.Target, start: number, value: QueryFailureNotLeader): number {
   const leaderId = value.leaderId;
-  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = start + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
     const leaderIdLength = leaderIdEndField - (start + 3);
     if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    wire.setU16(target, start + 1, leaderIdLength);
+    target.view.setUint16(start + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   return leaderIdEnd;
@@ -5182,7 +5182,7 @@ function writeQueryFailureV2InvalidRequest(
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  wire.setU16(target, start, detailLength);
+  target.view.setUint16(start, detailLength);
   return detailEnd;
 }
 
@@ -5196,7 +5196,7 @@ function writeClusterChangedV2(target: wire.Target, start: number, message: Clus
   const members = message.members;
   const membersEnd = writeMembers(target, start, members, "ClusterChanged.members");
   const leaderId = message.leaderId;
-  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = membersEnd + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "ClusterChanged.leaderId", membersEnd + 1);
@@ -5204,7 +5204,7 @@ function writeClusterChangedV2(target: wire.Target, start: number, message: Clus
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("ClusterChanged.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   return leaderIdEnd;
@@ -5226,7 +5226,7 @@ function writeServerBatchV2Items(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -5250,37 +5250,37 @@ function writeInnerServerMessageV2(target: wire.Target, start: number, message: 
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
     switch (message.type) {
       case "SessionCreated":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeSessionCreatedV2(target, start + 1, message);
       case "SessionContinued":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeSessionContinuedV2(target, start + 1, message);
       case "SessionRejected":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeSessionRejectedV2(target, start + 1, message);
       case "SessionClosed":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeSessionClosedV2(target, start + 1, message);
       case "KeepAliveResponse":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return writeKeepAliveResponse(target, start + 1, message);
       case "ClientResponse":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return writeClientResponseV2(target, start + 1, message);
       case "ServerRequest":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return writeServerRequestV1(target, start + 1, message);
       case "RequestError":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeRequestErrorV2(target, start + 1, message);
       case "QueryResponse":
-        wire.setU8(target, start, 9);
+        target.bytes[start] = 9;
         return writeQueryResponseV1(target, start + 1, message);
       case "QueryError":
-        wire.setU8(target, start, 10);
+        target.bytes[start] = 10;
         return writeQueryErrorV2(target, start + 1, message);
       case "ClusterChanged":
-        wire.setU8(target, start, 11);
+        target.bytes[start] = 11;
         return writeClusterChangedV2(target, start + 1, message);
       case "EpochBegan":
         throw wire.notInVersion(".type", start, message.type, 2);
@@ -5307,52 +5307,52 @@ function writeServerMessageV3(target: wire.Target, start: number, message: Serve
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeSessionCreatedV3(target, start + 1, message);
     case "SessionContinued":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeSessionContinuedV3(target, start + 1, message);
     case "SessionRejected":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeSessionRejectedV3(target, start + 1, message);
     case "SessionClosed":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeSessionClosedV2(target, start + 1, message);
     case "KeepAliveResponse":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeKeepAliveResponse(target, start + 1, message);
     case "ClientResponse":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeClientResponseV3(target, start + 1, message);
     case "ServerRequest":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return writeServerRequestV3(target, start + 1, message);
     case "RequestError":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeRequestErrorV3(target, start + 1, message);
     case "QueryResponse":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeQueryResponseV3(target, start + 1, message);
     case "QueryError":
-      wire.setU8(target, start, 10);
+      target.bytes[start] = 10;
       return writeQueryErrorV2(target, start + 1, message);
     case "ClusterChanged":
-      wire.setU8(target, start, 11);
+      target.bytes[start] = 11;
       return writeClusterChangedV2(target, start + 1, message);
     case "Batch":
-      wire.setU8(target, start, 12);
+      target.bytes[start] = 12;
       return writeServerBatchV3(target, start + 1, message);
     case "EpochBegan":
-      wire.setU8(target, start, 13);
+      target.bytes[start] = 13;
       return writeEpochBegan(target, start + 1, message);
     case "WatchAnswer":
-      wire.setU8(target, start, 14);
+      target.bytes[start] = 14;
       return writeWatchAnswer(target, start + 1, message);
     case "WatchError":
-      wire.setU8(target, start, 15);
+      target.bytes[start] = 15;
       return writeWatchErrorV3(target, start + 1, message);
     case "WorkRequest":
-      wire.setU8(target, start, 16);
+      target.bytes[start] = 16;
       return writeWorkRequestV3(target, start + 1, message);
     case "WatchesCurrent":
       throw wire.notInVersion("message.type", start, message.type, 3);
@@ -5371,7 +5371,7 @@ function writeSessionCreatedV3(target: wire.Target, start: number, message: Sess
   if (sessionIdLength < 1) {
     throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
   }
-  wire.setU8(target, start, sessionIdLength);
+  target.bytes[start] = sessionIdLength;
   const nonce = message.nonce;
   wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
   if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
@@ -5380,7 +5380,7 @@ function writeSessionCreatedV3(target: wire.Target, start: number, message: Sess
   const members = message.members;
   const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
   const leaderId = message.leaderId;
-  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = membersEnd + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
@@ -5388,18 +5388,18 @@ function writeSessionCreatedV3(target: wire.Target, start: number, message: Sess
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   const serverTime = message.serverTime;
-  wire.setU8(target, leaderIdEnd, serverTime === undefined ? 0 : 1);
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
   let serverTimeEnd = leaderIdEnd + 1;
   if (serverTime !== undefined) {
     wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
     serverTimeEnd = leaderIdEnd + 9;
   }
   const history = message.history;
-  wire.setU8(target, serverTimeEnd, history === undefined ? 0 : 1);
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
   let historyEnd = serverTimeEnd + 1;
   if (history !== undefined) {
     const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionCreated.history");
@@ -5433,7 +5433,7 @@ function writeHistoryEpochs(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count > 64) throw wire.countOutOfRange(path, start, count, "the largest is 64");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -5457,7 +5457,7 @@ function writeSessionContinuedV3(target: wire.Target, start: number, message: Se
   const members = message.members;
   const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
   const leaderId = message.leaderId;
-  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = membersEnd + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
@@ -5465,18 +5465,18 @@ function writeSessionContinuedV3(target: wire.Target, start: number, message: Se
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   const serverTime = message.serverTime;
-  wire.setU8(target, leaderIdEnd, serverTime === undefined ? 0 : 1);
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
   let serverTimeEnd = leaderIdEnd + 1;
   if (serverTime !== undefined) {
     wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
     serverTimeEnd = leaderIdEnd + 9;
   }
   const history = message.history;
-  wire.setU8(target, serverTimeEnd, history === undefined ? 0 : 1);
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
   let historyEnd = serverTimeEnd + 1;
   if (history !== undefined) {
     const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionContinued.history");
@@ -5487,12 +5487,12 @@ function writeSessionContinuedV3(target: wire.Target, start: number, message: Se
 
 function writeSessionRejectedV3(target: wire.Target, start: number, message: SessionRejected): number {
   const reason = message.reason;
-  wire.setU8(target, start, tagOfRejectionReasonV2(reason, "SessionRejected.reason", start));
+  target.bytes[start] = tagOfRejectionReasonV2(reason, "SessionRejected.reason", start);
   const nonce = message.nonce;
   wire.writeI64(target, start + 1, nonce, "SessionRejected.nonce");
   if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
   const leaderId = message.leaderId;
-  wire.setU8(target, start + 9, leaderId === undefined ? 0 : 1);
+  target.bytes[start + 9] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = start + 10;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, start + 12, leaderId, "SessionRejected.leaderId", start + 10);
@@ -5500,11 +5500,11 @@ function writeSessionRejectedV3(target: wire.Target, start: number, message: Ses
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionRejected.leaderId", start + 10, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, start + 10, leaderIdLength);
+    target.view.setUint16(start + 10, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   const retryAfter = message.retryAfter;
-  wire.setU8(target, leaderIdEnd, retryAfter === undefined ? 0 : 1);
+  target.bytes[leaderIdEnd] = retryAfter === undefined ? 0 : 1;
   let retryAfterEnd = leaderIdEnd + 1;
   if (retryAfter !== undefined) {
     wire.writeU32(target, leaderIdEnd + 1, retryAfter, "SessionRejected.retryAfter");
@@ -5513,7 +5513,7 @@ function writeSessionRejectedV3(target: wire.Target, start: number, message: Ses
   const members = message.members;
   const membersEnd = writeMembers(target, retryAfterEnd, members, "SessionRejected.members");
   const detail = message.detail;
-  wire.setU8(target, membersEnd, detail === undefined ? 0 : 1);
+  target.bytes[membersEnd] = detail === undefined ? 0 : 1;
   let detailEnd = membersEnd + 1;
   if (detail !== undefined) {
     const detailEndField = wire.writeString(target, membersEnd + 3, detail, "SessionRejected.detail", membersEnd + 1);
@@ -5524,11 +5524,11 @@ function writeSessionRejectedV3(target: wire.Target, start: number, message: Ses
     if (detailLength > 1024) {
       throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailLength, "the largest is 1024");
     }
-    wire.setU16(target, membersEnd + 1, detailLength);
+    target.view.setUint16(membersEnd + 1, detailLength);
     detailEnd = detailEndField;
   }
   const history = message.history;
-  wire.setU8(target, detailEnd, history === undefined ? 0 : 1);
+  target.bytes[detailEnd] = history === undefined ? 0 : 1;
   let historyEnd = detailEnd + 1;
   if (history !== undefined) {
     const historyEndField = writeHistory(target, detailEnd + 1, history, "SessionRejected.history");
@@ -5551,7 +5551,7 @@ function writeClientResponseV3(target: wire.Target, start: number, message: Clie
   const commitIndex = message.commitIndex;
   wire.writeU53(target, resultEnd, commitIndex, "ClientResponse.commitIndex");
   const firstIndex = message.firstIndex;
-  wire.setU8(target, resultEnd + 8, firstIndex === undefined ? 0 : 1);
+  target.bytes[resultEnd + 8] = firstIndex === undefined ? 0 : 1;
   let firstIndexEnd = resultEnd + 9;
   if (firstIndex !== undefined) {
     wire.writeU53(target, resultEnd + 9, firstIndex, "ClientResponse.firstIndex");
@@ -5574,7 +5574,7 @@ function writeServerRequestV3(target: wire.Target, start: number, message: Serve
   const createdAt = message.createdAt;
   wire.writeI53(target, payloadEnd, createdAt, "ServerRequest.createdAt");
   const logIndex = message.logIndex;
-  wire.setU8(target, payloadEnd + 8, logIndex === undefined ? 0 : 1);
+  target.bytes[payloadEnd + 8] = logIndex === undefined ? 0 : 1;
   let logIndexEnd = payloadEnd + 9;
   if (logIndex !== undefined) {
     wire.writeU53(target, payloadEnd + 9, logIndex, "ServerRequest.logIndex");
@@ -5597,31 +5597,31 @@ function writeRequestFailureV3(target: wire.Target, start: number, value: Reques
   try {
     switch (value.type) {
       case "ResponseEvicted":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return start + 1;
       case "NotLeader":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeRequestFailureV3NotLeader(target, start + 1, value);
       case "InvalidRequest":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeRequestFailureV3InvalidRequest(target, start + 1, value);
       case "Overloaded":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeRequestFailureV3Overloaded(target, start + 1, value);
       case "SessionExpired":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return start + 1;
       case "KeyReused":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return start + 1;
       case "KeysFull":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return start + 1;
       case "Unsupported":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeRequestFailureV3Unsupported(target, start + 1, value);
       case "AttemptOver":
-        wire.setU8(target, start, 9);
+        target.bytes[start] = 9;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
@@ -5633,13 +5633,13 @@ function writeRequestFailureV3(target: wire.Target, start: number, value: Reques
 
 function writeRequestFailureV3NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
   const leaderId = value.leaderId;
-  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = start + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
     const leaderIdLength = leaderIdEndField - (start + 3);
     if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    wire.setU16(target, start + 1, leaderIdLength);
+    target.view.setUint16(start + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   return leaderIdEnd;
@@ -5655,7 +5655,7 @@ function writeRequestFailureV3InvalidRequest(
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  wire.setU16(target, start, detailLength);
+  target.view.setUint16(start, detailLength);
   return detailEnd;
 }
 
@@ -5679,7 +5679,7 @@ function writeRequestFailureV3Unsupported(
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  wire.setU16(target, start, detailLength);
+  target.view.setUint16(start, detailLength);
   return detailEnd;
 }
 
@@ -5693,7 +5693,7 @@ function writeQueryResponseV3(target: wire.Target, start: number, message: Query
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("QueryResponse.correlationId", start, correlationIdLength, "the smallest is 1");
   }
-  wire.setU16(target, start, correlationIdLength);
+  target.view.setUint16(start, correlationIdLength);
   const result = message.result;
   const resultEnd = wire.writeBytes(target, correlationIdEnd + 4, result, "QueryResponse.result", correlationIdEnd);
   const resultLength = resultEnd - (correlationIdEnd + 4);
@@ -5702,7 +5702,7 @@ function writeQueryResponseV3(target: wire.Target, start: number, message: Query
   }
   wire.setU32(target, correlationIdEnd, resultLength);
   const logIndex = message.logIndex;
-  wire.setU8(target, resultEnd, logIndex === undefined ? 0 : 1);
+  target.bytes[resultEnd] = logIndex === undefined ? 0 : 1;
   let logIndexEnd = resultEnd + 1;
   if (logIndex !== undefined) {
     wire.writeU53(target, resultEnd + 1, logIndex, "QueryResponse.logIndex");
@@ -5727,7 +5727,7 @@ function writeServerBatchV3Items(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -5751,49 +5751,49 @@ function writeInnerServerMessageV3(target: wire.Target, start: number, message: 
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
     switch (message.type) {
       case "SessionCreated":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeSessionCreatedV3(target, start + 1, message);
       case "SessionContinued":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeSessionContinuedV3(target, start + 1, message);
       case "SessionRejected":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeSessionRejectedV3(target, start + 1, message);
       case "SessionClosed":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeSessionClosedV2(target, start + 1, message);
       case "KeepAliveResponse":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return writeKeepAliveResponse(target, start + 1, message);
       case "ClientResponse":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return writeClientResponseV3(target, start + 1, message);
       case "ServerRequest":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return writeServerRequestV3(target, start + 1, message);
       case "RequestError":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeRequestErrorV3(target, start + 1, message);
       case "QueryResponse":
-        wire.setU8(target, start, 9);
+        target.bytes[start] = 9;
         return writeQueryResponseV3(target, start + 1, message);
       case "QueryError":
-        wire.setU8(target, start, 10);
+        target.bytes[start] = 10;
         return writeQueryErrorV2(target, start + 1, message);
       case "ClusterChanged":
-        wire.setU8(target, start, 11);
+        target.bytes[start] = 11;
         return writeClusterChangedV2(target, start + 1, message);
       case "EpochBegan":
-        wire.setU8(target, start, 13);
+        target.bytes[start] = 13;
         return writeEpochBegan(target, start + 1, message);
       case "WatchAnswer":
-        wire.setU8(target, start, 14);
+        target.bytes[start] = 14;
         return writeWatchAnswer(target, start + 1, message);
       case "WatchError":
-        wire.setU8(target, start, 15);
+        target.bytes[start] = 15;
         return writeWatchErrorV3(target, start + 1, message);
       case "WorkRequest":
-        wire.setU8(target, start, 16);
+        target.bytes[start] = 16;
         return writeWorkRequestV3(target, start + 1, message);
       case "WatchesCurrent":
         throw wire.notInVersion(".type", start, message.type, 3);
@@ -5849,7 +5849,7 @@ function writeWorkRequestV3(target: wire.Target, start: number, message: WorkReq
   if (capabilityLength > 65535) {
     throw wire.tooLarge("WorkRequest.capability", start + 12, capabilityLength, "bytes", 65535);
   }
-  wire.setU16(target, start + 12, capabilityLength);
+  target.view.setUint16(start + 12, capabilityLength);
   const payload = message.payload;
   const payloadEnd = wire.writeBytes(target, capabilityEnd + 4, payload, "WorkRequest.payload", capabilityEnd);
   const payloadLength = payloadEnd - (capabilityEnd + 4);
@@ -5858,7 +5858,7 @@ function writeWorkRequestV3(target: wire.Target, start: number, message: WorkReq
   }
   wire.setU32(target, capabilityEnd, payloadLength);
   const timeout = message.timeout;
-  wire.setU8(target, payloadEnd, timeout === undefined ? 0 : 1);
+  target.bytes[payloadEnd] = timeout === undefined ? 0 : 1;
   let timeoutEnd = payloadEnd + 1;
   if (timeout !== undefined) {
     wire.writeU32(target, payloadEnd + 1, timeout, "WorkRequest.timeout");
@@ -5874,58 +5874,58 @@ function writeServerMessageV4(target: wire.Target, start: number, message: Serve
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeSessionCreatedV4(target, start + 1, message);
     case "SessionContinued":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeSessionContinuedV4(target, start + 1, message);
     case "SessionRejected":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeSessionRejectedV3(target, start + 1, message);
     case "SessionClosed":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeSessionClosedV2(target, start + 1, message);
     case "KeepAliveResponse":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeKeepAliveResponse(target, start + 1, message);
     case "ClientResponse":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeClientResponseV3(target, start + 1, message);
     case "ServerRequest":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return writeServerRequestV3(target, start + 1, message);
     case "RequestError":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeRequestErrorV4(target, start + 1, message);
     case "QueryResponse":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeQueryResponseV3(target, start + 1, message);
     case "QueryError":
-      wire.setU8(target, start, 10);
+      target.bytes[start] = 10;
       return writeQueryErrorV4(target, start + 1, message);
     case "ClusterChanged":
-      wire.setU8(target, start, 11);
+      target.bytes[start] = 11;
       return writeClusterChangedV4(target, start + 1, message);
     case "Batch":
-      wire.setU8(target, start, 12);
+      target.bytes[start] = 12;
       return writeServerBatchV4(target, start + 1, message);
     case "EpochBegan":
-      wire.setU8(target, start, 13);
+      target.bytes[start] = 13;
       return writeEpochBegan(target, start + 1, message);
     case "WatchAnswer":
-      wire.setU8(target, start, 14);
+      target.bytes[start] = 14;
       return writeWatchAnswer(target, start + 1, message);
     case "WatchError":
-      wire.setU8(target, start, 15);
+      target.bytes[start] = 15;
       return writeWatchErrorV4(target, start + 1, message);
     case "WorkRequest":
-      wire.setU8(target, start, 16);
+      target.bytes[start] = 16;
       return writeWorkRequestV4(target, start + 1, message);
     case "WatchesCurrent":
-      wire.setU8(target, start, 17);
+      target.bytes[start] = 17;
       return writeWatchesCurrent(target, start + 1, message);
     case "WatchRefused":
-      wire.setU8(target, start, 18);
+      target.bytes[start] = 18;
       return writeWatchRefusedV4(target, start + 1, message);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
@@ -5940,7 +5940,7 @@ function writeSessionCreatedV4(target: wire.Target, start: number, message: Sess
   if (sessionIdLength < 1) {
     throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
   }
-  wire.setU8(target, start, sessionIdLength);
+  target.bytes[start] = sessionIdLength;
   const nonce = message.nonce;
   wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
   if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
@@ -5949,7 +5949,7 @@ function writeSessionCreatedV4(target: wire.Target, start: number, message: Sess
   const members = message.members;
   const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
   const leaderId = message.leaderId;
-  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = membersEnd + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
@@ -5957,32 +5957,32 @@ function writeSessionCreatedV4(target: wire.Target, start: number, message: Sess
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   const serverTime = message.serverTime;
-  wire.setU8(target, leaderIdEnd, serverTime === undefined ? 0 : 1);
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
   let serverTimeEnd = leaderIdEnd + 1;
   if (serverTime !== undefined) {
     wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
     serverTimeEnd = leaderIdEnd + 9;
   }
   const history = message.history;
-  wire.setU8(target, serverTimeEnd, history === undefined ? 0 : 1);
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
   let historyEnd = serverTimeEnd + 1;
   if (history !== undefined) {
     const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionCreated.history");
     historyEnd = historyEndField;
   }
   const identity = message.identity;
-  wire.setU8(target, historyEnd, identity === undefined ? 0 : 1);
+  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
   let identityEnd = historyEnd + 1;
   if (identity !== undefined) {
     const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionCreated.identity");
     identityEnd = identityEndField;
   }
   const schema = message.schema;
-  wire.setU8(target, identityEnd, schema === undefined ? 0 : 1);
+  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
   let schemaEnd = identityEnd + 1;
   if (schema !== undefined) {
     const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionCreated.schema");
@@ -5998,15 +5998,15 @@ function writeIdentity(target: wire.Target, start: number, value: Identity, path
     const ownerEnd = wire.writeString(target, start + 1, owner, ".owner", start);
     const ownerLength = ownerEnd - (start + 1);
     if (ownerLength > 255) throw wire.tooLarge(".owner", start, ownerLength, "bytes", 255);
-    wire.setU8(target, start, ownerLength);
+    target.bytes[start] = ownerLength;
     const tenant = value.tenant;
-    wire.setU8(target, ownerEnd, tenant === undefined ? 0 : 1);
+    target.bytes[ownerEnd] = tenant === undefined ? 0 : 1;
     let tenantEnd = ownerEnd + 1;
     if (tenant !== undefined) {
       const tenantEndField = wire.writeString(target, ownerEnd + 2, tenant, ".tenant", ownerEnd + 1);
       const tenantLength = tenantEndField - (ownerEnd + 2);
       if (tenantLength > 255) throw wire.tooLarge(".tenant", ownerEnd + 1, tenantLength, "bytes", 255);
-      wire.setU8(target, ownerEnd + 1, tenantLength);
+      target.bytes[ownerEnd + 1] = tenantLength;
       tenantEnd = tenantEndField;
     }
     return tenantEnd;
@@ -6025,7 +6025,7 @@ function writeServiceSchema(target: wire.Target, start: number, value: ServiceSc
     const newest = value.newest;
     wire.writeU32(target, start + 8, newest, ".newest");
     const layouts = value.layouts;
-    wire.setU8(target, start + 12, layouts === undefined ? 0 : 1);
+    target.bytes[start + 12] = layouts === undefined ? 0 : 1;
     let layoutsEnd = start + 13;
     if (layouts !== undefined) {
       const layoutsEndField = writeServiceSchemaLayouts(target, start + 13, layouts, ".layouts");
@@ -6046,7 +6046,7 @@ function writeServiceSchemaLayouts(
   if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -6070,7 +6070,7 @@ function writeSessionContinuedV4(target: wire.Target, start: number, message: Se
   const members = message.members;
   const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
   const leaderId = message.leaderId;
-  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = membersEnd + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
@@ -6078,32 +6078,32 @@ function writeSessionContinuedV4(target: wire.Target, start: number, message: Se
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   const serverTime = message.serverTime;
-  wire.setU8(target, leaderIdEnd, serverTime === undefined ? 0 : 1);
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
   let serverTimeEnd = leaderIdEnd + 1;
   if (serverTime !== undefined) {
     wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
     serverTimeEnd = leaderIdEnd + 9;
   }
   const history = message.history;
-  wire.setU8(target, serverTimeEnd, history === undefined ? 0 : 1);
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
   let historyEnd = serverTimeEnd + 1;
   if (history !== undefined) {
     const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionContinued.history");
     historyEnd = historyEndField;
   }
   const identity = message.identity;
-  wire.setU8(target, historyEnd, identity === undefined ? 0 : 1);
+  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
   let identityEnd = historyEnd + 1;
   if (identity !== undefined) {
     const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionContinued.identity");
     identityEnd = identityEndField;
   }
   const schema = message.schema;
-  wire.setU8(target, identityEnd, schema === undefined ? 0 : 1);
+  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
   let schemaEnd = identityEnd + 1;
   if (schema !== undefined) {
     const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionContinued.schema");
@@ -6126,31 +6126,31 @@ function writeRequestFailureV4(target: wire.Target, start: number, value: Reques
   try {
     switch (value.type) {
       case "ResponseEvicted":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return start + 1;
       case "NotLeader":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeRequestFailureV4NotLeader(target, start + 1, value);
       case "InvalidRequest":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeRequestFailureV4InvalidRequest(target, start + 1, value);
       case "Overloaded":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeRequestFailureV4Overloaded(target, start + 1, value);
       case "SessionExpired":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return start + 1;
       case "KeyReused":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return start + 1;
       case "KeysFull":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return start + 1;
       case "Unsupported":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeRequestFailureV4Unsupported(target, start + 1, value);
       case "AttemptOver":
-        wire.setU8(target, start, 9);
+        target.bytes[start] = 9;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
@@ -6162,13 +6162,13 @@ function writeRequestFailureV4(target: wire.Target, start: number, value: Reques
 
 function writeRequestFailureV4NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
   const leaderId = value.leaderId;
-  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = start + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
     const leaderIdLength = leaderIdEndField - (start + 3);
     if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    wire.setU16(target, start + 1, leaderIdLength);
+    target.view.setUint16(start + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   return leaderIdEnd;
@@ -6184,12 +6184,12 @@ function writeRequestFailureV4InvalidRequest(
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  wire.setU16(target, start, detailLength);
+  target.view.setUint16(start, detailLength);
   const cause = value.cause;
-  wire.setU8(target, detailEnd, cause === undefined ? 0 : 1);
+  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
   let causeEnd = detailEnd + 1;
   if (cause !== undefined) {
-    wire.setU8(target, detailEnd + 1, tagOfRefusalCause(cause, ".cause", detailEnd + 1));
+    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
     causeEnd = detailEnd + 2;
   }
   return causeEnd;
@@ -6224,7 +6224,7 @@ function writeRequestFailureV4Unsupported(
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  wire.setU16(target, start, detailLength);
+  target.view.setUint16(start, detailLength);
   return detailEnd;
 }
 
@@ -6238,7 +6238,7 @@ function writeQueryErrorV4(target: wire.Target, start: number, message: QueryErr
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
   }
-  wire.setU16(target, start, correlationIdLength);
+  target.view.setUint16(start, correlationIdLength);
   const reason = message.reason;
   const reasonEnd = writeQueryFailureV4(target, correlationIdEnd, reason, "QueryError.reason");
   return reasonEnd;
@@ -6249,16 +6249,16 @@ function writeQueryFailureV4(target: wire.Target, start: number, value: QueryFai
   try {
     switch (value.type) {
       case "NotLeader":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeQueryFailureV4NotLeader(target, start + 1, value);
       case "InvalidRequest":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeQueryFailureV4InvalidRequest(target, start + 1, value);
       case "Overloaded":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeQueryFailureV4Overloaded(target, start + 1, value);
       case "SessionExpired":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
@@ -6270,13 +6270,13 @@ function writeQueryFailureV4(target: wire.Target, start: number, value: QueryFai
 
 function writeQueryFailureV4NotLeader(target: wire.Target, start: number, value: QueryFailureNotLeader): number {
   const leaderId = value.leaderId;
-  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = start + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
     const leaderIdLength = leaderIdEndField - (start + 3);
     if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    wire.setU16(target, start + 1, leaderIdLength);
+    target.view.setUint16(start + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   return leaderIdEnd;
@@ -6292,12 +6292,12 @@ function writeQueryFailureV4InvalidRequest(
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  wire.setU16(target, start, detailLength);
+  target.view.setUint16(start, detailLength);
   const cause = value.cause;
-  wire.setU8(target, detailEnd, cause === undefined ? 0 : 1);
+  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
   let causeEnd = detailEnd + 1;
   if (cause !== undefined) {
-    wire.setU8(target, detailEnd + 1, tagOfRefusalCause(cause, ".cause", detailEnd + 1));
+    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
     causeEnd = detailEnd + 2;
   }
   return causeEnd;
@@ -6313,7 +6313,7 @@ function writeClusterChangedV4(target: wire.Target, start: number, message: Clus
   const members = message.members;
   const membersEnd = writeMembers(target, start, members, "ClusterChanged.members");
   const leaderId = message.leaderId;
-  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = membersEnd + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "ClusterChanged.leaderId", membersEnd + 1);
@@ -6321,11 +6321,11 @@ function writeClusterChangedV4(target: wire.Target, start: number, message: Clus
     if (leaderIdLength > 65535) {
       throw wire.tooLarge("ClusterChanged.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
     }
-    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   const schema = message.schema;
-  wire.setU8(target, leaderIdEnd, schema === undefined ? 0 : 1);
+  target.bytes[leaderIdEnd] = schema === undefined ? 0 : 1;
   let schemaEnd = leaderIdEnd + 1;
   if (schema !== undefined) {
     const schemaEndField = writeServiceSchema(target, leaderIdEnd + 1, schema, "ClusterChanged.schema");
@@ -6350,7 +6350,7 @@ function writeServerBatchV4Items(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -6374,55 +6374,55 @@ function writeInnerServerMessageV4(target: wire.Target, start: number, message: 
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
     switch (message.type) {
       case "SessionCreated":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeSessionCreatedV4(target, start + 1, message);
       case "SessionContinued":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeSessionContinuedV4(target, start + 1, message);
       case "SessionRejected":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeSessionRejectedV3(target, start + 1, message);
       case "SessionClosed":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeSessionClosedV2(target, start + 1, message);
       case "KeepAliveResponse":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return writeKeepAliveResponse(target, start + 1, message);
       case "ClientResponse":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return writeClientResponseV3(target, start + 1, message);
       case "ServerRequest":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return writeServerRequestV3(target, start + 1, message);
       case "RequestError":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeRequestErrorV4(target, start + 1, message);
       case "QueryResponse":
-        wire.setU8(target, start, 9);
+        target.bytes[start] = 9;
         return writeQueryResponseV3(target, start + 1, message);
       case "QueryError":
-        wire.setU8(target, start, 10);
+        target.bytes[start] = 10;
         return writeQueryErrorV4(target, start + 1, message);
       case "ClusterChanged":
-        wire.setU8(target, start, 11);
+        target.bytes[start] = 11;
         return writeClusterChangedV4(target, start + 1, message);
       case "EpochBegan":
-        wire.setU8(target, start, 13);
+        target.bytes[start] = 13;
         return writeEpochBegan(target, start + 1, message);
       case "WatchAnswer":
-        wire.setU8(target, start, 14);
+        target.bytes[start] = 14;
         return writeWatchAnswer(target, start + 1, message);
       case "WatchError":
-        wire.setU8(target, start, 15);
+        target.bytes[start] = 15;
         return writeWatchErrorV4(target, start + 1, message);
       case "WorkRequest":
-        wire.setU8(target, start, 16);
+        target.bytes[start] = 16;
         return writeWorkRequestV4(target, start + 1, message);
       case "WatchesCurrent":
-        wire.setU8(target, start, 17);
+        target.bytes[start] = 17;
         return writeWatchesCurrent(target, start + 1, message);
       case "WatchRefused":
-        wire.setU8(target, start, 18);
+        target.bytes[start] = 18;
         return writeWatchRefusedV4(target, start + 1, message);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
@@ -6452,7 +6452,7 @@ function writeWorkRequestV4(target: wire.Target, start: number, message: WorkReq
   if (capabilityLength > 65535) {
     throw wire.tooLarge("WorkRequest.capability", start + 12, capabilityLength, "bytes", 65535);
   }
-  wire.setU16(target, start + 12, capabilityLength);
+  target.view.setUint16(start + 12, capabilityLength);
   const payload = message.payload;
   const payloadEnd = wire.writeBytes(target, capabilityEnd + 4, payload, "WorkRequest.payload", capabilityEnd);
   const payloadLength = payloadEnd - (capabilityEnd + 4);
@@ -6461,7 +6461,7 @@ function writeWorkRequestV4(target: wire.Target, start: number, message: WorkReq
   }
   wire.setU32(target, capabilityEnd, payloadLength);
   const timeout = message.timeout;
-  wire.setU8(target, payloadEnd, timeout === undefined ? 0 : 1);
+  target.bytes[payloadEnd] = timeout === undefined ? 0 : 1;
   let timeoutEnd = payloadEnd + 1;
   if (timeout !== undefined) {
     wire.writeU32(target, payloadEnd + 1, timeout, "WorkRequest.timeout");
@@ -6470,18 +6470,18 @@ function writeWorkRequestV4(target: wire.Target, start: number, message: WorkReq
   const logIndex = message.logIndex;
   wire.writeU53(target, timeoutEnd, logIndex, "WorkRequest.logIndex");
   const keyField = message.key;
-  wire.setU8(target, timeoutEnd + 8, keyField === undefined ? 0 : 1);
+  target.bytes[timeoutEnd + 8] = keyField === undefined ? 0 : 1;
   let keyEnd = timeoutEnd + 9;
   if (keyField !== undefined) {
     const keyEndField = wire.writeString(target, timeoutEnd + 10, keyField, "WorkRequest.key", timeoutEnd + 9);
     const keyLength = keyEndField - (timeoutEnd + 10);
     if (keyLength > 255) throw wire.tooLarge("WorkRequest.key", timeoutEnd + 9, keyLength, "bytes", 255);
     if (keyLength < 1) throw wire.lengthOutOfRange("WorkRequest.key", timeoutEnd + 9, keyLength, "the smallest is 1");
-    wire.setU8(target, timeoutEnd + 9, keyLength);
+    target.bytes[timeoutEnd + 9] = keyLength;
     keyEnd = keyEndField;
   }
   const parts = message.parts;
-  wire.setU8(target, keyEnd, parts === undefined ? 0 : 1);
+  target.bytes[keyEnd] = parts === undefined ? 0 : 1;
   let partsEnd = keyEnd + 1;
   if (parts !== undefined) {
     const partsEndField = writeWorkRequestV4Parts(target, keyEnd + 1, parts, "WorkRequest.parts");
@@ -6499,7 +6499,7 @@ function writeWorkRequestV4Parts(
   if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -6520,14 +6520,14 @@ function writeJobPart(target: wire.Target, start: number, value: JobPart, path: 
     const workId = value.workId;
     wire.writeU53(target, start, workId, ".workId");
     const keyField = value.key;
-    wire.setU8(target, start + 8, keyField === undefined ? 0 : 1);
+    target.bytes[start + 8] = keyField === undefined ? 0 : 1;
     let keyEnd = start + 9;
     if (keyField !== undefined) {
       const keyEndField = wire.writeString(target, start + 10, keyField, ".key", start + 9);
       const keyLength = keyEndField - (start + 10);
       if (keyLength > 255) throw wire.tooLarge(".key", start + 9, keyLength, "bytes", 255);
       if (keyLength < 1) throw wire.lengthOutOfRange(".key", start + 9, keyLength, "the smallest is 1");
-      wire.setU8(target, start + 9, keyLength);
+      target.bytes[start + 9] = keyLength;
       keyEnd = keyEndField;
     }
     return keyEnd;
@@ -6555,58 +6555,58 @@ function writeServerMessageV5(target: wire.Target, start: number, message: Serve
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeSessionCreatedV4(target, start + 1, message);
     case "SessionContinued":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeSessionContinuedV4(target, start + 1, message);
     case "SessionRejected":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeSessionRejectedV3(target, start + 1, message);
     case "SessionClosed":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeSessionClosedV2(target, start + 1, message);
     case "KeepAliveResponse":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeKeepAliveResponse(target, start + 1, message);
     case "ClientResponse":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeClientResponseV3(target, start + 1, message);
     case "ServerRequest":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return writeServerRequestV3(target, start + 1, message);
     case "RequestError":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeRequestErrorV5(target, start + 1, message);
     case "QueryResponse":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeQueryResponseV3(target, start + 1, message);
     case "QueryError":
-      wire.setU8(target, start, 10);
+      target.bytes[start] = 10;
       return writeQueryErrorV5(target, start + 1, message);
     case "ClusterChanged":
-      wire.setU8(target, start, 11);
+      target.bytes[start] = 11;
       return writeClusterChangedV4(target, start + 1, message);
     case "Batch":
-      wire.setU8(target, start, 12);
+      target.bytes[start] = 12;
       return writeServerBatchV5(target, start + 1, message);
     case "EpochBegan":
-      wire.setU8(target, start, 13);
+      target.bytes[start] = 13;
       return writeEpochBegan(target, start + 1, message);
     case "WatchAnswer":
-      wire.setU8(target, start, 14);
+      target.bytes[start] = 14;
       return writeWatchAnswer(target, start + 1, message);
     case "WatchError":
-      wire.setU8(target, start, 15);
+      target.bytes[start] = 15;
       return writeWatchErrorV5(target, start + 1, message);
     case "WorkRequest":
-      wire.setU8(target, start, 16);
+      target.bytes[start] = 16;
       return writeWorkRequestV4(target, start + 1, message);
     case "WatchesCurrent":
-      wire.setU8(target, start, 17);
+      target.bytes[start] = 17;
       return writeWatchesCurrent(target, start + 1, message);
     case "WatchRefused":
-      wire.setU8(target, start, 18);
+      target.bytes[start] = 18;
       return writeWatchRefusedV5(target, start + 1, message);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
@@ -6627,31 +6627,31 @@ function writeRequestFailureV5(target: wire.Target, start: number, value: Reques
   try {
     switch (value.type) {
       case "ResponseEvicted":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return start + 1;
       case "NotLeader":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeRequestFailureV5NotLeader(target, start + 1, value);
       case "InvalidRequest":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeRequestFailureV5InvalidRequest(target, start + 1, value);
       case "Overloaded":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeRequestFailureV5Overloaded(target, start + 1, value);
       case "SessionExpired":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return start + 1;
       case "KeyReused":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return start + 1;
       case "KeysFull":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return start + 1;
       case "Unsupported":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeRequestFailureV5Unsupported(target, start + 1, value);
       case "AttemptOver":
-        wire.setU8(target, start, 9);
+        target.bytes[start] = 9;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
@@ -6663,13 +6663,13 @@ function writeRequestFailureV5(target: wire.Target, start: number, value: Reques
 
 function writeRequestFailureV5NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
   const leaderId = value.leaderId;
-  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = start + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
     const leaderIdLength = leaderIdEndField - (start + 3);
     if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    wire.setU16(target, start + 1, leaderIdLength);
+    target.view.setUint16(start + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   return leaderIdEnd;
@@ -6685,16 +6685,16 @@ function writeRequestFailureV5InvalidRequest(
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  wire.setU16(target, start, detailLength);
+  target.view.setUint16(start, detailLength);
   const cause = value.cause;
-  wire.setU8(target, detailEnd, cause === undefined ? 0 : 1);
+  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
   let causeEnd = detailEnd + 1;
   if (cause !== undefined) {
-    wire.setU8(target, detailEnd + 1, tagOfRefusalCause(cause, ".cause", detailEnd + 1));
+    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
     causeEnd = detailEnd + 2;
   }
   const refusal = value.refusal;
-  wire.setU8(target, causeEnd, refusal === undefined ? 0 : 1);
+  target.bytes[causeEnd] = refusal === undefined ? 0 : 1;
   let refusalEnd = causeEnd + 1;
   if (refusal !== undefined) {
     const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
@@ -6707,32 +6707,32 @@ function writeRefusal(target: wire.Target, start: number, value: Refusal, path: 
   if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Refusal");
   try {
     const kind = value.kind;
-    wire.setU8(target, start, tagOfRefusalKind(kind, ".kind", start));
+    target.bytes[start] = tagOfRefusalKind(kind, ".kind", start);
     const detail = value.detail;
     const detailEnd = wire.writeString(target, start + 3, detail, ".detail", start + 1);
     const detailLength = detailEnd - (start + 3);
     if (detailLength > 65535) throw wire.tooLarge(".detail", start + 1, detailLength, "bytes", 65535);
     if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start + 1, detailLength, "the largest is 1024");
-    wire.setU16(target, start + 1, detailLength);
+    target.view.setUint16(start + 1, detailLength);
     const limit = value.limit;
-    wire.setU8(target, detailEnd, limit === undefined ? 0 : 1);
+    target.bytes[detailEnd] = limit === undefined ? 0 : 1;
     let limitEnd = detailEnd + 1;
     if (limit !== undefined) {
       const limitEndField = wire.writeString(target, detailEnd + 2, limit, ".limit", detailEnd + 1);
       const limitLength = limitEndField - (detailEnd + 2);
       if (limitLength > 255) throw wire.tooLarge(".limit", detailEnd + 1, limitLength, "bytes", 255);
-      wire.setU8(target, detailEnd + 1, limitLength);
+      target.bytes[detailEnd + 1] = limitLength;
       limitEnd = limitEndField;
     }
     const retryAfter = value.retryAfter;
-    wire.setU8(target, limitEnd, retryAfter === undefined ? 0 : 1);
+    target.bytes[limitEnd] = retryAfter === undefined ? 0 : 1;
     let retryAfterEnd = limitEnd + 1;
     if (retryAfter !== undefined) {
       wire.writeU53(target, limitEnd + 1, retryAfter, ".retryAfter");
       retryAfterEnd = limitEnd + 9;
     }
     const activeVersion = value.activeVersion;
-    wire.setU8(target, retryAfterEnd, activeVersion === undefined ? 0 : 1);
+    target.bytes[retryAfterEnd] = activeVersion === undefined ? 0 : 1;
     let activeVersionEnd = retryAfterEnd + 1;
     if (activeVersion !== undefined) {
       wire.writeU32(target, retryAfterEnd + 1, activeVersion, ".activeVersion");
@@ -6795,9 +6795,9 @@ function writeRequestFailureV5Unsupported(
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  wire.setU16(target, start, detailLength);
+  target.view.setUint16(start, detailLength);
   const refusal = value.refusal;
-  wire.setU8(target, detailEnd, refusal === undefined ? 0 : 1);
+  target.bytes[detailEnd] = refusal === undefined ? 0 : 1;
   let refusalEnd = detailEnd + 1;
   if (refusal !== undefined) {
     const refusalEndField = writeRefusal(target, detailEnd + 1, refusal, ".refusal");
@@ -6816,7 +6816,7 @@ function writeQueryErrorV5(target: wire.Target, start: number, message: QueryErr
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
   }
-  wire.setU16(target, start, correlationIdLength);
+  target.view.setUint16(start, correlationIdLength);
   const reason = message.reason;
   const reasonEnd = writeQueryFailureV5(target, correlationIdEnd, reason, "QueryError.reason");
   return reasonEnd;
@@ -6827,16 +6827,16 @@ function writeQueryFailureV5(target: wire.Target, start: number, value: QueryFai
   try {
     switch (value.type) {
       case "NotLeader":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeQueryFailureV5NotLeader(target, start + 1, value);
       case "InvalidRequest":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeQueryFailureV5InvalidRequest(target, start + 1, value);
       case "Overloaded":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeQueryFailureV5Overloaded(target, start + 1, value);
       case "SessionExpired":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
@@ -6848,13 +6848,13 @@ function writeQueryFailureV5(target: wire.Target, start: number, value: QueryFai
 
 function writeQueryFailureV5NotLeader(target: wire.Target, start: number, value: QueryFailureNotLeader): number {
   const leaderId = value.leaderId;
-  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
   let leaderIdEnd = start + 1;
   if (leaderId !== undefined) {
     const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
     const leaderIdLength = leaderIdEndField - (start + 3);
     if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    wire.setU16(target, start + 1, leaderIdLength);
+    target.view.setUint16(start + 1, leaderIdLength);
     leaderIdEnd = leaderIdEndField;
   }
   return leaderIdEnd;
@@ -6870,16 +6870,16 @@ function writeQueryFailureV5InvalidRequest(
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  wire.setU16(target, start, detailLength);
+  target.view.setUint16(start, detailLength);
   const cause = value.cause;
-  wire.setU8(target, detailEnd, cause === undefined ? 0 : 1);
+  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
   let causeEnd = detailEnd + 1;
   if (cause !== undefined) {
-    wire.setU8(target, detailEnd + 1, tagOfRefusalCause(cause, ".cause", detailEnd + 1));
+    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
     causeEnd = detailEnd + 2;
   }
   const refusal = value.refusal;
-  wire.setU8(target, causeEnd, refusal === undefined ? 0 : 1);
+  target.bytes[causeEnd] = refusal === undefined ? 0 : 1;
   let refusalEnd = causeEnd + 1;
   if (refusal !== undefined) {
     const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
@@ -6910,7 +6910,7 @@ function writeServerBatchV5Items(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -6934,55 +6934,55 @@ function writeInnerServerMessageV5(target: wire.Target, start: number, message: 
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
     switch (message.type) {
       case "SessionCreated":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeSessionCreatedV4(target, start + 1, message);
       case "SessionContinued":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeSessionContinuedV4(target, start + 1, message);
       case "SessionRejected":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeSessionRejectedV3(target, start + 1, message);
       case "SessionClosed":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeSessionClosedV2(target, start + 1, message);
       case "KeepAliveResponse":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return writeKeepAliveResponse(target, start + 1, message);
       case "ClientResponse":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return writeClientResponseV3(target, start + 1, message);
       case "ServerRequest":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return writeServerRequestV3(target, start + 1, message);
       case "RequestError":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeRequestErrorV5(target, start + 1, message);
       case "QueryResponse":
-        wire.setU8(target, start, 9);
+        target.bytes[start] = 9;
         return writeQueryResponseV3(target, start + 1, message);
       case "QueryError":
-        wire.setU8(target, start, 10);
+        target.bytes[start] = 10;
         return writeQueryErrorV5(target, start + 1, message);
       case "ClusterChanged":
-        wire.setU8(target, start, 11);
+        target.bytes[start] = 11;
         return writeClusterChangedV4(target, start + 1, message);
       case "EpochBegan":
-        wire.setU8(target, start, 13);
+        target.bytes[start] = 13;
         return writeEpochBegan(target, start + 1, message);
       case "WatchAnswer":
-        wire.setU8(target, start, 14);
+        target.bytes[start] = 14;
         return writeWatchAnswer(target, start + 1, message);
       case "WatchError":
-        wire.setU8(target, start, 15);
+        target.bytes[start] = 15;
         return writeWatchErrorV5(target, start + 1, message);
       case "WorkRequest":
-        wire.setU8(target, start, 16);
+        target.bytes[start] = 16;
         return writeWorkRequestV4(target, start + 1, message);
       case "WatchesCurrent":
-        wire.setU8(target, start, 17);
+        target.bytes[start] = 17;
         return writeWatchesCurrent(target, start + 1, message);
       case "WatchRefused":
-        wire.setU8(target, start, 18);
+        target.bytes[start] = 18;
         return writeWatchRefusedV5(target, start + 1, message);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
@@ -7013,58 +7013,58 @@ function writeServerMessageV6(target: wire.Target, start: number, message: Serve
   if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      wire.setU8(target, start, 1);
+      target.bytes[start] = 1;
       return writeSessionCreatedV4(target, start + 1, message);
     case "SessionContinued":
-      wire.setU8(target, start, 2);
+      target.bytes[start] = 2;
       return writeSessionContinuedV4(target, start + 1, message);
     case "SessionRejected":
-      wire.setU8(target, start, 3);
+      target.bytes[start] = 3;
       return writeSessionRejectedV3(target, start + 1, message);
     case "SessionClosed":
-      wire.setU8(target, start, 4);
+      target.bytes[start] = 4;
       return writeSessionClosedV2(target, start + 1, message);
     case "KeepAliveResponse":
-      wire.setU8(target, start, 5);
+      target.bytes[start] = 5;
       return writeKeepAliveResponse(target, start + 1, message);
     case "ClientResponse":
-      wire.setU8(target, start, 6);
+      target.bytes[start] = 6;
       return writeClientResponseV3(target, start + 1, message);
     case "ServerRequest":
-      wire.setU8(target, start, 7);
+      target.bytes[start] = 7;
       return writeServerRequestV3(target, start + 1, message);
     case "RequestError":
-      wire.setU8(target, start, 8);
+      target.bytes[start] = 8;
       return writeRequestErrorV5(target, start + 1, message);
     case "QueryResponse":
-      wire.setU8(target, start, 9);
+      target.bytes[start] = 9;
       return writeQueryResponseV3(target, start + 1, message);
     case "QueryError":
-      wire.setU8(target, start, 10);
+      target.bytes[start] = 10;
       return writeQueryErrorV5(target, start + 1, message);
     case "ClusterChanged":
-      wire.setU8(target, start, 11);
+      target.bytes[start] = 11;
       return writeClusterChangedV4(target, start + 1, message);
     case "Batch":
-      wire.setU8(target, start, 12);
+      target.bytes[start] = 12;
       return writeServerBatchV6(target, start + 1, message);
     case "EpochBegan":
-      wire.setU8(target, start, 13);
+      target.bytes[start] = 13;
       return writeEpochBegan(target, start + 1, message);
     case "WatchAnswer":
-      wire.setU8(target, start, 14);
+      target.bytes[start] = 14;
       return writeWatchAnswer(target, start + 1, message);
     case "WatchError":
-      wire.setU8(target, start, 15);
+      target.bytes[start] = 15;
       return writeWatchErrorV5(target, start + 1, message);
     case "WorkRequest":
-      wire.setU8(target, start, 16);
+      target.bytes[start] = 16;
       return writeWorkRequestV4(target, start + 1, message);
     case "WatchesCurrent":
-      wire.setU8(target, start, 17);
+      target.bytes[start] = 17;
       return writeWatchesCurrent(target, start + 1, message);
     case "WatchRefused":
-      wire.setU8(target, start, 18);
+      target.bytes[start] = 18;
       return writeWatchRefusedV5(target, start + 1, message);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
@@ -7087,7 +7087,7 @@ function writeServerBatchV6Items(
   const count = value.length;
   if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  wire.setU16(target, start, count);
+  target.view.setUint16(start, count);
   let offset = start + 2;
   let index = 0;
   try {
@@ -7111,55 +7111,55 @@ function writeInnerServerMessageV6(target: wire.Target, start: number, message: 
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
     switch (message.type) {
       case "SessionCreated":
-        wire.setU8(target, start, 1);
+        target.bytes[start] = 1;
         return writeSessionCreatedV4(target, start + 1, message);
       case "SessionContinued":
-        wire.setU8(target, start, 2);
+        target.bytes[start] = 2;
         return writeSessionContinuedV4(target, start + 1, message);
       case "SessionRejected":
-        wire.setU8(target, start, 3);
+        target.bytes[start] = 3;
         return writeSessionRejectedV3(target, start + 1, message);
       case "SessionClosed":
-        wire.setU8(target, start, 4);
+        target.bytes[start] = 4;
         return writeSessionClosedV2(target, start + 1, message);
       case "KeepAliveResponse":
-        wire.setU8(target, start, 5);
+        target.bytes[start] = 5;
         return writeKeepAliveResponse(target, start + 1, message);
       case "ClientResponse":
-        wire.setU8(target, start, 6);
+        target.bytes[start] = 6;
         return writeClientResponseV3(target, start + 1, message);
       case "ServerRequest":
-        wire.setU8(target, start, 7);
+        target.bytes[start] = 7;
         return writeServerRequestV3(target, start + 1, message);
       case "RequestError":
-        wire.setU8(target, start, 8);
+        target.bytes[start] = 8;
         return writeRequestErrorV5(target, start + 1, message);
       case "QueryResponse":
-        wire.setU8(target, start, 9);
+        target.bytes[start] = 9;
         return writeQueryResponseV3(target, start + 1, message);
       case "QueryError":
-        wire.setU8(target, start, 10);
+        target.bytes[start] = 10;
         return writeQueryErrorV5(target, start + 1, message);
       case "ClusterChanged":
-        wire.setU8(target, start, 11);
+        target.bytes[start] = 11;
         return writeClusterChangedV4(target, start + 1, message);
       case "EpochBegan":
-        wire.setU8(target, start, 13);
+        target.bytes[start] = 13;
         return writeEpochBegan(target, start + 1, message);
       case "WatchAnswer":
-        wire.setU8(target, start, 14);
+        target.bytes[start] = 14;
         return writeWatchAnswer(target, start + 1, message);
       case "WatchError":
-        wire.setU8(target, start, 15);
+        target.bytes[start] = 15;
         return writeWatchErrorV5(target, start + 1, message);
       case "WorkRequest":
-        wire.setU8(target, start, 16);
+        target.bytes[start] = 16;
         return writeWorkRequestV4(target, start + 1, message);
       case "WatchesCurrent":
-        wire.setU8(target, start, 17);
+        target.bytes[start] = 17;
         return writeWatchesCurrent(target, start + 1, message);
       case "WatchRefused":
-        wire.setU8(target, start, 18);
+        target.bytes[start] = 18;
         return writeWatchRefusedV5(target, start + 1, message);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");

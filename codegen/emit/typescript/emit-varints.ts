@@ -1,7 +1,7 @@
 import type { NumberStep, Scale } from "../../model/model.ts";
 import { type CodecFile, throwIf } from "./codec-file.ts";
 import { catchBeginning } from "./emit-try.ts";
-import { numberRead, numberSize, setFunction, wireFunction } from "./number-functions.ts";
+import { numberRead, numberSize, setBytes, wireFunction } from "./number-functions.ts";
 
 /** The expression that reads a varint. It checks that the bytes are there. */
 export function readVarint(file: CodecFile, number: NumberStep, at: string, end: string, path: string): string {
@@ -101,7 +101,7 @@ function longerLength(file: CodecFile, number: NumberStep): string {
       writer.writeLine(`const length = end - start - ${size} + more;`);
       const all = announced(number);
       writer.write(`if (length < ${all[0]?.first ?? 0})`).block(() => {
-        writer.writeLine(`${setFunction(number)}(target, start, length);`);
+        writer.writeLine(setBytes(number, "start", "length"));
         writer.writeLine("return end;");
       });
       const last = all.findLast(({ next }) => next !== null);
@@ -110,8 +110,8 @@ function longerLength(file: CodecFile, number: NumberStep): string {
         const emit = () => {
           const whole = size + numberSize(next);
           writer.writeLine(`target.bytes.copyWithin(start + ${whole}, start + ${size}, end);`);
-          writer.writeLine(`${setFunction(number)}(target, start, ${first});`);
-          writer.writeLine(`${setFunction(next)}(target, start + ${size}, length);`);
+          writer.writeLine(setBytes(number, "start", first));
+          writer.writeLine(setBytes(next, `start + ${size}`, "length"));
           writer.writeLine(`return end + ${numberSize(next)};`);
         };
         if (next === last?.next) emit();
@@ -140,7 +140,7 @@ function longerWriter(file: CodecFile, number: NumberStep): string {
           if (next === null) continue;
           const emit = () => {
             writer.writeLine(`${wireFunction("write", next)}(target, start + ${size}, value, path);`);
-            writer.writeLine(`${setFunction(number)}(target, start, ${first});`);
+            writer.writeLine(setBytes(number, "start", first));
             writer.writeLine(`return start + ${size + numberSize(next)};`);
           };
           if (next === last?.next) emit();

@@ -13,7 +13,7 @@ import { emitChecks, unscaledText } from "./emit-checks.ts";
 import { catchWithin } from "./emit-try.ts";
 import { writeVarint } from "./emit-varints.ts";
 import { earlierFields, ValueWriter } from "./emit-write-value.ts";
-import { numberSize, setFunction, setNumber } from "./number-functions.ts";
+import { numberSize, setBytes, setNumber } from "./number-functions.ts";
 import { typeText } from "./value-type.ts";
 
 /** The function that writes a list or map. */
@@ -45,7 +45,7 @@ function emitNull(writer: CodeBlockWriter, { file }: Context, extent: Extent): v
   writer.write("if (value === null)").block(() => {
     if (isVarint(number)) writer.writeLine(`return ${writeVarint(file, number, "start", String(none), "path")};`);
     else {
-      writer.writeLine(`${setFunction(number)}(target, start, ${none});`);
+      writer.writeLine(setBytes(number, "start", none));
       writer.writeLine(`return start + ${numberSize(number)};`);
     }
   });
@@ -82,7 +82,7 @@ function emitList(
     });
   });
   if (list.extent.kind === "stop") {
-    writer.writeLine(`wire.setU8(target, offset, ${list.extent.byte});`);
+    writer.writeLine(`target.bytes[offset] = ${list.extent.byte};`);
     writer.writeLine("return offset + 1;");
   } else writer.writeLine("return offset;");
 }

@@ -5,7 +5,7 @@ import { after, type Position, positionText } from "../arithmetic-text.ts";
 import type { Context } from "./codec-file.ts";
 import { magicPieces } from "./constant-bytes.ts";
 import type { ValueWriter } from "./emit-write-value.ts";
-import { setFunction, wireFunction } from "./number-functions.ts";
+import { setBytes, wireFunction } from "./number-functions.ts";
 import { literalText } from "./schema-literals.ts";
 
 /** Emits code that writes a constant. */
@@ -19,9 +19,7 @@ export function emitConstantWrite(
   if (wire?.kind === "bytes") {
     values.wholeBytes(value.name, (aligned) => {
       for (const piece of magicPieces(wire.bytes))
-        writer.writeLine(
-          `wire.setU${piece.bits}(target, ${positionText(after(aligned.position, piece.at))}, ${piece.value});`,
-        );
+        writer.writeLine(setBytes(piece, positionText(after(aligned.position, piece.at)), piece.value));
       aligned.skip(wire.bytes.length);
     });
   } else if (wire?.kind === "number" && bitOrder !== undefined)
@@ -30,7 +28,7 @@ export function emitConstantWrite(
     const [{ step, number }, at] = [wire, positionText(start)];
     if (step.value === "bigint")
       writer.writeLine(`${wireFunction("write", step)}(target, ${at}, ${number}n, ${value.path});`);
-    else writer.writeLine(`${setFunction(step)}(target, ${at}, ${number});`);
+    else writer.writeLine(setBytes(step, at, number));
     values.skip(step.bits / 8);
   } else values.value(value, literalText(file.literal(constant, value.step), file.shapes));
 }

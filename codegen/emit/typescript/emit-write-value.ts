@@ -37,7 +37,7 @@ import { customWriter } from "./emit-custom-codecs.ts";
 import { tagOfEnumName } from "./emit-enums.ts";
 import { scalarWrite, wireNumber } from "./emit-scalars.ts";
 import { setVarintLength, writeVarint } from "./emit-varints.ts";
-import { setFunction, setNumber } from "./number-functions.ts";
+import { setBytes, setNumber } from "./number-functions.ts";
 import { countText, isBigint, typeText } from "./value-type.ts";
 
 /** The fields before a value, by name. */
@@ -242,7 +242,7 @@ export class ValueWriter {
       this.#writer.writeLine(
         `const ${number} = ${tagOfEnumName(file, enumName, version)}(${local}, ${value.path}, ${at});`,
       );
-      this.#writer.writeLine(`${setFunction(base)}(target, ${at}, ${number});`);
+      this.#writer.writeLine(setBytes(base, at, number));
       this.fields.earlier.set(value.name, { value: local, number });
       return;
     }
@@ -347,8 +347,7 @@ export class ValueWriter {
     this.#checks(value, local, size, offset);
     if (extent.kind !== "prefix") return;
     const { number, scale } = extent;
-    if (hasFixedPrefix)
-      this.#writer.writeLine(`${setFunction(number)}(target, ${offset}, ${unscaledText(size, scale)});`);
+    if (hasFixedPrefix) this.#writer.writeLine(setBytes(number, offset, unscaledText(size, scale)));
     else this.advance(`${value.name}NewEnd`, setVarintLength(this.#context.file, number, offset, end, scale));
   }
 
@@ -364,7 +363,7 @@ export class ValueWriter {
       if (isVarint(number)) {
         const write = writeVarint(this.#context.file, number, positionText(at), String(base.extent.null), value.path);
         writer.writeLine(`${end} = ${write};`);
-      } else writer.writeLine(`${setFunction(number)}(target, ${positionText(at)}, ${base.extent.null});`);
+      } else writer.writeLine(setBytes(number, positionText(at), base.extent.null));
     });
     writer.write("else").block(() => {
       const inner = this.#inner(at);

@@ -16,14 +16,23 @@ export function numberSize({ bits }: NumberStep): number {
   return bits / 8;
 }
 
-/** The function that sets the bytes of a number that is known to fit: `wire.setU16Le`. */
-export function setFunction({ bits, order }: NumberStep): string {
-  return `wire.setU${bits}${suffixOf(bits, order)}`;
+/**
+ * The statement that sets the bytes of a number that is known to fit. V8 inlines only a limited amount of code into a function, so
+ * one or two bytes are set without a call.
+ */
+export function setBytes(
+  { bits, order }: Pick<NumberStep, "bits" | "order">,
+  at: string,
+  number: string | number,
+): string {
+  if (bits === 8) return `target.bytes[${at}] = ${number};`;
+  if (bits === 16) return `target.view.setUint16(${at}, ${number}${order === "little" ? ", true" : ""});`;
+  return `wire.setU${bits}${suffixOf(bits, order)}(target, ${at}, ${number});`;
 }
 
 /** The statement that writes a number that is known to fit. With `bitOrder` it is inside a bit run. */
 export function setNumber(step: NumberStep, at: string, number: string, bitOrder: BitOrder | undefined): string {
-  if (bitOrder === undefined) return `${setFunction(step)}(target, ${at}, ${number});`;
+  if (bitOrder === undefined) return setBytes(step, at, number);
   return `wire.putBits(target, ${at}, ${step.bits}, ${number}, ${bitOrder === "little"});`;
 }
 
