@@ -60,7 +60,8 @@ class Printer {
     if (usesMemory && kind === "type") parameters.push(", memory: &mut wire::Memory");
     const memory = usesMemory && kind === "message" ? ["let memory = &mut wire::Memory::new();"] : [];
     const head = `fn ${name}(out: &mut Writer<'_>${parameters.join("")}) -> Result<(), WireError>`;
-    return [...inlining[kind], ...block(head, [...memory, ...this.#block(body, true)])];
+    const attributes = kind === "message" && isSmall(body) ? ["#[inline]"] : inlining[kind];
+    return [...attributes, ...block(head, [...memory, ...this.#block(body, true)])];
   }
 
   #type({ shape }: Term): RustType {
@@ -294,6 +295,13 @@ class Printer {
     // A few fixed-size bytes are written faster together with the reserved bytes than separately.
     const isJoined = isPending && this.#pending.isFixed;
     const number = step.coding === "zigzag" ? `wire::zigzag(${this.#terms.as(value, signedType)})` : this.#wide(value);
+    const isPlainVarint = step.coding === "base128" && step.longer === undefined && value.kind !== "literal";
+    if (isJoined && isPlainVarint && at !== undefined) {
+      // The compiler usually knows the length of fixed-size bytes, and then drops the branch.
+      room.bytes = `&[${this.#terms.as(value, byteType)}]`;
+      const patch = `out.set_varint(${this.#terms.text(at)}, ${number});`;
+      return [...this.#pending.flush(), ...block(`if ${binary(number, ">=", "0x80")}`, [patch])];
+    }
     const [name, others] =
       step.longer === undefined ? ["varint", number] : ["longer", `${number}, &[${formSizes(step).join(", ")}]`];
     return [
@@ -335,6 +343,15 @@ function statementsIn(statements: Block): Block {
     ];
   });
 }
+
+/** Whether a body only checks and appends a few numbers. A call of its function would cost as much as its work. */
+function isSmall(body: Block): boolean {
+  const writes = body.filter(({ op }) => op !== "let" && op !== "fail");
+  return writes.length <= smallWritesMax && writes.every(({ op }) => op === "number" || op === "word" || op === "fill");
+}
+
+/** This allows a tag, the reserved bytes of a length, two fields and the length itself. */
+const smallWritesMax = 5;
 
 /** Whether all earlier bytes must be in the frame before a statement. */
 function needsBytes(one: Statement): boolean {
