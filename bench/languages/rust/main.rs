@@ -25,7 +25,7 @@ struct Work {
     direction: &'static str,
     library: &'static str,
     hundred_times: Box<dyn FnMut()>,
-    nanoseconds: Vec<f64>,
+    nanoseconds: f64,
 }
 
 #[derive(Default)]
@@ -48,7 +48,7 @@ impl Contest {
             direction,
             library,
             hundred_times,
-            nanoseconds: Vec::new(),
+            nanoseconds: 0.0,
         });
     }
 
@@ -325,21 +325,22 @@ fn add_mqtt(contest: &mut Contest) {
 fn main() {
     let argument = |index| std::env::args().nth(index).unwrap().parse().unwrap();
     let (rounds, turn) = (argument(1), Duration::from_millis(argument(2)));
-    let mut contest = Contest::default();
-    add_sessions(&mut contest);
-    add_mqtt(&mut contest);
-    for _ in 0..rounds {
+    // The time of a long copy depends on the addresses, by up to a half. So each round has its own buffers.
+    let mut contests: Vec<Contest> = (0..rounds).map(|_| Contest::default()).collect();
+    for contest in &mut contests {
+        add_sessions(contest);
+        add_mqtt(contest);
         for work in &mut contest.all {
             let (mut times, clock, start) = (0, Instant::now(), ThreadTime::now());
             while clock.elapsed() < turn || times == 0 {
                 (0..10).for_each(|_| (work.hundred_times)());
                 times += 1000;
             }
-            work.nanoseconds
-                .push(start.elapsed().as_nanos() as f64 / f64::from(times));
+            work.nanoseconds = start.elapsed().as_nanos() as f64 / f64::from(times);
         }
     }
-    let figures = contest.all.into_iter().map(|Work { case, direction, library, mut nanoseconds, .. }| {
+    let figures = contests[0].all.iter().enumerate().map(|(index, Work { case, direction, library, .. })| {
+        let mut nanoseconds: Vec<f64> = contests.iter().map(|one| one.all[index].nanoseconds).collect();
         nanoseconds.sort_by(f64::total_cmp);
         let median = nanoseconds[nanoseconds.len() / 2];
         format!(r#"{{"case":"{case}","direction":"{direction}","library":"{library}","nanoseconds":{median}}}"#)
