@@ -23,7 +23,7 @@ export function numberSize({ bits }: NumberStep): number {
 export function setBytes(
   { bits, order }: Pick<NumberStep, "bits" | "order">,
   at: string,
-  number: string | number,
+  number: string | number | bigint,
 ): string {
   if (bits === 8) return `target.bytes[${at}] = ${number};`;
   if (bits === 16) return `target.view.setUint16(${at}, ${number}${order === "little" ? ", true" : ""});`;
