@@ -23,7 +23,7 @@ const QUERY = { read: 1, stat: 1, write: 1 };
 
 test.for([
   ["a lone command", 1_330, COMMAND, 1, () => transfer()],
-  ["a command in a batch", 685, COMMAND, BATCH, () => Promise.all(Array.from({ length: BATCH }, transfer))],
+  ["a command in a batch", 660, COMMAND, BATCH, () => Promise.all(Array.from({ length: BATCH }, transfer))],
   ["a lone query", 435, QUERY, 1, () => client.query({ type: "GetBalance", id: 1 })],
   ["a lone command over HTTP", 1_915, undefined, 1, () => post("/commands/Transfer", { from: 1, to: 2 })],
   // On Node 24 the end of a response takes 13 calls more than on Node 20.
