@@ -135,6 +135,8 @@ const notInKsy: readonly { readonly subjects: RegExp; readonly ids: RegExp }[] =
     ids: /LogEntry\.epoch\/(?:range|safe)|\.(?:divergedIndex|refusedIndex|concurrency)\/safe/,
   },
   { subjects: /^(?:zraft_v[5-9]|hawserlog_v[4-9])/, ids: /\.(?:retryAfter|input\.workId)\/safe/ },
+  { subjects: /^hawserlog_v[5-9]_(?:log|store)/, ids: /LogEntry\.wallClock\/safe/ },
+  { subjects: /^hawserowner_/, ids: /Owner\.(?:restoreIndex|restoredEpoch)\/safe/ },
   { subjects: /^signed_/, ids: /^one\.Flags\.number\/(?:range|not|safe)/ },
   { subjects: /^numbers_/, ids: /^both\.Perhaps\.(?!port)\w+\/(?:range|not|safe)|\.opaques?(?:\[0\])?\/range/ },
   { subjects: /^bits/, ids: /^both\.Every\.[iu](?:16|53)\/|\/utf8|\.huge\/enum/ },
