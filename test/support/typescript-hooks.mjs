@@ -3,12 +3,14 @@
  * to start. `NODE_OPTIONS=--enable-source-maps` gives their stacks the lines of the sources.
  */
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from "node:fs";
 import Module from "node:module";
 import { basename } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 
 const cache = fileURLToPath(new URL("../../node_modules/.cache/hawser/typescript/", import.meta.url));
+/** The address of each imported file, after its links have been followed. */
+const realUrls = new Map();
 // A source map is twice as long as its code, and Node reads it even if it does not use it.
 const sourcemap = process.sourceMapsEnabled && "inline";
 
@@ -20,8 +22,21 @@ const hasOwnHooks = /cli.dev.\w+-process/.test(process.argv[1] ?? "");
 // A synchronous hook takes heap that a user's server does not, which would distort the tests that measure it.
 const measuresHeap = "gc" in globalThis;
 const isSynchronous = Number.parseInt(process.versions.node, 10) >= 24 && !isInThread && !hasOwnHooks && !measuresHeap;
-if (isSynchronous) Module.registerHooks({ load });
+if (isSynchronous) Module.registerHooks({ resolve, load });
 else if (!isInThread) Module.register(`${import.meta.url}?hook`);
+
+/** Node's own resolver parses `package.json` again for each import, which takes a third of a program's start. */
+export function resolve(specifier, context, next) {
+  const isRelativeSource = /^\.\.?\/.*\.ts$/.test(specifier) && context.parentURL?.startsWith("file:");
+  if (!isRelativeSource) return next(specifier, context);
+  const url = new URL(specifier, context.parentURL);
+  if (!realUrls.has(url.href)) {
+    // Node's resolver reports a missing file.
+    if (!existsSync(url)) return next(specifier, context);
+    realUrls.set(url.href, pathToFileURL(realpathSync.native(url)).href);
+  }
+  return { url: realUrls.get(url.href), format: "module", shortCircuit: true };
+}
 
 export function load(url, context, next) {
   // Vitest adds a query to the addresses of some files.

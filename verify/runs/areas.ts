@@ -16,7 +16,10 @@ export const sharedInputs: Paths = [
   "package-lock.json",
   "tsconfig.json",
   "vitest.config.ts",
-  ...within("test/support", "node-flags.ts typescript-hooks.mjs seed.ts seeded-properties.ts effort.ts"),
+  ...within(
+    "test/support",
+    "node-flags.ts typescript-hooks.mjs untracked-imports.mjs seed.ts seeded-properties.ts effort.ts",
+  ),
 ];
 
 const commandLine = within(
