@@ -1,8 +1,9 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { sourceFlags } from "./support/node-flags.ts";
+import { runHawser } from "./support/run-hawser.ts";
+import { typeErrorsIn } from "./support/type-errors.ts";
 
 /** Checks documents: their programs compile, and their links lead to existing places. */
 const root = join(import.meta.dirname, "..");
@@ -26,13 +27,7 @@ test("programs in documents and examples in comments compile under this project'
   try {
     // The guides call the service of `hawser init`.
     const generate = ["generate", join(root, "templates/typescript/schema.yaml"), "--out", join(folder, "generated")];
-    execFileSync(process.execPath, [
-      ...sourceFlags,
-      join(root, "cli/main.ts"),
-      ...generate,
-      "--import-extension",
-      ".ts",
-    ]);
+    expect(await runHawser([...generate, "--import-extension", ".ts"])).toMatchObject({ exitCode: 0 });
     // The programs of the README and the tutorials need generated code: their own tests compile and run them.
     const programs = documents
       .filter((file) => file !== "README.md" && !isTutorial(file))
@@ -44,17 +39,7 @@ test("programs in documents and examples in comments compile under this project'
     for (const [index, program] of (await examplesAsPrograms()).entries()) {
       writeFileSync(join(folder, `examples-${index + 1}.ts`), program);
     }
-    writeFileSync(
-      join(folder, "tsconfig.json"),
-      JSON.stringify({
-        extends: "../../tsconfig.json",
-        compilerOptions: { isolatedDeclarations: false, declaration: false, incremental: false, noUnusedLocals: false },
-        include: ["."],
-        exclude: [],
-      }),
-    );
-    const tsc = spawnSync(process.execPath, [join(root, "node_modules/typescript/bin/tsc"), "-p", folder]);
-    expect(tsc.stdout.toString() + tsc.stderr.toString()).toBe("");
+    expect(typeErrorsIn(folder, { isolatedDeclarations: false, declaration: false, noUnusedLocals: false })).toBe("");
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -9,12 +9,15 @@ import { projectTasks } from "../../cli/project/tasks.ts";
 import { newestVersion } from "../../generated/protocol/versions.ts";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { copyWorkingTree } from "../support/copy-clone.ts";
-import { sourceFlags } from "../support/node-flags.ts";
+import { loaderFlags, sourceFlags } from "../support/node-flags.ts";
+import { typeErrorsOf } from "../support/type-errors.ts";
 import { addLogFormat, followTutorial, runIn } from "./follow-tutorial.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "hawser-change-"));
 // The product's types take half the time of all. all-checks.slow.test.ts runs the real commands.
-const TSC = "npx tsc -p tsconfig.build.json --noCheck false --noEmit --checkers 1";
+const TSC = "npx tsc -p tsconfig.build.json --noCheck false --noEmit --checkers 1 --incremental";
+// tsx would compile all sources of the copy again.
+const EXAMPLE = ["node", ...loaderFlags].join(" ");
 const node = (...args: string[]) => runIn(folder, process.execPath, ...sourceFlags, ...args);
 
 beforeAll(() => {
@@ -25,7 +28,12 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 // The later tests use the changed copy.
 test("only the schemas and the files with real behaviour change", async () => {
-  await followTutorial(folder, { "npx tsc": TSC, "npm run api:report": "true", "npm run check": TSC });
+  await followTutorial(folder, {
+    "npx tsc": TSC,
+    "npm run --silent example": EXAMPLE,
+    "npm run api:report": "true",
+    "npm run check": TSC,
+  });
   expect(runIn(folder, "git", "diff", "--name-only", "--", ":!generated").printed.trim().split("\n")).toEqual([
     "runtime/client/client.ts",
     "runtime/protocol/client/client-events.ts",
@@ -74,7 +82,8 @@ test("the compiler refuses to send a new message without its version", () => {
   edit("runtime/protocol/client/client-session.ts", (text) =>
     text.replace(/!this\.#output\.sendSince\(\d+, (.*)\)\)/, "[this.#output.send($1)].length === 0)"),
   );
-  const { printed } = runIn(folder, "npx", ...TSC.split(" ").slice(1));
+  const isEdited = (file: string) => /\/(session-requests|client-session)\.ts$/.test(file);
+  const printed = typeErrorsOf(join(folder, "tsconfig.json"), isEdited);
   expect(printed).toMatch(/session-requests\.ts.*"Info"/);
   expect(printed).toMatch(/client-session\.ts.*"GetInfo"/);
 });
