@@ -1,9 +1,8 @@
 /** 0.4.0 lets an author's ordinary slips reach the data. The oracle must find each in the released code, and none today. */
-import { expect, test } from "vitest";
-import { expectViolation } from "../../verify/releases/expect-violation.ts";
+import { test } from "vitest";
+import { expectNoViolation, expectViolation } from "../../verify/releases/expect-violation.ts";
 import type { Edit } from "../../verify/releases/history/edits.ts";
 import type { Branch, Plan } from "../../verify/releases/history/history.ts";
-import { runWorlds } from "../../verify/releases/run.ts";
 import { root } from "../support/run-program.ts";
 import { commit90adba7d, describeWithReleasedSources } from "./released-code.ts";
 
@@ -125,11 +124,7 @@ test.each(knownBugs)("it is a known bug that $name", async ({ plan, only, violat
 });
 
 test.each(bugs)("with today's code it is no longer true that $name", async ({ plan, only }) => {
-  const results = [];
-  for await (const result of runWorlds({ sources: root, plan, only, seed: 1, worlds: [1, 2], steps: 20 }))
-    results.push(result);
-  for (const { error, trace } of results) expect(error, trace.join("\n")).toBeUndefined();
-  expect(results).toHaveLength(2);
+  await expectNoViolation({ sources: root, plan, only, worlds: [1, 2], steps: 20 });
 });
 
 describeWithReleasedSources(commit90adba7d, "the oracle on 0.4.0", (sources) => {

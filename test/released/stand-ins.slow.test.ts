@@ -1,11 +1,10 @@
 /** 0.3.0 lets the fallback of a migrated field pass as data. The oracle must find each form of that in the released code. */
-import { expect, test } from "vitest";
+import { test } from "vitest";
 import { events } from "../../verify/releases/events/index.ts";
-import { expectViolation } from "../../verify/releases/expect-violation.ts";
+import { expectNoViolation, expectViolation } from "../../verify/releases/expect-violation.ts";
 import type { Edit } from "../../verify/releases/history/edits.ts";
 import type { Plan } from "../../verify/releases/history/history.ts";
 import { randomPlan } from "../../verify/releases/history/random-plan.ts";
-import { runWorlds } from "../../verify/releases/run.ts";
 import { root } from "../support/run-program.ts";
 import { commit04a4acd8, describeWithReleasedSources } from "./released-code.ts";
 
@@ -66,8 +65,7 @@ function planOf({ edit }: Bug): Plan {
 test.each(bugs)("with today's code it is no longer true that $name", async (bug) => {
   // Without `strict` a service keeps the results of 0.3.0, with a warning. Only its rules of access fail closed.
   const plan = { ...planOf(bug), editions: bug.edit.kind === "move" ? [] : [1, 1] };
-  const options = { sources: root, plan, only: bug.only, seed: 1, worlds: [1, 2], steps: 40 };
-  for await (const { error, trace } of runWorlds(options)) expect(error, trace.join("\n")).toBeUndefined();
+  await expectNoViolation({ sources: root, plan, only: bug.only, worlds: [1, 2], steps: 40 });
 });
 
 describeWithReleasedSources(commit04a4acd8, "the oracle on 0.3.0", (sources) => {
@@ -90,14 +88,6 @@ describeWithReleasedSources(commit04a4acd8, "the oracle on 0.3.0", (sources) => 
       { release: 3, kind: "rename", slot: "tips" },
     ];
     const only = EVENTS_OF_0_3_0;
-    for await (const { error, trace } of runWorlds({
-      sources: sources(),
-      plan: { edits },
-      only,
-      seed: 1,
-      worlds: [1, 2],
-      steps: 120,
-    }))
-      expect(error, trace.join("\n")).toBeUndefined();
+    await expectNoViolation({ sources: sources(), plan: { edits }, only, worlds: [1, 2], steps: 120 });
   });
 });

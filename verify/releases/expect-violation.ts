@@ -18,4 +18,15 @@ export async function expectViolation(options: Omit<RunOptions, "seed" | "worlds
   expect.fail(`no world ends with ${violation}:\n${endings.join("\n")}`);
 }
 
+/** Fails the test unless each of these worlds runs, checks something, and ends without a violation. */
+export async function expectNoViolation(options: Omit<RunOptions, "seed">): Promise<void> {
+  const passed: number[] = [];
+  for await (const { number, checked, trace, error } of runWorlds({ ...options, seed: 1 })) {
+    expect(error, trace.join("\n")).toBeUndefined();
+    expect(checked).not.toEqual([]);
+    passed.push(number);
+  }
+  expect(passed).toEqual(options.worlds);
+}
+
 const WORLDS_MAX = 12;

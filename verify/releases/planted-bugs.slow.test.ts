@@ -1,17 +1,15 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { onTestFinished, test } from "vitest";
 import { root } from "../../test/support/run-program.ts";
 import { edited } from "../shared/mutated-copy.ts";
-import { expectViolation } from "./expect-violation.ts";
+import { expectNoViolation, expectViolation } from "./expect-violation.ts";
 import { plantedBugs } from "./planted-bugs.ts";
-import { runWorlds } from "./run.ts";
 
 test.each(Object.entries(plantedBugs))("the check %s fails only with its planted bug", async (check, bug) => {
   const options = { plan: bug.plan, only: bug.only, steps: 40 };
-  for await (const { error, trace } of runWorlds({ ...options, sources: root, seed: 1, worlds: [1] }))
-    expect(error, trace.join("\n")).toBeUndefined();
+  await expectNoViolation({ ...options, sources: root, worlds: [1] });
 
   const sources = mkdtempSync(join(tmpdir(), "hawser-planted-"));
   onTestFinished(() => rmSync(sources, { recursive: true }));

@@ -54,10 +54,12 @@ test(`JSON without the fields of later versions says the same as a frame without
 test("the reader and the JSON Schema take what any version can say, and no value that an older one only drops", async () => {
   const [subject] = (await subjectsOf(olderSchema(), folder)) as [Subject];
   const isValid = validatorOf(subject);
+  // As docs/protocols/json.md says, only the reader checks the `when` of a field that some version lacks.
+  const onlyReaderRefuses = '{"type":"Place","isExpress":false,"fee":1}';
   for (const [text, refusal] of olderTexts) {
     const read = outcome(() => subject.json.toJson(subject.json.fromJson(text)));
     expect(read instanceof WireError ? `${read.code} ${read.path}` : read).toBe(refusal ?? text);
-    if (!text.includes("fee")) expect(isValid(text), text).toBe(refusal === undefined);
+    expect(isValid(text), text).toBe(refusal === undefined || text === onlyReaderRefuses);
   }
 });
 
