@@ -16,7 +16,7 @@ jobs:
       matrix:
         include:
           - name: full run
-            arguments: full
+            arguments: night
           - name: search
             arguments: search --minutes 60
     runs-on: ubuntu-latest
@@ -25,7 +25,7 @@ jobs:
     container:
       image: node:24-bookworm
       options: --init --privileged
-    timeout-minutes: 120
+    timeout-minutes: 180
     env:
       CI: "true"
     steps:

@@ -1,4 +1,4 @@
-/** `npm run verify` runs all that the gate leaves out, whatever has passed before: every night, and before a release. */
+/** `npm run verify` runs all that the gate leaves out, whatever has passed before. A release needs it. */
 import { bringUpToDate, CheckRun } from "./check-run.ts";
 import { isInFullRun } from "./checks.ts";
 

@@ -13,20 +13,21 @@ export interface Outcome {
  * control, and has the times for a machine that has not run a check yet.
  */
 export class CheckRecord {
+  /** The seconds in `times.json`, which are the same on every machine. */
+  readonly sharedTimes: Readonly<Record<string, number>>;
   readonly #localFile: string;
   readonly #timesFile: string;
   readonly #local: Record<string, { readonly seconds: number | undefined; readonly passedWith?: string }>;
-  readonly #times: Readonly<Record<string, number>>;
 
   constructor(folder: string = import.meta.dirname) {
     this.#localFile = join(folder, ".record.json");
     this.#timesFile = join(folder, "times.json");
     this.#local = readJson(this.#localFile);
-    this.#times = readJson(this.#timesFile);
+    this.sharedTimes = readJson(this.#timesFile);
   }
 
   secondsOf(name: string): number | undefined {
-    return this.#local[name]?.seconds ?? this.#times[name];
+    return this.#local[name]?.seconds ?? this.sharedTimes[name];
   }
 
   hasPassed(name: string, digest: string): boolean {

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Searches } from "./searches.ts";
 import { runPlan } from "./steps.ts";
+import { checksOfTurn, turnAt } from "./turns.ts";
 
 function printedLines(): () => string {
   const log = vi.spyOn(console, "log").mockImplementation(() => {});
@@ -56,4 +57,16 @@ test("a search begins no program that is longer than the time that is left", () 
   const searches = new Searches();
   for (let turn = 0; turn < 9; turn++) expect(searches.next(25, 1)).toContain("simulate");
   expect(searches.next(5, 1)).toBeUndefined();
+});
+
+test("each long check runs once in three nights, and every other check each night", () => {
+  const times = { short: 299, a: 300, b: 300, c: 900, d: 500 };
+  const checks = ["new", "short", "b", "a", "c", "d"].map((name) => ({ name, inputs: [] }));
+  const namesOn = (day: string) => checksOfTurn(checks, turnAt(Date.parse(day)), times).map(({ name }) => name);
+  expect(["1970-01-01T23:59Z", "1970-01-02", "1970-01-03", "1970-01-04"].map(namesOn)).toEqual([
+    ["new", "short", "b", "c"],
+    ["new", "short", "d"],
+    ["new", "short", "a"],
+    ["new", "short", "b", "c"],
+  ]);
 });
