@@ -10,6 +10,8 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   gate: () => import("./runs/gate.ts"),
   nemesis: () => import("./nemesis/main.ts"),
   "newer-etcd": () => import("./newer-etcd/main.ts"),
+  night: () => import("./runs/night.ts"),
+  node24: () => import("./runs/node24.ts"),
   protocol: () => import("../cli/project/check-protocol.ts"),
   recovery: () => import("./recovery/main.ts"),
   releases: () => import("./releases/main.ts"),
@@ -23,6 +25,7 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
 };
 
 const usage = `npm run verify                          the full run: all that the gate leaves out, with fixed seeds
+npm run verify -- night                 the full run, in which the longest checks take turns
 npm run verify -- changed               the checks that have not passed with their present inputs
 npm run verify -- times                 the slowest checks
 npm run verify -- gate                  what every change must pass, with fixed seeds

@@ -6,6 +6,8 @@ import { buildOnce } from "./build-once.ts";
 import { useRegistry } from "./registry.ts";
 import { root } from "./run-program.ts";
 
+export const NODE_24 = "24.23.0";
+
 /**
  * Returns the variables with which the command `node` can keep state on disk. RocksDB's binding needs a newer Node than
  * hawser does, so the first call installs both into the cache.
@@ -19,7 +21,7 @@ export async function diskEnvironment(): Promise<{ readonly PATH: string; readon
 
 /** Returns a `PATH` whose command `node` is the pinned Node 24. The first call installs it into the cache. */
 export function pathWithNode24(): Promise<string> {
-  return pathWithNode("24.23.0");
+  return pathWithNode(NODE_24);
 }
 
 export function pathWithNode20(): Promise<string> {

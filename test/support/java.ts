@@ -17,6 +17,9 @@ export async function mavenJars(...artifacts: readonly string[]): Promise<string
   const built = await buildOnce(key, async (folder) => {
     writeFileSync(join(folder, "pom.xml"), pom);
     const copy = [`${DEPENDENCY_PLUGIN}:copy-dependencies`, "-DincludeScope=runtime", "-DoutputDirectory=jars"];
+    // Maven reads the options of its JVM from this file.
+    mkdirSync(join(folder, ".mvn"));
+    writeFileSync(join(folder, ".mvn/jvm.config"), QUICK_START.join(" "));
     await outputOf(["mvn", "--batch-mode", "--quiet", "--file", join(folder, "pom.xml"), ...copy]);
   });
   return readdirSync(join(built, "jars")).map((name) => join(built, "jars", name));

@@ -2,9 +2,9 @@
  * Makes V8 wait ten times as long before it optimizes a function. Most programs of tests end within seconds, and would
  * spend a quarter of their processor time on code that they hardly use afterwards. Node 20 has another name for the flag.
  */
-const lateOptimization = process.versions.node.startsWith("20.")
-  ? "--interrupt-budget=1350000"
-  : "--invocation-count-for-turbofan=30000";
+function lateOptimization(version: string): string {
+  return version.startsWith("20.") ? "--interrupt-budget=1350000" : "--invocation-count-for-turbofan=30000";
+}
 
 /** The flags with which any version of Node runs a program in TypeScript, and takes hawser from its sources. */
 export const loaderFlags: readonly string[] = [
@@ -14,4 +14,8 @@ export const loaderFlags: readonly string[] = [
 ];
 
 /** The flags for a program that runs on this process's Node. */
-export const sourceFlags: readonly string[] = [lateOptimization, ...loaderFlags];
+export const sourceFlags: readonly string[] = sourceFlagsOf(process.versions.node);
+
+export function sourceFlagsOf(version: string): readonly string[] {
+  return [lateOptimization(version), ...loaderFlags];
+}

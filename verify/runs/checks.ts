@@ -24,13 +24,12 @@ const gateSchemas = ["schema/messages.yaml", "test/codegen/emit/every-type.yaml"
 
 export const gateCommands: readonly Check[] = [
   { name: "npm run lint", inputs: "everything" },
-  verify("simulate --seed 1 --seeds 8", simulator),
-  verify(`conformance --only typescript,python,go ${gateSchemas.join(" ")}`, conformance),
-  verify("protocol", "everything"),
-  verify("conformance --only rust,c --schema schema/messages.yaml", conformance),
-  verify("simulate-etcd --seed 1 --seeds 100", etcdSimulator),
-  verify("releases --seed 8 --seeds 1 --worlds 1 --steps 60", releases),
-  verify("recovery --seed 2 --seeds 1 --steps 7", recovery),
+  verify(`node24 conformance --only codecs ${gateSchemas.join(" ")}`, conformance),
+  verify("node24 recovery --seed 2 --seeds 1 --steps 7", recovery),
+  verify("node24 protocol", "everything"),
+  verify("node24 simulate --seed 1 --seeds 8", simulator),
+  verify("node24 releases --seed 8 --seeds 1 --worlds 1 --steps 60", releases),
+  verify("node24 simulate-etcd --seed 1 --seeds 100", etcdSimulator),
 ];
 
 const fullCommands: readonly Check[] = [
