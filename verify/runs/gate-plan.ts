@@ -1,6 +1,6 @@
 /**
  * The gate is what every change must pass; `.ci/run` starts it on a bare machine. It must stay below 15 minutes on
- * two cores: what does not fit belongs to the full run.
+ * two cores. It has the checks of the riskiest code, so room comes from removing repeated work, and not from moving tests out.
  */
 import { gateCommands } from "./checks.ts";
 import type { Plan } from "./steps.ts";

@@ -1,59 +1,20 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { CallPeer } from "hawser/calls";
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
 import { until } from "../support/until.ts";
-import { type Ability, type ClientOptions, type Kind, kinds, reporter, type ServerOptions } from "./connections.ts";
-import { type ClientClient, type ClientHandlers, type ClientTypes, clientCalls } from "./generated/shelf/calls.ts";
+import { keysOf, noData, numbers, start, testKinds } from "./cases.ts";
+import { reporter, type ServerOptions } from "./connections.ts";
+import { type ClientHandlers, type ClientTypes, clientCalls } from "./generated/shelf/calls.ts";
 import { shelf } from "./shelf.ts";
 
-/** Runs a case on each kind of connection that has the abilities. `connections.ts` says why the others lack them. */
-function testKinds(name: string, needs: readonly Ability[], run: (kind: Kind) => Promise<void>): void {
-  const able = Object.entries<Kind>(kinds).filter(([, { lacks }]) => needs.every((need) => !(need in lacks)));
-  test.each(able)(`%s: ${name}`, (_, kind) => run(kind));
-}
-
-async function start(
-  kind: Kind,
-  handlers: Partial<ClientHandlers>,
-  options: ServerOptions = {},
-  clientOptions: ClientOptions = {},
-) {
-  const place = await kind.place();
-  const { reports, onError } = reporter();
-  const server = await place.serve({ ...shelf, ...handlers }, { onError, ...options });
-  return { place, server, reports, client: place.dial({ onError, ...clientOptions }) };
-}
-
-const noData = new Uint8Array();
 const never = () => new Promise<never>(() => {});
-const numbers = (length: number) => Array.from({ length }, (_, index) => String(index));
 const refuse: NonNullable<ServerOptions["refuse"]> = (request, { code }) => {
   if (request.type === "Load") return { type: "Loaded", data: Uint8Array.of(0) };
   return { type: request.type === "Peek" ? "Peeked" : "Found", key: code };
 };
 
-/** Resolves when a count has stopped growing. A wrong "too early" makes a case weaker, but never fails it. */
-async function settled(count: () => number): Promise<number> {
-  for (let before = -1; before !== count(); await sleep(200)) before = count();
-  return count();
-}
-
-async function keysOf(answers: AsyncIterable<object>): Promise<unknown[]> {
-  const keys = [];
-  for await (const answer of answers) keys.push(Reflect.get(answer, "key"));
-  return keys;
-}
-
-/** Sends 60 MB, which is more than all queues and kernels hold. */
-async function flood(client: ClientClient, sent: string[] = []): Promise<void> {
-  for (const key of numbers(3000)) {
-    await client.send({ type: "Put", key, data: new Uint8Array(20_000) });
-    sent.push(key);
-  }
-}
-
-// ---------------------------------------------------------------- order and load
+// ---------------------------------------------------------------- order
 
 testKinds("many calls of two clients share three ids each, beside messages without answers", [], async (kind) => {
   const { place } = await start(kind, {});
@@ -83,30 +44,6 @@ testKinds("the code after await runs before a push that followed the answer", []
   for (let depth = 0; depth < 50; depth++) events.push(await wrapped(depth));
   await until(() => events.length === 100);
   expect(events).toEqual(Array(50).fill(["Peeked", "Changed"]).flat());
-});
-
-testKinds("more bytes than a transport may queue pass in each direction", [], async (kind) => {
-  const { client } = await start(kind, {});
-  for (const request of [
-    { size: 1e6, data: noData },
-    { size: 0, data: new Uint8Array(1e6) },
-    { size: 1e6, data: new Uint8Array(1e6) },
-  ]) {
-    const answers = await Promise.all(Array.from({ length: 100 }, () => client.load(request)));
-    expect(answers.map(({ data }) => data.length)).toEqual(Array(100).fill(request.size));
-  }
-});
-
-testKinds("a fast sender is slowed down, and all its messages are handled", ["serverPause"], async (kind) => {
-  const [handled, sent, gate]: [string[], string[], ReturnType<typeof deferred>] = [[], [], deferred()];
-  const Put: ClientHandlers["Put"] = ({ key }) => gate.promise.then(() => handled.push(key));
-  const { client, reports } = await start(kind, { Put }, { inFlightMax: 4, queueBytesMax: 1e6 });
-  const sending = flood(client, sent);
-  expect(await settled(() => sent.length)).toBeLessThan(3000);
-  gate.resolve();
-  await sending;
-  await client.sum();
-  expect([handled, reports]).toEqual([sent, []]);
 });
 
 // ---------------------------------------------------------------- closing
@@ -340,23 +277,6 @@ testKinds("flows with several answers run beside each other, and a loop can leav
   ];
   expect(await Promise.all(all.map(keysOf))).toEqual(["a", "b", "c"].map((last) => [...numbers(600), last]));
   expect(reports).toEqual([]);
-});
-
-testKinds("a slow loop holds the handler back, and no time limit counts meanwhile", ["clientPause"], async (kind) => {
-  let yielded = 0;
-  const list: ClientHandlers["list"] = async function* (request, context) {
-    for await (const answer of shelf.list(request, context)) {
-      yielded++;
-      yield answer;
-    }
-  };
-  const { client, reports } = await start(kind, { list }, { handlerTimeoutMs: 1000 });
-  await client.sum();
-  const answers = client.list({ key: "last", count: 3000, size: 20_000 }, { timeoutMs: 1000 });
-  await answers.next();
-  await sleep(1200);
-  expect(await settled(() => yielded)).toBeLessThan(2000);
-  expect([await keysOf(answers), reports]).toEqual([[...numbers(3000).slice(1), "last"], []]);
 });
 
 testKinds("a stop lets a slow loop read the answers that are on their way", ["clientPause"], async (kind) => {

@@ -10,7 +10,7 @@ import { Probe, type ProbeContext } from "./probe.ts";
 const readers = kinds.filter(({ access }) => access !== "none");
 const writers = kinds.filter(({ access }) => access === "write");
 const logged = kinds.filter(({ isLogged }) => isLogged);
-const THIS_FILE = /rules\.slow\.test\.ts:\d+/;
+const THIS_FILE = /rules\.gate\.test\.ts:\d+/;
 
 const readAll = ({ tables }: ProbeContext) => tables.items.range().length;
 function writeFive({ tables }: ProbeContext) {
