@@ -13,8 +13,9 @@ import { describe, expect, onTestFinished, type TestContext, test } from "vitest
 import { Certificates } from "../support/certificates.ts";
 import { nginxPath, nginxProblem, startNginx } from "../support/nginx.ts";
 import { eventually } from "../support/until.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { asCaller } from "./generated/server.ts";
-import { type StageOptions, start, useLimits } from "./stage.ts";
+import { type StageOptions, start } from "./stage.ts";
 
 const manual = readFileSync(join(import.meta.dirname, "../../docs/services/other-machines.md"), "utf8");
 const site = /```nginx\n([^`]*)```/.exec(manual)?.[1] ?? "";

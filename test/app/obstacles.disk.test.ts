@@ -10,7 +10,8 @@ import { altered } from "../support/altered-engine.ts";
 import { HeldBuild } from "../support/held-build.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 import { until } from "../support/until.ts";
-import { Barrier, type StageOptions, start, useLimits } from "./stage.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { Barrier, type StageOptions, start } from "./stage.ts";
 
 const SORTS = ["client", "job", "http", "route as its caller", "route"] as const;
 type Sort = (typeof SORTS)[number];

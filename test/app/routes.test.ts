@@ -7,7 +7,8 @@ import { expect, test, vi } from "vitest";
 import { RouteTable } from "../../runtime/app/route-table.ts";
 import { freePort } from "../support/child-server.ts";
 import { until } from "../support/until.ts";
-import { Barrier, type StageOptions, start, textAt, useLimits } from "./stage.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { Barrier, type StageOptions, start, textAt } from "./stage.ts";
 
 const says = (text: string) => () => new Response(text);
 

@@ -1,5 +1,4 @@
 import { type StartedService, type StartServiceOptions, startService } from "hawser/run";
-import { limits } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { onTestFinished } from "vitest";
 import { type Client, connect } from "./generated/client.ts";
@@ -85,10 +84,4 @@ export class Barrier {
     await this.#opened;
     return result;
   }
-}
-
-export function useLimits(changes: Partial<typeof limits>): void {
-  const before = Object.fromEntries(Object.keys(changes).map((name) => [name, Reflect.get(limits, name)]));
-  Object.assign(limits, changes);
-  onTestFinished(() => void Object.assign(limits, before));
 }

@@ -10,7 +10,8 @@ import type { SnapshotManifest } from "../../generated/member-snapshots/messages
 import { SnapshotFiles } from "../../runtime/engine/etcd/snapshots/snapshot-files.ts";
 import { administer, base64, describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { makeDirectory, useLimits } from "./data-directory.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { makeDirectory } from "./data-directory.ts";
 import { addAndErase, clientOf, mark, markedFiles, others, serve } from "./people.ts";
 
 describeWithEtcd("erasing a row in a cluster", () => {

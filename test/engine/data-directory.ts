@@ -9,7 +9,6 @@ import { LmdbStore } from "../../runtime/engine/lmdb/lmdb-store.ts";
 import { DirectoryDisk } from "../../runtime/engine/lmdb/write-ahead-disk.ts";
 import { WriteAheadStore } from "../../runtime/engine/lmdb/write-ahead-store.ts";
 import { SingleMemberEngine } from "../../runtime/engine/single-member-engine.ts";
-import { limits } from "../../runtime/limits.ts";
 import { bytes, Recorder } from "./recorder.ts";
 
 /** A new directory that is removed after the test. */
@@ -72,13 +71,6 @@ export function removeFlags(directory: string): void {
   const flags = readdirSync(directory).filter((name) => name.endsWith(".sock"));
   if (flags.length === 0) throw new Error(`${directory} has no socket`);
   for (const flag of flags) rmSync(join(directory, flag));
-}
-
-/** Changes limits until the end of the test. */
-export function useLimits(changes: Partial<typeof limits>): void {
-  const former = Object.fromEntries(Object.keys(changes).map((name) => [name, Reflect.get(limits, name)]));
-  Object.assign(limits, changes);
-  onTestFinished(() => void Object.assign(limits, former));
 }
 
 /** Proposes `payloads` together and waits until they are applied. */

@@ -9,7 +9,8 @@ import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
 import { limits } from "../../runtime/limits.ts";
 import { type ServerReport, startServer } from "../../runtime/server/index.ts";
 import { Child } from "../support/child-process.ts";
-import { copyOf, makeDirectory, startEngine, useLimits, writeAheadFilesOf } from "./data-directory.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { copyOf, makeDirectory, startEngine, writeAheadFilesOf } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 
 // Tests full disks.

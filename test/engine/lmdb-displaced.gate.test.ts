@@ -3,6 +3,7 @@ import { copyFileSync, readFileSync, renameSync, rmSync, truncateSync, writeFile
 import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { useLimits } from "../support/use-limits.ts";
 import {
   copyOf,
   interruptedDisk,
@@ -11,7 +12,6 @@ import {
   payloadsOf,
   proposeAll,
   startEngine,
-  useLimits,
   writeAheadFilesOf,
 } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";

@@ -2,14 +2,8 @@ import { chmodSync, chownSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, type TestContext, test } from "vitest";
 import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
-import {
-  copyOf,
-  makeDirectory,
-  payloadsAfterKill,
-  startEngine,
-  useLimits,
-  writeAheadFilesOf,
-} from "./data-directory.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { copyOf, makeDirectory, payloadsAfterKill, startEngine, writeAheadFilesOf } from "./data-directory.ts";
 import { Holder } from "./holder.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 

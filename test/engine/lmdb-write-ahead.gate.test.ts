@@ -4,6 +4,7 @@ import { open } from "lmdb";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
 import { DirectoryDisk } from "../../runtime/engine/lmdb/write-ahead-disk.ts";
+import { useLimits } from "../support/use-limits.ts";
 import {
   copyOf,
   interruptedDisk,
@@ -12,7 +13,6 @@ import {
   proposeAll,
   removeFlags,
   startEngine,
-  useLimits,
   writeAheadFilesOf,
 } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";

@@ -4,9 +4,10 @@ import { httpApi } from "hawser/http";
 import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, test } from "vitest";
 import { connectGateway } from "../../runtime/client/gateway.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { encodeCommandMessage } from "./generated/codec.ts";
 import { api } from "./generated/http.ts";
-import { as, post, type Stage, startBank, user, watch, withLimits } from "./stage.ts";
+import { as, post, type Stage, startBank, user, watch } from "./stage.ts";
 
 /** The status of a request that a program's own server has received from this peer. */
 async function statusFrom({ http }: Stage, address: string | undefined, url: string, headers = {}): Promise<number> {
@@ -160,7 +161,7 @@ describe("limits", () => {
   }
 
   test("a long body is refused before its end", async () => {
-    withLimits({ httpBodyBytesMax: 16 });
+    useLimits({ httpBodyBytesMax: 16 });
     const { url } = await startBank();
     expect(await statusLineAfter(url, "Content-Length: 17\r\n\r\n")).toContain("413");
     expect(await statusLineAfter(url, `Transfer-Encoding: chunked\r\n\r\n11\r\n${" ".repeat(17)}\r\n`)).toContain(
@@ -169,7 +170,7 @@ describe("limits", () => {
   });
 
   test("a caller that goes away in the middle of its body frees its room", async () => {
-    withLimits({ httpCallerRequestsMax: 1 });
+    useLimits({ httpCallerRequestsMax: 1 });
     const { url } = await startBank();
     const socket = connectTcp(Number(new URL(url).port), "127.0.0.1");
     await once(socket, "connect");
@@ -180,7 +181,7 @@ describe("limits", () => {
   });
 
   test("requests and bodies that have ended leave the member's room free", async () => {
-    withLimits({ httpRequestsMax: 2, httpBodiesBytesMax: 100 });
+    useLimits({ httpRequestsMax: 2, httpBodiesBytesMax: 100 });
     const { url } = await startBank();
     for (let count = 0; count < 10; count++) {
       expect((await post(`${url}/commands/Deposit`, { account: "a", amount: 1 })).status).toBe(200);
@@ -188,7 +189,7 @@ describe("limits", () => {
   });
 
   test("a member has only so many watches, and one that is closed makes room for another caller", async () => {
-    withLimits({ httpWatchesMax: 1 });
+    useLimits({ httpWatchesMax: 1 });
     const { url } = await startBank({ user });
     const open = (name: string) => watch(`${url}/watch/GetMine`, as(name));
     const first = await open("ann");
@@ -233,20 +234,20 @@ describe("limits", () => {
   test("an overloaded leader is not taken for a missing one", async () => {
     const { url } = await startBank();
     await post(`${url}/commands/Sign`);
-    withLimits({ queriesPendingMax: 0, httpCallTimeoutMs: 300 });
+    useLimits({ queriesPendingMax: 0, httpCallTimeoutMs: 300 });
     const { body, headers } = await post(`${url}/queries/GetMine`);
     expect([body, headers.get("retry-after")]).toMatchObject([{ status: 429, code: "ERR_OVERLOADED" }, "1"]);
   });
 
   test("an address cannot try tokens without end", async () => {
-    withLimits({ httpWrongTokensPerSecond: 0.01 });
+    useLimits({ httpWrongTokensPerSecond: 0.01 });
     const { url } = await startBank({ user });
     const guess = async () => (await post(`${url}/commands/Sign`, {}, { authorization: "Bearer guess" })).status;
     expect([await guess(), await guess()]).toEqual([401, 429]);
   });
 
   test("a caller has only so many watches, and one that is closed makes room", async () => {
-    withLimits({ httpCallerWatchesMax: 1 });
+    useLimits({ httpCallerWatchesMax: 1 });
     const { url } = await startBank({ user });
     const open = (name: string) => watch(`${url}/watch/GetMine`, as(name));
     const first = await open("ann");

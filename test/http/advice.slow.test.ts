@@ -9,10 +9,11 @@ import { webSocket } from "hawser/transport/websocket";
 import { expect, type TestContext, test, vi } from "vitest";
 import { cleanup } from "../support/admin-stage.ts";
 import { operator, operatorToken } from "../support/operator-stage.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { bank } from "./bank.ts";
 import { clientCodec } from "./generated/codec.ts";
 import { api } from "./generated/http.ts";
-import { as, post, user, watch, withLimits } from "./stage.ts";
+import { as, post, user, watch } from "./stage.ts";
 
 async function start(options: StartServiceOptions, given: SettingValues) {
   const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} };
@@ -107,7 +108,7 @@ test("without space for a session, HTTP queries are answered, and commands name 
   const { httpAddress } = await startBank();
   expect(await post(`${httpAddress}/queries/GetMine`, {}, as("ann"))).toMatchObject({ body: { balance: 7 } });
   expect(await post(`${httpAddress}/queries/GetMine`, {}, as("bob"))).toMatchObject({ body: { balance: 0 } });
-  withLimits({ httpCallTimeoutMs: 1_000 });
+  useLimits({ httpCallTimeoutMs: 1_000 });
   expect(await deposit(httpAddress)).toMatchObject({
     status: 503,
     body: { code: "ERR_NO_LEADER", limit: "storage", detail: expect.stringContaining("the disk is full") },
@@ -125,7 +126,7 @@ test("a command that finds the store full names that cause, also if the API has 
   const deposit = () => post(`${httpAddress}/commands/Deposit`, { account: "ann", amount: 7 });
   await deposit();
   const propose = vi.spyOn(engine, "propose").mockRejectedValue(new UnavailableError("full", { isStorageFull: true }));
-  withLimits({ httpCallTimeoutMs: 300 });
+  useLimits({ httpCallTimeoutMs: 300 });
   await expect.poll(deposit).toMatchObject({ status: 429, body: { code: "ERR_OVERLOADED", limit: "storage" } });
   propose.mockRestore();
 });

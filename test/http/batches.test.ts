@@ -2,8 +2,9 @@ import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "
 import { openTelemetry } from "hawser/opentelemetry";
 import { prometheus } from "hawser/prometheus";
 import { describe, expect, test } from "vitest";
+import { useLimits } from "../support/use-limits.ts";
 import { clientCodec } from "./generated/codec.ts";
-import { as, type Outcome, outcomes, post, startBank, user, withLimits } from "./stage.ts";
+import { as, type Outcome, outcomes, post, startBank, user } from "./stage.ts";
 
 const deposit = (amount: unknown, idempotencyKey?: unknown) => ({
   command: { type: "Deposit", account: "a", amount },
@@ -162,7 +163,7 @@ describe("a batch is no way round", () => {
       },
     ],
   ])("%s, which is free again afterwards", async (_, changed) => {
-    withLimits(changed);
+    useLimits(changed);
     const { url } = await startBank();
     for (const _round of [1, 2]) expect(statusesOf(await submit(url, six))).toEqual([200, 200, 429, 429, 429, 429]);
   });

@@ -3,10 +3,11 @@ import { httpApi } from "hawser/http";
 import { createServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, test } from "vitest";
+import { useLimits } from "../support/use-limits.ts";
 import { bank } from "./bank.ts";
 import { clientCodec, decodeResultMessage, encodeCommandMessage } from "./generated/codec.ts";
 import { api } from "./generated/http.ts";
-import { as, post, startBank, user, withLimits } from "./stage.ts";
+import { as, post, startBank, user } from "./stage.ts";
 
 const deposit = { account: "savings", amount: 5 };
 const BYTES = { "content-type": "application/octet-stream" };
@@ -115,7 +116,7 @@ describe("an error is problem details", () => {
   });
 
   test("without a leader, and the command is then not applied", async () => {
-    withLimits({ httpCallTimeoutMs: 50 });
+    useLimits({ httpCallTimeoutMs: 50 });
     const server = createServer({
       memberId: "a",
       address: "tcp://127.0.0.1:0",
@@ -141,7 +142,7 @@ describe("an error is problem details", () => {
     await post(`${url}/commands/Sign`);
     let open = () => {};
     gate = new Promise((resolve) => (open = resolve));
-    withLimits({ httpCallTimeoutMs: 200 });
+    useLimits({ httpCallTimeoutMs: 200 });
     const send = () => post(`${url}/commands/Deposit`, deposit, { "idempotency-key": "k" });
     expect((await send()).body).toMatchObject({ status: 504, outcome: "unknown" });
     open();

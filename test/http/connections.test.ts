@@ -3,7 +3,8 @@ import { createServer, type ServerResponse } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { HttpListener } from "../../runtime/http/connections/listener.ts";
-import { post, startBank, watch, withLimits } from "./stage.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { post, startBank, watch } from "./stage.ts";
 
 /** Tests the parts of HTTP/1.1 that `fetch` never uses. */
 function open(url: string): { readonly socket: Socket; text(): string } {
@@ -18,7 +19,7 @@ const head = (line: string, ...headers: readonly string[]) =>
   [`${line} HTTP/1.1`, "Host: localhost", ...headers, "\r\n"].join("\r\n");
 
 test("watches and polls that wait behind another answer end with their connection", async () => {
-  withLimits({ httpCallerWatchesMax: 2, httpCallerRequestsMax: 1, httpPollMs: 300_000 });
+  useLimits({ httpCallerWatchesMax: 2, httpCallerRequestsMax: 1, httpPollMs: 300_000 });
   const { url } = await startBank();
   const { socket, text } = open(url);
   socket.write(head("GET /watch/GetMine").repeat(2) + head("POST /work/Letter"));
@@ -30,7 +31,7 @@ test("watches and polls that wait behind another answer end with their connectio
 });
 
 test("a stop does not wait for the answers of a connection that has ended", async () => {
-  withLimits({ httpStopTimeoutMs: 3_600_000 });
+  useLimits({ httpStopTimeoutMs: 3_600_000 });
   let count = 0;
   const listener = new HttpListener({ address: "http://127.0.0.1:0" }, () => (count += 1));
   await listener.listen(() => {});

@@ -13,9 +13,9 @@ import { freePort } from "../support/child-server.ts";
 import { nginxPath, nginxProblem, startNginx } from "../support/nginx.ts";
 import { installPackages } from "../support/npm-packages.ts";
 import { root } from "../support/run-program.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";
-import { withLimits } from "./stage.ts";
 
 /** Runs the lines for pages and for nginx that the manual shows. */
 const manual = ["docs/services/http-watches.md", "docs/services/other-machines.md"]
@@ -111,7 +111,7 @@ describeWithBrowser("EventSource", () => {
   });
 
   test("is told of a limit, and tries again until it has its watch", async () => {
-    withLimits({ httpCallerWatchesMax: 1 });
+    useLimits({ httpCallerWatchesMax: 1 });
     const { httpAddress = "" } = await bankWith({ httpAddress: "http://127.0.0.1:0" })();
     const page = await openPage(httpAddress);
     await page.evaluate(

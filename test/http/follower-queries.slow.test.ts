@@ -5,8 +5,9 @@ import { deferred } from "../../runtime/shell/deferred.ts";
 import { club, clubApi } from "../support/migrating-club.ts";
 import { buildOffice, office } from "../support/office.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { deposit, startBanks } from "./banks.ts";
-import { as, post, type Stage, withLimits } from "./stage.ts";
+import { as, post, type Stage } from "./stage.ts";
 
 const balanceAt = async ({ url }: Stage) => (await post(`${url}/queries/GetMine`, {}, as("ann"))).body?.["balance"];
 
@@ -85,7 +86,7 @@ describeWithEtcd("a query over HTTP at a follower", () => {
     const { a, b } = await startBanks();
     expect(await balanceAt(b)).toBe(0);
     await a.server.retire();
-    withLimits({ httpCallTimeoutMs: 200 });
+    useLimits({ httpCallTimeoutMs: 200 });
     expect((await post(`${b.url}/queries/GetMine`, {}, as("ann"))).body).toMatchObject({ code: "ERR_NO_LEADER" });
   });
 
@@ -108,7 +109,7 @@ describeWithEtcd("a query over HTTP at a follower", () => {
     for (const n of [0, 1, 2]) await post(`${b.url}/commands/Run`, { n });
     await expect(a.server.upgrade()).rejects.toThrow("a flaw");
     expect(await read(b, "none")).toEqual({ ...(await read(a, "none")), status: 500 });
-    withLimits({ httpCallTimeoutMs: 400 });
+    useLimits({ httpCallTimeoutMs: 400 });
     await expect.poll(() => read(b, "people")).toMatchObject({ status: 503, code: "ERR_MIGRATING" });
   });
 });

@@ -7,7 +7,8 @@ import { pathToFileURL } from "node:url";
 import type { HttpApi } from "hawser/http";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { installPackages } from "../support/npm-packages.ts";
-import { post, startBank, watch, withLimits } from "./stage.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { post, startBank, watch } from "./stage.ts";
 
 /** The API inside the servers of frameworks, each in the way that docs/services/own-server.md shows. */
 const PROGRAMS = `
@@ -72,7 +73,7 @@ async function serve(program: string): Promise<string> {
 }
 
 test.each(["Node", "Express", "Fastify", "Hono"])("the API runs inside %s", async (name) => {
-  withLimits({ httpCallerWatchesMax: 1, httpHeartbeatMs: 3_600_000 });
+  useLimits({ httpCallerWatchesMax: 1, httpHeartbeatMs: 3_600_000 });
   const url = await serve(`with${name}`);
   expect(await (await fetch(`${url}/own`)).text()).toBe("own");
   const { next, close } = await watch(`${url}/api/watch/GetMine`);

@@ -8,10 +8,11 @@ import { problemKinds } from "../../runtime/server/monitoring/problems.ts";
 import { WorkerMonitor } from "../../runtime/server/monitoring/worker-monitor.ts";
 import { cleanup, serve } from "../support/admin-stage.ts";
 import { operator } from "../support/operator-stage.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { bank } from "./bank.ts";
 import { clientCodec } from "./generated/codec.ts";
 import { api } from "./generated/http.ts";
-import { post, withLimits } from "./stage.ts";
+import { post } from "./stage.ts";
 
 async function start(options: Partial<ServerOptions> = {}) {
   const { server, admin, telemetry } = await serve({}, { stateMachine: bank(), onReport() {}, ...options });
@@ -38,7 +39,7 @@ async function start(options: Partial<ServerOptions> = {}) {
 }
 
 test("full tables are a problem until the limit is raised, and callers can tell them from a refusal", async () => {
-  withLimits({ tablesBytesMax: 200 });
+  useLimits({ tablesBytesMax: 200 });
   const { url, deposit, expectProblems, members } = await start();
   await deposit("a");
   await deposit("b");
@@ -55,7 +56,7 @@ test("full tables are a problem until the limit is raised, and callers can tell 
   const refusal = await older.submit({ type: "Deposit", account: "c", amount: 1 }).catch((error: unknown) => error);
   expect(refusal).toMatchObject({ code: full.code, message: expect.stringMatching(/tablesBytesMax \(200\)$/) });
   expect(await expectProblems("tables_full")).toContain("raise limits.tablesBytesMax");
-  withLimits({ tablesBytesMax: 2_000 });
+  useLimits({ tablesBytesMax: 2_000 });
   expect(await deposit("c")).toMatchObject({ status: 200 });
   await expectProblems();
 });

@@ -11,8 +11,9 @@ import { WebSocket, WebSocketServer } from "ws";
 import { Http2Connections, http2StreamOf } from "../../runtime/http/connections/http2-connections.ts";
 import { HttpListener } from "../../runtime/http/connections/listener.ts";
 import { incomingOfNode } from "../../runtime/http/connections/node-exchange.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { Http2Caller, newTls, type Tls } from "./http2-stage.ts";
-import { startBank, withLimits } from "./stage.ts";
+import { startBank } from "./stage.ts";
 
 let made: Tls | undefined;
 const tls = (): Tls => (made ??= newTls());
@@ -55,7 +56,7 @@ describe("the API over HTTP/2", () => {
   });
 
   test("ends answers without a body, and refuses a body that is too long", async () => {
-    withLimits({ httpBodyBytesMax: 100_000 });
+    useLimits({ httpBodyBytesMax: 100_000 });
     const { caller } = await startApi();
     const answers = await Promise.all([
       caller.open("HEAD /openapi.json").closed,
@@ -76,7 +77,7 @@ describe("the API over HTTP/2", () => {
   });
 
   test("frees the watch and the poll of a stream that is reset", async () => {
-    withLimits({ httpCallerWatchesMax: 1, httpCallerRequestsMax: 1, httpPollMs: 300_000 });
+    useLimits({ httpCallerWatchesMax: 1, httpCallerRequestsMax: 1, httpPollMs: 300_000 });
     const { caller } = await startApi();
     const [watch, poll] = [caller.open("GET /watch/GetMine"), caller.open("POST /work/Letter")];
     poll.stream.end();
@@ -100,12 +101,12 @@ describe("the API over HTTP/2", () => {
   test("answers 408 to a body that takes too long, and leaves a longer poll alone", async () => {
     const { caller } = await startApi();
     await caller.flush();
-    withLimits({ httpReceiveTimeoutMs: 100 });
+    useLimits({ httpReceiveTimeoutMs: 100 });
     const poll = caller.post("/work/Letter?waitMs=300");
     const slow = caller.open("POST /commands/Deposit", { "content-type": "application/json" });
     slow.stream.write(deposit);
     expect([await slow.closed, await poll]).toMatchObject([{ status: 408 }, { status: 204 }]);
-    withLimits({ httpReceiveTimeoutMs: 60_000 });
+    useLimits({ httpReceiveTimeoutMs: 60_000 });
     expect((await caller.post("/commands/Deposit", deposit)).text).toContain('"balance":1');
   });
 
@@ -113,7 +114,7 @@ describe("the API over HTTP/2", () => {
     const { url, caller } = await startApi();
     const watch = caller.open("GET /watch/GetMine");
     await expect.poll(watch.text).toContain("data:");
-    withLimits({ httpKeepAliveMs: 20 });
+    useLimits({ httpKeepAliveMs: 20 });
     await caller.post("/commands/Sign");
     // This caller neither speaks nor hangs up.
     const options = { ca: tls().ca, ALPNProtocols: ["h2"], allowHalfOpen: true };
@@ -126,7 +127,7 @@ describe("the API over HTTP/2", () => {
   });
 
   test("gives a connection no more streams than are free, and always one", async () => {
-    withLimits({ httpStreamsMax: 4, httpConnectionStreamsMax: 50 });
+    useLimits({ httpStreamsMax: 4, httpConnectionStreamsMax: 50 });
     const { url, caller } = await startApi();
     const admitted: number[] = [];
     for (const each of [caller, ...[1, 2, 3].map(() => new Http2Caller(url, tls().ca))]) {
@@ -139,7 +140,7 @@ describe("the API over HTTP/2", () => {
   });
 
   test("ends watches and polls at a stop, answers an upload, and closes the connection", async () => {
-    withLimits({ httpStopTimeoutMs: 3_600_000, httpPollMs: 300_000 });
+    useLimits({ httpStopTimeoutMs: 3_600_000, httpPollMs: 300_000 });
     const warned = warnings();
     const { caller, http } = await startApi();
     const [watch, poll] = [caller.open("GET /watch/GetMine"), caller.post("/work/Letter")];
@@ -236,7 +237,7 @@ describe("a program's handler behind HTTP/2", () => {
   });
 
   test("may finish its answer during a stop", async () => {
-    withLimits({ httpStopTimeoutMs: 3_600_000 });
+    useLimits({ httpStopTimeoutMs: 3_600_000 });
     const responses: ServerResponse[] = [];
     const { listener, caller } = await startListener((_, response) => void responses.push(response));
     const prompt = caller.open("GET /");
@@ -249,7 +250,7 @@ describe("a program's handler behind HTTP/2", () => {
   });
 
   test("is cut off when the time of a stop is up", async () => {
-    withLimits({ httpStopTimeoutMs: 1 });
+    useLimits({ httpStopTimeoutMs: 1 });
     const { listener, caller } = await startListener((_, response) => response.write("never ends"));
     const endless = caller.open("GET /");
     await expect.poll(endless.text).toBe("never ends");
@@ -265,7 +266,7 @@ test("a stream whose answer has begun is cancelled if its body takes too long", 
   onTestFinished(() => listener.stop());
   const caller = new Http2Caller(listener.address, tls().ca);
   await caller.flush();
-  withLimits({ httpReceiveTimeoutMs: 1 });
+  useLimits({ httpReceiveTimeoutMs: 1 });
   expect((await caller.open("POST /").closed).reset).toBe(constants.NGHTTP2_CANCEL);
 });
 
@@ -285,7 +286,7 @@ test("a body whose stream was cancelled before the API reads it is a bad request
 });
 
 test("a stop closes the socket of a connection whose answer never ends", async () => {
-  withLimits({ httpStopTimeoutMs: 1 });
+  useLimits({ httpStopTimeoutMs: 1 });
   const sockets: TLSSocket[] = [];
   const { add } = Http2Connections.prototype;
   const spy = vi.spyOn(Http2Connections.prototype, "add").mockImplementation(function (this: Http2Connections, socket) {

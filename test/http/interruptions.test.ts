@@ -18,8 +18,8 @@ import { limits } from "../../runtime/http/limits.ts";
 import { noLeader } from "../../runtime/http/problem.ts";
 import { RequestLifetime } from "../../runtime/http/requests/request-lifetime.ts";
 import { RequestError } from "../../runtime/protocol/shared/errors.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { api } from "./generated/http.ts";
-import { withLimits } from "./stage.ts";
 
 const failed = (code: RequestError["code"]) => new RequestError(code, "not-applied", code);
 const allowances = {
@@ -70,7 +70,7 @@ describe("a listener", () => {
   });
 
   test("does not wait at its stop for a request that Node reports after its connection has closed", async () => {
-    withLimits({ httpStopTimeoutMs: 1e9 });
+    useLimits({ httpStopTimeoutMs: 1e9 });
     const { listener, response } = await sent(get("/"));
     const { socket } = response.req;
     await once(socket.destroy(), "close");

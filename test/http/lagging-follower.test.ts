@@ -2,8 +2,9 @@ import { connect } from "hawser/client";
 import { expect, test } from "vitest";
 import { DONE, office } from "../support/office.ts";
 import { until } from "../support/until.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { built, type Member, startOffices } from "./offices.ts";
-import { watch, withLimits } from "./stage.ts";
+import { watch } from "./stage.ts";
 
 /** In this office `Dismiss` bans a user, and lifts the ban at the next call. */
 function withToggledBans() {
@@ -56,7 +57,7 @@ test.each([
 });
 
 test("a follower that cannot catch up says try again", async () => {
-  withLimits({ httpLeaderWaitMs: 200 });
+  useLimits({ httpLeaderWaitMs: 200 });
   const { a, b } = await startOffices(withToggledBans);
   await toggleBan(a, "eve");
   await until(() => b.server.appliedIndex === a.server.appliedIndex);

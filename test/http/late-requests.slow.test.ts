@@ -9,14 +9,15 @@ import { webSocketServer } from "hawser/transport/websocket/server";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { SharedLog } from "../support/shared-log.ts";
 import { until } from "../support/until.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { clientCodec } from "./generated/codec.ts";
-import { as, post, startBank, user, withLimits } from "./stage.ts";
+import { as, post, startBank, user } from "./stage.ts";
 
 const DEPOSIT = { account: "eve", amount: 1 };
 
 /** The user eve has a token of an hour, which can be revoked. */
 async function start(own: Partial<ServerOptions> = {}, recheck?: boolean) {
-  withLimits({ httpRecheckMs: 600_000, callerReviewMs: 600_000 });
+  useLimits({ httpRecheckMs: 600_000, callerReviewMs: 600_000 });
   const eve = { until: new Date(Date.now() + 3_600_000), isRevoked: false, askedCount: 0, lifeMs: 0 };
   function findUser(visitor: Visitor) {
     const name = user(visitor);
@@ -82,7 +83,7 @@ describe("a body that comes after the token was revoked", () => {
     const { eve, begin } = await start();
     const finish = await begin("commands/Deposit");
     eve.isRevoked = true;
-    withLimits({ httpRecheckMs: 0 });
+    useLimits({ httpRecheckMs: 0 });
     expect(await finish(DEPOSIT)).toMatchObject(REFUSED);
   });
 });
@@ -109,7 +110,7 @@ test.each([
   ["queries/GetMine", {}],
   ["watch/GetMine", undefined],
 ])("%s that waits for a leader needs its token still", async (route, body) => {
-  withLimits({ httpCallTimeoutMs: 600_000, httpLeaderWaitMs: 600_000 });
+  useLimits({ httpCallTimeoutMs: 600_000, httpLeaderWaitMs: 600_000 });
   const log = new SharedLog("nobody");
   const { url, eve, ann, revoke } = await start({ engine: log.member("a") });
   const headers = { ...as("eve"), "content-type": "application/json" };

@@ -1,8 +1,9 @@
 import { httpApi } from "hawser/http";
 import type { Server } from "hawser/server";
 import { expect, onTestFinished, test } from "vitest";
+import { useLimits } from "../support/use-limits.ts";
 import { api } from "./generated/http.ts";
-import { post, startBank, watch, withLimits } from "./stage.ts";
+import { post, startBank, watch } from "./stage.ts";
 
 /** Tests the session by which a member passes the requests of its callers to the leader. */
 test("a poll that waits gets work after the member's session has expired", async () => {
@@ -25,7 +26,7 @@ test("a poll that waits gets work after the member's session has expired", async
 });
 
 test("a watch outlives a short loss of the link, and ends with a long one", async () => {
-  withLimits({ httpLeaderWaitMs: 3_600_000 });
+  useLimits({ httpLeaderWaitMs: 3_600_000 });
   const { server } = await startBank();
   const link = faultyLink(server);
   const http = httpApi({ server, api });
@@ -36,7 +37,7 @@ test("a watch outlives a short loss of the link, and ends with a long one", asyn
   link.cut();
   expect(await next()).toEqual({ type: "Funds", balance: 0 });
 
-  withLimits({ httpLeaderWaitMs: 10 });
+  useLimits({ httpLeaderWaitMs: 10 });
   link.losesFrames = true;
   link.cut();
   expect([await next(), await next()]).toMatchObject([{ status: 503, code: "ERR_NO_LEADER" }, undefined]);

@@ -2,7 +2,8 @@ import { connect } from "hawser/client";
 import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { startMigratingClub } from "../support/migrating-club.ts";
-import { post, watch, withLimits } from "./stage.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { post, watch } from "./stage.ts";
 
 // Tests each way into a service while a migration has closed its table `people`.
 
@@ -97,7 +98,7 @@ test("an open watch ends if its table stays closed for too long", async () => {
   const { next } = await watch(`${url}/watch/Read?table=people`);
   expect(await next()).toMatchObject({ n: 0 });
   // A busy machine needs longer than this for the first answer.
-  withLimits({ httpLeaderWaitMs: 10 });
+  useLimits({ httpLeaderWaitMs: 10 });
   await stall();
   await expect.poll(next, { interval: 1 }).toMatchObject(unavailable);
 });
@@ -106,7 +107,7 @@ test("a query and a watch get 503 if the table stays closed for too long", async
   const { url, stall } = await startMigratingClub();
   await stall();
   await post(`${url}/queries/Read`, { table: "counts" });
-  withLimits({ httpCallTimeoutMs: 400 });
+  useLimits({ httpCallTimeoutMs: 400 });
   const [read, { response }] = await Promise.all([
     post(`${url}/queries/Read`, { table: "people" }),
     watch(`${url}/watch/Read?table=people`),

@@ -2,8 +2,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { DONE, office } from "../support/office.ts";
 import { until } from "../support/until.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { built, type Member, pendingAt, startOffices } from "./offices.ts";
-import { withLimits } from "./stage.ts";
 
 /** The attempts that polls at these members get within a short time, as `workId/attempt`. */
 async function taken(...members: readonly Member[]): Promise<readonly string[]> {
@@ -14,7 +14,7 @@ async function taken(...members: readonly Member[]): Promise<readonly string[]> 
 }
 
 test("a job whose hand-back is lost with the leader goes to one worker", async () => {
-  withLimits({ httpReservationMs: 300 });
+  useLimits({ httpReservationMs: 300 });
   const { a, b, c, log } = await startOffices();
   await a.call("boss", "commands/Add", { kind: "Mail" });
   await c.call("boss", "queries/Who");

@@ -2,9 +2,10 @@ import { httpApi } from "hawser/http";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Reservations } from "../../runtime/http/jobs/reservations.ts";
 import { TcpProxy } from "../support/proxy.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";
-import { outcomes, post, startBank, withLimits } from "./stage.ts";
+import { outcomes, post, startBank } from "./stage.ts";
 
 interface Job {
   readonly workId: number;
@@ -21,7 +22,7 @@ const receipt = expect.stringMatching(/^\d+-\d+$/);
 
 /** A bank with jobs that have one attempt each. No reservation ends by itself, unless a test shortens them. */
 async function startWithJobs(count: number) {
-  withLimits({ httpReservationMs: LONG_MS });
+  useLimits({ httpReservationMs: LONG_MS });
   const stage = await startBank({}, { stateMachine: bank({ letterAttemptsMax: 1 }) });
   const commands = Array(count).fill({ command: { type: "Post", account: "ann" } });
   if (count > 0) await outcomes(`${stage.url}/commands/batch`, { commands });
@@ -46,7 +47,7 @@ const balanceOf = async (url: string, account: string) =>
 
 /** Does so many jobs, and expects that each is in its first attempt. Resolves with their ids. */
 async function doJobs(url: string, count: number): Promise<readonly number[]> {
-  withLimits({ httpReservationMs: LONG_MS });
+  useLimits({ httpReservationMs: LONG_MS });
   const workIds: number[] = [];
   while (workIds.length < count) {
     const taken = await reserve(url, 64);
@@ -90,7 +91,7 @@ test("a worker reserves, begins and ends several jobs, each with its own outcome
 });
 
 test("a job that the member cannot decode holds up no other job of its reservation", async () => {
-  withLimits({ httpReservationMs: LONG_MS });
+  useLimits({ httpReservationMs: LONG_MS });
   const { codecs } = api.definition;
   const decode = (frame: Uint8Array) => codecs.work.decode(Buffer.from(frame).includes("bad") ? frame.slice(1) : frame);
   const definition = { ...api.definition, codecs: { ...codecs, work: { ...codecs.work, decode } } };
@@ -153,7 +154,7 @@ describe("a job that was never begun keeps its only attempt", () => {
 
   test("if the answer with the jobs is lost", async () => {
     const { url } = await startWithJobs(64);
-    withLimits({ httpReservationMs: 20 });
+    useLimits({ httpReservationMs: 20 });
     expect((await postAndCut(url, "/work/Letter/reserve?count=64&waitMs=300000")).match(/workId/g)).toHaveLength(64);
     expect(await doJobs(url, 64)).toEqual(idsFrom(1, 64));
   });
@@ -173,7 +174,7 @@ describe("a job that was never begun keeps its only attempt", () => {
     const { url } = await startWithJobs(64);
     // A busy machine may need a longer reservation for the worker to be in time.
     for (let reservationMs = 100; ; reservationMs *= 2) {
-      withLimits({ httpReservationMs: reservationMs });
+      useLimits({ httpReservationMs: reservationMs });
       const { reservation, jobs } = await reserve(url, 64);
       if ((await begin(url, { reservation, jobs: jobs.slice(0, 10) })).every((status) => status === 200)) break;
     }
@@ -183,9 +184,9 @@ describe("a job that was never begun keeps its only attempt", () => {
 
   test("if the worker is late, which must then not begin it", async () => {
     const { url } = await startWithJobs(1);
-    withLimits({ httpReservationMs: 1 });
+    useLimits({ httpReservationMs: 1 });
     const late = await reserve(url, 1);
-    withLimits({ httpReservationMs: LONG_MS });
+    useLimits({ httpReservationMs: LONG_MS });
     const next = await reserve(url, 1);
     expect(next.jobs).toEqual(late.jobs.map((job) => ({ ...job, receipt })));
     expect([await begin(url, late), await begin(url, next), await begin(url, late)]).toEqual([[409], [200], [409]]);
@@ -205,7 +206,7 @@ describe("a job that was never begun keeps its only attempt", () => {
 });
 
 test("reserved jobs count as requests that wait, until they are begun", async () => {
-  withLimits({ httpCallerRequestsMax: 5 });
+  useLimits({ httpCallerRequestsMax: 5 });
   const { url } = await startWithJobs(5);
   const taken = await reserve(url, 4);
   expect(await reserve(url, 1)).toMatchObject({ status: 429 });
@@ -214,7 +215,7 @@ test("reserved jobs count as requests that wait, until they are begun", async ()
 });
 
 test("each job that is begun counts against the rate", async () => {
-  withLimits({ httpReservationMs: LONG_MS });
+  useLimits({ httpReservationMs: LONG_MS });
   const limits = { requestsPerSecond: 1e-4, burstSeconds: 65_000 };
   const { url } = await startBank({}, { authorize: () => ({ allow: true, limits }) });
   await outcomes(`${url}/commands/batch`, { commands: Array(4).fill({ command: { type: "Post", account: "ann" } }) });
@@ -276,7 +277,7 @@ describe("by the clock", () => {
   });
 
   test("only the newest begun jobs are remembered", () => {
-    withLimits({ httpBegunJobsMax: 4 });
+    useLimits({ httpBegunJobsMax: 4 });
     const { beginAt } = reserved(...Array(5).fill(1_000));
     for (const workId of idsFrom(1, 5)) beginAt(0, workId);
     expect(idsFrom(1, 5).map((workId) => beginAt(0, workId))).toEqual([undefined, undefined, 1_000, 1_000, 1_000]);

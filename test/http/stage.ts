@@ -1,5 +1,5 @@
 import { type HttpApi, type HttpApiOptions, httpApi } from "hawser/http";
-import { limits, type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
+import { type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { onTestFinished } from "vitest";
 import { type Answer, post } from "../support/post.ts";
@@ -35,13 +35,6 @@ export async function startBank(
     await server.stop();
   });
   return { server, http, reports, url: await http.listen({ address: "http://127.0.0.1:0" }) };
-}
-
-/** Changes limits until the end of the test. */
-export function withLimits(changed: Partial<Record<keyof typeof limits, number>>): void {
-  const before = { ...limits };
-  Object.assign(limits, changed);
-  onTestFinished(() => void Object.assign(limits, before));
 }
 
 /** Posts a batch, and returns the outcomes of its items. */

@@ -3,8 +3,9 @@ import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { useLimits } from "../support/use-limits.ts";
 import { Http2Caller, newTls } from "./http2-stage.ts";
-import { as, outcomes, post, startBank, user, withLimits } from "./stage.ts";
+import { as, outcomes, post, startBank, user } from "./stage.ts";
 
 /** Sends one request as it is written, and returns all that comes back. */
 function exchange(url: string, head: string, body = ""): Promise<string> {
@@ -23,7 +24,7 @@ test("Vary of earlier middleware is kept", async () => {
 });
 
 test("HEAD gets the status and headers of a watch, and leaves none open", async () => {
-  withLimits({ httpCallerWatchesMax: 1 });
+  useLimits({ httpCallerWatchesMax: 1 });
   const { url, http } = await startBank();
   const byFetch = (path: string) => http.fetch(new Request(url + path, { method: "HEAD" }), { address: "127.0.0.1" });
   for (const head of [(path: string) => fetch(url + path, { method: "HEAD" }), byFetch]) {

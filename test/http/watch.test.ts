@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { as, eventsOf, post, startBank, user, watch, withLimits } from "./stage.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { as, eventsOf, post, startBank, user, watch } from "./stage.ts";
 
 const funds = (balance: number) => ({ type: "Funds", balance });
 
@@ -44,7 +45,7 @@ test("each user gets their own answers to the same query", async () => {
 });
 
 test("a silent watch sends comments, and ends when its token is taken away", async () => {
-  withLimits({ httpHeartbeatMs: 10 });
+  useLimits({ httpHeartbeatMs: 10 });
   let isValid = true;
   const { url } = await startBank({ user: () => (isValid ? "ann" : undefined) });
   let text = "";
@@ -56,7 +57,7 @@ test("a silent watch sends comments, and ends when its token is taken away", asy
 });
 
 test("a watch ends with its token", async () => {
-  withLimits({ httpHeartbeatMs: 3_600_000 });
+  useLimits({ httpHeartbeatMs: 3_600_000 });
   let until: Date | undefined;
   const { url } = await startBank({
     user: () => {
@@ -70,7 +71,7 @@ test("a watch ends with its token", async () => {
 });
 
 test("a watch whose token ends before the first answer gets none", async () => {
-  withLimits({ httpHeartbeatMs: 3_600_000 });
+  useLimits({ httpHeartbeatMs: 3_600_000 });
   const until = new Date(Date.now() + 3_600_000);
   const authorize = () => until.setTime(0) === 0;
   const { url } = await startBank({ user: () => ({ name: "ann", until }) }, { authorize });
@@ -78,7 +79,7 @@ test("a watch whose token ends before the first answer gets none", async () => {
 });
 
 test("a watch whose next answer is always ready ends with its token, too", async () => {
-  withLimits({ httpHeartbeatMs: 3_600_000 });
+  useLimits({ httpHeartbeatMs: 3_600_000 });
   const until = new Date(Date.now() + 500);
   const { url, http } = await startBank({
     user: ({ token }) => (token === "short" ? { name: "ann", until } : "bob"),
@@ -96,7 +97,7 @@ test("a watch whose next answer is always ready ends with its token, too", async
 });
 
 test("a watch that the leader has no more room for ends with that cause", async () => {
-  withLimits({ httpLeaderWaitMs: 50, httpCallTimeoutMs: 300, httpHeartbeatMs: 3_600_000 });
+  useLimits({ httpLeaderWaitMs: 50, httpCallTimeoutMs: 300, httpHeartbeatMs: 3_600_000 });
   const { url } = await startBank({}, { limits: { watchBytesMax: 6_000 } });
   const path = `${url}/watch/List?order=Up&limit=200`;
   const events = eventsOf(await fetch(path));
@@ -113,7 +114,7 @@ describe("a failure before the first answer", () => {
   const eventSource = { accept: "text/event-stream", "sec-fetch-dest": "empty", "cache-control": "no-cache" };
 
   test("that may pass is an event for a browser's EventSource, and a status for all others", async () => {
-    withLimits({ httpCallerWatchesMax: 0 });
+    useLimits({ httpCallerWatchesMax: 0 });
     const { url } = await startBank();
     const { response, next } = await watch(`${url}/watch/GetMine`, eventSource);
     expect([response.status, response.headers.get("content-type")]).toEqual([200, "text/event-stream"]);
@@ -139,7 +140,7 @@ describe("a failure before the first answer", () => {
 });
 
 test("a reader of a standard Response that waits skips answers, and one that cancels frees its watch", async () => {
-  withLimits({ httpCallerWatchesMax: 1 });
+  useLimits({ httpCallerWatchesMax: 1 });
   const { url, http } = await startBank();
   const open = () => http.fetch(new Request("http://localhost/watch/GetMine"), { address: "::1" });
   const reader = (await open()).body?.getReader();
@@ -152,7 +153,7 @@ test("a reader of a standard Response that waits skips answers, and one that can
 });
 
 test("a stop ends watches and polls, and later requests are sent elsewhere", async () => {
-  withLimits({ httpStopTimeoutMs: 3_600_000, httpPollMs: 300_000 });
+  useLimits({ httpStopTimeoutMs: 3_600_000, httpPollMs: 300_000 });
   const { url, http, server } = await startBank();
   const { next } = await watch(`${url}/watch/GetMine`);
   await next();

@@ -6,9 +6,10 @@ import { incomingOfNode } from "../../runtime/http/connections/node-exchange.ts"
 import { WaitingReports } from "../../runtime/http/jobs/waiting-reports.ts";
 import { FrameVersions } from "../../runtime/http/messages/frame-versions.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";
-import { as, outcomes, post, startBank, user, withLimits } from "./stage.ts";
+import { as, outcomes, post, startBank, user } from "./stage.ts";
 
 const naming = (option: string) =>
   expect.objectContaining({ name: InvalidArgumentError.name, message: expect.stringContaining(option) });
@@ -42,7 +43,7 @@ test("a report whose problem is no text is refused, and the attempt goes on", as
 });
 
 test("a command is refused if its token names another user when it is checked again", async () => {
-  withLimits({ httpRecheckMs: 0 });
+  useLimits({ httpRecheckMs: 0 });
   const names = ["ann"];
   const { url } = await startBank({ user: () => names.shift() ?? "bob" });
   expect(await post(`${url}/commands/Sign`, {}, as("ann"))).toMatchObject({ status: 401 });

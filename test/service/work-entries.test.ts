@@ -1,7 +1,8 @@
 import { connect } from "hawser/client";
-import { type CommandContext, limits, startServer } from "hawser/server";
+import { type CommandContext, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, onTestFinished, test } from "vitest";
+import { useLimits } from "../support/use-limits.ts";
 import { bytesOf, textOf, Workshop } from "./workshop.ts";
 
 // An entry of the log is a flush of the disk, or a round trip to etcd.
@@ -24,7 +25,7 @@ test("a lone job for a worker with handlers takes two entries", async () => {
 test.each(["before", "after"])(
   "a lone job without options takes two entries if it is acknowledged %s its last command",
   async (when) => {
-    withLimits({ acknowledgementWaitMaxMs: HOUR_MS });
+    useLimits({ acknowledgementWaitMaxMs: HOUR_MS });
     const { server, members } = await start();
     const producer = await connect({ members });
     const worker = await connect({ members, capabilities: { job: "yes" }, acknowledge: "explicit" });
@@ -61,7 +62,7 @@ test("an acknowledgement that no other record follows gets an entry of its own",
 });
 
 test("an acknowledgement that holds up a later one does not wait, so the next command finds the outbox empty", async () => {
-  withLimits({ acknowledgementWaitMaxMs: HOUR_MS });
+  useLimits({ acknowledgementWaitMaxMs: HOUR_MS });
   const { server, members } = await start();
   const worker = await connect({ members, capabilities: { job: "yes" }, acknowledge: "explicit" });
   onTestFinished(() => worker.close());
@@ -81,7 +82,7 @@ test("an acknowledgement that holds up a later one does not wait, so the next co
 });
 
 test("a server that stops writes the acknowledgements that wait", async () => {
-  withLimits({ acknowledgementWaitMaxMs: HOUR_MS });
+  useLimits({ acknowledgementWaitMaxMs: HOUR_MS });
   const { server, members } = await start();
   const worker = await connect({ members, capabilities: { job: "yes" } });
   onTestFinished(() => worker.close());
@@ -105,17 +106,10 @@ class JobShop extends Workshop {
 
 async function start() {
   // An idle leader adds an entry with its last check, so a short pause of this process would change the count.
-  withLimits({ lastCheckAfterMs: HOUR_MS });
+  useLimits({ lastCheckAfterMs: HOUR_MS });
   const machine = new JobShop();
   const address = "tcp://127.0.0.1:0";
   const server = await startServer({ memberId: "a", address, engine: memoryEngine(), stateMachine: machine });
   onTestFinished(() => server.stop());
   return { server, machine, members: { a: server.address } };
-}
-
-/** Changes limits until the end of the test. */
-function withLimits(changed: Partial<Record<keyof typeof limits, number>>): void {
-  const before = { ...limits };
-  Object.assign(limits, changed);
-  onTestFinished(() => void Object.assign(limits, before));
 }

@@ -3,14 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, connect } from "hawser/client";
 import { httpApi } from "hawser/http";
-import {
-  limits,
-  type Server,
-  type ServerOptions,
-  type ServerReport,
-  type StateMachine,
-  startServer,
-} from "hawser/server";
+import { type Server, type ServerOptions, type ServerReport, type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { type Handlers, type ServiceOptions, service } from "hawser/service";
 import { onTestFinished } from "vitest";
@@ -216,11 +209,4 @@ export async function postJson(url: string, body: object = {}, key?: string): Pr
   const response = await fetch(url, { method: "POST", headers, body: JSON.stringify(body) });
   const text = await response.text();
   return { status: response.status, headers: response.headers, body: JSON.parse(text || "{}") as Row };
-}
-
-/** Changes limits until the end of the test. */
-export function withLimits(changed: Partial<Record<keyof typeof limits, number>>): void {
-  const before = { ...limits };
-  Object.assign(limits, changed);
-  onTestFinished(() => void Object.assign(limits, before));
 }

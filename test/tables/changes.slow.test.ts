@@ -3,18 +3,8 @@ import { memoryEngine } from "hawser/server/memory";
 import { replay, testMachine } from "hawser/testing";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { MIGRATOR } from "../../runtime/protocol/replicated/migrator.ts";
-import {
-  copyRows,
-  edited,
-  first,
-  type Migration,
-  newStore,
-  type Release,
-  release,
-  second,
-  third,
-  withLimits,
-} from "./billing.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { copyRows, edited, first, type Migration, newStore, type Release, release, second, third } from "./billing.ts";
 
 // Tests that a change of version loses no row.
 
@@ -176,7 +166,7 @@ test("rows that an earlier hawser has kept after a throw are reported, and no la
 test("the copy of a table does not count twice, and upgrade waits until the old rows are gone", async () => {
   const mails = Array.from({ length: 40 }, (_, id) => `user${1_000 + id}`);
   const start = await storeWith(...mails);
-  withLimits({ tablesBytesMax: 40 * 79, rowsRewrittenPerEntryMax: 3 });
+  useLimits({ tablesBytesMax: 40 * 79, rowsRewrittenPerEntryMax: 3 });
   const running = await start(rolling());
   expect(running.reports).toContainEqual({ type: "upgradePending", version: 1, newestVersion: 2 });
   const upgrade = running.server.upgrade();
@@ -195,16 +185,16 @@ test("rows that would grow beyond the limit refuse the version, until the limit 
   const old = await start(release(first));
   for (const id of [1, 2, 3]) await old.submit({ type: "Bill", invoice: { id, state: "Open" } });
   await old.stop();
-  withLimits({ tablesBytesMax: 3 * 75 - 1 });
+  useLimits({ tablesBytesMax: 3 * 75 - 1 });
   await expect(start(release(second))).rejects.toMatchObject(refused("the tables would grow to 225 bytes"));
-  withLimits({ tablesBytesMax: 3 * 75 });
+  useLimits({ tablesBytesMax: 3 * 75 });
   await (await start(release(second))).stop();
   expect(await (await start(release(third))).counts()).toMatchObject({ invoices: 3 });
 });
 
 test("tables that are above a lowered limit take a version that does not make them grow", async () => {
   const start = await storeWith("ann", "bob");
-  withLimits({ tablesBytesMax: 1 });
+  useLimits({ tablesBytesMax: 1 });
   const next = await start(release(first, { version: 2, schemaVersionOf: () => 1 }, () => {}));
   expect(await next.counts()).toMatchObject({ subs: 2 });
 });
@@ -301,7 +291,7 @@ test("the growth of a row that versionChanged rewrites is counted once", async (
   const old = await start(release(first));
   for (const id of [1, 2, 3]) await old.submit({ type: "Bill", invoice: { id, state: "Open" } });
   await old.stop();
-  withLimits({ tablesBytesMax: 3 * 75 - 1 });
+  useLimits({ tablesBytesMax: 3 * 75 - 1 });
   const cancel: Migration = (_, { tables }) => tables.invoices.put({ ...tables.invoices.get(3), state: "Void" });
   await expect(start(release(second, {}, cancel))).rejects.toMatchObject(refused("the tables would grow to 225 bytes"));
 });

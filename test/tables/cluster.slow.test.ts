@@ -4,7 +4,8 @@ import { etcdEngine } from "hawser/server/etcd";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
-import { copyRows, first, type Migration, type Release, release, second, withLimits } from "./billing.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { copyRows, first, type Migration, type Release, release, second } from "./billing.ts";
 
 describeWithEtcd("a service's change of version on a cluster", () => {
   let etcd: EtcdCluster;
@@ -26,7 +27,7 @@ describeWithEtcd("a service's change of version on a cluster", () => {
   });
 
   test("the next leader ends a rewriting, and only then does an upgrade report success", async () => {
-    withLimits({ rowsRewrittenPerEntryMax: 1 });
+    useLimits({ rowsRewrittenPerEntryMax: 1 });
     const cluster = await clusterWith(60);
     for (const name of NAMES) await cluster.start(name, release(second, { oldestVersion: 1 }));
     const leader = await cluster.leader();
@@ -42,7 +43,7 @@ describeWithEtcd("a service's change of version on a cluster", () => {
   });
 
   test("a member that leads again during a rewriting reports its end", async () => {
-    withLimits({ rowsRewrittenPerEntryMax: 1 });
+    useLimits({ rowsRewrittenPerEntryMax: 1 });
     const cluster = await clusterWith(2_000);
     for (const name of NAMES) await cluster.start(name, release(second, { oldestVersion: 1 }));
     const former = await cluster.leader();
@@ -52,7 +53,7 @@ describeWithEtcd("a service's change of version on a cluster", () => {
     expect(await interrupted).toContain("ask the next leader");
     await (await cluster.leader()).moveLeadership({ to: former.status().memberId });
     await expect.poll(() => former.leadership.role).toBe("leader");
-    withLimits({ rowsRewrittenPerEntryMax: 1_000 });
+    useLimits({ rowsRewrittenPerEntryMax: 1_000 });
     await expect.poll(() => cluster.reports).toContainEqual({ type: "versionComplete", version: 2 });
   });
 
@@ -99,7 +100,7 @@ describeWithEtcd("a service's change of version on a cluster", () => {
     };
     onTestFinished(async () => void (await cluster.stop()));
     // A busy machine must not keep the leader from leaving a snapshot.
-    withLimits({ handOverSnapshotTimeoutMs: 60_000 });
+    useLimits({ handOverSnapshotTimeoutMs: 60_000 });
     for (const name of NAMES) await cluster.start(name, release(first));
     await using client = await connect({ members, codec: first.clientCodec(1) });
     const subscribe = (id: number) => client.submit({ type: "Subscribe", sub: { id, mail: `user${id}` } });

@@ -2,7 +2,8 @@ import { httpApi } from "hawser/http";
 import { createServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { edited, first, newStore, postJson, release, second, third, withLimits } from "./billing.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { edited, first, newStore, postJson, release, second, third } from "./billing.ts";
 
 // Tests that work, timers and idempotency keys outlive releases, and what callers over HTTP meet meanwhile.
 
@@ -173,7 +174,7 @@ describe("over HTTP", () => {
 
 describe("a full queue", () => {
   test("drains although each job adds the next step, and commands compete for its places", async () => {
-    withLimits({ workPendingMax: 20 });
+    useLimits({ workPendingMax: 20 });
     const running = await newStore()(release(first));
     await using client = await running.clientOf(1);
     for (let n = 1; n <= 20; n++) await client.submit({ type: "Order", n: 3_000 + n });
@@ -195,7 +196,7 @@ describe("a full queue", () => {
   });
 
   test("of rows does not make a worker repeat its work", async () => {
-    withLimits({ tablesBytesMax: 1 });
+    useLimits({ tablesBytesMax: 1 });
     const running = await newStore()(release(first));
     await running.submit({ type: "Order", n: 1 });
     await running.work("Charge");

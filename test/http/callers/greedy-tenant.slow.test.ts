@@ -6,7 +6,8 @@ import { memoryEngine } from "hawser/server/memory";
 import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { type Answer, as, post, startBank, user as userByName, watch, withLimits } from "../stage.ts";
+import { useLimits } from "../../support/use-limits.ts";
+import { type Answer, as, post, startBank, user as userByName, watch } from "../stage.ts";
 import { billing } from "./billing.ts";
 import { clientCodec } from "./generated/codec.ts";
 import { api } from "./generated/http.ts";
@@ -46,7 +47,7 @@ describe("a greedy tenant beside a modest one", () => {
     ["requestBytesInFlightMax", 100, "100 bytes"],
     ["proposalQueueBytesMax", 2_000, "proposalQueueBytesMax"],
   ])("leaves room in %s while its commands wait", async (limit, value, cause) => {
-    withLimits({ [limit]: value });
+    useLimits({ [limit]: value });
     const { ask, stall, metrics } = await start();
     await ask("other.ann");
     const resume = stall();
@@ -63,7 +64,7 @@ describe("a greedy tenant beside a modest one", () => {
   });
 
   test("gets half of the watches", async () => {
-    withLimits({ httpWatchesMax: 6 });
+    useLimits({ httpWatchesMax: 6 });
     const { url } = await start();
     const begin = async (tenant: string, n: number) =>
       (await watch(`${url}/watch/ListCustomers?tenant=${tenant}&limit=1`, bearer(`${tenant}.u${n}`))).response;
@@ -72,7 +73,7 @@ describe("a greedy tenant beside a modest one", () => {
   });
 
   test("gets half of the sessions, and learns why", async () => {
-    withLimits({ sessionsMax: 4 });
+    useLimits({ sessionsMax: 4 });
     const { open } = await start();
     for (const name of ["ann", "bob"]) await open(`acme.${name}`);
     await expect(open("acme.cy", 400)).rejects.toThrow("quota of sessionsMax");
@@ -80,7 +81,7 @@ describe("a greedy tenant beside a modest one", () => {
   });
 
   test("gets half of the room for keys, however many users it has", async () => {
-    withLimits({ idempotencyKeysBytesMax: 4_000 });
+    useLimits({ idempotencyKeysBytesMax: 4_000 });
     const { ask, open } = await start();
     const keyed = (token: string, key: string) => ask(token, { "idempotency-key": key });
     const answers: Answer[] = [];
@@ -178,7 +179,7 @@ describe("a service without `caller`", () => {
   });
 
   test("lets a user who ignores refusals wait for them, and no other user", async () => {
-    withLimits({ httpRefusalsPerSecond: 0.001, httpRefusalPauseMs: 1_000 });
+    useLimits({ httpRefusalsPerSecond: 0.001, httpRefusalPauseMs: 1_000 });
     const { url } = await startBank({ user: userByName, requestsPerSecond: 0.01 });
     const sign = async (name: string) => `${name} ${(await post(`${url}/commands/Sign`, {}, as(name))).status}`;
     expect([await sign("bob"), await sign("bob"), await sign("ann")]).toEqual(["bob 200", "bob 429", "ann 200"]);
@@ -188,14 +189,14 @@ describe("a service without `caller`", () => {
   });
 
   test("gives its only user all watches", async () => {
-    withLimits({ httpWatchesMax: 4 });
+    useLimits({ httpWatchesMax: 4 });
     const { url } = await startBank({ user: userByName });
     const begin = async () => (await watch(`${url}/watch/GetMine`, as("bob"))).response;
     expect(statuses(await many(5, begin))).toEqual({ 200: 4, 429: 1 });
   });
 
   test("tells a user when its keys have room, also if they came in one entry", async () => {
-    withLimits({ idempotencyKeysBytesMax: 1_000 });
+    useLimits({ idempotencyKeysBytesMax: 1_000 });
     const { http } = await startBank({ user: userByName });
     const keyed = (n: number) => {
       const init = { method: "POST", headers: { ...as("bob"), "idempotency-key": `k${n}` } };
@@ -207,7 +208,7 @@ describe("a service without `caller`", () => {
   });
 
   test("checks a token that was valid lately, although its address has sent too many wrong ones", async () => {
-    withLimits({ httpWrongTokensPerSecond: 0.01 });
+    useLimits({ httpWrongTokensPerSecond: 0.01 });
     const valid = new Set(["token-of-ann", "token-of-bob"]);
     const user = vi.fn(({ token }: { token: string }) => (valid.has(token) ? token : undefined));
     const { url } = await startBank({ user });

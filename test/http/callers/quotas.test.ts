@@ -7,7 +7,8 @@ import { testMachine } from "hawser/testing";
 import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { post, startBank, watch, withLimits } from "../stage.ts";
+import { useLimits } from "../../support/use-limits.ts";
+import { post, startBank, watch } from "../stage.ts";
 import { billing } from "./billing.ts";
 import { clientCodec } from "./generated/codec.ts";
 import { api } from "./generated/http.ts";
@@ -78,7 +79,7 @@ test("a rule that returns a promise allows nothing", async () => {
 });
 
 test("a watch that waits for a change ends when its caller is shut out", async () => {
-  withLimits({ callerReviewMs: 50 });
+  useLimits({ callerReviewMs: 50 });
   const { url, root } = await start();
   const events = await watch(`${url}/watch/GetCustomer?tenant=acme&customer=ann`, as("Customer.acme.ann"));
   await events.next();
@@ -99,7 +100,7 @@ test("a tenant has one rate for all its users and transports, and the refusal le
 });
 
 test("a tenant's watches leave memory for those of others", async () => {
-  withLimits({ watchBytesMax: 100_000 });
+  useLimits({ watchBytesMax: 100_000 });
   const { url } = await start();
   const begin = async (tenant: string, limit: number) =>
     (await watch(`${url}/watch/ListCustomers?tenant=${tenant}&limit=${limit}`, as(`Admin.${tenant}.u${limit}`)))
@@ -113,7 +114,7 @@ test("a tenant's watches leave memory for those of others", async () => {
 test("a group that is named like the account of a user takes nothing from that user's share", async () => {
   vi.spyOn(rules, "shareOf").mockImplementation(({ tenant }) => (tenant === "acme" ? "user ann" : undefined));
   onTestFinished(() => void vi.restoreAllMocks());
-  withLimits({ watchBytesMax: 100_000 });
+  useLimits({ watchBytesMax: 100_000 });
   const { url } = await start();
   const begin = async (tenant: string, name: string, limit: number) =>
     (await watch(`${url}/watch/ListCustomers?tenant=${tenant}&limit=${limit}`, as(`Admin.${tenant}.${name}`))).response

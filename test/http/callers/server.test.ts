@@ -13,7 +13,8 @@ import { deferred } from "../../../runtime/shell/deferred.ts";
 import { buildOffice, office, rules, SENT } from "../../support/office.ts";
 import { SharedLog } from "../../support/shared-log.ts";
 import { until } from "../../support/until.ts";
-import { type Outcome, post, watch, withLimits } from "../stage.ts";
+import { useLimits } from "../../support/use-limits.ts";
+import { type Outcome, post, watch } from "../stage.ts";
 
 const [guarded, plain] = [await buildOffice(), await buildOffice(false)];
 const as = (token: string) => ({ authorization: `Bearer ${token}` });
@@ -27,7 +28,7 @@ async function start(
   ofApi: Partial<HttpApiOptions> = {},
   reviewMs = 3_600_000,
 ) {
-  withLimits({ callerReviewMs: reviewMs });
+  useLimits({ callerReviewMs: reviewMs });
   const deleted = new Set<string>();
   const user = ({ token }: Visitor) => {
     const [name = "", role, desk] = token.split(".");
@@ -236,7 +237,7 @@ describe("a dismissed worker", () => {
     ["a list of workers", { workers: ["max", "mia"] }],
     ["no list", {}],
   ])("loses its session soon after its token, also without `caller` and with %s", async (_, ofApi) => {
-    withLimits({ dismissedWorkerLeaseMs: 100 });
+    useLimits({ dismissedWorkerLeaseMs: 100 });
     const stage = await start(plain, {}, ofApi, 20);
     const attempts = await workers(stage);
     stage.deleted.add("max");

@@ -20,7 +20,8 @@ import { callerText } from "../../../runtime/protocol/shared/caller-context.ts";
 import { buildService } from "../../support/build-service.ts";
 import { SharedLog } from "../../support/shared-log.ts";
 import { until } from "../../support/until.ts";
-import { post, watch, withLimits } from "../stage.ts";
+import { useLimits } from "../../support/use-limits.ts";
+import { post, watch } from "../stage.ts";
 import { counter, schema, type Types, withTenants } from "./counter.ts";
 
 const built = await buildService<Types>(schema);
@@ -31,7 +32,7 @@ const without = { stateMachine: undefined };
 
 /** A token is `NAME.TENANT`. `moved` gives a token another tenant. */
 async function start(own: { readonly [Name in keyof ServerOptions]?: ServerOptions[Name] | undefined } = {}) {
-  withLimits({ callerReviewMs: 3_600_000 });
+  useLimits({ callerReviewMs: 3_600_000 });
   const moved = new Map<string, string>();
   const user = ({ token }: Visitor) => {
     const [name = "", tenant] = token.split(".");
@@ -267,7 +268,7 @@ test("a leader refuses a key whose tenant it cannot tell, although another membe
 });
 
 test("a leader logs tenants only once all members can read them, and never stops again", async () => {
-  withLimits({ readNotesEveryMs: 10 });
+  useLimits({ readNotesEveryMs: 10 });
   const log = new SharedLog("a");
   const board = new Map<string, Uint8Array>();
   function member(memberId: string) {
@@ -305,7 +306,7 @@ test("a rule or a handler that changes the claims it gets changes no later call"
 });
 
 test("abandoned sessions count against their tenant's quota after a restart", async () => {
-  withLimits({ sessionsMax: 4 });
+  useLimits({ sessionsMax: 4 });
   const restart = onDisk();
   const { open } = await restart();
   for (const name of ["ann", "bob"]) await (await open(() => `${name}.acme`)).disconnect();

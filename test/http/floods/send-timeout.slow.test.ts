@@ -5,8 +5,9 @@ import type { Readable } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { until } from "../../support/until.ts";
+import { useLimits } from "../../support/use-limits.ts";
 import { Http2Caller, newTls } from "../http2-stage.ts";
-import { as, post, startBank, user, withLimits } from "../stage.ts";
+import { as, post, startBank, user } from "../stage.ts";
 import { librarian, library } from "./library.ts";
 
 const LENGTH = 1_000_000;
@@ -18,7 +19,7 @@ const WATCH = `/watch/Read?length=${LENGTH}`;
 
 async function start(sendTimeoutMs: number, findUser = user) {
   const { ca, ...tls } = newTls();
-  withLimits({ httpSendTimeoutMs: sendTimeoutMs, httpCallTimeoutMs: 600_000 });
+  useLimits({ httpSendTimeoutMs: sendTimeoutMs, httpCallTimeoutMs: 600_000 });
   const stage = await startBank({ api: library.api, user: findUser }, { stateMachine: librarian() });
   const { session } = new Http2Caller(await stage.http.listen({ address: "https://127.0.0.1:0", tls }), ca);
   const timeouts = () =>
@@ -67,7 +68,7 @@ async function read(pieces: AsyncIterable<Uint8Array>, pauseMs = 0): Promise<num
 
 describe.each(["HTTP/1.1", "pipelining", "HTTP/2", "fetch"] as const)("over %s", (way) => {
   test("an answer that is not read is cut off, and its quota is free again", async () => {
-    withLimits({ httpCallerAnswersBytesMax: 12 * LENGTH });
+    useLimits({ httpCallerAnswersBytesMax: 12 * LENGTH });
     const { url, ways, timeouts } = await start(300);
     const unread = await ways[way]();
     await until(() => timeouts().length > 0);
@@ -91,7 +92,7 @@ test("an answer over HTTP/2 may wait while its caller reads another", async () =
 });
 
 test("a watch that is not read ends, and its connection of HTTP/2 serves on", async () => {
-  withLimits({ httpCallerWatchesMax: 1 });
+  useLimits({ httpCallerWatchesMax: 1 });
   const { url, session, timeouts } = await start(300);
   session.request({ ":path": WATCH, ...HEADERS }).on("error", () => {});
   await until(() => timeouts().length > 0);
@@ -103,7 +104,7 @@ test("a watch that is not read ends, and its connection of HTTP/2 serves on", as
 });
 
 test("a request that has waited for the quota needs its token still", async () => {
-  withLimits({ httpCallerAnswersBytesMax: LENGTH });
+  useLimits({ httpCallerAnswersBytesMax: LENGTH });
   let [askedCount, isRevoked] = [0, false];
   const { server, url, ways } = await start(600_000, (visitor) => {
     askedCount += 1;

@@ -3,8 +3,9 @@ import { service } from "hawser/service";
 import { expect, test } from "vitest";
 import { Gate } from "../../../runtime/access/gate.ts";
 import { DerivedCallers } from "../../../runtime/http/callers/derived-callers.ts";
+import { useLimits } from "../../support/use-limits.ts";
 import { definition } from "./generated/service.ts";
-import { fileWith, Signer, setLimits, startMirror } from "./stage.ts";
+import { fileWith, Signer, startMirror } from "./stage.ts";
 
 const signer = new Signer();
 
@@ -17,7 +18,7 @@ function mirrorWith(rules: object) {
 }
 
 test("claims are derived once, and the rules still decide each request", async () => {
-  setLimits({ httpRecheckMs: 3_600_000 });
+  useLimits({ httpRecheckMs: 3_600_000 });
   let derivations = 0;
   let isBanned = false;
   const stateMachine = mirrorWith({
@@ -37,7 +38,7 @@ test("claims are derived once, and the rules still decide each request", async (
 });
 
 test("a program's own function may change the object that it returns", async () => {
-  setLimits({ httpRecheckMs: 3_600_000 });
+  useLimits({ httpRecheckMs: 3_600_000 });
   const user = { name: "ann", claims: { roles: [], groups: ["a"] } };
   const { ask } = await startMirror({}, { user: () => user });
   expect(await ask("t")).toMatchObject({ claims: { groups: ["a"] } });
@@ -48,7 +49,7 @@ test("a program's own function may change the object that it returns", async () 
 test.for(["user", "address", "origin", "version", "review", "time"] as const)(
   "another %s derives them again",
   (change) => {
-    setLimits({ httpRecheckMs: 3_600_000 });
+    useLimits({ httpRecheckMs: 3_600_000 });
     let version = 1;
     const guard = { encode: () => "claims", shareOf: () => undefined };
     const gate = new Gate({ guard, jobTypes: [], version: () => version } as never);
@@ -60,7 +61,7 @@ test.for(["user", "address", "origin", "version", "review", "time"] as const)(
     expect(callers.enter({ ...client }, claims)).toBe(first);
     if (change === "version") version = 2;
     if (change === "review") accessReviews.reviewCount = 1;
-    if (change === "time") setLimits({ httpRecheckMs: 0 });
+    if (change === "time") useLimits({ httpRecheckMs: 0 });
     expect(callers.enter({ ...client, [change]: "other" }, claims)).not.toBe(first);
   },
 );

@@ -1,7 +1,8 @@
 import type { RequestListener } from "node:http";
 import Provider, { type JWK } from "oidc-provider";
 import { expect, test } from "vitest";
-import { Signer, serve, setLimits, startMirror } from "./stage.ts";
+import { useLimits } from "../../support/use-limits.ts";
+import { Signer, serve, startMirror } from "./stage.ts";
 
 const RESOURCE = "https://mirror.example.com";
 
@@ -26,7 +27,7 @@ function providerWith(issuer: string, signers: readonly Signer[]): RequestListen
 }
 
 test("the tokens of a real provider work through a change of its keys and an outage", async () => {
-  setLimits({ jwtKeysRefreshMs: 3_600_000, jwtKeysPauseMs: 0 });
+  useLimits({ jwtKeysRefreshMs: 3_600_000, jwtKeysPauseMs: 0 });
   const [old, next] = [new Signer("old", "RS256"), new Signer("next", "RS256")];
   let provider: RequestListener;
   const issuer = await serve((request, response) => provider(request, response));
@@ -52,7 +53,7 @@ test("the tokens of a real provider work through a change of its keys and an out
   const { ended } = await mirror.watch(first);
 
   // The provider signs with a new key, which the server has never seen.
-  setLimits({ jwtKeysRefreshMs: 200 });
+  useLimits({ jwtKeysRefreshMs: 200 });
   provider = providerWith(issuer, [next, old]);
   const second = await newToken();
   expect(await mirror.statuses(first, second)).toEqual([200, 200]);

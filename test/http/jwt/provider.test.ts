@@ -1,7 +1,8 @@
 import type { ServerResponse } from "node:http";
 import { expect, test } from "vitest";
 import { until } from "../../support/until.ts";
-import { inSeconds, jwks, Signer, serve, setLimits, startMirror } from "./stage.ts";
+import { useLimits } from "../../support/use-limits.ts";
+import { inSeconds, jwks, Signer, serve, startMirror } from "./stage.ts";
 
 /** How a server treats the URL of its keys. The faults here are ones that a real provider cannot be told to have. */
 const [old, next] = [new Signer("old"), new Signer("next")];
@@ -34,7 +35,7 @@ async function start(first: Answer) {
 }
 
 test("a new key is fetched for its first token, and unknown keys cause no flood", async () => {
-  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
+  useLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
   const { provider, mirror } = await start(keys(old));
   expect(await mirror.statuses(await old.sign(), await next.sign({ aud: "shop" }))).toEqual([200, 401]);
   expect(provider.requests).toBe(1);
@@ -46,7 +47,7 @@ test("a new key is fetched for its first token, and unknown keys cause no flood"
 });
 
 test("in the pause between fetches, an unknown key gets 503 if its token is newer than the keys", async () => {
-  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
+  useLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
   const { provider, mirror } = await start(keys(old));
   expect(await mirror.ask(await next.sign({ iat: inSeconds(0) }))).toBe(401);
   const tokens = [await next.sign({ iat: inSeconds(0) }), await next.sign({ iat: inSeconds(-3_600) })];
@@ -54,7 +55,7 @@ test("in the pause between fetches, an unknown key gets 503 if its token is newe
 });
 
 test("a token with an unknown key gets 503 while the provider is away, because the key may be new", async () => {
-  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: 0 });
+  useLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: 0 });
   const { provider, mirror } = await start(keys(old));
   provider.answer = away;
   const forged = await next.sign({}, { kid: "old" });
@@ -64,7 +65,7 @@ test("a token with an unknown key gets 503 while the provider is away, because t
 });
 
 test("a new key with the id of the old one is fetched for its first token", async () => {
-  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
+  useLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
   const { provider, mirror } = await start(keys(old));
   const replaced = new Signer("old");
   provider.answer = keys(replaced);
@@ -74,7 +75,7 @@ test("a new key with the id of the old one is fetched for its first token", asyn
 });
 
 test("the log has a line for each kind of wrong token, and not for each token", async () => {
-  setLimits({ logIntervalMs: NEVER });
+  useLimits({ logIntervalMs: NEVER });
   const { mirror } = await start(keys(old));
   for (const wrong of [{ aud: "a" }, { aud: "b" }, { iss: "c" }]) await mirror.ask(await old.sign(wrong));
   expect(mirror.log.filter(({ event }) => event === "jwtRefused")).toMatchObject([
@@ -84,7 +85,7 @@ test("the log has a line for each kind of wrong token, and not for each token", 
 });
 
 test("a withdrawn key stops working by itself, also if it was the last", async () => {
-  setLimits({ jwtKeysRefreshMs: 20 });
+  useLimits({ jwtKeysRefreshMs: 20 });
   const { provider, mirror } = await start(keys(old));
   const token = await old.sign();
   expect(await mirror.statuses(token)).toEqual([200]);
@@ -93,7 +94,7 @@ test("a withdrawn key stops working by itself, also if it was the last", async (
 });
 
 test("a withdrawn key gets 401 in the pause between fetches, even if its token claims to be newer", async () => {
-  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
+  useLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
   const { mirror, change } = await start(keys(old));
   const token = await old.sign({ iat: inSeconds(60) });
   expect(await mirror.statuses(token)).toEqual([200]);
@@ -102,7 +103,7 @@ test("a withdrawn key gets 401 in the pause between fetches, even if its token c
 });
 
 test("a server starts without its provider, and only a token that may be right gets 503", async () => {
-  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
+  useLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
   const { provider, mirror, change } = await start(away);
   const tokens = [
     await old.sign(),
@@ -117,7 +118,7 @@ test("a server starts without its provider, and only a token that may be right g
 });
 
 test("a provider that comes late is found by the next token", async () => {
-  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: 0 });
+  useLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: 0 });
   const { provider, mirror } = await start(away);
   expect(await mirror.ask(await old.sign())).toBe(503);
   provider.answer = keys(old);
@@ -125,7 +126,7 @@ test("a provider that comes late is found by the next token", async () => {
 });
 
 test("keys outlast each fault of the provider, but not for ever", async () => {
-  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
+  useLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
   const { mirror, change } = await start(keys(old));
   const faults: readonly (readonly [Answer, RegExp])[] = [
     [away, /closed|reset/i],
@@ -139,12 +140,12 @@ test("keys outlast each fault of the provider, but not for ever", async () => {
     expect(await change(answer)).toMatchObject({ level: "warn", problem: expect.stringMatching(problem) });
     expect(await mirror.statuses(await old.sign(), await next.sign())).toEqual([200, 503]);
   }
-  setLimits({ jwtKeysTimeoutMs: 20 });
+  useLimits({ jwtKeysTimeoutMs: 20 });
   expect(await change((response) => response.write("{"))).toMatchObject({
     problem: "there was no answer within 20 ms",
   });
   const token = await old.sign();
   expect(await mirror.statuses(token)).toEqual([200]);
-  setLimits({ jwtKeysKeptMs: 0 });
+  useLimits({ jwtKeysKeptMs: 0 });
   expect(await mirror.ask(token)).toBe(503);
 });

@@ -11,10 +11,11 @@ import { logEndpoints } from "../../../runtime/run/open-listeners.ts";
 import { DEFAULTS } from "../../../runtime/run/options.ts";
 import { Settings } from "../../../runtime/run/settings.ts";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
+import { useLimits } from "../../support/use-limits.ts";
 import { bank } from "../bank.ts";
 import { api } from "../generated/http.ts";
 import { definition } from "./generated/service.ts";
-import { fileWith, ISSUER, jwks, Signer, serve, setLimits, startMirror } from "./stage.ts";
+import { fileWith, ISSUER, jwks, Signer, serve, startMirror } from "./stage.ts";
 
 const signer = new Signer("one");
 const secret = { httpJwtSecret: "s".repeat(32) };
@@ -136,7 +137,7 @@ test("users of the file have the claims of the file, beside users with JWTs, and
 });
 
 test("a service without caller and without an API ends the WebSockets of a withdrawn key by itself", async () => {
-  setLimits({ callerReviewMs: 20, jwtKeysRefreshMs: 20 });
+  useLimits({ callerReviewMs: 20, jwtKeysRefreshMs: 20 });
   let keys = jwks(signer);
   const httpJwtKeys = await serve((_, response) => response.end(keys));
   const mirror = await startMirror({ httpJwtKeys }, { stateMachine: bank(), api: undefined });

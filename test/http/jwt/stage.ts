@@ -7,7 +7,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, connect } from "hawser/client";
 import { type SettingValues, type StartServiceOptions, startService } from "hawser/run";
-import { type Limits, limits } from "hawser/server";
 import { service } from "hawser/service";
 import { webSocket } from "hawser/transport/websocket";
 import { SignJWT } from "jose";
@@ -72,12 +71,6 @@ export function fileWith(content: string | Uint8Array): string {
   const path = join(newDirectory(), "file");
   writeFileSync(path, content);
   return path;
-}
-
-export function setLimits(values: Partial<Limits>): void {
-  const before = Object.fromEntries(Object.keys(values).map((name) => [name, Reflect.get(limits, name)]));
-  Object.assign(limits, values);
-  onTestFinished(() => void Object.assign(limits, before));
 }
 
 /** Serves HTTP on loopback until the test ends, and resolves with the address. */

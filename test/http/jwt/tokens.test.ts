@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { AUDIENCE, fileWith, ISSUER, inSeconds, jwks, Signer, setLimits, signed, startMirror } from "./stage.ts";
+import { useLimits } from "../../support/use-limits.ts";
+import { AUDIENCE, fileWith, ISSUER, inSeconds, jwks, Signer, signed, startMirror } from "./stage.ts";
 
 const signer = new Signer("one");
 const rsa = new Signer("rsa", "RS256");
@@ -8,7 +9,7 @@ const SECRET = "a secret of thirty-two bytes, or more";
 const part = (json: unknown) => Buffer.from(JSON.stringify(json)).toString("base64url");
 
 test("a wrong or ended token is refused as such over HTTP and WebSocket, and the log says why", async () => {
-  setLimits({ logIntervalMs: 0 });
+  useLimits({ logIntervalMs: 0 });
   const mirror = await startMirror({ httpJwtKeys: fileWith(jwks(signer, rsa)) });
   const good = await signer.sign();
   const [header, payload, signature] = good.split(".");
