@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { names } from "../bench/benchmarks.ts";
 import { type BarChart, drawBars } from "../bench/charts/bar-chart.ts";
 import { pagesOf } from "../bench/recording/pages.ts";
 import { record } from "../bench/recording/record.ts";
 import { readRecording, writeRecording } from "../bench/recording/recording-file.ts";
+import { newDirectory } from "./support/directories.ts";
 
 const root = join(import.meta.dirname, "..");
 
@@ -44,8 +44,7 @@ const CODEGEN = { messages: 1, schemaLines: 1, elapsedMs: 1, cpuMs: 1, codecByte
 describe("a recording", () => {
   /** A repository with one commit, and two benchmarks, of which `during` can let one fail by returning `false`. */
   function repository() {
-    const folder = mkdtempSync(join(tmpdir(), "hawser-recording-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = newDirectory();
     const settings = ["user.name=a", "user.email=a@example.com", "commit.gpgsign=false"].flatMap((each) => [
       "-c",
       each,

@@ -1,18 +1,16 @@
 import { execFileSync, type SpawnSyncReturns, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ChildServer, freePort } from "./support/child-server.ts";
 import { copyClone } from "./support/copy-clone.ts";
+import { sharedDirectory } from "./support/directories.ts";
 
 /** Runs the examples through npm, like a user. */
 const root = join(import.meta.dirname, "..");
-const directory = mkdtempSync(join(tmpdir(), "hawser-examples-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = sharedDirectory();
 
 /** `npm start` brings the build up to date, which would disturb the other tests in this checkout. */
 const clone = join(directory, "hawser");

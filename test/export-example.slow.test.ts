@@ -1,6 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "hawser/client";
 import { startService } from "hawser/run";
@@ -13,6 +12,7 @@ import { freePort } from "../examples/free-ports.ts";
 import { OwnedProcess } from "../examples/owned-process.ts";
 import { PostgresClient, type PostgresOptions } from "../examples/postgresql/client.ts";
 import { findPostgres, startPostgres } from "../examples/postgresql/postgres-server.ts";
+import { newDirectory } from "./support/directories.ts";
 import { sourceFlags } from "./support/node-flags.ts";
 
 const example = (file: string) => join(import.meta.dirname, "../examples/export", file);
@@ -42,8 +42,7 @@ test.skipIf(programs === undefined)(
   async () => {
     const postgres = await startPostgres();
     onTestFinished(() => Promise.resolve(postgres[Symbol.asyncDispose]()));
-    const data = mkdtempSync(join(tmpdir(), "hawser-export-"));
-    onTestFinished(() => rmSync(data, { recursive: true }));
+    const data = newDirectory();
     const address = `tcp://127.0.0.1:${await freePort()}`;
     const environment = { ...process.env, ...variablesOf(postgres.options) };
     const psql = ["--quiet", "--set=ON_ERROR_STOP=1", "--file", example("database.sql")];

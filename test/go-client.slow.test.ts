@@ -1,18 +1,17 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { testExampleClient } from "./example-clients/cases.ts";
 import { ChildServer, freePort } from "./support/child-server.ts";
+import { sharedDirectory } from "./support/directories.ts";
 
 /** Tests the Go client with a real server. */
 const example = join(import.meta.dirname, "../examples/go-client");
 const missing = process.env["CI"] === undefined && spawnSync("go", ["version"]).status !== 0;
-const folder = mkdtempSync(join(tmpdir(), "hawser-go-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 test("a client in Go goes on with its session after the server was killed", async ({ skip }) => {
   if (missing) skip("there is no go");

@@ -1,14 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startServer, typed } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
-import { afterAll, describe, expect, type TestContext, test } from "vitest";
+import { describe, expect, type TestContext, test } from "vitest";
 import { KeyValueStore, storeCodec } from "../examples/key-value/state-machine.ts";
 import { testExampleClient } from "./example-clients/cases.ts";
 import { ChildServer, freePort } from "./support/child-server.ts";
+import { sharedDirectory } from "./support/directories.ts";
 import { isPythonMissing, pythonWith } from "./support/python.ts";
 
 /** Tests the Python client with real servers. */
@@ -16,8 +15,7 @@ const root = join(import.meta.dirname, "..");
 const example = join(root, "examples/python-client");
 const missing = isPythonMissing();
 const env = missing ? {} : await pythonWith("pyzmq", example);
-const folder = mkdtempSync(join(tmpdir(), "hawser-python-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 describe("python3", () => {
   test("is a client of a server with LMDB, twice", async ({ skip }) => {

@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { newestVersion } from "../generated/protocol/versions.ts";
 import { freePort } from "./support/child-server.ts";
 import { copyClone } from "./support/copy-clone.ts";
+import { newDirectory } from "./support/directories.ts";
 import { followPage } from "./support/follow-page.ts";
 import { useRegistry } from "./support/registry.ts";
 import { root } from "./support/run-program.ts";
@@ -35,8 +35,7 @@ test("it shows the whole service that npm start runs and kills, in at most 25 li
 });
 
 test("its commands change the protocol, call a server, test a codec, and begin a project that serves", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-readme-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   copyClone(join(folder, "hawser"));
   const free = { ADDRESS: `tcp://127.0.0.1:${await freePort()}`, ADMIN_ADDRESS: "http://127.0.0.1:0" };
   const commands = await followPage("README.md", {
@@ -54,8 +53,7 @@ test("its commands change the protocol, call a server, test a codec, and begin a
 });
 
 test("npx hawser in a built clone does not build again", () => {
-  const cwd = mkdtempSync(join(tmpdir(), "hawser-readme-"));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const cwd = newDirectory();
   copyClone(cwd);
   execFileSync("npm", ["run", "build"], { cwd });
   // A build begins by deleting the folder.

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { basename, join } from "node:path";
 import { type ClientStatus, connect } from "hawser/client";
@@ -8,6 +8,7 @@ import { type ClientMessage, decodeClientMessage, decodeServerMessage } from "ha
 import { describe, expect, onTestFinished, test } from "vitest";
 import { encodeCommandMessage } from "../examples/key-value/generated/codec.ts";
 import { ChildServer, freePort } from "./support/child-server.ts";
+import { newDirectory } from "./support/directories.ts";
 import { followPage } from "./support/follow-page.ts";
 import { compileJava, isJavaMissing, javaCommand, javaSources, mavenJars } from "./support/java.ts";
 import { PassingMessages } from "./support/passing-messages.ts";
@@ -84,8 +85,7 @@ async function leaderOf(statuses: AsyncIterable<ClientStatus>): Promise<string> 
 }
 
 function copyOf(example: string): string {
-  const folder = mkdtempSync(join(root, "test/tmp-example-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory(join(root, "test/tmp-example-"));
   const filter = (path: string) => !["generated", "target", "venv", "data"].includes(basename(path));
   cpSync(join(root, "examples", example), folder, { recursive: true, filter });
   return folder;

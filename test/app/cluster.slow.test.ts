@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { generateKeyPair } from "hawser/keys";
 import { asCaller } from "hawser/run";
 import { createZmtpTransport } from "hawser/transport/zmtp";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { encodeIntroduction } from "../../runtime/access/app-identity.ts";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { SharedLog } from "../support/shared-log.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 import { eventually, until } from "../support/until.ts";
@@ -28,8 +27,7 @@ async function cluster(ofA: StageOptions, ofB: StageOptions) {
 }
 
 function withKeys() {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-app-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const server = generateKeyPair();
   const client = generateKeyPair();
   const curveKeys = writeKeyFiles(server, { directory, name: "server", force: false }).secretPath;

@@ -1,12 +1,9 @@
-/** Every sort of caller meets every obstacle, and none waits behind another. Only a state on disk has unbuilt indexes. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { asCaller } from "hawser/run";
 import { UnavailableError } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
 import { altered } from "../support/altered-engine.ts";
+import { newDirectory } from "../support/directories.ts";
 import { HeldBuild } from "../support/held-build.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 import { until } from "../support/until.ts";
@@ -186,8 +183,7 @@ async function openShop({ edits, options }: Obstacle) {
   const faults = { stallsMigration: true, isStoreFull: false, refusedWrites: 0 };
   const commands: string[] = [];
   const orderingSessions = new Set<string>();
-  const directory = mkdtempSync(join(tmpdir(), "hawser-obstacles-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const common = { api: first.api, stateStorage: "disk", jobs: undefined } as const;
 
   const handlers = handlersOf(commands, orderingSessions);

@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { extendAttempt } from "hawser/client";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { until } from "../support/until.ts";
 import { connect } from "./generated/client.ts";
 import { Barrier, receiptOf, routes, type StageOptions, start, textAt } from "./stage.ts";
@@ -78,8 +76,7 @@ test("a worker that a rule forbids is logged, and the routes keep working", asyn
 
 /** Stops a server while a job and a route run. `receipts` asks the next server for the results of jobs. */
 async function stopWhileBusy(shutdownDrainMs: number) {
-  const data = mkdtempSync(join(tmpdir(), "hawser-app-"));
-  onTestFinished(() => rmSync(data, { recursive: true, maxRetries: 5 }));
+  const data = newDirectory();
   const stored: StageOptions = { engine: undefined, settings: { data, shutdownDrainMs } };
   const barrier = new Barrier();
   const { url, stop } = await start({

@@ -15,6 +15,7 @@ import { definition } from "../../templates/typescript/src/generated/service.ts"
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
 import { buildService } from "../support/build-service.ts";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { installPackages } from "../support/npm-packages.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
@@ -25,8 +26,7 @@ const guide = (
 ).replace("./generated/", "../../templates/typescript/src/generated/");
 
 test("the guide's program compiles, and the hooks refuse what the schema lacks", () => {
-  const folder = mkdtempSync(join(root, "test/tmp-programs-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory(join(root, "test/tmp-programs-"));
   const wrong = `export function Wrong() {
     // @ts-expect-error
     useWatch({ type: "Read", item: 1 });

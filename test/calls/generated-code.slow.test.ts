@@ -1,14 +1,14 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { followPage } from "../support/follow-page.ts";
 import { root, runProgram } from "../support/run-program.ts";
 
 function newFolder(): string {
-  const folder = mkdtempSync(join(root, "test/tmp-calls-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory(join(root, "test/tmp-calls-"));
   return folder;
 }
 

@@ -1,18 +1,17 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { publish } from "../support/decoded.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { hex, ipv4, pcap, pcapng } from "../support/make-capture.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { shippedSchema } from "../support/shipped-codecs.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "hawser-captures-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 const main = join(import.meta.dirname, "../../cli/main.ts");
 const mqtt = shippedSchema("mqtt");
 

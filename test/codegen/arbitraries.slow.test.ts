@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import fc from "fast-check";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { manyMessages } from "../../bench/many-messages/many-messages.ts";
 import { yamlOf } from "../../bench/many-messages/yaml.ts";
@@ -14,6 +14,7 @@ import { camelCase } from "../../codegen/model/naming.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { type BuiltCodec, codecsOf } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
 import { anySeed } from "../support/seed.ts";
@@ -25,8 +26,7 @@ import { composingSchemas, emittedSchemas, ownSchemas, protocolSchemas, rareSche
  * repeats a run.
  */
 const root = join(import.meta.dirname, "../..");
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 const seed = anySeed();
 const RUNS = tries(10);

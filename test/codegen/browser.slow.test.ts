@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";
 import type { Browser } from "playwright-core";
@@ -10,12 +10,12 @@ import { lowerSchema } from "../../codegen/model/lower.ts";
 import { pascalCase } from "../../codegen/model/naming.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { root } from "../support/run-program.ts";
 import { functionsOf } from "./project-schemas.ts";
 
 /** Generated codecs in a real browser, which has nothing of Node. */
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 const schemas = [
   "schema/messages.yaml",

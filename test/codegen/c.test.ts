@@ -1,15 +1,14 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { runCommand } from "../../cli/command.ts";
 import { generateCommand } from "../../cli/generate/generate.ts";
 import { processOutput } from "../../cli/process-output.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { minimalSchema, type SchemaParts } from "./minimal-schema.ts";
 
 /** `npm run verify -- conformance` runs the codecs in C. These tests are about the command and the texts of its files. */
-const parent = mkdtempSync(join(tmpdir(), "hawser-c-"));
-afterAll(() => rmSync(parent, { recursive: true }));
+const parent = sharedDirectory();
 
 async function generated(schema: string, emit = "c", functions?: string) {
   const folder = mkdtempSync(join(parent, "schema-"));

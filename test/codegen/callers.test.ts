@@ -1,8 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { generate } from "../../codegen/generate.ts";
 import type { ValueRecord } from "../../codegen/interpret/value.ts";
 import { writeFrame } from "../../codegen/interpret/write-frame.ts";
@@ -17,13 +16,13 @@ import { type LoadResult, loadSchema } from "../../codegen/schema/load.ts";
 import { loadStoredSchema, storedSchemaText } from "../../codegen/schema/stored-schema.ts";
 import { callerBytesMax, callerText } from "../../runtime/protocol/shared/caller-context.ts";
 import { buildService } from "../support/build-service.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 
 // Tests the keys `caller` and `statuses`. The folders invalid, lint and ../evolution/changes have their diagnostics.
 
-const folder = mkdtempSync(join(tmpdir(), "hawser-callers-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const KEYS = "caller: Claims\nstatuses: { Full: 422 }\n";
 const CLAIMS =

@@ -1,14 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { decodeText, encodeText } from "../../codegen/model/encodings.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { awkwardBytes, awkwardTexts, encodingNames, encodingsSchema } from "../support/encoded-texts.ts";
 
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 async function codecOf(path: string, family: string): Promise<BuiltCodec> {
   const file = join(import.meta.dirname, path);

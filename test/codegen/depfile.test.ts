@@ -1,14 +1,13 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { sharedDirectory } from "../support/directories.ts";
 import { type Outcome, runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 import { minimalSchema } from "./minimal-schema.ts";
 
 /** test/build-recipes.slow.test.ts gives depfiles to real build tools. */
-const parent = mkdtempSync(join(tmpdir(), "hawser-depfile-"));
-afterAll(() => rmSync(parent, { recursive: true }));
+const parent = sharedDirectory();
 
 function project(imported = "a.yaml"): {
   readonly folder: string;

@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { renderExplanation } from "../../codegen/explain/render-explanation.ts";
 import { generate } from "../../codegen/generate.ts";
 import { parseHex } from "../../codegen/hex/parse-hex.ts";
@@ -9,6 +9,7 @@ import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { WireError } from "../../runtime/wire/index.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { RandomFrames } from "../support/random-frame.ts";
 import { anySeed } from "../support/seed.ts";
@@ -16,8 +17,7 @@ import { seededRandom } from "../support/seeded-random.ts";
 import { functionsOf, ownSchemas, protocolSchemas } from "./project-schemas.ts";
 
 const root = join(import.meta.dirname, "../..");
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 const seed = anySeed();
 const FRAMES = tries(200);

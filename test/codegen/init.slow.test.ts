@@ -1,14 +1,13 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { packageNameFor } from "../../cli/init/package-name.ts";
 import { type OptionalPart, projectFiles } from "../../cli/init/project-files.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { root, runProgram } from "../support/run-program.ts";
 
 /** Tests the decisions of `hawser init` before it writes files. init-service.slow.test.ts runs the result. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-init-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 function write(path: string, text: string): void {
   mkdirSync(join(folder, path, ".."), { recursive: true });

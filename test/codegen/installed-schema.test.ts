@@ -1,11 +1,11 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { generateCommand } from "../../cli/generate/generate.ts";
 import { plain } from "../../codegen/paint.ts";
+import { sharedDirectory } from "../support/directories.ts";
 
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 test("code from an installed schema with functions needs no TypeScript file of the package", async () => {
   const [installed, out, schema] = ["node_modules", "generated", "time.yaml"].map((name) => join(folder, name)) as [

@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { buildCodec } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 /** A bit-packed message with flags before a structure and what reaches to the end. */
 function schemaWith(flags: readonly string[]): string {

@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { allCommands } from "../../cli/all-commands.ts";
 import { renderExplanation } from "../../codegen/explain/render-explanation.ts";
@@ -14,6 +14,7 @@ import { loadSchema } from "../../codegen/schema/load.ts";
 import { rules } from "../../codegen/schema/rules.ts";
 import type { OwnType } from "../../runtime/wire/own-type.ts";
 import { buildCodec } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 
 const read = (page: string) => readFileSync(new URL(`../../docs/${page}`, import.meta.url), "utf8");
 const reference = ["schema", "schema-types", "schema-frames", "schema-bits"]
@@ -21,8 +22,7 @@ const reference = ["schema", "schema-types", "schema-frames", "schema-bits"]
   .join("\n");
 const rulesPage = read("reference/schema-rules.md");
 const guide = read("protocols/generating.md");
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 describe("the manual of the schema language", () => {
   test("lists every rule, as the generator words it", () => {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { messageRuler, type Ruler } from "../../codegen/emit/manual/ruler.ts";
 import { generate } from "../../codegen/generate.ts";
 import { ExampleValues } from "../../codegen/interpret/example-values.ts";
@@ -17,6 +17,7 @@ import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { newestVersion } from "../../generated/protocol/versions.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
 import { anySeed } from "../support/seed.ts";
@@ -29,8 +30,7 @@ import { htmlExamples, markdownExamples } from "./manual/shown-examples.ts";
 import { composingSchemas, emittedSchemas, ownSchemas, protocolSchemas, rareSchema } from "./project-schemas.ts";
 
 const root = join(import.meta.dirname, "../..");
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 const seed = anySeed();
 const EDITED = tries(6);

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { manyMessages } from "../../bench/many-messages/many-messages.ts";
 import { yamlOf } from "../../bench/many-messages/yaml.ts";
 import { generate } from "../../codegen/generate.ts";
@@ -10,6 +10,7 @@ import { sequencesOf } from "../../codegen/model/measure.ts";
 import type { Family, Model, SequenceType } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { exampleMessages } from "../support/example-messages.ts";
 
 /**
@@ -17,8 +18,7 @@ import { exampleMessages } from "../support/example-messages.ts";
  * and decoded.
  */
 const root = join(import.meta.dirname, "../..");
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 let document: SchemaDocument;
 let model: Model;

@@ -1,14 +1,14 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { generate } from "../../codegen/generate.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { modelOf, readModel } from "../../codegen/model/read-model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { newDirectory } from "../support/directories.ts";
 import { composingSchemas, emittedSchemas, ownSchemas, protocolSchemas, rareSchema } from "./project-schemas.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -68,8 +68,7 @@ test("the program in the docs prints the sizes of messages", () => {
     /```js\n(\/\/ sizes\.mjs[\s\S]*?)```\n\n```\n([\s\S]*?)…/.exec(
       readFileSync(join(root, "examples/own-generator/README.md"), "utf8"),
     ) ?? [];
-  const folder = mkdtempSync(join(tmpdir(), "hawser-model-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   const document = documentOf(readFileSync(join(root, "schema/messages.yaml"), "utf8"));
   writeFileSync(join(folder, "zraft.model.json"), modelText(document, "messages.yaml"));
   writeFileSync(join(folder, "sizes.mjs"), program);

@@ -1,6 +1,5 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { generate } from "../../codegen/generate.ts";
 import { ExampleValues } from "../../codegen/interpret/example-values.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
@@ -8,10 +7,10 @@ import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { buildCodec } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 
 /** Examples and defaults of a struct that leave out a field with a default. */
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 function schemaWith(field: string, type = ""): string {
   return `protocol: boxes

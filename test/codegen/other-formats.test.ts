@@ -1,15 +1,14 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { writeFrame } from "../../codegen/interpret/write-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { buildCodec } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 
 /** Parts of formats that have no schema in this project. Their bytes follow from the formats, not from any code of ours. */
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 test.each([
   ["a text of Avro", "string<z32>", "foo", "06666f6f"],

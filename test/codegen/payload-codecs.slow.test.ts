@@ -1,19 +1,19 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
 import type { ClientCodec } from "hawser/client";
 import type { StateMachineCodec } from "hawser/server";
 import { Project } from "ts-morph";
-import { afterAll, expect, expectTypeOf, test } from "vitest";
+import { expect, expectTypeOf, test } from "vitest";
 import { generate } from "../../codegen/generate.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import type * as tickets from "../../examples/tickets/generated/codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { root } from "../support/run-program.ts";
 import { clientCodec, serverCodec, serverRequestMessageCodec } from "./generated/codec.ts";
 
 /** Tests the codec objects that `hawser generate` writes for clients and state machines. */
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 const project = new Project({ tsConfigFilePath: join(root, "tsconfig.json"), skipAddingFilesFromTsConfig: true });
 
 /** Each family has a message with the field `amount` of type `MessageCodec`, a name that conflicts with a codec. */

@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { OwnFunctions } from "../../codegen/interpret/functions.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { writeFrame } from "../../codegen/interpret/write-frame.ts";
@@ -12,10 +12,10 @@ import { shapesOf } from "../../codegen/plan/shapes.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { buildCodec } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 
 /** What the plan decides, as the TypeScript codec prints it. The interpreter must read each frame alike. */
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 function documentOf(text: string) {
   const loaded = loadSchema(text, "plan.yaml");

@@ -1,7 +1,6 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { runCommand } from "../../cli/command.ts";
 import { generateCommand } from "../../cli/generate/generate.ts";
 import { plain } from "../../codegen/paint.ts";
@@ -10,10 +9,10 @@ import { proveSchema } from "../../codegen/proof/prove-schema.ts";
 import type { Diagnostic } from "../../codegen/schema/diagnostics.ts";
 import * as wire from "../../runtime/wire/index.ts";
 import { load, textOf } from "../../verify/conformance/random-schemas/examined.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { completed } from "../support/short-schema.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "hawser-proof-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 /** What `check` says, each with the line that it points at. */
 function said(schema: string, runtime: object = wire, change = (one: ProvenSchema) => one): readonly string[] {

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { buildCodec } from "../support/build-codec.ts";
+import { newDirectory } from "../support/directories.ts";
 import { completed } from "../support/short-schema.ts";
 
 test("a selector that cannot be compared with a range of cases gets a WireError", async () => {
@@ -12,8 +12,7 @@ messages: { Select: { tag: 1, fields: { form: u8, subject: { by: form, cases: { 
 `);
   const loaded = loadSchema(JSON.stringify(schema), "schema.yaml");
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.diagnostics));
-  const folder = mkdtempSync(join(import.meta.dirname, "../tmp-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory(join(import.meta.dirname, "../tmp-"));
   const codec = (await buildCodec(loaded.document, folder)).get("m");
   const encode = (form: unknown) => codec?.encode({ type: "Select", form, subject: "a" }, 1);
   expect(encode(2)).toEqual(Uint8Array.of(1, 2, 1, 97));

@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { generate } from "../../codegen/generate.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import type { Scaling } from "../../codegen/model/model.ts";
@@ -9,9 +8,9 @@ import { physicalOf, rawOf, scalingOf, stepsMax } from "../../codegen/model/scal
 import { Scale } from "../../runtime/wire/index.ts";
 import { checkedSchema } from "../../verify/conformance/codecs/schemas.ts";
 import { type Subject, subjectsOf } from "../../verify/conformance/json-streams/subjects.ts";
+import { sharedDirectory } from "../support/directories.ts";
 
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 const [scales, signals] = ["scales", "signals"].map((name) => checkedSchema(`test/codegen/emit/steps/${name}.yaml`, 0));
 const [sensor] = (await subjectsOf(scales!, folder)) as [Subject];

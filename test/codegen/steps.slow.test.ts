@@ -1,7 +1,7 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Project } from "ts-morph";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { loadFunctions } from "../../codegen/interpret/load-functions.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import type { ValueRecord } from "../../codegen/interpret/value.ts";
@@ -11,6 +11,7 @@ import { loadSchema } from "../../codegen/schema/load.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { withDefaults } from "../../verify/conformance/vector-files.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { RandomMessages } from "../support/random-message.ts";
 import { anySeed } from "../support/seed.ts";
@@ -31,8 +32,7 @@ const names = [
   "signals",
   "strict",
 ] as const;
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 const seed = anySeed();
 

@@ -1,13 +1,12 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { runCommand } from "../../cli/command.ts";
 import { tryCommand } from "../../cli/frames/try.ts";
 import { plain } from "../../codegen/paint.ts";
+import { sharedDirectory } from "../support/directories.ts";
 
-const directory = mkdtempSync(join(tmpdir(), "hawser-try-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = sharedDirectory();
 
 /** A part of Modbus TCP, after the MODBUS Application Protocol Specification V1.1b3 and its guide for TCP/IP. */
 const modbus = `

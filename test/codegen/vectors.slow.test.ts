@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { sourceOfGenerated } from "../../codegen/emit/generated-header.ts";
 import { type GoldenVector, goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
@@ -21,6 +21,7 @@ import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { parseVectors, withDefaults } from "../../verify/conformance/vector-files.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
 import { RandomMessages } from "../support/random-message.ts";
@@ -31,8 +32,7 @@ import { composingSchemas, emittedSchemas, functionsOf, ownSchemas, protocolSche
 
 /** Tests generated vectors with generated codecs. Both come from the same schema, but share no code. */
 const root = join(import.meta.dirname, "../..");
-const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 const seed = anySeed();
 const SCHEMAS = tries(3);

@@ -1,7 +1,8 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 
@@ -49,8 +50,7 @@ const uses = (call: string) => `{
 }`;
 
 test("encoded frames fit the web's APIs, and programs that mix them with other bytes compile", async () => {
-  const folder = mkdtempSync(join(root, "test/tmp-web-types-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory(join(root, "test/tmp-web-types-"));
   writeFileSync(join(folder, "ping.yaml"), schema);
   const generate = ["generate", join(folder, "ping.yaml"), "--out", join(folder, "out"), "--import-extension", ".ts"];
   expect(await runHawser(generate)).toMatchObject({ exitCode: 0 });

@@ -1,11 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { sharedDirectory } from "../support/directories.ts";
 import { type Outcome, runHawser } from "../support/run-hawser.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "hawser-conform-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 const schema = join(folder, "p.yaml");
 const list = join(folder, "failures.txt");
 const message = "M: { tag: 7, doc: Any., fields: { n: { type: u8, example: 5, doc: Any. } } }";

@@ -1,12 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { transformSync } from "esbuild";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { sharedDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "hawser-planted-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 const [schema, adapter] = [join(folder, "shapes.yaml"), join(folder, "adapter.mjs")];
 writeFileSync(
   schema,

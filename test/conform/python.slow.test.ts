@@ -1,8 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { followPage } from "../support/follow-page.ts";
 import { pathWithNpx } from "../support/npx-from-sources.ts";
 import { runHawser } from "../support/run-hawser.ts";
@@ -19,7 +18,6 @@ test.runIf(hasPython)("the codec of hawser's protocol in python3 conforms, with 
 });
 
 test.runIf(hasPython)("the guide shows what its adapter in python3 gets", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-conform-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   await followPage("docs/protocols/conformance.md", { folder, env: { PATH: pathWithNpx(folder) } });
 });

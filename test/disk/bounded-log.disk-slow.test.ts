@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { WorkingStore } from "../../runtime/state/files/working-store.ts";
-import { checkpointsIn, newDirectory, startLedger } from "./ledger.ts";
+import { newDirectory } from "../support/directories.ts";
+import { checkpointsIn, startLedger } from "./ledger.ts";
 
 test("the log after a checkpoint stays short, also while a backup waits for its reader", async () => {
   const directory = newDirectory();

@@ -12,7 +12,8 @@ import { probeSnapshot } from "../../runtime/engine/etcd/snapshots/snapshot-requ
 import type { SnapshotCopy } from "../../runtime/engine/etcd/store/copy-records.ts";
 import { limits } from "../../runtime/limits.ts";
 import { encodeChunk } from "../../runtime/protocol/replicated/entry-format.ts";
-import { newDirectory, writeCheckpoint } from "./plain-checkpoints.ts";
+import { newDirectory } from "../support/directories.ts";
+import { writeCheckpoint } from "./plain-checkpoints.ts";
 
 const FILES = { "000001.sst": "one", "000002.sst": "two", CURRENT: "first" };
 const STORE_ID = "6f1c2a0e-3f5b-4d0c-8a53-0c5d3a1f9b77";

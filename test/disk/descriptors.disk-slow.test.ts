@@ -2,7 +2,8 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { newDirectory, startLedger } from "./ledger.ts";
+import { newDirectory } from "../support/directories.ts";
+import { startLedger } from "./ledger.ts";
 
 function prlimit(...args: string[]): string {
   return execFileSync("prlimit", ["--pid", String(process.pid), ...args], { encoding: "utf8" }).trim();

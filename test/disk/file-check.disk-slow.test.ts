@@ -4,8 +4,8 @@ import { limits, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
 import { build, clubOf, count, runner, schemaOf } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 import { flipBit, largestFileIn, problemsOfServer } from "./cluster.ts";
-import { newDirectory } from "./plain-checkpoints.ts";
 
 test("a single server names a damaged file that nothing reads, says how to restore, and goes on", async () => {
   const { stateCheckPauseMs } = limits;

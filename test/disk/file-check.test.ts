@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { limits } from "../../runtime/server/limits.ts";
 import { FileCheck } from "../../runtime/server/storage/file-check.ts";
-import { newDirectory, writeCheckpoint } from "./plain-checkpoints.ts";
+import { newDirectory } from "../support/directories.ts";
+import { writeCheckpoint } from "./plain-checkpoints.ts";
 
 async function stage() {
   const directory = newDirectory();

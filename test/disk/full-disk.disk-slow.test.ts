@@ -5,10 +5,11 @@ import { join } from "node:path";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
 import { openRocksStore } from "../../runtime/state/files/rocks-store.ts";
 import { NoSpaceError } from "../../runtime/state/ordered-store.ts";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { Project } from "../support/short-project.ts";
 import { problemsOfServer } from "./cluster.ts";
-import { newDirectory, startLedger } from "./ledger.ts";
+import { startLedger } from "./ledger.ts";
 import { filledShelf, shelfHandlers, shelfSchema, startShelf } from "./shelf.ts";
 
 const MiB = 2 ** 20;

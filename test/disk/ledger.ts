@@ -1,5 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "hawser/client";
 import type { ApiDefinition } from "hawser/http";
@@ -64,12 +63,6 @@ export function ledger(): Service<Types> {
     jobs: {},
     queries: { Count: (_, { tables }) => ({ type: "Counted", count: countOrZero(tables) }) },
   });
-}
-
-export function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-disk-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
 }
 
 export function checkpointsIn(directory: string): string[] {

@@ -6,8 +6,9 @@ import { restoreBackup, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { FileCheck } from "../../runtime/server/storage/file-check.ts";
+import { newDirectory } from "../support/directories.ts";
 import { flipBit as flipRowBit, largestFileIn, problemsOfServer } from "./cluster.ts";
-import { checkpointsIn, ledger, ledgerApi, newDirectory, startLedger } from "./ledger.ts";
+import { checkpointsIn, ledger, ledgerApi, startLedger } from "./ledger.ts";
 
 async function filled() {
   const directory = newDirectory();

@@ -1,7 +1,5 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { onTestFinished } from "vitest";
 import {
   type CheckpointRef,
   describeFiles,
@@ -26,10 +24,4 @@ export async function writeCheckpoint(
     tables: { sums: [], tables: [], systemFormat: 2 },
   };
   return { type: "Checkpoint", name, digest: await writeManifest(directory, { type: "Manifest", files, state }) };
-}
-
-export function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-checkpoints-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
 }

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { openRocksStore } from "../../runtime/state/files/rocks-store.ts";
 import { StateStore } from "../../runtime/state/state-store.ts";
+import { newDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { spillingOptions } from "../support/heap-store.ts";
 import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
-import { newDirectory } from "./ledger.ts";
 import { compareWithMemory, keyKinds } from "./tree-model.ts";
 
 function open(directory = newDirectory()) {

@@ -1,11 +1,11 @@
 /** A service whose every kind of handler can read the index `byPrice`, in releases with and without it. */
 
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { onTestFinished } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 import { shelfHandlers } from "./shelf-handlers.ts";
 
@@ -39,12 +39,6 @@ jobs: { Work: { args: { id: id } } }
 
 export async function shelfBuild(indexes: string): Promise<Build> {
   return (await Project.released(shelfSchema(indexes))).build();
-}
-
-export function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-shelf-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
 }
 
 /** The names of the checkpoints and working stores in a server's directory. */

@@ -2,10 +2,10 @@ import { spawnSync } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { diskEnvironment } from "../support/disk-environment.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { root } from "../support/run-program.ts";
-import { newDirectory } from "./shelf.ts";
 
 // A binary that asks for a version of the future fails here as the real one does on an old system.
 test.runIf(process.platform === "linux").each([

@@ -1,17 +1,16 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { encodeClientMessage, encodeServerMessage } from "../../generated/protocol/codec.ts";
 import type { ClientMessage, ServerMessage } from "../../generated/protocol/messages.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { describeWithTshark, dissect, fileOf, findAll, type Item } from "../support/wireshark/tshark.ts";
 import { zmtpFrame, zmtpGreeting, zmtpReady } from "../support/zmtp-bytes.ts";
 import { Capture, type Conversation } from "./capture.ts";
 
 /** Tests how the dissector finds frames in network traffic, and to which side it assigns them. */
 const script = join(import.meta.dirname, "../../generated/protocol/zraft.lua");
-const folder = mkdtempSync(join(tmpdir(), "hawser-dissector-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const client = { port: 50_000 };
 const server = { port: 7000 };

@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { emitDissector } from "../../codegen/emit/dissector/emit-dissector.ts";
 import type { Line, Model } from "../../codegen/model/model.ts";
 import { frameOnLine } from "../../runtime/wire/index.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { lineModel, lines } from "../support/line-schemas.ts";
 import { hex } from "../support/make-capture.ts";
 import { protocolFrames } from "../support/protocol-frames.ts";
@@ -12,8 +10,7 @@ import { describeWithTshark, dissect, fileOf, findAll } from "../support/wiresha
 import { Capture } from "./capture.ts";
 
 /** Tests the dissector with lines and openings, without any setting but the port. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-dissector-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const server = { port: 7000 };
 

@@ -1,17 +1,14 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { emitDissector } from "../../codegen/emit/dissector/emit-dissector.ts";
 import { LuaCode, luaInteger, luaText } from "../../codegen/emit/dissector/lua-text.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { describeWithTshark, dissect, fileOf, findAll } from "../support/wireshark/tshark.ts";
 import { Capture } from "./capture.ts";
 
 /** Tests names and texts in a schema that have a meaning in Lua, Wireshark or the dissector. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-dissector-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const schema = `protocol: http
 doc: A protocol that Wireshark has already.

@@ -1,8 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { emitDissector } from "../../codegen/emit/dissector/emit-dissector.ts";
 import { goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
@@ -10,6 +9,7 @@ import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { otherSteps, protocolFrames, protocolNames } from "../support/protocol-frames.ts";
 import { RandomFrames } from "../support/random-frame.ts";
@@ -27,8 +27,7 @@ import {
 import { Capture } from "./capture.ts";
 
 /** Tests protocols that were there before hawser, with frames from their specifications. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-dissector-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const client = { port: 50_000 };
 const server = { port: 7000 };

@@ -1,8 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { afterAll, beforeAll, type describe, expect, test } from "vitest";
+import { beforeAll, type describe, expect, test } from "vitest";
 import { emitDissector } from "../../codegen/emit/dissector/emit-dissector.ts";
 import { type GoldenVector, goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { type RefusedVector, refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
@@ -10,6 +9,7 @@ import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { RandomFrames } from "../support/random-frame.ts";
 import { seededRandom } from "../support/seeded-random.ts";
@@ -30,8 +30,7 @@ import { Capture } from "./capture.ts";
  * that reach to the end of the frame, little-endian numbers, no magic and no version.
  */
 const root = join(import.meta.dirname, "../..");
-const folder = mkdtempSync(join(tmpdir(), "hawser-dissector-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const schemas = [
   ...["every-type", "nothing-in-one-version", "text-tags", "versions"].map((name) => `test/codegen/emit/${name}.yaml`),

@@ -1,14 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect } from "hawser/client";
 import { type ServerOptions, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
-import { afterAll, afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { sequencesOf } from "../../codegen/model/measure.ts";
 import type { SequenceStep } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { portIn } from "../support/interop.ts";
 import { Notebook } from "../support/notebook.ts";
 import { type Shape, shownMessage } from "../support/wireshark/shown-message.ts";
@@ -19,8 +19,7 @@ import { RecordingRelay } from "./recording-relay.ts";
 /** Compares tshark's output for real traffic of hawser's clients and servers with hawser's decoder. */
 const root = join(import.meta.dirname, "../..");
 const script = join(root, "generated/protocol/zraft.lua");
-const folder = mkdtempSync(join(tmpdir(), "hawser-dissector-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {

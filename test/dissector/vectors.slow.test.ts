@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
+import { sharedDirectory } from "../support/directories.ts";
 import { asShown, type Shape, shownMessage } from "../support/wireshark/shown-message.ts";
 import { describeWithTshark, dissect, fileOf, findAll, type Item } from "../support/wireshark/tshark.ts";
 import { zmtpFrame } from "../support/zmtp-bytes.ts";
@@ -10,8 +9,7 @@ import { golden, refused } from "./vectors.ts";
 
 /** Dissects every vector of both versions with the committed dissector, each in its own packet. */
 const script = join(import.meta.dirname, "../../generated/protocol/zraft.lua");
-const folder = mkdtempSync(join(tmpdir(), "hawser-dissector-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const client = { port: 50_000 };
 const server = { port: 7000 };

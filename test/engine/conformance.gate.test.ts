@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -7,6 +5,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { type EngineCluster, type EngineConformanceOptions, engineConformance } from "hawser/testing";
 import { afterAll, beforeAll, describe, onTestFinished, test } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
+import { newDirectory } from "../support/directories.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 
@@ -66,12 +65,6 @@ function clusterOn(etcd: EtcdCluster, memberIds: readonly string[], directory?: 
     },
     block: (memberId, direction) => links.get(memberId)?.set(MODES[direction]),
   };
-}
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-engine-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
 }
 
 const MODES = { incoming: "hold responses", outgoing: "hold requests", both: "blackhole", none: "pass" } as const;

@@ -1,16 +1,16 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { createReadStream, mkdtempSync, rmSync } from "node:fs";
+import { createReadStream } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
 import { type ConsensusEngine, restoreBackup, startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { bytes, desk, text } from "../support/desk.ts";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 
@@ -26,8 +26,7 @@ describeWithEtcd("a restore that is killed at its first traces", () => {
     ["etcd", "write"],
     ["etcd", "entry"],
   ])("leaves a place in %s that servers refuse, until it is repeated (%s)", async (kind, trace) => {
-    const folder = mkdtempSync(join(tmpdir(), "hawser-restore-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = newDirectory();
     const [backup, directory] = [join(folder, "backup"), join(folder, "data")];
     await using original = await start(memoryEngine());
     await using writer = await connect({ members: { a: original.address } });

@@ -1,9 +1,8 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -16,6 +15,7 @@ import { fetchSnapshot, probeSnapshot } from "../../runtime/engine/etcd/snapshot
 import type { SnapshotCopy } from "../../runtime/engine/etcd/store/copy-records.ts";
 import { limits } from "../../runtime/limits.ts";
 import { Certificates } from "../support/certificates.ts";
+import { newDirectory } from "../support/directories.ts";
 import { type DiskCall, disturbDisk } from "../support/disk-faults.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { TcpProxy } from "../support/proxy.ts";
@@ -340,12 +340,6 @@ function replace(path: string, content: Uint8Array): void {
 
 function namesIn(directory: string): readonly string[] {
   return readdirSync(directory).filter((name) => !name.endsWith(".sock"));
-}
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-exchange-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
 }
 
 async function openFiles(directory: string = newDirectory(), observer?: FileObserver): Promise<SnapshotFiles> {

@@ -1,12 +1,12 @@
-import { cpSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { readFile, truncate, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import type { LoadProgress } from "../../runtime/engine/consensus.ts";
 import { decodeCopyRecord } from "../../runtime/engine/etcd/store/copy-records.ts";
 import { limits } from "../../runtime/limits.ts";
+import { newDirectory } from "../support/directories.ts";
 import { type DiskCall, disturbDisk } from "../support/disk-faults.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 import { payloadsOf } from "./data-directory.ts";
@@ -288,8 +288,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
   /** A service with a directory for each member. */
   function newService() {
     const prefix = newPrefix();
-    const directory = mkdtempSync(join(tmpdir(), "hawser-snapshots-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = newDirectory();
     const reports: unknown[] = [];
     const keys = async (below: string): Promise<readonly string[]> => {
       const range = { key: base64(`${prefix}${below}`), range_end: base64(`${prefix}${below}~`), keys_only: true };

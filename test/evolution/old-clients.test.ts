@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { sharedDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "hawser-old-clients-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 function schema(release: 1 | 2): string {
   const [first, second] = [

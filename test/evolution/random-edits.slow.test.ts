@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { compareSchemas, versionNumbers } from "../../codegen/evolution/compare-schemas.ts";
 import type { Finding } from "../../codegen/evolution/findings.ts";
@@ -13,6 +13,7 @@ import { DiagnosticSink } from "../../codegen/schema/diagnostics.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { readSchemaSource } from "../../codegen/schema/schema-source.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
 import { RandomMessages } from "../support/random-message.ts";
@@ -24,8 +25,7 @@ import { seededRandom } from "../support/seeded-random.ts";
  * before and after it must read each other's frames of the frozen versions. `HAWSER_SEED=…` repeats a run.
  */
 const seed = anySeed();
-const folder = mkdtempSync(join(import.meta.dirname, "tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "tmp-"));
 
 const EDITED = tries(100);
 const MESSAGES = 40;

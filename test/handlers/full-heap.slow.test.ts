@@ -1,9 +1,8 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 
 test.each([
@@ -13,8 +12,7 @@ test.each([
 ])(
   "in a heap of %i MiB that is filled to at least %f, a query fails alone if it holds too many rows",
   async (heapMiB, share) => {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-handlers-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = newDirectory();
     const flags = [...sourceFlags, `--max-old-space-size=${heapMiB}`, "--max-semi-space-size=16"];
     const program = join(import.meta.dirname, "full-heap.child.ts");
     const { stdout } = await promisify(execFile)(process.execPath, [...flags, program, directory, String(share)], {

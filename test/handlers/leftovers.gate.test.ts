@@ -1,8 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 
 test("promises that a strict handler leaves behind are logged, live and in a replay; the program's own still end it", () => {
@@ -33,8 +32,7 @@ test.fails.each(["a second promise", "a timer"])("%s that fails after the call d
 });
 
 function runChild(...args: string[]) {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-leftovers-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const program = join(import.meta.dirname, "leftovers.child.ts");
   const flags = ["--unhandled-rejections=strict", ...sourceFlags];
   return spawnSync(process.execPath, [...flags, program, directory, ...args], { encoding: "utf8" });

@@ -1,17 +1,13 @@
-/** Starts that replay the log, as after a kill. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { connect } from "hawser/client";
 import { type ServerOptions, type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { built, Probe } from "./probe.ts";
 
 /** Returns a function that starts a server on one store, sends `Run` with a key, and stops without a snapshot. */
 function newStore() {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-handlers-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   return async (stateMachine: StateMachine, idempotencyKey: string, options: Partial<ServerOptions> = {}) => {
     const own = { memberId: "a", address: "tcp://127.0.0.1:0", snapshotAtStop: false, onReport() {} };
     const server = await startServer({ ...own, engine: lmdbEngine({ directory }), stateMachine, ...options });

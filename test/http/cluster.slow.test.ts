@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { generateKeyPair } from "hawser/keys";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { ServiceProcess } from "../support/running-service.ts";
@@ -25,8 +25,7 @@ async function startMembers(
 ) {
   const { letterTimeoutMs, successorWaitsMs = ELECTION_TIMEOUT_MS, httpLeaderWaitMs } = times;
   const etcd = await startEtcd(1);
-  const directory = mkdtempSync(join(tmpdir(), "hawser-http-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   writeFileSync(join(directory, "users"), `ann ${"a".repeat(16)}\nmailer ${"m".repeat(16)}\n`);
   const ports = await freePorts(3);
   const settings = {

@@ -1,7 +1,6 @@
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type StartedService, type StartServiceOptions, startService } from "hawser/run";
@@ -10,6 +9,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
 import { Certificates } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { nginxPath, nginxProblem, startNginx } from "../support/nginx.ts";
 import { installPackages } from "../support/npm-packages.ts";
 import { root } from "../support/run-program.ts";
@@ -37,8 +37,7 @@ function bankWith(
   settings: StartServiceOptions["settings"],
   options: Partial<StartServiceOptions> = {},
 ): () => Promise<StartedService> {
-  const data = mkdtempSync(join(tmpdir(), "hawser-events-"));
-  onTestFinished(() => rmSync(data, { recursive: true }));
+  const data = newDirectory();
   return async () => {
     const started = await startService({
       stateMachine: bank(),

@@ -1,7 +1,6 @@
 import { spawn, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { generateKeyPair } from "hawser/keys";
@@ -9,6 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { endWithThisProcess } from "../../examples/owned-process.ts";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { ServiceProcess } from "../support/running-service.ts";
@@ -37,8 +37,7 @@ async function startBalancer(file: string, ports: readonly number[]) {
 
 async function startCluster() {
   const { endpoints } = await startEtcd(1);
-  const directory = mkdtempSync(join(tmpdir(), "hawser-balancer-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   writeFileSync(join(directory, "users"), `ann ${"a".repeat(16)}\n`);
   const keyFile = (name: string) => writeKeyFiles(generateKeyPair(), { directory, name, force: false }).secretPath;
   const [oldKeys, newKeys] = [keyFile("old"), keyFile("new")];

@@ -1,6 +1,4 @@
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { cpSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { connect, extendAttempt, type WorkAttempt } from "hawser/client";
 import { httpApi } from "hawser/http";
@@ -12,6 +10,7 @@ import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { SharedLog } from "../support/shared-log.ts";
 import { until } from "../support/until.ts";
 import { post } from "./stage.ts";
@@ -33,12 +32,6 @@ function shop(ends: string[] = []) {
   };
   const handlers = { commands: { Add }, work: { Charge: ending, Letter: ending } };
   return service(api.definition, handlers as never, { oldestVersion: 1 });
-}
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-extensions-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
 }
 
 async function startShop(version: number, { directory = newDirectory(), address = "tcp://127.0.0.1:0" } = {}) {

@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import { connect, type WorkAttempt } from "hawser/client";
 import { httpApi } from "hawser/http";
@@ -10,6 +7,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { service } from "hawser/service";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { JobPolls } from "../../runtime/http/jobs/job-polls.ts";
+import { newDirectory } from "../support/directories.ts";
 import { until } from "../support/until.ts";
 import { outcomes, post } from "./stage.ts";
 import { type AnyMessage, type Release, release } from "./work-releases.ts";
@@ -54,12 +52,6 @@ async function startShop({ api }: Release, { directory = "", address = "tcp://12
 }
 
 type Shop = Awaited<ReturnType<typeof startShop>>;
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-work-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
 
 /** Starts a worker of a release. `seen` has the name and the attempt of each job that its handlers have got. */
 type StartWorker = (shop: Shop, code: Release, kind?: string) => Promise<{ readonly seen: readonly string[] }>;

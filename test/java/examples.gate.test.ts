@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { compileJava, isJavaMissing, javaSources, mavenJars } from "../support/java.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
@@ -10,8 +9,7 @@ test.skipIf(isJavaMissing()).each([
   ["java-client", ["schema/messages.yaml", "examples/key-value/kv.yaml"]],
   ["zeromq", ["examples/zeromq/stock.yaml"]],
 ])("examples/%s compiles with its generated code, without a warning (needs javac and mvn)", async (name, schemas) => {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-java-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   for (const schema of schemas) {
     const generated = await runHawser(["generate", join(root, schema), "--out", folder, "--emit", "java"]);
     expect(generated.exitCode, generated.printed).toBe(0);

@@ -1,9 +1,9 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { asciiSource, docText } from "../../codegen/emit/java/java-text.ts";
 import { packageName, runtimeClasses, typeName } from "../../codegen/emit/java/names.ts";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 import { javaOf, many, schemaOf } from "./schemas.ts";
@@ -11,8 +11,7 @@ import { javaOf, many, schemaOf } from "./schemas.ts";
 const byte = { type: "u8", example: 1 };
 
 test("removes the file of a removed type, and leaves other packages and hand-written files alone", async () => {
-  const out = mkdtempSync(join(tmpdir(), "hawser-java-"));
-  onTestFinished(() => rmSync(out, { recursive: true }));
+  const out = newDirectory();
   const schema = join(out, "größe.yaml");
   const generate = (...args: readonly string[]) =>
     runHawser(["generate", schema, "--out", out, "--emit", "model,java", ...args]);
@@ -32,8 +31,7 @@ test("removes the file of a removed type, and leaves other packages and hand-wri
 });
 
 test("a record of the short form takes its fields as they are written, and not as the wire sorts them", async () => {
-  const out = mkdtempSync(join(tmpdir(), "hawser-java-"));
-  onTestFinished(() => rmSync(out, { recursive: true }));
+  const out = newDirectory();
   const call = "{ args: { source: string, destination: string }, returns: { remaining: int, fee: int } }";
   writeFileSync(join(out, "bank.yaml"), `service: bank\ncommands:\n  Transfer: ${call}\n`);
   const { stderr } = await runHawser(["generate", join(out, "bank.yaml"), "--out", out, "--emit", "java"]);

@@ -1,15 +1,14 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { onTestFinished, test } from "vitest";
+import { test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { followPage } from "../support/follow-page.ts";
 import { compileScala, isJavaMissing, javaCommand, outputOf } from "../support/java.ts";
 import { pathWithNpx } from "../support/npx-from-sources.ts";
 import { root } from "../support/run-program.ts";
 
 test.skipIf(isJavaMissing())("docs/protocols/java.md shows what its programs print (needs javac and mvn)", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-java-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   mkdirSync(join(folder, "node_modules"));
   symlinkSync(root, join(folder, "node_modules/hawser"));
   // Debian has no Scala 3, so the compiler from Maven Central takes the place of the command.

@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { runtimeClasses } from "../../codegen/emit/java/names.ts";
 import { runtimeSource } from "../../codegen/emit/runtime-source.ts";
 import { writeOutput } from "../../codegen/output.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { newDirectory } from "../support/directories.ts";
 import { compileJava, isJavaMissing, javaCommand, javaSources, outputOf } from "../support/java.ts";
 import { lineSchema, lines } from "../support/line-schemas.ts";
 import { javaOf, many, schemaOf } from "./schemas.ts";
@@ -102,8 +101,7 @@ describe.skipIf(isJavaMissing())("generated Java (needs javac and mvn)", () => {
 
 /** Compiles schemas by the names of their packages, and returns the folder of the classes. */
 async function compiled(schemas: Readonly<Record<string, string>>, ...programs: readonly string[]): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-java-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   for (const [name, schema] of Object.entries(schemas)) await writeOutput(folder, javaOf(schema, name));
   await compileJava([...javaSources(folder), ...programs], join(folder, "classes"));
   return join(folder, "classes");

@@ -8,8 +8,9 @@ import { jobState } from "hawser/service";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { type Context, mail } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 import { post } from "../support/post.ts";
-import { built, combining, newDirectory, type PostOffice, SENT, startPostOffice, withJobs } from "./post-office.ts";
+import { built, combining, type PostOffice, SENT, startPostOffice, withJobs } from "./post-office.ts";
 import { workerKinds } from "./worker-kinds.ts";
 
 /** A store in format 2 with one job, as hawser 0.2.0 leaves it. */

@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { connect } from "hawser/client";
 import { httpApi } from "hawser/http";
 import { type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
@@ -9,6 +6,7 @@ import type { JobHandler } from "hawser/service";
 import { onTestFinished } from "vitest";
 import type { AnyMessage, BuiltService } from "../support/build-service.ts";
 import { build, type Club, clubOf, type Own, runner, schemaOf, type Types } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 
 /** The club, with a second job type. */
 export const built: BuiltService<Types> = await build(withSms(schemaOf(1)));
@@ -31,12 +29,6 @@ export function withJobs(Mail: Options = {}, Sms: Options = {}): Own {
 
 /** Makes one mail to "a,b" of mails to "a" and "b". */
 export const combining: Options = { combine: (jobs) => ({ type: "Mail", to: jobs.map(({ to }) => to).join() }) };
-
-export function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-jobs-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
 
 export interface PostOffice {
   readonly server: Server;

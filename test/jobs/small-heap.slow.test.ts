@@ -3,7 +3,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { writeService } from "../support/build-service.ts";
 import { Child } from "../support/child-process.ts";
 import { schemaOf } from "../support/club.ts";
-import { newDirectory, withSms } from "./post-office.ts";
+import { newDirectory } from "../support/directories.ts";
+import { withSms } from "./post-office.ts";
 
 test.each(["queued", "failed"])(
   "the %s jobs of one type leave a part of a small heap to others",

@@ -5,9 +5,10 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { type Context, mail } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 import { operatorToken } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { built, combining, newDirectory, type PostOffice, sms, startPostOffice, withJobs } from "./post-office.ts";
+import { built, combining, type PostOffice, sms, startPostOffice, withJobs } from "./post-office.ts";
 import { workerKinds } from "./worker-kinds.ts";
 
 const bytesOfJob = built.definition.codecs.work!.encode(mail("a"), 1).length;

@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { httpApi } from "hawser/http";
 import { startServer } from "hawser/server";
@@ -7,6 +6,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { service } from "hawser/service";
 import { expect, onTestFinished, test } from "vitest";
 import { type AnyTypes, buildService } from "../support/build-service.ts";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 
 const SCHEMA = `
@@ -72,8 +72,7 @@ async function callersIn(...args: string[]): Promise<unknown[]> {
 }
 
 test("hawser log shows a caller's claims by the given schema or the stored one, and otherwise as bytes", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-claims-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   const [data, schema] = [join(folder, "data"), join(folder, "mails.yaml")];
   writeFileSync(schema, SCHEMA);
   const linesWith = (claims: object) =>

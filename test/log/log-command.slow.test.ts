@@ -5,15 +5,12 @@ import {
   createReadStream,
   createWriteStream,
   existsSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
   truncateSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
@@ -36,6 +33,7 @@ import { plain } from "../../codegen/paint.ts";
 import { encodeCommandMessage, encodeSnapshotMessage } from "../../examples/counter/generated/codec.ts";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { administer, base64, describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
 import { root } from "../support/run-program.ts";
@@ -394,10 +392,4 @@ async function crashed(...amounts: readonly number[]): Promise<string> {
   cpSync(running, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
   writeFileSync(join(copy, "hawser-0a0b0c0d.sock"), "");
   return copy;
-}
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-log-test-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
 }

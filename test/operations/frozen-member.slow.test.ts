@@ -1,15 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { root } from "../support/run-program.ts";
 import { ServiceProcess } from "../support/running-service.ts";
 
 test("a repetition that waits at a frozen member until its key has expired is not applied", async () => {
-  const DATA = mkdtempSync(join(tmpdir(), "hawser-frozen-"));
-  onTestFinished(() => rmSync(DATA, { recursive: true }));
+  const DATA = newDirectory();
   const [HTTP_USERS, CALLER_CLAIMS] = [join(DATA, "users"), join(DATA, "claims.json")];
   writeFileSync(HTTP_USERS, "ann 0123456789abcdef\n");
   writeFileSync(CALLER_CLAIMS, '{ "user ann": { "role": "Admin" } }');

@@ -1,14 +1,14 @@
 import { execFile } from "node:child_process";
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { generateKeyPair } from "hawser/keys";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { Certificates } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { useRegistry } from "../support/registry.ts";
@@ -22,15 +22,9 @@ const fileOf = (name: string) =>
   join(root, "templates", name === "one-server" ? "typescript" : "cluster", `deploy/kubernetes/${name}.yaml`);
 const run = promisify(execFile);
 
-function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-kubernetes-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
-}
-
 test("a public validator accepts the manifests, and refuses a misspelt field", async () => {
   useRegistry();
-  const folder = newFolder();
+  const folder = newDirectory();
   await run("python3", ["-m", "venv", folder]);
   await run(join(folder, "bin/pip"), ["install", "--quiet", "kubernetes-validate==1.37.0"]);
   const validate = (...files: string[]) => run(join(folder, "bin/kubernetes-validate"), ["--strict", ...files]);
@@ -56,7 +50,7 @@ async function prepare(folder: string) {
 
 /** The pods of a manifest as processes, with the settings that the manual has made. */
 async function podsOf(name: string) {
-  const folder = newFolder();
+  const folder = newDirectory();
   const { secrets, etcd } = await prepare(folder);
   const { spec } =
     parseAllDocuments(readFileSync(fileOf(name), "utf8"))
@@ -121,8 +115,7 @@ async function podsOf(name: string) {
 
 /** Two releases of a service whose command `Add` stores 5 MB for the item "large". Release 2 counts in hundreds. */
 async function twoReleases(): Promise<readonly [string, string]> {
-  const folder = mkdtempSync(join(root, "test/tmp-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory(join(root, "test/tmp-"));
   const [first, second] = [join(folder, "1"), join(folder, "2")];
   mkdirSync(join(first, "src"), { recursive: true });
   await release(first, 1);

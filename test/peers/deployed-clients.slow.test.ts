@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "hawser/client";
@@ -7,15 +5,15 @@ import { startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { createZeromqTransport } from "hawser/transport/zeromq";
 import { createZmtpTransport } from "hawser/transport/zmtp";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { ChildServer, freePort } from "../support/child-server.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { Journal, readJournal } from "../support/journal.ts";
 import { ConnectedClient } from "./connected-client.ts";
 
 /** Deployed clients of version 1 continue their sessions through all changes of the server. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-peers-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 /** Deployed clients have no limits. */
 const deployedLimits = { frameBytesMax: 2 ** 31, queueBytesMax: 2 ** 31 };

@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { connect } from "hawser/client";
 import { startServer, type Transport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -11,6 +8,7 @@ import { decodeClientMessage, encodeServerMessage } from "../../generated/protoc
 import type { ServerMessage } from "../../generated/protocol/messages.ts";
 import { freePort } from "../support/child-server.ts";
 import { DeployedServerManner } from "../support/deployed-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { Journal, readJournal } from "../support/journal.ts";
 import { inDeployedManner } from "./deployed-listener.ts";
 
@@ -33,8 +31,7 @@ test.each([
   ["zmtp", createZmtpTransport],
   ["zeromq", createZeromqTransport],
 ] as const)("a client goes on when a deployed server is restarted over %s", async (_name, create) => {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-deployed-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const address = `tcp://127.0.0.1:${await freePort()}`;
   const start = async () => {
     const manner = new DeployedServerManner();

@@ -1,8 +1,5 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createConnection } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -10,13 +7,13 @@ import { webSocketServer } from "hawser/transport/websocket/server";
 import { createZmtpTransport } from "hawser/transport/zmtp";
 import { expect, onTestFinished, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { Journal } from "../support/journal.ts";
 import { until } from "../support/until.ts";
 import { ConnectedClient } from "./connected-client.ts";
 
 test("a clean restart, clients that connect again and probes of the ports raise no alarm", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-quiet-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const alarms: object[] = [];
   const alarm = (fields: object) => void alarms.push(fields);
   const logger = { debug() {}, info() {}, warn: alarm, error: alarm };

@@ -1,6 +1,6 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { loadFunctions } from "../../codegen/interpret/load-functions.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
@@ -9,14 +9,14 @@ import { loadSchema } from "../../codegen/schema/load.ts";
 import { parseFramesFile } from "../../codegen/try/frames-file.ts";
 import { tryFrame } from "../../codegen/try/try-frame.ts";
 import { buildCodec } from "../support/build-codec.ts";
+import { sharedDirectory } from "../support/directories.ts";
 
 /** The schemas of existing protocols, with frames that were written by hand from their specifications. */
 const schemas = join(import.meta.dirname, "../../schema/protocols");
 const protocols = readdirSync(schemas)
   .filter((file) => file.endsWith(".yaml"))
   .map((file) => file.replace(".yaml", ""));
-const folder = mkdtempSync(join(import.meta.dirname, "../tmp-protocols-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "../tmp-protocols-"));
 
 describe.each(protocols)("%s", async (name) => {
   const file = join(schemas, `${name}.yaml`);

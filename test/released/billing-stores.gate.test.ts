@@ -1,9 +1,9 @@
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { type BillingContent, FEE, openOffice } from "./programs/billing/billing.ts";
 import { addedMessages, chunksIn, kindsIn, prepareStore, printed } from "./service-stores.ts";
@@ -130,8 +130,7 @@ function eventsAfter({ events }: BillingContent, owed: readonly string[]) {
 }
 
 function copyOf(names: readonly string[]): string {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-released-history-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   for (const name of names) copyFileSync(join(import.meta.dirname, "programs/billing", name), join(folder, name));
   return folder;
 }

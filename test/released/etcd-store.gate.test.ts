@@ -1,9 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { administer, base64, describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { contentOf, etcdWith, expectEverything, unpack } from "./open-store.ts";
 import { isLogCut } from "./programs/etcd-dump.ts";
@@ -36,8 +34,7 @@ describeWithEtcd("a store in etcd", () => {
   describeWithReleasedSources(fcb8afe, "whose members keep the snapshots", (sources) => {
     test("is refused by fcb8afe", async () => {
       const { endpoints } = await startEtcd(1);
-      const directory = mkdtempSync(join(tmpdir(), "hawser-snapshots-"));
-      onTestFinished(() => rmSync(directory, { recursive: true }));
+      const directory = newDirectory();
       const snapshots = { directory, address: "http://127.0.0.1:0", inEtcd: false };
       const engine = etcdEngine({ endpoints, memberId: "a", snapshots });
       const stateMachine = new Ledger();

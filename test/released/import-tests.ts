@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
@@ -7,6 +5,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { onTestFinished, test } from "vitest";
 import { Child } from "../support/child-process.ts";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { courier } from "./programs/courier/courier.ts";
 import { clientCodec } from "./programs/courier/generated/codec.ts";
 
@@ -24,8 +23,7 @@ export function importTests(sources: () => string): void {
     { way: "with --last-id 0", options: ["--last-id", "0"], needsShutdown: false },
     { way: "once today's code has started and stopped", options: [], needsShutdown: true },
   ])("it opens its store after today's import and a kill, $way", async ({ options, needsShutdown }) => {
-    const folder = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = newDirectory();
     const directory = join(folder, "data");
     const members = { a: `tcp://127.0.0.1:${await freePort()}` };
     const first = await startReleased(directory, members);

@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type WorkAttempt } from "hawser/client";
 import { httpApi } from "hawser/http";
@@ -10,6 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { Child } from "../support/child-process.ts";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { until } from "../support/until.ts";
 import { courier } from "./programs/courier/courier.ts";
@@ -57,8 +56,7 @@ export function jobFormatTests(sources: () => string, logFormat: 2 | 3): void {
   }
 
   test("its store goes to today's code, to the newest format and back to it, always with a running job", async () => {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = newDirectory();
     const members = { a: `tcp://127.0.0.1:${await freePort()}` };
     const [old, today] = [
       () => startReleased({ directory, members }),
@@ -89,8 +87,7 @@ export function jobFormatTests(sources: () => string, logFormat: 2 | 3): void {
   });
 
   test("it serves a store that was rolled back while an HTTP worker had a job, and keeps that attempt", async () => {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = newDirectory();
     const members = { a: `tcp://127.0.0.1:${await freePort()}` };
     const today = async () => {
       const server = await startToday(members, "a", lmdbEngine({ directory }));

@@ -1,13 +1,11 @@
-import { chmodSync, copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, copyFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { onTestFinished } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { fixtures } from "./open-store.ts";
 
 /** Copies the key files of `hawser keygen`, and restores the permissions that git does not store. */
 export function copyKeys(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-released-keys-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   for (const name of readdirSync(join(fixtures, "keys"))) {
     copyFileSync(join(fixtures, "keys", name), join(directory, name));
     if (name.endsWith(".key")) chmodSync(join(directory, name), 0o600);

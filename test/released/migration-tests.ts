@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
@@ -8,6 +6,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
 import { Child } from "../support/child-process.ts";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { courier } from "./programs/courier/courier.ts";
 
@@ -35,8 +34,7 @@ export function migrationTests(sources: () => string): void {
   }
 
   test("it refuses a store in the middle of today's migration, and opens it once that is called off", async () => {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = newDirectory();
     const start = (version: 1 | 3) =>
       startServer({ ...common, memberId: "a", engine: lmdbEngine({ directory }), stateMachine: courier(version) });
     {

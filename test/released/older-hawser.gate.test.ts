@@ -1,14 +1,13 @@
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { describeWithReleasedSources, fcb8afe, runReleased } from "./released-code.ts";
 
 describeWithReleasedSources(fcb8afe, "fcb8afe, with a data directory of this one", (sources) => {
   test("has every entry after a clean shutdown, and refuses the directory after a crash", async () => {
-    const place = mkdtempSync(join(tmpdir(), "hawser-older-"));
-    onTestFinished(() => rmSync(place, { recursive: true }));
+    const place = newDirectory();
     const [stopped, crashed] = [join(place, "stopped"), join(place, "crashed")];
     const engine = lmdbEngine({ directory: stopped });
     await engine.start({ onEntry() {}, onLeadership() {}, onSnapshot: async () => {}, onFatal() {} });

@@ -1,10 +1,10 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { type Client, type ConnectOptions, connect } from "hawser/client";
 import { type ConsensusEngine, type Server, startServer } from "hawser/server";
-import { expect, onTestFinished } from "vitest";
+import { expect } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { startEtcd } from "../support/real-etcd.ts";
 import { restoreEtcd, type StoredKey } from "./programs/etcd-dump.ts";
 import { curveOfClient, curveOfServer } from "./programs/key-files.ts";
@@ -22,8 +22,7 @@ export function contentOf<Content = StoreContent>(store: string): Content {
 
 /** Unpacks a data directory of the fixtures, which is removed after the test. */
 export function unpack(store: string): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-released-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   for (const name of readdirSync(join(fixtures, store)).filter((name) => name.endsWith(".gz"))) {
     writeFileSync(join(directory, name.slice(0, -3)), gunzipSync(readFileSync(join(fixtures, store, name))));
   }

@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "hawser/client";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { root } from "../support/run-program.ts";
 import { brokenExports } from "./api-comparison.ts";
@@ -68,8 +68,7 @@ export function packageTests(release: Release, packages: () => Packages): void {
   });
 
   test("a data directory goes from it to today's server and back", async () => {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = newDirectory();
     const service = { directory, snapshotEntries: 5 };
     const before = await startReleased(service);
     await converse({ members: { a: before.address } });

@@ -1,7 +1,7 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { describeWithReleasedSources, fcb8afe, runReleased } from "./released-code.ts";
 
@@ -59,8 +59,7 @@ describeWithReleasedSources(fcb8afe, "schemas that the released hawser has locke
   });
 
   function copyOf(name: string): string {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-released-schemas-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = newDirectory();
     cpSync(join(sources(), schemas), directory, { recursive: true });
     return join(directory, `${name}.yaml`);
   }

@@ -1,12 +1,13 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { emitMessages } from "../../codegen/emit/typescript/emit-messages.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { messagesIn } from "../../codegen/plan/frame-parts.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { newDirectory } from "../support/directories.ts";
 import { root } from "../support/run-program.ts";
 import { describeWithReleasedSources, e0564ad } from "./released-code.ts";
 
@@ -15,8 +16,7 @@ const { generator: _, ...release } = e0564ad;
 
 describeWithReleasedSources(release, "the schemas that were shipped", (sources) => {
   test("each type is still there, takes what it took, and gives what it gave", () => {
-    const folder = mkdtempSync(join(root, "test/tmp-shipped-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = newDirectory(join(root, "test/tmp-shipped-"));
     cpSync(join(sources(), "schema/protocols"), join(folder, "released"), { recursive: true });
     const names = readdirSync(join(folder, "released")).filter((file) => file.endsWith(".yaml"));
     expect(names.length).toBeGreaterThan(10);

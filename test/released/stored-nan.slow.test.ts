@@ -2,7 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { commit04a4acd8, describeWithReleasedSources, runReleased } from "./released-code.ts";
@@ -62,8 +63,7 @@ describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored Na
     if (isReleased) oldHawser("release", "--yes");
     oldHawser("generate", "--out", join(folder, "generated"), "--import-extension", ".ts");
     const printed = runIn(folder, main);
-    const project = mkdtempSync(join(import.meta.dirname, "../tmp-"));
-    onTestFinished(() => rmSync(project, { recursive: true }));
+    const project = newDirectory(join(import.meta.dirname, "../tmp-"));
     cpSync(folder, project, { recursive: true, filter: (path) => !path.endsWith(".sock") });
     return { project, folder, printed };
   }

@@ -1,12 +1,12 @@
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Client, ConnectOptions } from "hawser/client";
 import type { Server, ServerOptions } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { createMemoryTransport } from "hawser/transport/memory";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { newestVersion } from "../../generated/protocol/versions.ts";
+import { newDirectory } from "../support/directories.ts";
 import { until } from "../support/until.ts";
 import { open, StatusLog, serve, submit } from "./scenarios/stage.ts";
 
@@ -15,8 +15,7 @@ import { open, StatusLog, serve, submit } from "./scenarios/stage.ts";
 const restored = { code: "ERR_SESSION_EXPIRED", message: expect.stringContaining("restored from an older copy") };
 
 async function service(more: Partial<ServerOptions> = {}) {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-restored-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   const [data, copy] = [join(folder, "data"), join(folder, "copy")];
   const address = "memory://server";
   const transport = createMemoryTransport();

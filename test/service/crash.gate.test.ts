@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "hawser/client";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { ChildServer, freePort } from "../support/child-server.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { readJournal } from "../support/journal.ts";
 import { anySeed } from "../support/seed.ts";
@@ -21,8 +19,7 @@ const IN_FLIGHT = 12;
 /** A small number, so that many kills hit a snapshot. */
 const SNAPSHOT_ENTRIES = 40;
 
-const directory = mkdtempSync(join(tmpdir(), "hawser-crash-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = sharedDirectory();
 
 test(`${KILLS} kills under load from ${CLIENTS} clients`, async () => {
   const seed = anySeed();

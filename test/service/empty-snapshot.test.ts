@@ -1,15 +1,12 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { connect } from "hawser/client";
 import { type ServerOptions, type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 
 /** Gives a counter seven commands, and returns the count after a clean stop, with the types of the reports. */
 async function countAfterStop(own: Partial<StateMachine>, more: Partial<ServerOptions> = {}) {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-empty-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const reports: string[] = [];
   let count = 0;
   const start = () => {

@@ -1,20 +1,12 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { connect } from "hawser/client";
 import { restoreBackup, type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 
 const DAY_MS = 86_400_000;
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-move-test-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
-}
 
 /** A command sets two timers, one of them beyond the range of `setTimeout`, and adds work with a single attempt. */
 async function serve(directory: string, address: string, events: string[]) {

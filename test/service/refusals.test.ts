@@ -5,8 +5,9 @@ import { type ConnectOptions, connect } from "hawser/client";
 import { type ServerOptions, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
-import { afterEach, describe, expect, onTestFinished, test } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
 import { newestVersion, versions } from "../../generated/protocol/versions.ts";
+import { newDirectory } from "../support/directories.ts";
 import { Notebook } from "../support/notebook.ts";
 
 const allVersions = `${versions.slice(0, -1).join(", ")} or ${newestVersion}`;
@@ -104,8 +105,7 @@ test("a data directory in use, and free again after a stop", async () => {
 });
 
 test("a data directory that is a file", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-file-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   const file = join(folder, "data");
   writeFileSync(file, "not a directory");
   await expect(startServer({ ...good, engine: lmdbEngine({ directory: file }) })).rejects.toMatchObject({

@@ -1,9 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { CommandContext } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { Notebook } from "../support/notebook.ts";
 import { until } from "../support/until.ts";
 import { open, serve } from "./scenarios/stage.ts";
@@ -62,8 +60,7 @@ test("a state machine that transfers an empty command does not harm the next one
 });
 
 test("nothing that a careless state machine does with its buffers, or with ours, changes what anybody gets", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-bytes-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const options = { stateMachine: new Careless(), engine: lmdbEngine({ directory }), snapshotEntries: 3 };
   const server = await serve(options);
   const client = await open(server.address);

@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type Client, connect } from "hawser/client";
 import { type ApplyContext, type CommandContext, limits, UnavailableError } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
@@ -9,6 +6,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { changed } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { Pinboard } from "../support/pinboard.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { SharedLog } from "../support/shared-log.ts";
@@ -82,8 +80,7 @@ test("more timers than one entry fires follow in the next entries, without a com
 });
 
 test("a timer that came due while the server was down fires after the start, without any client", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-deadlines-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const first = await serve({ stateMachine: new Punctual(), engine: lmdbEngine({ directory }) });
   const client = await open(first.address);
   await submit(client, `timer a ${HOUR_MS}`);

@@ -5,14 +5,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { limits, type Server } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { slowed } from "../support/slowed-engine.ts";
 import { until } from "../support/until.ts";
 import { open, StatusLog, serve, submit } from "./scenarios/stage.ts";
 
-const directory = mkdtempSync(join(tmpdir(), "hawser-drain-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = sharedDirectory();
 
 /** Delays an engine's proposals. */
 class Gate {

@@ -1,17 +1,14 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { limits, type ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { newestVersion } from "../../generated/protocol/versions.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { slowed } from "../support/slowed-engine.ts";
 import { open, StatusLog, serve, submit } from "./scenarios/stage.ts";
 
-const directory = mkdtempSync(join(tmpdir(), "hawser-sessions-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = sharedDirectory();
 
 test("a server lists its sessions, oldest first, with what is on their way", async () => {
   const server = await serve();

@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { connect } from "hawser/client";
 import {
   type ApplyContext,
@@ -15,6 +12,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { expect, onTestFinished, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { deliverReports } from "../../runtime/server/member/report-delivery.ts";
+import { newDirectory } from "../support/directories.ts";
 import { Journal } from "../support/journal.ts";
 import { until } from "../support/until.ts";
 
@@ -43,8 +41,7 @@ test("a disk that is full for a while is reported, and the command gets into the
 });
 
 test("a client that is refused for the sake of a full disk is told so", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-full-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const server = await startServer({
     memberId: "a",
     address: "tcp://127.0.0.1:0",
@@ -95,8 +92,7 @@ test("an onReport that throws harms nobody", () => {
 });
 
 test("a restart does not report again what the state machine refused before", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-refusals-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const refusalsOfALife = async (line: string | undefined) => {
     const reports: string[] = [];
     const server = await startServer({

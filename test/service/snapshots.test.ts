@@ -1,11 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type ConsensusEngine, type ServerReport, type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
-import { afterEach, expect, onTestFinished, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
+import { newDirectory } from "../support/directories.ts";
 import { Notebook } from "../support/notebook.ts";
 import { open, serve, submit } from "./scenarios/stage.ts";
 
@@ -89,8 +87,7 @@ test.each([
 });
 
 test("commands are applied while a view is stored, and the snapshot has the state of its moment", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-view-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const { engine, saved, goOn } = new PausedSnapshots(lmdbEngine({ directory }), 0);
   const notebook = new ViewedNotebook();
   const server = await serve({ engine, stateMachine: notebook, snapshotEntries: 5 });

@@ -4,8 +4,9 @@ import { Readable } from "node:stream";
 import { restoreBackup, type ServerOptions, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
-import { moveWallClock, newDirectory, undetectableCopy } from "../support/undetectable-copy.ts";
+import { moveWallClock, undetectableCopy } from "../support/undetectable-copy.ts";
 
 const schemaOf = (edition: number) => `service: till
 edition: ${edition}

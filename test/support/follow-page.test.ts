@@ -1,14 +1,13 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "./directories.ts";
 import { followPage } from "./follow-page.ts";
 import { root } from "./run-program.ts";
 
 /** Follows a page whose fences are written as `~~~`. Returns its folder. */
 async function follow(text: string): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-page-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   writeFileSync(join(folder, "page.md"), text.replaceAll("~~~", "```"));
   await followPage(relative(root, join(folder, "page.md")), { folder, replace: { 8080: "1234" } });
   return folder;

@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { startAdminEndpoint } from "hawser/admin";
 import { type Server, type ServerOptions, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { onTestFinished } from "vitest";
+import { newDirectory } from "./directories.ts";
 import { operatorToken } from "./operator-stage.ts";
 import { type Outcome, runHawser } from "./run-hawser.ts";
 
@@ -25,8 +25,7 @@ export async function serveThings(
   stateMachine: ServerOptions["stateMachine"],
   engine: ServerOptions["engine"] = memoryEngine(),
 ): Promise<ServedThings> {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-things-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   const server = await startServer({
     memberId: "a",
     address: "tcp://127.0.0.1:0",

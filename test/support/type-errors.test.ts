@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "./directories.ts";
 import { typeErrorsIn } from "./type-errors.ts";
 
 test("each kind of error is found, under the project's own rules", () => {
-  const folder = mkdtempSync(join(import.meta.dirname, "../tmp-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory(join(import.meta.dirname, "../tmp-"));
   const programs = {
     right: "export const count: number = 1;",
     syntax: "export const count: number = (1;",

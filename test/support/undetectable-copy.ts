@@ -1,13 +1,7 @@
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { cpSync } from "node:fs";
+import { basename } from "node:path";
 import { onTestFinished } from "vitest";
-
-export function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-copy-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
+import { newDirectory } from "./directories.ts";
 
 /** Copies a store without its home mark. No server can tell it from the original, as with the snapshot of a disk. */
 export function undetectableCopy(directory: string): string {

@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { connect } from "hawser/client";
 import { type ConsensusEngine, restoreBackup, type Server, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -8,6 +5,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { AnyMessage } from "../support/build-service.ts";
 import { build, clubOf, DAY_MS, mail, type Own, runner, schemaOf } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 
 const built = await build(schemaOf(1));
 
@@ -34,8 +32,7 @@ test("a backup and a restore keep failed jobs, lines and repetitions", async () 
     return ["x", "y", "z"].map((to) => work.inOrder("line", mail(to)));
   });
   await expect.poll(() => keptBy(original).figures).toMatchObject({ failedJobs: 1, queuedJobs: 2, repeatingTimers: 2 });
-  const directory = mkdtempSync(join(tmpdir(), "hawser-club-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   expect(await restoreBackup(lmdbEngine({ directory }), original.backup())).toMatchObject({ workCount: 2 });
 
   await using restored = await start(lmdbEngine({ directory }));
@@ -78,8 +75,7 @@ test("repetitions go on after a restore that moves the deadlines back", async ()
   await expect.poll(() => keptBy(original).figures, { timeout: 10_000 }).toMatchObject({ failedTimers: 1 });
   await runner((command) => client.submit(command))(({ timers }) => timers.tick.repeat(4, { everyMs: DAY_MS }));
   aheadMs = 0;
-  const directory = mkdtempSync(join(tmpdir(), "hawser-club-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const { timeRepair } = await restoreBackup(lmdbEngine({ directory }), original.backup());
   expect(timeRepair).toMatchObject({ movesDeadlines: true });
   await client.close();

@@ -12,10 +12,11 @@ import { jobsCommand } from "../../cli/state/jobs-and-timers.ts";
 import { type AnyMessage, writeService } from "../support/build-service.ts";
 import { Child } from "../support/child-process.ts";
 import { build, clubOf, count, mail, type Own, schemaOf, type Types } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { SharedLog } from "../support/shared-log.ts";
-import { newDirectory, type ServedClub, serve, TOKEN, withoutProgress } from "./served-club.ts";
+import { type ServedClub, serve, TOKEN, withoutProgress } from "./served-club.ts";
 
 // Tests hawser rows, work and timers, and what hawser log, upgrade and compact say about system tables.
 

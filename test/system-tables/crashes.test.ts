@@ -6,8 +6,9 @@ import { describe, expect, test, vi } from "vitest";
 import { readinessOf } from "../../runtime/admin/readiness.ts";
 import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { build, count, type Own, schemaOf, type Types } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { newDirectory, type ServedClub, serve, TOKEN } from "./served-club.ts";
+import { type ServedClub, serve, TOKEN } from "./served-club.ts";
 
 // Tests what other code may do with a store whose server has crashed, also in a stalled migration.
 

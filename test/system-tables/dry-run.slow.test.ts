@@ -1,8 +1,9 @@
 import type { Passes } from "hawser/service";
 import { describe, expect, test, vi } from "vitest";
 import { build, type Club, count, type Own, schemaOf, type Types } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { newDirectory, serve, TOKEN } from "./served-club.ts";
+import { serve, TOKEN } from "./served-club.ts";
 
 type Step = NonNullable<Passes<Types>["users"]>;
 

@@ -11,8 +11,9 @@ import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { ImportPlan } from "../../cli/state/import-plan.ts";
 import { lastIdAbove } from "../../runtime/protocol/shared/imported-ids.ts";
 import { begin, build, clubOf, count, type Own, schemaOf, type Types } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { newDirectory, type ServedClub, serve, TOKEN, withoutProgress } from "./served-club.ts";
+import { type ServedClub, serve, TOKEN, withoutProgress } from "./served-club.ts";
 
 // Tests what keeps imports and exports from losing or misreading rows.
 

@@ -5,10 +5,10 @@ import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { batchesOf } from "../../cli/state/import-file.ts";
 import { build, clubOf, schemaOf } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { operatorToken } from "../support/operator-stage.ts";
 import { serveThings } from "../support/served-things.ts";
-import { newDirectory } from "./served-club.ts";
 
 const built = await build(schemaOf(1));
 

@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { startAdminEndpoint } from "hawser/admin";
 import { connect } from "hawser/client";
 import { type Server, type ServerOptions, startServer } from "hawser/server";
@@ -9,6 +6,7 @@ import type { ServiceOptions } from "hawser/service";
 import { onTestFinished } from "vitest";
 import type { BuiltService } from "../support/build-service.ts";
 import { type Club, clubOf, type Own, runner, type Types } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 import type { Outcome } from "../support/run-hawser.ts";
 
 export const TOKEN = "the-token-of-the-operator";
@@ -20,12 +18,6 @@ export interface ServedClub {
   readonly directory: string;
   readonly run: Club["run"];
   stop(): Promise<void>;
-}
-
-export function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-state-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
 }
 
 /** Leaves out an import's lines of progress, which it prints for a small file only on a busy machine. */

@@ -1,6 +1,4 @@
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { cpSync } from "node:fs";
 import { connect } from "hawser/client";
 import { type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -10,6 +8,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { MIGRATOR, type Migrator } from "../../runtime/protocol/replicated/migrator.ts";
 import type { BuiltService } from "../support/build-service.ts";
 import { build, clubOf, count, mail, type Own, runner, schemaOf, type Types } from "../support/club.ts";
+import { newDirectory } from "../support/directories.ts";
 import { until } from "../support/until.ts";
 
 // Tests system tables on a server with a disk: starts of other code, replays, and changes beside commands.
@@ -20,8 +19,7 @@ const down: Passes<Types> = { people: (row, { tables }) => tables.users.put(row)
 const refused = (text: string) => ({ code: "ERR_STATE_MACHINE_VERSION", message: expect.stringContaining(text) });
 
 function newStore(copyOf?: string) {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-club-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   if (copyOf !== undefined) cpSync(copyOf, directory, { recursive: true, filter: (path) => !path.endsWith(".sock") });
   async function start(
     built: BuiltService<Types>,

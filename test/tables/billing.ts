@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type Client, connect } from "hawser/client";
 import { httpApi } from "hawser/http";
 import { type Server, type ServerOptions, type ServerReport, type StateMachine, startServer } from "hawser/server";
@@ -14,6 +11,7 @@ import {
   type BuiltService,
   buildService,
 } from "../support/build-service.ts";
+import { newDirectory } from "../support/directories.ts";
 
 // Releases of a billing service. Version 2 replaces the table `subs` by `plans`, and adds fields, values and messages.
 
@@ -171,8 +169,7 @@ interface Store {
 }
 
 export function newStore(): Store {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-billing-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const start = async ({ built, stateMachine }: Release, options: Partial<ServerOptions> = {}) => {
     const reports: ServerReport[] = [];
     const place = { memberId: "a", address: "tcp://127.0.0.1:0", engine: lmdbEngine({ directory }) };

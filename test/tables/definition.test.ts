@@ -1,8 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { loadStoredSchema } from "../../codegen/schema/stored-schema.ts";
 import { buildService } from "../support/build-service.ts";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 
 const schema = `protocol: club
@@ -35,8 +36,7 @@ test("the definition has the unique indexes, the version of the system tables an
 });
 
 test("a catalog.ts that somebody wrote stays, and the definition still has its catalog", async () => {
-  const folder = mkdtempSync(join(import.meta.dirname, "../tmp-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory(join(import.meta.dirname, "../tmp-"));
   writeFileSync(join(folder, "club.yaml"), schema);
   writeFileSync(join(folder, "catalog.ts"), "// mine\n");
   const options = ["--out", folder, "--emit", "typescript,manual", "--import-extension", ".ts"];

@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "hawser/client";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { type AnyCodec, writeService } from "../support/build-service.ts";
 import { Child } from "../support/child-process.ts";
+import { newDirectory } from "../support/directories.ts";
 import { eventually, until } from "../support/until.ts";
 
 /** Real servers whose heap is far smaller than their limits. */
@@ -15,8 +15,7 @@ const codec: AnyCodec = (await import(join(generated, "codec.ts"))).clientCodec(
 afterAll(() => rmSync(generated, { recursive: true }));
 
 function newStore(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-heap-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   return directory;
 }
 

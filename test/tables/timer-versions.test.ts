@@ -1,13 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { type Handlers, type ServiceOptions, service } from "hawser/service";
 import { testMachine } from "hawser/testing";
-import { expect, expectTypeOf, onTestFinished, test } from "vitest";
+import { expect, expectTypeOf, test } from "vitest";
 import { type AnyTypes, buildService } from "../support/build-service.ts";
+import { newDirectory } from "../support/directories.ts";
 
 /** Version 2 replaces the timer `old` by `fresh`. */
 type Types = AnyTypes<never, never, "old" | "fresh"> & { removedTimers: "old" };
@@ -75,8 +73,7 @@ test("a removed timer needs a handler only while the service can run a version t
 
 test("code without the handler of a removed timer does not take a store in which such a timer waits", async () => {
   const engine = () => lmdbEngine({ directory });
-  const directory = mkdtempSync(join(tmpdir(), "hawser-timers-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const place = { memberId: "a", address: "tcp://127.0.0.1:0", onReport() {} };
   const fresh = () => {};
   const old = alarms({ old() {}, fresh }, { version: 1, schemaVersionOf: () => 1 });

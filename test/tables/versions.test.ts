@@ -10,6 +10,7 @@ import { testMachine } from "hawser/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { decodeTablesMessage } from "../../generated/tables/codec.ts";
 import { type AnyTypes, type BuiltService, buildService } from "../support/build-service.ts";
+import { newDirectory } from "../support/directories.ts";
 import { ScriptedTable } from "../support/scripted-table.ts";
 
 /** Three releases of one service: the second adds a field and replaces a table, the third retires version 1. */
@@ -134,8 +135,7 @@ test("after the upgrade an old client is answered in its version, and a later re
 });
 
 test("a server that is stopped, deployed and started serves its rows in the new version", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-tables-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const answers = [];
   for (const [release, version] of [
     [first, 1],

@@ -1,17 +1,16 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { runbookLink } from "../../runtime/server/monitoring/runbook.ts";
+import { sharedDirectory } from "../support/directories.ts";
 import { type AlertScenario, alertScenarios, SCRAPES_A_MINUTE, type SeriesOverTime } from "./alert-scenarios.ts";
 import { alerts } from "./alerts.ts";
 import { dashboard } from "./dashboard.ts";
 import { alertRules, anchorOf } from "./documents.ts";
 
 const PROGRAM = "promtool";
-const folder = mkdtempSync(join(tmpdir(), "hawser-alerts-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 test.each(alerts)("$name is heard in one scenario, and not before or after the trouble", ({ name }) => {
   const told = alertScenarios.filter(({ alert, heardAt }) => alert === name && heardAt.length > 0);

@@ -1,5 +1,4 @@
-import { createWriteStream, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { createWriteStream } from "node:fs";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
@@ -8,16 +7,11 @@ import { restoreBackup, type ServerOptions, type StateMachine, startServer } fro
 import { lmdbEngine } from "hawser/server/lmdb";
 import { replay } from "hawser/testing";
 import { expect, onTestFinished, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { codec, shop } from "./shop.ts";
 
 const seat = (name: string) => ({ type: "Seat", seat: name }) as const;
 const KEY = { idempotencyKey: "k" };
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-replay-test-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
-}
 
 async function serve(directory: string, options: Partial<ServerOptions> = {}) {
   const engine = lmdbEngine({ directory });

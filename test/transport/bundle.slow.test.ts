@@ -1,10 +1,10 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { build } from "esbuild";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { describeWithEtcd, newPrefix, startEtcd } from "../support/real-etcd.ts";
 
 /** Tests servers that esbuild has bundled, in a folder that has only the packages with native code. */
@@ -12,8 +12,7 @@ const root = join(import.meta.dirname, "../..");
 
 describe.each(["cjs", "esm"] as const)("a bundle in the format %s", (format) => {
   async function run(program: string, installed: readonly string[], external: string[] = []): Promise<string> {
-    const folder = mkdtempSync(join(tmpdir(), "hawser-bundle-"));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const folder = newDirectory();
     const outfile = join(folder, format === "cjs" ? "server.cjs" : "server.mjs");
     await build({
       stdin: { contents: program, resolveDir: root },

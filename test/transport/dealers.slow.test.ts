@@ -1,6 +1,4 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { connect } from "hawser/client";
@@ -13,6 +11,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { Dealer, Request } from "zeromq";
 import type { Listener } from "../../runtime/transport/transport.ts";
 import { clientKeys, serverKeys } from "../support/curve-ends.ts";
+import { newDirectory } from "../support/directories.ts";
 import { portIn } from "../support/interop.ts";
 import { compileJava, isJavaMissing, javaCommand, mavenJars, outputOf } from "../support/java.ts";
 import { TcpProxy } from "../support/proxy.ts";
@@ -73,8 +72,7 @@ describe.each([
   });
 
   test.skipIf(isJavaMissing())("JeroMQ gets its answers (needs javac and mvn)", async () => {
-    const classes = mkdtempSync(join(tmpdir(), "hawser-dealer-"));
-    onTestFinished(() => rmSync(classes, { recursive: true }));
+    const classes = newDirectory();
     const jars = await mavenJars("org.zeromq:jeromq:0.6.0");
     await compileJava([join(import.meta.dirname, "EchoedDealer.java")], classes, jars);
     await expectEchoes((args) => outputOf(javaCommand([classes, ...jars], "EchoedDealer", ...args)));

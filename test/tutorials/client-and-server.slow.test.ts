@@ -1,17 +1,16 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { type Ended, followPage } from "../support/follow-page.ts";
 import { root } from "../support/run-program.ts";
 
 const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
 test.each(["zeromq", "zmtp"])("the tutorial for a client and a server works as printed on %s", async (transport) => {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-tutorial-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   const project = join(folder, "counter");
   await followPage("docs/tutorials/client-and-server.md", {
     folder,

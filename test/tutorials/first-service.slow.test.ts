@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
 import { copyClone } from "../support/copy-clone.ts";
+import { newDirectory } from "../support/directories.ts";
 import { followPage } from "../support/follow-page.ts";
 import { useRegistry } from "../support/registry.ts";
 import { root } from "../support/run-program.ts";
@@ -12,8 +12,7 @@ import { root } from "../support/run-program.ts";
 useRegistry();
 
 test("the tutorial for a first service works as printed, and its programs have no error of types", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-tutorial-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   copyClone(join(folder, "hawser"));
   const [address, httpAddress] = [`tcp://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
   await followPage("docs/tutorials/first-service.md", {

@@ -1,19 +1,19 @@
 /** The recipes, and the guides to files and to search, with the code that they show. */
 import { spawnSync } from "node:child_process";
 import { createHmac } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { startService } from "hawser";
 import { testApp, testService } from "hawser/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 import { describeWithS3, s3Server } from "../support/s3-server.ts";
 
 /** Writes the schema and the named programs of a guide into a folder, and checks their types. */
 async function follow(guide: string) {
-  const folder = mkdtempSync(join(root, "test/tmp-guide-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, maxRetries: 5 }));
+  const folder = newDirectory(join(root, "test/tmp-guide-"));
   const text = readFileSync(join(root, "docs/services", guide), "utf8");
   for (const [, name = "schema.yaml", code = ""] of text.matchAll(/```(?:yaml|ts (\S+))\n([\s\S]*?)```/g))
     writeFileSync(join(folder, name), code);

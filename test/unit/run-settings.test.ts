@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { Settings } from "../../runtime/run/settings.ts";
 import { parseUsers } from "../../runtime/run/users-file.ts";
+import { newDirectory } from "../support/directories.ts";
 
 describe("settings", () => {
   test("a flag wins over a variable, and that over a default; an empty variable is not set", () => {
@@ -33,8 +33,7 @@ describe("settings", () => {
   });
 
   test("a secret can be in a file, whose path no message repeats", () => {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-secret-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = newDirectory();
     writeFileSync(join(directory, "secret"), "\uFEFF pass word\r\n");
     expect(new Settings([], { ETCD_PASSWORD_FILE: join(directory, "secret") }, {}).text("etcdPassword")).toBe(
       " pass word",

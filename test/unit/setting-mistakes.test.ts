@@ -1,10 +1,9 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { service } from "hawser/service";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { ignoreForeignVariables } from "../../runtime/run/foreign-variables.ts";
 import { httpAddressOf, originsOf } from "../../runtime/run/http-settings.ts";
 import { checkNearMisses } from "../../runtime/run/near-misses.ts";
@@ -13,6 +12,7 @@ import { settingNames, settingOf } from "../../runtime/run/setting-table.ts";
 import { Settings } from "../../runtime/run/settings.ts";
 import { settingNear } from "../../runtime/run/variables.ts";
 import { buildService } from "../support/build-service.ts";
+import { newDirectory } from "../support/directories.ts";
 import { Notebook } from "../support/notebook.ts";
 
 function read(environment: NodeJS.ProcessEnv, { args = [] as string[], defaults = {}, program = {} } = {}): Settings {
@@ -22,8 +22,7 @@ function read(environment: NodeJS.ProcessEnv, { args = [] as string[], defaults 
 }
 
 function inFolder(name: string): string {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-settings-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   return join(folder, name);
 }
 

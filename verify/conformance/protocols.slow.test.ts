@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { emitKaitai, ksyId } from "../../codegen/emit/kaitai/emit-kaitai.ts";
 import { fieldId } from "../../codegen/emit/kaitai/names.ts";
@@ -10,6 +9,7 @@ import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { stepsWithin } from "../../codegen/model/bit-layout.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { rawOf } from "../../codegen/model/scaling.ts";
+import { sharedDirectory } from "../../test/support/directories.ts";
 import { tries } from "../../test/support/effort.ts";
 import { otherSteps, type ProtocolFrame, protocolFrames, protocolNames } from "../../test/support/protocol-frames.ts";
 import { RandomFrames } from "../../test/support/random-frame.ts";
@@ -21,8 +21,7 @@ import { languages, writeReaders } from "./languages.ts";
 import { BuildError, run } from "./run-command.ts";
 
 /** Tests readers from Kaitai Struct with existing protocols, and with frames from their specifications. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-kaitai-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const all = [...protocolNames, otherSteps];
 

@@ -1,7 +1,7 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { onTestFinished, test } from "vitest";
+import { test } from "vitest";
+import { newDirectory } from "../../test/support/directories.ts";
 import { root } from "../../test/support/run-program.ts";
 import { edited } from "../shared/mutated-copy.ts";
 import { expectNoViolation, expectViolation } from "./expect-violation.ts";
@@ -11,8 +11,7 @@ test.each(Object.entries(plantedBugs))("the check %s fails only with its planted
   const options = { plan: bug.plan, only: bug.only, steps: 40 };
   await expectNoViolation({ ...options, sources: root, worlds: [1] });
 
-  const sources = mkdtempSync(join(tmpdir(), "hawser-planted-"));
-  onTestFinished(() => rmSync(sources, { recursive: true }));
+  const sources = newDirectory();
   symlinkSync(join(root, "node_modules"), join(sources, "node_modules"));
   for (const path of ["package.json", "cli", "codegen", "generated", "runtime", "schema", "test/support"])
     cpSync(join(root, path), join(sources, path), { recursive: true });

@@ -6,6 +6,7 @@ import { NAMED_AFTER_MS } from "../../../runtime/protocol/member/stuck-calls.ts"
 import { limits } from "../../../runtime/server/limits.ts";
 import { problemsOf } from "../../../runtime/server/monitoring/problems.ts";
 import { freePort } from "../../support/child-server.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { HeldBuild } from "../../support/held-build.ts";
 import { describeWithEtcd, newPrefix, startEtcd } from "../../support/real-etcd.ts";
 import { type Build, Project, type Untyped } from "../../support/short-project.ts";
@@ -13,7 +14,6 @@ import { eventually, until } from "../../support/until.ts";
 import {
   BY_PRICE,
   filledShelf,
-  newDirectory,
   ROW_COUNT,
   ROWS_PER_PRICE,
   type Shelf,

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Server } from "hawser/server";
-import { newDirectory } from "../shelf.ts";
+import { newDirectory } from "../../support/directories.ts";
 
 /** The digest of each file below a directory, by its path. */
 export function contentOf(directory: string): Readonly<Record<string, string>> {

@@ -3,10 +3,10 @@ import { basename, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../../examples/cluster/etcd-process.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { describeWithEtcd, newPrefix } from "../../support/real-etcd.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 import { Cluster, checkpointsIn, flipBit, largestFileIn, NAMES } from "../cluster.ts";
-import { newDirectory } from "../shelf.ts";
 import { contentOf } from "./files.ts";
 
 /** A busy machine prints progress. */

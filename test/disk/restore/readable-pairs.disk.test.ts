@@ -11,8 +11,8 @@ import {
 } from "../../../runtime/server/backup/salvage/readable-pairs.ts";
 import { openRocksStore } from "../../../runtime/state/files/rocks-store.ts";
 import { compareKeys, type Key } from "../../../runtime/state/tree.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { tries } from "../../support/effort.ts";
-import { newDirectory } from "../shelf.ts";
 
 const hashOf = (text: string) => createHash("sha512").update(text).digest("base64");
 

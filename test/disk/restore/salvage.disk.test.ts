@@ -5,10 +5,11 @@ import type { ServerOptions } from "hawser/server";
 import { expect, test } from "vitest";
 import { SnapshotFiles } from "../../../runtime/engine/etcd/snapshots/snapshot-files.ts";
 import { openDirectorySource } from "../../../runtime/engine/inspection/index.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 import type { Build, Untyped } from "../../support/short-project.ts";
 import { checkpointsIn } from "../ledger.ts";
-import { BY_PRICE, newDirectory, shelfBuild, startShelf } from "../shelf.ts";
+import { BY_PRICE, shelfBuild, startShelf } from "../shelf.ts";
 import { contentOf } from "./files.ts";
 
 const IDS = Array.from({ length: 2_000 }, (_, position) => position + 1);

@@ -6,12 +6,13 @@ import { cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from
 import { join } from "node:path";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
 import { freePort } from "../../support/child-server.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
 import { describeWithEtcd, newPrefix, startEtcd } from "../../support/real-etcd.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 import type { Build } from "../../support/short-project.ts";
 import { eventually, until } from "../../support/until.ts";
-import { BY_PRICE, newDirectory, shelfBuild, startShelf } from "../shelf.ts";
+import { BY_PRICE, shelfBuild, startShelf } from "../shelf.ts";
 import { backupFileOf } from "./files.ts";
 import { killRestore } from "./killed-restore.ts";
 

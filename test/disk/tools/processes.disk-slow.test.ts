@@ -8,6 +8,7 @@ import { etcdEngine } from "hawser/server/etcd";
 import { expect, onTestFinished, test } from "vitest";
 import { freePort } from "../../support/child-server.ts";
 import { DevProject } from "../../support/dev-project.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { HeldBuild } from "../../support/held-build.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
 import { operatorToken } from "../../support/operator-stage.ts";
@@ -18,7 +19,6 @@ import { eventually, until } from "../../support/until.ts";
 import {
   BY_PRICE,
   filledShelf,
-  newDirectory,
   ROW_COUNT,
   ROWS_PER_PRICE,
   shelfBuild,

@@ -2,8 +2,9 @@
 import { cpSync, linkSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { newDirectory } from "../../support/directories.ts";
 import { runHawser } from "../../support/run-hawser.ts";
-import { BY_PRICE, filledShelf, newDirectory, ROW_COUNT, shelfBuild, startShelf, storesIn } from "../shelf.ts";
+import { BY_PRICE, filledShelf, ROW_COUNT, shelfBuild, startShelf, storesIn } from "../shelf.ts";
 
 /** Without repetitions, so that compression leaves it readable. */
 const SECRET = "Zq7xK2vW9pLm";

@@ -1,8 +1,7 @@
-import { cpSync, mkdtempSync, readdirSync, rmSync, truncateSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readdirSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { CallMarks } from "../../../runtime/engine/call-marks.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import { marksWith, SkipPlan } from "../../../runtime/protocol/member/skip-plan.ts";
@@ -10,6 +9,7 @@ import { type CallFacts, InterruptionPolicy, verdictOn } from "../../../runtime/
 import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { SkippedCalls } from "../../../runtime/protocol/replicated/skipped-calls.ts";
 import { callName, checkSkipCalls, parseCallName } from "../../../runtime/server/watchdog/call-names.ts";
+import { newDirectory } from "../../support/directories.ts";
 
 const call = { handler: "commands.Pay", index: 5, id: 9, epoch: 77 };
 const NONE = { skips: [], refuseEntries: [] };
@@ -103,8 +103,7 @@ describe("the file of marks", () => {
   const marks = { suspect: { ...call, id: 10 }, stuck: [call], skipped: [{ ...call, handler: "é/".repeat(300) }] };
 
   function newFile() {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-marks-"));
-    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const directory = newDirectory();
     const file = new CallMarks(directory);
     file.store(marks);
     return { directory, file };

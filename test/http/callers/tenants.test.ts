@@ -1,8 +1,5 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { request } from "node:http";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type ConnectOptions, connect } from "hawser/client";
 import { httpApi, type Visitor } from "hawser/http";
 import { generateKeyPair } from "hawser/keys";
@@ -18,6 +15,7 @@ import { encodeChunk } from "../../../runtime/protocol/replicated/entry-format.t
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { callerText } from "../../../runtime/protocol/shared/caller-context.ts";
 import { buildService } from "../../support/build-service.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { SharedLog } from "../../support/shared-log.ts";
 import { until } from "../../support/until.ts";
 import { useLimits } from "../../support/use-limits.ts";
@@ -75,8 +73,7 @@ async function start(own: { readonly [Name in keyof ServerOptions]?: ServerOptio
 
 /** Starts servers on one directory, each after a clean stop of the one before. */
 function onDisk() {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-tenants-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   let last: Awaited<ReturnType<typeof start>> | undefined;
   return async (own: Parameters<typeof start>[0] = {}) => {
     await last?.server.snapshot();

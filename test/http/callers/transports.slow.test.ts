@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "hawser/client";
 import { generateKeyPair } from "hawser/keys";
@@ -7,6 +6,7 @@ import { webSocket } from "hawser/transport/websocket";
 import { exportJWK, generateKeyPair as generateSigningKeys, SignJWT } from "jose";
 import { expect, onTestFinished, test } from "vitest";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
 import { ServiceProcess } from "../../support/running-service.ts";
 import { eventsOf, post } from "../stage.ts";
@@ -64,8 +64,7 @@ const json = (value: unknown) => JSON.stringify(value, (_, part) => (typeof part
 const codeOf = (error: unknown) => (error as { readonly code: string }).code;
 
 async function start() {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-callers-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, maxRetries: 5 }));
+  const directory = newDirectory();
   const path = (name: string) => join(directory, name);
   const [serverKeys, signing] = [generateKeyPair(), await generateSigningKeys("ES256")];
   const keys = Object.fromEntries(names.map((name) => [name, generateKeyPair()]));

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { SettingValues } from "hawser/run";
@@ -7,6 +7,7 @@ import { settingNames, settingOf } from "../../../runtime/run/setting-table.ts";
 import { cleaned, shellProblem } from "../../../runtime/run/variables.ts";
 import { api } from "../../../templates/typescript/src/generated/http.ts";
 import { warehouse } from "../../../templates/typescript/src/warehouse.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { fileWith, jwks, Signer, serve, startMirror } from "./stage.ts";
 
 /** Runs what the manual and examples/jwt say about JWTs. Only the places of the keys are replaced. */
@@ -237,8 +238,7 @@ test("one issuer may have commas", async () => {
 });
 
 test("the example combines JWTs with guests and API keys, and a wrong token makes no guest", async () => {
-  const folder = mkdtempSync(join(root, "test/tmp-example-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory(join(root, "test/tmp-example-"));
   const program = (/```ts\n(import \{ type FindUser, jwtUsers.*?)```/s.exec(page)?.[1] ?? "")
     .replace("./generated/", `${pathToFileURL(root)}/templates/typescript/src/generated/`)
     .replace("https://login.example.com/jwks.json", await serve((_, response) => response.end(jwks(signer))))

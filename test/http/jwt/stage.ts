@@ -1,9 +1,8 @@
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, connect } from "hawser/client";
 import { type SettingValues, type StartServiceOptions, startService } from "hawser/run";
@@ -11,6 +10,7 @@ import { service } from "hawser/service";
 import { webSocket } from "hawser/transport/websocket";
 import { SignJWT } from "jose";
 import { onTestFinished } from "vitest";
+import { newDirectory } from "../../support/directories.ts";
 import type { LogLine } from "../../support/running-service.ts";
 import { api } from "./generated/http.ts";
 import { definition } from "./generated/service.ts";
@@ -149,10 +149,4 @@ export async function startMirror(given: SettingValues, options: Partial<StartSe
       return { ended: Promise.all([response.text(), answers.next().catch(({ code }) => code)]) };
     },
   };
-}
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-jwt-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, maxRetries: 5 }));
-  return directory;
 }

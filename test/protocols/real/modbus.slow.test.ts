@@ -1,11 +1,10 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { runCommand } from "../../../cli/command.ts";
 import { generateCommand } from "../../../cli/generate/generate.ts";
 import { plain } from "../../../codegen/paint.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { anySeed } from "../../support/seed.ts";
 import { lacks } from "./programs.ts";
 
@@ -14,8 +13,7 @@ const seed = anySeed();
 test.skipIf(lacks("gcc", "python3", "../include/modbus/modbus.h"))(
   `a generated client reads libmodbus over a pseudo-terminal with noise (HAWSER_SEED=${seed})`,
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), "hawser-modbus-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = newDirectory();
     const here = (path: string) => join(import.meta.dirname, path);
     const output = { print: () => {}, printError: console.error, paint: plain, paintError: plain };
     const args = [here("../../../schema/protocols/modbus-rtu.yaml"), "--out", folder, "--emit", "python"];

@@ -1,9 +1,10 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { OwnedProcess } from "../../../examples/owned-process.ts";
 import { freePort } from "../../support/child-server.ts";
+import { sharedDirectory } from "../../support/directories.ts";
 import { hex, ipv4, pcap } from "../../support/make-capture.ts";
 import { root, runProgram } from "../../support/run-program.ts";
 import { shippedSchema } from "../../support/shipped-codecs.ts";
@@ -13,8 +14,7 @@ import { lacks, run, startMosquitto } from "./programs.ts";
 const page = ["docs/protocols/existing.md", "docs/protocols/captures.md"]
   .map((path) => readFileSync(join(root, path), "utf8"))
   .join("\n");
-const folder = mkdtempSync(join(root, "test/tmp-page-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(root, "test/tmp-page-"));
 for (const name of ["mqtt", "mqtt5"]) cpSync(shippedSchema(name), join(folder, `${name}.yaml`));
 
 /** Runs the command of the page that has this name, up to a pipe. */

@@ -1,8 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { hexOf } from "../../../codegen/interpret/value.ts";
 import { loadCodec } from "../../../codegen/load-codec.ts";
 import { baseOf, fieldsOf, isProperty, typeNamed } from "../../../codegen/model/measure.ts";
@@ -11,6 +9,7 @@ import { framedMessage } from "../../../codegen/plan/framed-messages.ts";
 import * as wire from "../../../runtime/wire/index.ts";
 import { checkedSchema } from "../../../verify/conformance/codecs/schemas.ts";
 import { type BuiltCodec, codecsOf } from "../../support/build-codec.ts";
+import { sharedDirectory } from "../../support/directories.ts";
 import { RandomMessages } from "../../support/random-message.ts";
 import { anySeed } from "../../support/seed.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
@@ -20,8 +19,7 @@ const seed = anySeed();
 const { document, model } = checkedSchema("schema/protocols/rtcm3.yaml", 0);
 const codec = codecsOf(document, loadCodec(model, wire, {})).get("rtcm") as BuiltCodec;
 const numbers = Object.values(document.messages["rtcm"] ?? {}).flatMap(({ tag = [] }) => tag);
-const folder = mkdtempSync(join(tmpdir(), "hawser-rtcm-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 type Values = Readonly<Record<string, unknown>>;
 

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { freePort } from "../../support/child-server.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../../support/real-etcd.ts";
 import { ServiceProcess } from "../../support/running-service.ts";
-import { newDirectory } from "../../support/undetectable-copy.ts";
 import { clientOf, order, post } from "../programs/stock/busy-day.ts";
 import { commit90adba7d, describeWithReleasedSources } from "../released-code.ts";
 

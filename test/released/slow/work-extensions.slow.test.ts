@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { extendAttempt, type WorkAttempt } from "hawser/client";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../../support/directories.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
 import { ServiceProcess } from "../../support/running-service.ts";
 import { clientOf, order, rowsOf, workerOf } from "../programs/stock/busy-day.ts";
@@ -14,8 +13,7 @@ describeWithReleasedSources(commit8c7fee1, "an extension of a time limit meets 8
     ["old", "new"],
     ["new", "old"],
   ] as const)("the %s code refuses it without harm, and the %s code computes the same digests", async (...codes) => {
-    const DATA = mkdtempSync(join(tmpdir(), "hawser-extensions-"));
-    onTestFinished(() => rmSync(DATA, { recursive: true }));
+    const DATA = newDirectory();
     const events: string[] = [];
     for (const code of codes) {
       const folder = code === "old" ? sources() : join(import.meta.dirname, "..");

@@ -1,10 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { freePort } from "../../support/child-server.ts";
+import { newDirectory } from "../../support/directories.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../../support/real-etcd.ts";
 import { ServiceProcess } from "../../support/running-service.ts";
@@ -43,8 +42,7 @@ describeWithReleasedSources(commit8c7fee1, "the key of a job outlives a run of 8
     ["a kill", "SIGKILL", 0],
     ["more starts than the store remembers epochs", "SIGTERM", 65],
   ] as const)("after %s", async (_, signal, starts) => {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-key-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = newDirectory();
     for (let count = 0; count < starts; count++) {
       const options = { memberId: "node-1", address: "tcp://127.0.0.1:0", logFormatMax: 2, onReport() {} } as const;
       await using server = await startServer({ ...options, engine: lmdbEngine({ directory }), stateMachine: stock(1) });

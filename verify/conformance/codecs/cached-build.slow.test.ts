@@ -1,12 +1,11 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { cachedBuild } from "./cached-build.ts";
 import { root } from "./schemas.ts";
 
-const parent = mkdtempSync(join(tmpdir(), "hawser-cached-"));
-afterAll(() => rmSync(parent, { recursive: true }));
+const parent = sharedDirectory();
 let builds = 0;
 
 /** Builds in a new folder. The program is the number of the build that made it. */

@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { WireError } from "../../../runtime/wire/index.ts";
 import { buildCodec } from "../../../test/support/build-codec.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { javaCommand, outputOf } from "../../../test/support/java.ts";
 import { run } from "../run-command.ts";
 import { buildInJava } from "./java/java.ts";
@@ -14,8 +14,7 @@ import { checkedSchema, root } from "./schemas.ts";
  * Tests that the cost of a frame is bounded by its size. The tests count memory and calls, so a busy machine changes
  * nothing.
  */
-const folder = mkdtempSync(join(tmpdir(), "hawser-costs-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const costly = checkedSchema("verify/conformance/schemas/costly.yaml", 0);
 const dns = checkedSchema("schema/protocols/dns.yaml", 0);

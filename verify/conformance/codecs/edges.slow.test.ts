@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import type { Value, ValueRecord } from "../../../codegen/interpret/value.ts";
 import { lowerSchema } from "../../../codegen/model/lower.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { awkwardBytes, awkwardTexts, encodingNames, encodingsSchema } from "../../../test/support/encoded-texts.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { run } from "../run-command.ts";
@@ -15,8 +15,7 @@ import { type CheckedSchema, checkedSchema } from "./schemas.ts";
  * Tests what random messages seldom or never have: every byte of every encoding, values that are too deep, and cyclic
  * values.
  */
-const folder = mkdtempSync(join(tmpdir(), "hawser-edges-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 function texts(): CheckedSchema {
   const document = encodingsSchema();

@@ -1,15 +1,14 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { generate } from "../../../codegen/generate.ts";
 import { loadSchema } from "../../../codegen/schema/load.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { pythonTools } from "./python/tools.ts";
 
 /** The typed calls and workers in the packages for Python and Go. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-flows-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 /**
  * A schema without versions, with one call of each kind, and with names that the generated files or their languages

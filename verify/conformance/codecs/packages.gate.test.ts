@@ -1,17 +1,16 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { runCommand } from "../../../cli/command.ts";
 import { generateCommand } from "../../../cli/generate/generate.ts";
 import { packageName } from "../../../codegen/emit/python/names.ts";
 import { plain } from "../../../codegen/paint.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { root } from "./schemas.ts";
 
 /** What a user sees of `hawser generate --emit python,go`, apart from the frames that the conformance run compares. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-packages-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 /** Returns the new output directory, and the warnings. `files` are there before. */
 async function generated(schema: string, files: Readonly<Record<string, string>> = {}): Promise<[string, string]> {

@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { lowerSchema } from "../../../codegen/model/lower.ts";
 import type { Scaling } from "../../../codegen/model/model.ts";
 import { physicalOf, scalingOf } from "../../../codegen/model/scaling.ts";
 import { loadSchema } from "../../../codegen/schema/load.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { run } from "../run-command.ts";
 import { lacks, writePackage } from "./language.ts";
@@ -13,8 +13,7 @@ import { runCodecs } from "./run-codecs.ts";
 import { type CheckedSchema, checkedSchema } from "./schemas.ts";
 
 /** Tests what random messages never have: values between the steps of a scale, and values that are no numbers. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-scales-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const forms = [
   { scale: 0.01 },

@@ -1,19 +1,19 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { service } from "hawser/service";
 import { testMachine } from "hawser/testing";
 import { Project } from "ts-morph";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { generate } from "../../../codegen/generate.ts";
 import { renderDiagnostics } from "../../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../../codegen/schema/load.ts";
 import { billingSchema } from "../../../test/support/billing-schema.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { root } from "./schemas.ts";
 
 /** Every output of a service whose families have answers of the same name, and which writes the refusal `Closed` only once. */
-const folder = mkdtempSync(join(import.meta.dirname, "tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(import.meta.dirname, "tmp-"));
 
 const schema = billingSchema
   .replace("  query:", "    Closed: { tag: 5, doc: It is gone., fields: { account: Id } }\n  query:")

@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { buildCodec } from "../../../test/support/build-codec.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { run } from "../run-command.ts";
 import { lacks, writePackage } from "./language.ts";
 import { checkedSchema } from "./schemas.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "hawser-shared-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 /** Versions 1 and 2 have the same layout, so they share their functions. */
 const schema = checkedSchema("test/codegen/emit/same-layouts.yaml", 0);

@@ -1,15 +1,14 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { generate } from "../../../codegen/generate.ts";
 import { loadSchema } from "../../../codegen/schema/load.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { run } from "../run-command.ts";
 import { complaintsOf, lacks } from "./language.ts";
 
 /** Programs that use the schema's defaults, built with options that projects in C and Rust often have. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-programs-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const schema = `
 protocol: pump

@@ -1,16 +1,15 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import * as fc from "fast-check";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { integerPattern } from "../../../codegen/json/integer-pattern.ts";
 import { parseJson, WireError } from "../../../runtime/wire/index.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { checkedSchemas, root } from "../codecs/schemas.ts";
 import { answersOf } from "./other-languages.ts";
 import { jsonAnswers, sampleSchema } from "./sample.ts";
 import { outcome, type Subject, subjectsOf } from "./subjects.ts";
 
-const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(root, "verify/conformance/codecs/tmp-"));
 
 const [values] = (await subjectsOf(sampleSchema(), folder)) as [Subject];
 const { json } = values;

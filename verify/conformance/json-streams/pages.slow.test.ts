@@ -1,19 +1,19 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { runCommand } from "../../../cli/command.ts";
 import { generateCommand } from "../../../cli/generate/generate.ts";
 import { plain } from "../../../codegen/paint.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { sourceFlags } from "../../../test/support/node-flags.ts";
 import { root } from "../codecs/schemas.ts";
 
 /** Runs the programs and examples of streams and JSON in docs/protocols. */
-const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(root, "verify/conformance/codecs/tmp-"));
 
 /** Returns the warnings. */
 async function generated(out: string, emit: string): Promise<readonly string[]> {

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { WireError } from "../../../runtime/wire/index.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { tries } from "../../../test/support/effort.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
@@ -11,8 +11,7 @@ import { olderSchema, olderTexts } from "./older-texts.ts";
 import { checkJson, checkStream, validatorOf } from "./properties.ts";
 import { outcome, randomFrames, type Subject, subjectsOf } from "./subjects.ts";
 
-const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(root, "verify/conformance/codecs/tmp-"));
 
 const seed = anySeed();
 

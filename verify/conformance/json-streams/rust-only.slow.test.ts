@@ -1,15 +1,12 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { newDirectory } from "../../../test/support/directories.ts";
 import { lacks, packageFolder } from "../codecs/language.ts";
 import { checkedSchema } from "../codecs/schemas.ts";
 import { run } from "../run-command.ts";
 import { buildInRust } from "./rust-program.ts";
 
 test.skipIf(lacks("clippy-driver", "--version"))("the tests in rust-only.rs pass", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-rust-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   const schema = checkedSchema("verify/conformance/json-streams/own-values.yaml", 0);
   const table = `use ${packageFolder(schema)} as own;`;
   const program = await buildInRust(folder, "rust-only.rs", [schema], table, ['--cfg=feature="json"', "--test"]);

@@ -1,12 +1,13 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { generate } from "../../../codegen/generate.ts";
 import { lowerSchema } from "../../../codegen/model/lower.ts";
 import { frameOnLine, WireError } from "../../../runtime/wire/index.ts";
 import { costlyFrames, costlyStreams } from "../../../test/support/costly-streams.ts";
 import { piecesOf } from "../../../test/support/decoded.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { tries } from "../../../test/support/effort.ts";
 import { dataSchema } from "../../../test/support/line-schemas.ts";
 import { anySeed } from "../../../test/support/seed.ts";
@@ -19,8 +20,7 @@ import { buildInRust } from "./rust-program.ts";
 import { outcome, randomFrames, type Subject, subjectsOf } from "./subjects.ts";
 
 /** On damaged streams and on lines, all languages give the same messages and errors, skip the same bytes, and do linear work. */
-const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(root, "verify/conformance/codecs/tmp-"));
 
 const seed = anySeed();
 const random = seededRandom(seed);

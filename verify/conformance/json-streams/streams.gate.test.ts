@@ -1,8 +1,7 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { frameEnd } from "../../../codegen/stream/frame-ends.ts";
 import {
   FrameCutter,
@@ -12,13 +11,13 @@ import {
   messageStream,
 } from "../../../runtime/wire/index.ts";
 import { collectGarbage } from "../../../test/support/collect-garbage.ts";
+import { sharedDirectory } from "../../../test/support/directories.ts";
 import { root } from "../codecs/schemas.ts";
 import { readChunks } from "./properties.ts";
 import { sampleSchema, streamAnswers } from "./sample.ts";
 import { outcome, type Subject, subjectsOf } from "./subjects.ts";
 
-const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(root, "verify/conformance/codecs/tmp-"));
 
 type Readable = Subject & { readonly stream: MessageStream<unknown> };
 const [values, counted, open] = (await subjectsOf(sampleSchema(), folder)) as [Readable, Readable, Subject];

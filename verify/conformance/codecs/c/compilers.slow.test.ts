@@ -1,8 +1,8 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { lowerSchema } from "../../../../codegen/model/lower.ts";
+import { sharedDirectory } from "../../../../test/support/directories.ts";
 import { dataSchema } from "../../../../test/support/line-schemas.ts";
 import { anySeed } from "../../../../test/support/seed.ts";
 import { seededRandom } from "../../../../test/support/seeded-random.ts";
@@ -15,8 +15,7 @@ import { withoutPatterns } from "./c.ts";
 import { Program, warnings } from "./program.ts";
 
 /** The conformance run has gcc. These are the other compilers that must accept the generated C without a warning. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-c-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const subjects = [
   ...checkedSchemas(0),

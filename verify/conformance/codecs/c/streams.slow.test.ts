@@ -1,12 +1,13 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { lowerSchema } from "../../../../codegen/model/lower.ts";
 import { isVersioned } from "../../../../codegen/plan/frame-parts.ts";
 import { byteCount } from "../../../../codegen/stream/frame-ends.ts";
 import { WireError } from "../../../../runtime/wire/index.ts";
 import { costlyFrames, costlyStreams } from "../../../../test/support/costly-streams.ts";
 import { piecesOf } from "../../../../test/support/decoded.ts";
+import { sharedDirectory } from "../../../../test/support/directories.ts";
 import { tries } from "../../../../test/support/effort.ts";
 import { dataSchema } from "../../../../test/support/line-schemas.ts";
 import { anySeed } from "../../../../test/support/seed.ts";
@@ -21,8 +22,7 @@ import { withoutPatterns } from "./c.ts";
 import { Program, sanitized } from "./program.ts";
 
 /** The readers in C give the messages and errors of TypeScript, skip the same bytes, and do linear work. */
-const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory(join(root, "verify/conformance/codecs/tmp-"));
 
 function schemaOf(...parts: Parameters<typeof dataSchema>): CheckedSchema {
   const document = dataSchema(...parts);

@@ -1,10 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { emitJava } from "../../../../codegen/emit/java/emit-java.ts";
 import { lowerSchema } from "../../../../codegen/model/lower.ts";
 import { loadSchema } from "../../../../codegen/schema/load.ts";
+import { newDirectory } from "../../../../test/support/directories.ts";
 import { compileJava, isJavaMissing, javaSources, outputOf } from "../../../../test/support/java.ts";
 import { anySeed } from "../../../../test/support/seed.ts";
 import { runCodecs } from "../run-codecs.ts";
@@ -50,8 +50,7 @@ messages: { packet: { Slug: { tag: 1, doc: Any., fields: { text: ${field} } } } 
 `;
   const loaded = loadSchema(text, "slugs.yaml");
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
-  const folder = mkdtempSync(join(tmpdir(), "hawser-java-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   const main = `public class Main {
   public static void main(String[] args) throws Exception {
     byte[] frame = java.nio.ByteBuffer.allocate(1_000_005).put((byte) 1).putInt(1_000_000).array();

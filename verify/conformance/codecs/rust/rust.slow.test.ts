@@ -1,17 +1,16 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { runCommand } from "../../../../cli/command.ts";
 import { generateCommand } from "../../../../cli/generate/generate.ts";
 import { plain } from "../../../../codegen/paint.ts";
+import { sharedDirectory } from "../../../../test/support/directories.ts";
 import { run } from "../../run-command.ts";
 import { lacks } from "../language.ts";
 import { root } from "../schemas.ts";
 
 /** What a user sees of `hawser generate --emit rust`, apart from the frames that the conformance run compares. */
-const folder = mkdtempSync(join(tmpdir(), "hawser-rust-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = sharedDirectory();
 
 const schema = `
 protocol: meter
