@@ -15,6 +15,7 @@ import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { type BuiltCodec, codecsOf } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
+import { documentOf } from "../support/document-of.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
 import { anySeed } from "../support/seed.ts";
@@ -155,12 +156,6 @@ async function build(document: SchemaDocument, file: string): Promise<Built> {
   const codecs = codecsOf(document, await import(join(target, "codec.ts")));
   const arbitraries: Built["arbitraries"] = await import(join(target, "arbitraries.ts"));
   return { model: lowerSchema(document), codecs, arbitraries };
-}
-
-function documentOf(text: string, file = "schema.yaml"): SchemaDocument {
-  const loaded = loadSchema(text, join(root, file));
-  if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("; "));
-  return loaded.document;
 }
 
 /** Whether each union and enum has at least one value in each version. Otherwise no value can be made. */

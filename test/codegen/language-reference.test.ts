@@ -15,6 +15,7 @@ import { rules } from "../../codegen/schema/rules.ts";
 import type { OwnType } from "../../runtime/wire/own-type.ts";
 import { buildCodec } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
+import { documentOf } from "../support/document-of.ts";
 
 const read = (page: string) => readFileSync(new URL(`../../docs/${page}`, import.meta.url), "utf8");
 const reference = ["schema", "schema-types", "schema-frames", "schema-bits"]
@@ -152,9 +153,3 @@ messages: { packet: { Long: { tag: 0x68, doc: Any., fields: { body: { type: "${o
     expect(() => netstring.read(target, 2, end)).toThrow("does not begin with a length");
   });
 });
-
-function documentOf(text: string) {
-  const loaded = loadSchema(text, "schema.yaml");
-  if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
-  return loaded.document;
-}

@@ -5,6 +5,7 @@ import { lowerSchema } from "../../codegen/model/lower.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { schemaLengthMax } from "../../codegen/schema/schema-source.ts";
+import { documentOf } from "../support/document-of.ts";
 import { tries } from "../support/effort.ts";
 import { minimalSchema } from "./minimal-schema.ts";
 import { ownSchemas, protocolSchemas } from "./project-schemas.ts";
@@ -14,12 +15,6 @@ const root = new URL("../../", import.meta.url);
 function rendered(text: string): string {
   const result = loadSchema(text, "bad.yaml");
   return result.ok ? "" : renderDiagnostics(result.diagnostics);
-}
-
-function documentOf(text: string) {
-  const result = loadSchema(text, "good.yaml");
-  if (!result.ok) throw new Error(renderDiagnostics(result.diagnostics));
-  return result.document;
 }
 
 describe("loadSchema", () => {

@@ -18,6 +18,7 @@ import { loadSchema } from "../../codegen/schema/load.ts";
 import { newestVersion } from "../../generated/protocol/versions.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
+import { documentOf } from "../support/document-of.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
 import { anySeed } from "../support/seed.ts";
@@ -380,12 +381,6 @@ async function protocolManual(name: string): Promise<Manual> {
 /** The schema's own functions. */
 async function functionsOf(file: string, { functions }: SchemaDocument): Promise<OwnFunctions> {
   return functions === undefined ? {} : loadFunctions(join(root, file), functions);
-}
-
-function documentOf(text: string, file: string): SchemaDocument {
-  const loaded = loadSchema(text, join(root, file));
-  if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
-  return loaded.document;
 }
 
 /** A manual that is parsed at the first use, so that a manual with errors only fails the tests that use it. */

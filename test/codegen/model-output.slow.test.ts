@@ -7,8 +7,8 @@ import { generate } from "../../codegen/generate.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { modelOf, readModel } from "../../codegen/model/read-model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
-import { loadSchema } from "../../codegen/schema/load.ts";
 import { newDirectory } from "../support/directories.ts";
+import { documentOf } from "../support/document-of.ts";
 import { composingSchemas, emittedSchemas, ownSchemas, protocolSchemas, rareSchema } from "./project-schemas.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -93,10 +93,4 @@ function modelText(document: SchemaDocument, sourceName: string): string {
   const [file] = generate(document, options);
   expect(file?.name).toBe(`${document.protocol}.model.json`);
   return file?.text ?? "";
-}
-
-function documentOf(text: string, file = "schema.yaml"): SchemaDocument {
-  const loaded = loadSchema(text, join(root, file));
-  if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("; "));
-  return loaded.document;
 }

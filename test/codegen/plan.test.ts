@@ -9,19 +9,13 @@ import { planDecoder } from "../../codegen/plan/plan-decoder.ts";
 import { planEncoderProgram } from "../../codegen/plan/plan-encoder-program.ts";
 import { planSizes } from "../../codegen/plan/plan-sizes.ts";
 import { shapesOf } from "../../codegen/plan/shapes.ts";
-import { loadSchema } from "../../codegen/schema/load.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { buildCodec } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
+import { documentOf } from "../support/document-of.ts";
 
 /** What the plan decides, as the TypeScript codec prints it. The interpreter must read each frame alike. */
 const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
-
-function documentOf(text: string) {
-  const loaded = loadSchema(text, "plan.yaml");
-  if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
-  return loaded.document;
-}
 
 /** The codec of the family `any`. Its functions return the text of an error. */
 async function codecOf(text: string, functions: OwnFunctions = {}) {

@@ -22,6 +22,7 @@ import { loadSchema } from "../../codegen/schema/load.ts";
 import { parseVectors, withDefaults } from "../../verify/conformance/vector-files.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
+import { documentOf } from "../support/document-of.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
 import { RandomMessages } from "../support/random-message.ts";
@@ -247,11 +248,4 @@ function edited(text: string, edits: RandomEdits): SchemaDocument | undefined {
   for (let count = 0; count < 3; count++) edits.edit(data);
   const loaded = loadSchema(stringify(data, { aliasDuplicateObjects: false }), "schema.yaml");
   return loaded.ok ? loaded.document : undefined;
-}
-
-function documentOf(text: string, file: string): SchemaDocument {
-  const loaded = loadSchema(text, join(root, file));
-  if (!loaded.ok)
-    throw new Error(`${file} is no schema: ${loaded.diagnostics.map(({ message }) => message).join("; ")}`);
-  return loaded.document;
 }

@@ -1,7 +1,7 @@
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
-import { loadSchema } from "../../codegen/schema/load.ts";
+import { documentOf } from "./document-of.ts";
 
 /** Each kind of line, with the frame `01 00 7e c0 11` as that line carries it. */
 export const lines: readonly (readonly [line: string, sent: string])[] = [
@@ -36,10 +36,4 @@ export function dataSchema(protocol: string, frame: string, messages = "", famil
   const data = "Data: { tag: 1, doc: Any., fields: { data: { type: bytes<rest>, example: a, doc: Any. } } }";
   const all = `packet: { ${messages.startsWith("Data:") ? "" : `${data}, `}${messages} }, ${families}`;
   return documentOf(`protocol: ${protocol}\ndoc: A test.\nframe: { ${frame} }\nmessages: { ${all} }`);
-}
-
-function documentOf(text: string): SchemaDocument {
-  const loaded = loadSchema(text, "schema.yaml");
-  if (!loaded.ok) throw new Error(JSON.stringify(loaded.diagnostics));
-  return loaded.document;
 }
