@@ -24,6 +24,10 @@ const measuresHeap = "gc" in globalThis;
 const isSynchronous = Number.parseInt(process.versions.node, 10) >= 24 && !isInThread && !hasOwnHooks && !measuresHeap;
 if (isSynchronous) Module.registerHooks({ resolve, load });
 else if (!isInThread) Module.register(`${import.meta.url}?hook`);
+// V8's cached bytecode saves a fifth of a start, but makes its coverage less precise. The cache has one entry for each
+// path, so code with source maps needs its own.
+if (isSynchronous && process.env.NODE_V8_COVERAGE === undefined)
+  Module.enableCompileCache(`${cache}${sourcemap ? "mapped-bytecode" : "bytecode"}`);
 
 /** Node's own resolver parses `package.json` again for each import, which takes a third of a program's start. */
 export function resolve(specifier, context, next) {
