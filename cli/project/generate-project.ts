@@ -10,7 +10,7 @@ import { BuildRecord, type Digests, digestsOf } from "./build-record.ts";
 import { etcdDefinition, etcdDefinitionModule } from "./etcd-definition.ts";
 import { RecordedVectors } from "./recorded-vectors.ts";
 import { type ProjectTask, projectTasks } from "./tasks.ts";
-import { bundleWatchdogProgram, watchdogProgramModule } from "./watchdog-program.ts";
+import { bundleThreadProgram, threadFolders } from "./thread-programs.ts";
 
 export interface ProjectOptions {
   /** Compares the files instead of writing them. */
@@ -22,8 +22,8 @@ export interface ProjectOptions {
 }
 
 /**
- * Generates everything in this repository that is derived from a schema, and bundles the admin page and the watchdog's
- * thread. With `check` it only compares them. The working directory is the root of the repository.
+ * Generates everything in this repository that is derived from a schema, and bundles the admin page and the programs of
+ * threads. With `check` it only compares them. The working directory is the root of the repository.
  *
  * The files of schemas are generated in memory first, so a failure changes none. Tasks whose files are unchanged since their
  * last run are skipped, and so are the vectors of unchanged versions. `check` skips nothing.
@@ -54,10 +54,10 @@ export async function generateProject(options: ProjectOptions, output: CommandOu
   }
   changes.push(...planModule(adminPageModule, await bundleAdminPage()));
   changes.push(...planModule(etcdDefinitionModule, etcdDefinition()));
-  if (check) return reportDifferences(changes.length > 0 ? changes : await planWatchdogProgram(), output);
+  if (check) return reportDifferences(changes.length > 0 ? changes : await planThreadPrograms(), output);
 
   await write(changes, output);
-  await write(await planWatchdogProgram(), output);
+  await write(await planThreadPrograms(), output);
   for (const [task, inputs] of inputsByTask) record.add(nameOf(task), inputs, [task.out]);
   vectors.addComputed();
   if (inputsByTask.size > 0) await record.save();
@@ -101,8 +101,11 @@ async function planTask(task: ProjectTask, output: CommandOutput): Promise<TaskP
   return { changes, inputs: digestsOf(inputs.paths) };
 }
 
-async function planWatchdogProgram(): Promise<readonly FileChange[]> {
-  return planModule(watchdogProgramModule, await bundleWatchdogProgram());
+async function planThreadPrograms(): Promise<readonly FileChange[]> {
+  const changes: FileChange[] = [];
+  for (const folder of threadFolders)
+    changes.push(...planModule(`${folder}/generated/thread.ts`, await bundleThreadProgram(folder)));
+  return changes;
 }
 
 function planModule(path: string, text: string): readonly FileChange[] {

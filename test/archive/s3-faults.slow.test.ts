@@ -12,6 +12,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { cleanup } from "../support/admin-stage.ts";
+import { watchHashedLengths } from "../support/hashed-lengths.ts";
 import { Notebook } from "../support/notebook.ts";
 import { order } from "../support/operator-stage.ts";
 import { describeWithS3, type S3Server, s3Server } from "../support/s3-server.ts";
@@ -90,6 +91,14 @@ describeWithS3("behind a faulty proxy", (kind) => {
     vi.stubEnv("AWS_ACCESS_KEY_ID", s3.credentials.accessKey);
     vi.stubEnv("AWS_SECRET_ACCESS_KEY", s3.credentials.secretKey);
     vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
+  });
+
+  test("the event loop hashes an upload only for its MD5, and in pieces", async () => {
+    const archive = archiveAt((await bucket()).to);
+    const bytes = randomBytes(2 ** 20);
+    const hashedLengths = watchHashedLengths();
+    await archive.write("chain/part", { type: "BackupPart", bytes });
+    expect(hashedLengths().filter((length) => length > 10_000)).toEqual(Array(4).fill(2 ** 18));
   });
 
   const claimant = { deployment: "shop", storeId: crypto.randomUUID(), index: 1, epoch: 1, deposed: [] };

@@ -17,6 +17,7 @@ import { limits } from "../../runtime/limits.ts";
 import { Certificates } from "../support/certificates.ts";
 import { newDirectory } from "../support/directories.ts";
 import { type DiskCall, disturbDisk } from "../support/disk-faults.ts";
+import { watchHashedLengths } from "../support/hashed-lengths.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { rejectionOf } from "./recorder.ts";
@@ -37,6 +38,16 @@ test("chunks come back with their boundaries, also after the directory was opene
   expect(again.all).toEqual([file]);
   expect(await again.check(file.digest, true)).toBe(true);
   expect(await digestsOf(again.chunks(file))).toEqual(await digestsOf(each(chunks)));
+});
+
+test("the event loop hashes no part of a snapshot that it writes, checks or fetches", async () => {
+  const [files, other] = [await openFiles(), await openFiles()];
+  const hashedLengths = watchHashedLengths();
+  const file = await files.write(storeId, 7, each(someChunks(9)));
+  expect(await files.check(file.digest, true)).toBe(true);
+  expect(await fetchSnapshot((await holding(files, file)).copy, other, never)).toEqual(file);
+  // What remains are manifests.
+  expect(Math.max(...hashedLengths())).toBeLessThan(1_000);
 });
 
 test("an empty state is a snapshot, too", async () => {

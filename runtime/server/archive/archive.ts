@@ -94,7 +94,7 @@ export class Archive {
   async writeOrigin(chain: Chain, origin: Origin): Promise<void> {
     const path = originPath(chain);
     await this.#place.makeFolder?.(chain.name).catch(this.#unavailable);
-    await this.#place.write(path, sealPlain(path, encodeOriginMessage(origin))).catch(this.#unavailable);
+    await this.#place.write(path, await sealPlain(path, encodeOriginMessage(origin))).catch(this.#unavailable);
   }
 
   async ownerRecord(): Promise<OwnerRecord> {
@@ -116,7 +116,7 @@ export class Archive {
     const path = ownerPath(number);
     const owner: Owner = { ...store, type: "Owner", atUnixMs: Date.now(), nonce: newEpoch() };
     await this.#place.makeFolder?.(OWNER_FOLDER).catch(this.#unavailable);
-    await this.#place.create(path, sealPlain(path, encodeOwnerMessage(owner))).catch(this.#unavailable);
+    await this.#place.create(path, await sealPlain(path, encodeOwnerMessage(owner))).catch(this.#unavailable);
     // The write's own result would not do: its retry fails at the file of its first try.
     if ((await this.#ownerIn(path))?.nonce === owner.nonce) return { number, owner };
     const problem = `another store has just taken over ${this.name}: hawser restore --list shows the owner`;
@@ -186,7 +186,7 @@ export class Archive {
   async #ownerIn(path: string): Promise<Owner | undefined> {
     const bytes = await this.#place.read(path).catch((cause) => this.#unavailable(cause, `cannot give ${path}`));
     try {
-      return bytes && unsealPlain(path, bytes, decodeOwnerMessage);
+      return bytes && (await unsealPlain(path, bytes, decodeOwnerMessage));
     } catch {
       return undefined;
     }

@@ -1,4 +1,5 @@
 import { Readable } from "node:stream";
+import { sha256InPool } from "../../shell/sha256.ts";
 import { limits } from "../limits.ts";
 
 export type Sdk = typeof import("@aws-sdk/client-s3");
@@ -125,7 +126,7 @@ export class S3Connection {
 interface Message {
   readonly method?: string;
   readonly statusCode?: number;
-  readonly headers: Readonly<Record<string, string | undefined>>;
+  readonly headers: Record<string, string | undefined>;
   body?: unknown;
 }
 
@@ -170,7 +171,17 @@ function watched<Command extends { readonly middlewareStack: unknown }>(command:
   };
   const stack = command.middlewareStack as { add(step: typeof middleware, options: object): void };
   stack.add(middleware, { step: "deserialize", priority: "low" });
+  stack.add(withBodyDigest, { step: "build" });
   return command;
+}
+
+/** The signature covers the body's digest. Without this header, the library would compute it on the event loop. */
+function withBodyDigest(next: Send): Send {
+  return async (args) => {
+    const { body, headers } = args.request;
+    if (body instanceof Uint8Array) headers["x-amz-content-sha256"] = (await sha256InPool(body)).toString("hex");
+    return next(args);
+  };
 }
 
 /**

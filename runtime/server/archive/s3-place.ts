@@ -1,6 +1,8 @@
 import { createHash, getFips } from "node:crypto";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { nextTurn } from "../../shell/next-turn.ts";
 import { optionalPackage, requireInstalled } from "../../shell/optional-package.ts";
+import { sha256InPool } from "../../shell/sha256.ts";
 import type { OnRetry, Place } from "./place.ts";
 import { S3Connection, S3Error, type Sdk, statusOf } from "./s3-connection.ts";
 import { S3Reader } from "./s3-reader.ts";
@@ -17,7 +19,7 @@ export function s3Place(address: string, onRetry?: OnRetry): Place {
   const connection = new S3Connection(sdk, endpoint, region);
   const reader = new S3Reader(connection, { sdk, Bucket, prefix }, onRetry);
   const put = async (path: string, Body: Uint8Array, IfNoneMatch?: "*") => {
-    const input = { Bucket, Key: prefix + path, Body, IfNoneMatch, ...checksumOf(Body) };
+    const input = { Bucket, Key: prefix + path, Body, IfNoneMatch, ...(await checksumOf(Body)) };
     const isConfirmed = await connection.request(async ({ client, options, watch, hadBody }) => {
       const { ETag } = await client.send(watch(new sdk.PutObjectCommand(input)), options);
       return Boolean(ETag) && !hadBody();
@@ -59,9 +61,17 @@ export function s3Place(address: string, onRetry?: OnRetry): Place {
  * A bucket with a default retention of Object Lock refuses a write without a checksum. MD5 is preferred, because more stores
  * support it, but FIPS mode forbids it.
  */
-function checksumOf(bytes: Uint8Array): { readonly ContentMD5: string } | { readonly ChecksumSHA256: string } {
-  const digest = (name: string) => createHash(name).update(bytes).digest("base64");
-  return getFips() === 1 ? { ChecksumSHA256: digest("sha256") } : { ContentMD5: digest("md5") };
+async function checksumOf(
+  bytes: Uint8Array,
+): Promise<{ readonly ContentMD5: string } | { readonly ChecksumSHA256: string }> {
+  if (getFips() === 1) return { ChecksumSHA256: (await sha256InPool(bytes)).toString("base64") };
+  // Node has no asynchronous MD5, so the event loop takes it in pieces.
+  const hash = createHash("md5");
+  for (let from = 0; from < bytes.length; from += MD5_BYTES_PER_TURN) {
+    if (from > 0) await nextTurn();
+    hash.update(bytes.subarray(from, from + MD5_BYTES_PER_TURN));
+  }
+  return { ContentMD5: hash.digest("base64") };
 }
 
 function partsOf(
@@ -79,6 +89,8 @@ function partsOf(
   return { bucket, prefix: prefix.map((part) => `${part}/`).join(""), endpoint, region };
 }
 
+/** This takes about half a millisecond. */
+const MD5_BYTES_PER_TURN = 256 * 1024;
 const DELETIONS_AT_ONCE = 16;
 const PRECONDITION_FAILED = 412;
 const NOT_IMPLEMENTED = 501;

@@ -1,6 +1,6 @@
 /** Compresses and encrypts the files of an archive, and checks them when they are read. */
 
-import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from "node:crypto";
+import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:crypto";
 import { promisify } from "node:util";
 import { brotliCompress, brotliDecompress, constants } from "node:zlib";
 import {
@@ -12,6 +12,7 @@ import {
 import type { ContentMessage, FileMessage } from "../../../generated/archive/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { sha256InPool } from "../../shell/sha256.ts";
 import { WireError } from "../../wire/index.ts";
 
 /** The path is sealed with the content, so a file that was renamed or replaced by another one is noticed. */
@@ -27,7 +28,7 @@ export async function seal(path: string, content: ContentMessage, key: string | 
 
 /** Rejects with `ERR_BACKUP_DAMAGED`, with `ERR_STORE_VERSION`, or with `InvalidArgumentError` if the key does not fit. */
 export async function unseal(path: string, bytes: Uint8Array, key: string | undefined): Promise<ContentMessage> {
-  const body = bodyOf(path, fileOf(path, bytes), key);
+  const body = await bodyOf(path, fileOf(path, bytes), key);
   try {
     return decodeContentMessage(await promisify(brotliDecompress)(body, { maxOutputLength: FILE_BYTES_MAX }));
   } catch (cause) {
@@ -36,14 +37,18 @@ export async function unseal(path: string, bytes: Uint8Array, key: string | unde
 }
 
 /** For origins and records of the owner, which every key must be able to read. */
-export function sealPlain(path: string, body: Uint8Array): Uint8Array {
-  return encodeFileMessage({ type: "Plain", digest: digestOf(path, body), body });
+export async function sealPlain(path: string, body: Uint8Array): Promise<Uint8Array> {
+  return encodeFileMessage({ type: "Plain", digest: await digestOf(path, body), body });
 }
 
-/** Throws `ERR_BACKUP_DAMAGED`. */
-export function unsealPlain<Content>(path: string, bytes: Uint8Array, decode: (body: Uint8Array) => Content): Content {
+/** Rejects with `ERR_BACKUP_DAMAGED`. */
+export async function unsealPlain<Content>(
+  path: string,
+  bytes: Uint8Array,
+  decode: (body: Uint8Array) => Content,
+): Promise<Content> {
   try {
-    return decode(bodyOf(path, decodeFileMessage(bytes), undefined));
+    return decode(await bodyOf(path, decodeFileMessage(bytes), undefined));
   } catch (cause) {
     throw changed(path, cause);
   }
@@ -82,11 +87,11 @@ function fileOf(path: string, bytes: Uint8Array): FileMessage {
   }
 }
 
-function bodyOf(path: string, file: FileMessage, key: string | undefined): Uint8Array {
+async function bodyOf(path: string, file: FileMessage, key: string | undefined): Promise<Uint8Array> {
   if (file.type === "Plain") {
     // Otherwise anybody who can write to the archive could replace an encrypted file.
     if (key !== undefined) throw new InvalidArgumentError(`${path} is not encrypted: if you trust it, give no key`);
-    if (!digestOf(path, file.body).equals(file.digest)) throw changed(path);
+    if (!(await digestOf(path, file.body)).equals(file.digest)) throw changed(path);
     return file.body;
   }
   if (key === undefined) throw new InvalidArgumentError(`${path} is encrypted: set HAWSER_BACKUP_KEY`);
@@ -107,8 +112,8 @@ function changed(path: string, cause?: unknown): EngineError {
   return new DamagedFileError(path, "was changed, cut or renamed", cause);
 }
 
-function digestOf(path: string, body: Uint8Array): Buffer {
-  return createHash("sha256").update(`${path}\0`).update(body).digest();
+function digestOf(path: string, body: Uint8Array): Promise<Buffer> {
+  return sha256InPool(Buffer.concat([Buffer.from(`${path}\0`), body]));
 }
 
 function secretsOf(key: string, salt: Uint8Array): readonly [key: Buffer, nonce: Buffer] {

@@ -8,7 +8,7 @@ import {
   isImmutable,
   openManifest,
 } from "../../state/files/checkpoint-files.ts";
-import { readStateNote, writeStateNote } from "../../state/files/state-notes.ts";
+import { readStateNote, saveStateNote } from "../../state/files/state-notes.ts";
 import { limits } from "../limits.ts";
 
 export interface FileCheckOptions {
@@ -90,7 +90,7 @@ export class FileCheck {
     if (file !== undefined) await checkContent(join(directory, checkpoint.name), file);
     this.damage = undefined;
     this.#position = { type: "Checked", last: file?.number ?? 0, end: round.at(-1)?.number ?? 0 };
-    writeStateNote(directory, this.#position);
+    await saveStateNote(directory, this.#position);
     const pauseMs = (1_000 * (file?.byteLength ?? 0)) / limits.stateCheckBytesPerSecond;
     return round.length > 1 ? pauseMs : pauseMs + limits.stateCheckPauseMs;
   }

@@ -1,5 +1,4 @@
 import { createHash, randomBytes } from "node:crypto";
-import { createReadStream } from "node:fs";
 import { copyFile, link, lstat, mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
@@ -8,6 +7,7 @@ import type { CheckpointFile, Manifest } from "../../../generated/state/messages
 import { EngineError } from "../../protocol/member/engine-errors.ts";
 import { syncDirectory } from "../../shell/sync-directory.ts";
 import { WireError } from "../../wire/index.ts";
+import { digestOfFile } from "./file-digest.ts";
 
 /** The record by which a snapshot names its checkpoint. */
 export type CheckpointRef = SnapshotRecord & { readonly type: "Checkpoint" };
@@ -34,13 +34,7 @@ export function isImmutable(file: string): boolean {
 }
 
 export async function describeFile(directory: string, name: string): Promise<CheckpointFile> {
-  const hash = createHash("sha256");
-  let byteLength = 0;
-  for await (const part of createReadStream(join(directory, name), { highWaterMark: 2 ** 20 })) {
-    hash.update(part);
-    byteLength += part.length;
-  }
-  return { name, byteLength, digest: hash.digest("hex") };
+  return { name, ...(await digestOfFile(join(directory, name))) };
 }
 
 /** `earlier`: the files of the last checkpoint of the same working store, which need not be read again. */
@@ -70,7 +64,9 @@ export async function writeManifest(directory: string, manifest: Manifest): Prom
 /** Reads the manifest that a snapshot names, and checks the length of each file and the content of the small ones. */
 export async function openManifest(stateDirectory: string, checkpoint: CheckpointRef): Promise<Manifest> {
   const manifest = await readManifest(stateDirectory, checkpoint);
-  await Promise.all(manifest.files.map((file) => checkFile(join(stateDirectory, checkpoint.name), file)));
+  const directory = join(stateDirectory, checkpoint.name);
+  for (let from = 0; from < manifest.files.length; from += FILES_AT_ONCE)
+    await Promise.all(manifest.files.slice(from, from + FILES_AT_ONCE).map((file) => checkFile(directory, file)));
   return manifest;
 }
 
@@ -216,3 +212,6 @@ export function storeFault(
 
 export const REFETCH_ADVICE =
   "Check the disk, and start this member again: it then fetches the state. If no member has an intact copy, restore a backup";
+
+/** A large state has thousands of files, and the background check must not ask for all of them in one turn of the event loop. */
+const FILES_AT_ONCE = 32;

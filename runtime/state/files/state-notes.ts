@@ -1,5 +1,6 @@
 /** Small files beside the checkpoints, for the next process. A lost note only repeats work, so none is flushed. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { decodeNoteMessage, encodeNoteMessage } from "../../../generated/state/codec.ts";
 import type { NoteMessage } from "../../../generated/state/messages.ts";
@@ -29,6 +30,11 @@ export function readStateNote<Type extends NoteType>(
 export function writeStateNote(directory: string, note: NoteMessage): void {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   writeFileSync(join(directory, STATE_NOTE_FILES[note.type]), encodeNoteMessage(note, 1));
+}
+
+/** For a running server. Replacing a file can wait for the journal of a busy disk. `directory` must exist. */
+export function saveStateNote(directory: string, note: NoteMessage): Promise<void> {
+  return writeFile(join(directory, STATE_NOTE_FILES[note.type]), encodeNoteMessage(note, 1));
 }
 
 export function removeStateNote(directory: string, type: NoteType): void {

@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { rmSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -50,6 +49,8 @@ export class WorkingStore {
   readonly #rocks: FileStore;
   readonly #fault: FaultLatch;
   readonly #scratch = new Set<OrderedStore>();
+  /** Resolves when the files of all closed scratch stores are deleted. */
+  #removals: Promise<void> = Promise.resolve();
   #noSpace: NoSpaceError | undefined;
   #isRenewed = true;
   #checkpointing: Promise<unknown> | undefined;
@@ -118,6 +119,7 @@ export class WorkingStore {
     await this.#checkpointing;
     for (const scratch of this.#scratch) scratch.close();
     this.#rocks.close();
+    await this.#removals;
     if (!keepsFiles) await removeDirectory(this.#path);
   }
 
@@ -229,15 +231,16 @@ export class WorkingStore {
       close: () => {
         if (!this.#scratch.delete(scratch)) return;
         rocks.close();
-        try {
-          rmSync(path, { recursive: true, force: true });
-        } catch (error) {
-          this.#fault.caught(error);
-        }
+        this.#removeScratch(path);
       },
     };
     this.#scratch.add(scratch);
     return scratch;
+  }
+
+  /** Deleting large files takes long. A handler may have closed the store, so nothing begins before it has returned. */
+  #removeScratch(path: string): void {
+    this.#removals = this.#removals.then(() => removeDirectory(path)).catch((error) => void this.#fault.caught(error));
   }
 }
 

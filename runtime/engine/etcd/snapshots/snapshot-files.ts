@@ -3,6 +3,7 @@ import { type FileHandle, open, readdir, readFile, rename, rm, stat, statfs } fr
 import { dirname, join } from "node:path";
 import { decodeFileMessage, encodeFileMessage } from "../../../../generated/member-snapshots/codec.ts";
 import type { Part, SnapshotManifest } from "../../../../generated/member-snapshots/messages.ts";
+import { sha256InPool } from "../../../shell/sha256.ts";
 import {
   type CheckpointRef,
   findCheckpoints,
@@ -21,7 +22,7 @@ import { type DirectoryLock, lockDirectory } from "../../directory-lock.ts";
 import { limits } from "../limits.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
 import { FETCHED_FOLDER } from "./checkpoint-copies.ts";
-import { DamagedSnapshotError, digestOf, isHoldersFault, sha256 } from "./snapshot-errors.ts";
+import { DamagedSnapshotError, digestOf, isHoldersFault } from "./snapshot-errors.ts";
 
 /** Is notified of the results of file checks, whoever requested them. */
 export interface FileObserver {
@@ -120,7 +121,7 @@ export class SnapshotFiles {
       await withFile(path, "w", async (handle) => {
         for await (const bytes of encodedParts(chunks)) {
           await handle.writeFile(bytes);
-          parts.push({ byteLength: bytes.length, digest: sha256(bytes) });
+          parts.push({ byteLength: bytes.length, digest: await sha256InPool(bytes) });
           // Otherwise the last flush would have to write everything, and delay the other programs on this disk.
           if (parts.length % PARTS_PER_FLUSH === 0) await handle.datasync();
         }
@@ -594,7 +595,7 @@ async function readPart(handle: FileHandle, part: Part, position: number): Promi
     if (bytesRead === 0) return undefined;
     length += bytesRead;
   }
-  return sha256(bytes).equals(part.digest) ? bytes : undefined;
+  return (await sha256InPool(bytes)).equals(part.digest) ? bytes : undefined;
 }
 
 /** Writes each part from number `first` on when it is complete and has the right digest. */
@@ -615,7 +616,8 @@ async function appendParts(
     for (let part = parts[count]; part !== undefined && waitingBytes >= part.byteLength; part = parts[count]) {
       const joined = Buffer.concat(waiting);
       const whole = joined.subarray(0, part.byteLength);
-      if (!sha256(whole).equals(part.digest)) throw new DamagedSnapshotError(`part ${count} has another digest`);
+      if (!(await sha256InPool(whole)).equals(part.digest))
+        throw new DamagedSnapshotError(`part ${count} has another digest`);
       await handle.writeFile(whole);
       waiting = [joined.subarray(part.byteLength)];
       waitingBytes -= part.byteLength;
@@ -634,6 +636,6 @@ function lengthOf(parts: readonly Part[]): number {
 
 /** The suffix of a file that is not completely fetched. */
 const FETCHED = ".fetched";
-/** Long enough for fast disks, and short enough to be hashed without a noticeable pause. */
+/** Long enough for fast disks, and short enough to be copied without a noticeable pause. */
 const PART_BYTES = 1024 * 1024;
 const PARTS_PER_FLUSH = 32;
