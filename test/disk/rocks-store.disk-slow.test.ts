@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { openRocksStore } from "../../runtime/state/files/rocks-store.ts";
+import { WorkingStore } from "../../runtime/state/files/working-store.ts";
 import { StateStore } from "../../runtime/state/state-store.ts";
 import { newDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
@@ -47,3 +48,15 @@ test.for([
     }
   },
 );
+
+test("the files of a scratch store are deleted after the turn that closes it, and before the working store has closed", async () => {
+  const directory = newDirectory();
+  const onFault = (cause: unknown) => expect.unreachable(String(cause));
+  const options = { directory, memoryBytes: 2 ** 20, changesMax: 1_000, onFault, isNearlyFull: () => false };
+  const working = await WorkingStore.open(options);
+  working.state.store.openScratch().close();
+  expect(readdirSync(directory)).toContainEqual(expect.stringMatching(/^scratch-/));
+  working.state.store.openScratch();
+  await working.close();
+  expect(readdirSync(directory)).toEqual([]);
+});
