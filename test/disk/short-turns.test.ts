@@ -6,6 +6,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { seal, unseal } from "../../runtime/server/archive/sealing.ts";
 import { describeFile } from "../../runtime/state/files/checkpoint-files.ts";
 import { StateStore } from "../../runtime/state/state-store.ts";
+import { newDirectory } from "../support/directories.ts";
 import { watchHashedLengths } from "../support/hashed-lengths.ts";
 import { HeapStore, spillingOptions } from "../support/heap-store.ts";
 import { ScriptedTable } from "../support/scripted-table.ts";
