@@ -51,6 +51,7 @@ export class Archive {
     this.#place = typeof address === "string" ? placeAt(address, onRetry) : address;
     this.#key = key;
     this.name = this.#place.name;
+    // The name of an S3 archive lacks its endpoint and region, whereas that of a directory has the absolute path.
     this.address = typeof address === "string" && address.includes("://") ? address : this.name;
   }
 
@@ -142,6 +143,7 @@ export class Archive {
       if (!isForeign(error)) throw error;
       if (await this.#opensOtherFile(path))
         throw new DamagedFileError(path, "has another key or format than the other files of its chain", error);
+      // A restore plans again without these chains, because others may have the same entries under a key that fits.
       this.foreignChains.add(path.slice(0, path.indexOf("/")));
       throw error;
     });

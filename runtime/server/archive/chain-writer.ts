@@ -30,10 +30,12 @@ export class ChainWriter {
 
   /** Rejects with `ChainLostError`. */
   async write(path: string, content: ContentMessage): Promise<void> {
+    // A missing origin shows an emptied or replaced archive, and a missing last log shows one that was put back.
     const needed = [originPath(this.#chain), this.#lastLog ?? []].flat();
     const areThere = await Promise.all(needed.map((file) => this.#archive.has(file)));
     if (areThere.includes(false)) throw new ChainLostError(this.#chain);
     const isLog = content.type === "Entries";
+    // The path is noted before the upload, because a write that fails may still arrive.
     this.#lastUploads.set(isLog ? "log" : "snapshot", path);
     await this.#archive.write(path, content);
     if (isLog) this.#lastLog = path;

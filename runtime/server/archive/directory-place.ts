@@ -23,12 +23,14 @@ export function directoryPlace(directory: string): Place {
     },
     async create(path, bytes) {
       const target = join(root, path);
+      // Two stores may race for the same name here, so each needs a draft of its own.
       const draft = `${target}.${randomUUID()}.new`;
       await writeFlushed(draft, bytes, "w");
       try {
         // A link never replaces a file. A file system without links gets the file in place, where a crash can leave it damaged.
         await link(draft, target).catch(() => writeFlushed(target, bytes, "wx"));
       } catch (error) {
+        // Losing the race is no error. The caller reads the file back to learn who has won.
         if (errorCodeOf(error) !== "EEXIST") throw error;
       } finally {
         await rm(draft, { force: true });

@@ -92,6 +92,7 @@ export class ArchiveKeeper {
   /** Removes what earlier chains have of snapshots that never got complete. Never rejects. */
   async removeAbandonedParts({ chain: own, origin, tree, watched }: Opening): Promise<void> {
     const { archive } = this.#options;
+    // The rival may still be uploading its parts.
     if (origin.cause === "Rival") return;
     // A leader that has handed over may still complete its snapshot, so its parts stay until the second check.
     const mayStillWrite = (chain: Chain) => watched.has(chain) && !this.#member.isSingleMember && !this.#hasChecked;
@@ -100,6 +101,7 @@ export class ArchiveKeeper {
       // A chain with a guessed origin might vanish with its parts, and would then seem lost.
       if (other.code === undefined || mayStillWrite(chain) || this.#cleaned.has(chain.name)) continue;
       try {
+        // The tree is from the opening of this chain, and the snapshot may have been completed since.
         if ((await archive.snapshotOf(chain)) === undefined) await archive.removeParts(chain);
         this.#cleaned.add(chain.name);
       } catch {
@@ -158,5 +160,9 @@ export class ArchiveKeeper {
 }
 
 const CHAINS_REMOVED_MAX = 8;
+/** An empty archive is normal at a new place, so its warning ends by itself after a day. */
 const EMPTY_SHOWN_MS = 86_400_000;
+/**
+ * If the service's time moves by more than this against the monotonic clock between two checks, it counts as a jump.
+ */
 const JUMP_MS = 60_000;

@@ -65,6 +65,7 @@ export function chainsIn(names: readonly string[]): readonly Chain[] {
     const beganAtUnixMs = Date.parse(time.replace(/(....)(..)(..T..)(..)/, "$1-$2-$3:$4:"));
     return Number.isNaN(beganAtUnixMs) ? [] : [{ name, number: Number(number), beganAtUnixMs, storeId, writer }];
   });
+  // Two servers can choose the same number. The name then decides, so that every reader gets the same order.
   return chains.sort((a, b) => b.number - a.number || (a.name < b.name ? 1 : -1));
 }
 

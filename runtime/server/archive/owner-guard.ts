@@ -61,6 +61,7 @@ export class OwnerGuard {
     if (view === undefined || this.#store.replicated.service.isRetired) return undefined;
     const store = this.#candidate(undefined);
     const objection = objectionTo(store, view);
+    // A store with a takeover code may start, but counts as admitted only when its leader has passed `admit`.
     if (objection === undefined) this.#admittedUnder = view.record;
     else if (!this.#overrules(objection, view)) return refusalOf(objection, store, view, this.#options.archive.address);
     this.#atStart = undefined;
@@ -78,6 +79,8 @@ export class OwnerGuard {
     const isRecorded = objection === undefined && owner?.restoreIndex !== undefined && describes(owner, store);
     let { record } = view;
     if (deployment !== undefined && !isRecorded) {
+      // An objection that is left here was overruled, so this is a takeover, and the writers of all live histories must
+      // stop.
       const deposed = objection === undefined ? (owner?.deposed ?? []) : liveWriters(view.tree);
       const { restoreIndex } = history;
       record = await archive.replaceOwner(record, {

@@ -212,8 +212,11 @@ async function* chunksOf(archive: Archive, plan: RestorePlan): AsyncGenerator<Ch
       throw new DamagedFileError(snapshotPath(snapshot), "has the parts of another snapshot");
     yield {
       encode(owedGap) {
+        // The restored store must serve, even if the snapshot is from a store that has since handed over to another
+        // one.
         const changes = { isRetired: false, ...(owedGap !== undefined && { owedGap }) };
         const own = records.map((record) => (record.type === "Service" ? { ...record, ...changes } : record));
+        // The restored store needs a record `Service`, which format 1 does not have.
         return encodeChunk(own, laterFormat(format, 2));
       },
       service: records[1]?.type === "Service" ? records[1] : undefined,
@@ -244,5 +247,6 @@ export async function* entriesOf(archive: Archive, plan: RestorePlan): AsyncGene
 }
 
 const CALLING_RECORDS: ReadonlySet<string> = new Set(["EndSessions", "Wake", "Version"]);
+/** A part has up to 4 MiB, so fewer parts than log files are read ahead. */
 const PARTS_AHEAD = 4;
 const LOGS_AHEAD = 16;

@@ -45,6 +45,7 @@ export async function withIntactFiles<Result>(
   const damaged = new Set<string>();
   let unusable = new Set<string>();
   const wantsNewest = (wanted.index ?? wanted.atUnixMs ?? wanted.chain) === undefined;
+  // The newest state rarely needs the log files of old chains, so those are listed only if the first plan fails.
   const ends = wantsNewest ? await readEnds(archive, await archive.chains()) : undefined;
   let tree = ends ?? (await readTree(archive));
   let plan: RestorePlan | undefined;
@@ -72,6 +73,7 @@ export async function withIntactFiles<Result>(
       const damage = error instanceof DamagedFileError ? error : undefined;
       if (damage !== undefined) damaged.add(damage.path);
       const known = new Set([...damaged, ...(keyError ? archive.foreignChains : [])]);
+      // The error has ruled out no further file, so the next plan would be the same and fail again.
       if (known.size === unusable.size) throw error;
       unusable = known;
       if (tree === ends) tree = await readTree(archive);
@@ -99,6 +101,7 @@ function sayWhatIsLeftOut(tree: HistoryTree, { chain, index, atUnixMs }: Wanted,
   if (live === undefined || (index ?? atUnixMs) !== undefined) return;
   for (const { nodes, end, replacedBy } of tree.branches) {
     if (end === undefined || replacedBy === undefined || !live.nodes.includes(replacedBy)) continue;
+    // The replacing store has all entries of that history, so the restore leaves nothing out.
     if (hasReached({ ...replacedBy.history, restoreIndex: 0 }, end)) continue;
     say(
       `${replacedBy.chain.name} has replaced a history with other entries. --chain ${nodes[0].chain.name} gives that one.`,

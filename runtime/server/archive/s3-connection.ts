@@ -222,6 +222,8 @@ function described(thrown: unknown): S3Error {
   if (error instanceof S3Error) return new S3Error(error.message.split("\n")[0] ?? "", error.isPassing);
   const status = statusOf(error);
   const [message = ""] = error.message.split("\n");
+  // An error without a status is usually one of the network, which may recover. Missing credentials do not appear by
+  // waiting.
   if (status === undefined) return new S3Error(message, error.name !== "CredentialsProviderError", error);
   if (error.Code === undefined) return new S3Error(`status ${status}, and no complete answer from S3`, true, error);
   const isPassing = status >= 500 || status === 408 || status === 429 || error.Code === "RequestTimeout";
@@ -234,4 +236,7 @@ const WRONG_REGION: ReadonlySet<string> = new Set([
   "InvalidRegion",
   "InvalidRegionName",
 ]);
+/**
+ * An upload is sent in slices, each of which restarts the idle timeout. So a slow connection does not count as silent.
+ */
 const SLICE_BYTES = 16 * 1024;

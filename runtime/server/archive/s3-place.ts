@@ -36,6 +36,8 @@ export function s3Place(address: string, onRetry?: OnRetry): Place {
       if ((await reader.read(path)) !== undefined) return;
       await put(path, bytes, "*").catch(async (error: S3Error) => {
         const cause = (error.cause ?? error) as Error;
+        // A provider without conditional writes gets a plain one. A failed condition is no error, because the caller
+        // reads the file back to learn who has won.
         if (statusOf(cause) === NOT_IMPLEMENTED || cause.name === "NotImplemented") await put(path, bytes);
         else if (statusOf(cause) !== PRECONDITION_FAILED) throw error;
       });

@@ -37,6 +37,7 @@ export class S3Reader {
     const get = async ({ client, options, watch }: Attempt) => {
       const input = { Bucket, Key: prefix + path, Range: size === 0 ? undefined : `bytes=${size}-` };
       const { Body, ContentRange, ContentLength } = await client.send(watch(new sdk.GetObjectCommand(input)), options);
+      // A provider that ignores the range sends the whole file again.
       if (ContentRange === undefined) [pieces, size] = [[], 0];
       const end = size + (ContentLength ?? Number.POSITIVE_INFINITY);
       for await (const piece of Body as Readable) {
@@ -46,6 +47,7 @@ export class S3Reader {
         pieces.push(piece);
         size += piece.length;
         sizeMax = Math.max(sizeMax, size);
+        // No valid file is this long, so the rest is not worth its memory. The caller refuses what was read.
         if (size > FILE_BYTES_MAX) break;
       }
       return Buffer.concat(pieces);
@@ -68,6 +70,7 @@ export class S3Reader {
       status = statusOf((error as S3Error).cause ?? error);
     }
     const isListed = (await this.list("", path, "files")).includes(path);
+    // Credentials that may only write and list would get this refusal for every file, so later calls save the request.
     this.#onlyLists ||= isListed && status === FORBIDDEN;
     return isListed;
   }

@@ -19,9 +19,11 @@ import { WireError } from "../../wire/index.ts";
 export async function seal(path: string, content: ContentMessage, key: string | undefined): Promise<Uint8Array> {
   const body = await promisify(brotliCompress)(encodeContentMessage(content), COMPRESSION);
   if (key === undefined) return sealPlain(path, body);
+  // Each file gets its own key and nonce from this salt, because GCM is unsafe if such a pair is used twice.
   const salt = randomBytes(32);
   const cipher = createCipheriv(CIPHER, ...secretsOf(key, salt)).setAAD(Buffer.from(path));
   const encrypted = cipher.update(body);
+  // GCM adds no bytes at the end. This call only computes the tag.
   cipher.final();
   return encodeFileMessage({ type: "Encrypted", keyId: idOf(key), salt, mac: cipher.getAuthTag(), body: encrypted });
 }
@@ -81,6 +83,8 @@ function fileOf(path: string, bytes: Uint8Array): FileMessage {
     return decodeFileMessage(bytes);
   } catch (cause) {
     if (!(cause instanceof WireError)) throw cause;
+    // Only an unknown format number can come from a newer hawser. Any other error, or a file that ends before that
+    // number, is damage.
     if (!cause.path.endsWith("format") || bytes.length <= MAGIC_BYTES) throw changed(path, cause);
     const message = `${path} has an unknown format: use the newer hawser that wrote it, unless it is damaged`;
     throw new EngineError("ERR_STORE_VERSION", message, { cause });

@@ -156,6 +156,8 @@ export class ShipperCore {
     if (this.#epochStart?.epoch !== entry.epoch) this.#epochStart = entry;
     const term = this.#term;
     if (term === undefined) {
+      // A file has only consecutive entries, so those before a gap that cannot be filled are of no use to a later
+      // leader.
       if (entries === undefined) this.#drop(entry.index);
       const shippedUnixMs = entry.atUnixMs - archiveRepeatMs;
       // A leader that has only just begun may not have shipped what the earlier ones left.
@@ -168,6 +170,8 @@ export class ShipperCore {
       return;
     }
     if (changesVersion) term.versionChanged();
+    // No command waits for the archive, so a full queue is dropped. The next chain's snapshot has the effects of its
+    // entries.
     if (entries !== undefined && this.#queuedBytes <= archiveQueueBytesMax) return;
     const oldest = this.#queue[this.#head];
     term.unsafeSince ??= oldest?.since;
@@ -184,6 +188,7 @@ export class ShipperCore {
       this.#queuedBytes -= costOf(next.entry);
       this.#head += 1;
     }
+    // The array is copied only when half of it is dropped, so that a drop takes constant time on average.
     if (2 * this.#head < this.#queue.length) return;
     this.#queue = this.#queue.slice(this.#head);
     this.#head = 0;
@@ -230,6 +235,7 @@ export class ShipperCore {
     const entries: ShippedEntry[] = [];
     for (let bytes = 0; bytes < LOG_FILE_BYTES; ) {
       const entry = this.#queue[this.#head + entries.length]?.entry;
+      // The name of a file gives one epoch for all of its entries.
       if (entry === undefined || entry.epoch !== (entries[0] ?? entry).epoch) break;
       entries.push(entry);
       bytes += costOf(entry);
@@ -239,6 +245,8 @@ export class ShipperCore {
 
   #maintenanceDueAt(term: Term): number {
     const isUnfinished = (term.unmarked ?? term.unstored) !== undefined;
+    // A stop begins nothing new. It still stores a waiting origin or marker, because those are short and complete
+    // earlier work.
     if (term.chores.task !== undefined || (this.#isStopping && !isUnfinished)) return NEVER;
     const dueAt =
       isUnfinished || term.snapshotBytes === undefined ? 0 : Math.min(this.#chainDueAt(term), term.checkDueAt);
@@ -263,6 +271,7 @@ export class ShipperCore {
     if (term.unmarked !== undefined) return { type: "storeMark", snapshot: term.unmarked.snapshot };
     if (opening === undefined || now >= this.#chainDueAt(term)) return { type: "open", cause: term.takeCause() };
     if (term.snapshotBytes !== undefined) return { type: "look", opening };
+    // The snapshot that begins now has the effects of all entries that were dropped so far.
     term.hasGap = false;
     return { type: "storeParts", chain: opening.chain, attempt: ++term.attempts };
   }
@@ -362,12 +371,14 @@ class Term {
     this.snapshotBytes = this.unmarked?.byteLength;
     this.unmarked = undefined;
     this.checkDueAt = now;
+    // A snapshot in a chain that has lost files does not repair the loss. Only the next chain does.
     if (this.#isChainLost) return;
     this.#hasLoss = false;
     if (!this.hasGap) this.unsafeSince = undefined;
   }
 
   lost(chain: Chain, task: Task): void {
+    // The marker would otherwise be tried again for ever, and the next chain would never begin.
     if (task.type === "storeMark") this.unmarked = undefined;
     if (chain !== this.chain) return;
     this.#isChainLost = true;

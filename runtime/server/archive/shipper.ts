@@ -164,6 +164,7 @@ export class Shipper {
       this.#step({ type: "stop" });
       return;
     }
+    // The member may announce the same role again, which must not begin another leadership with a new chain.
     if (isLeading === (this.#writer !== undefined)) return;
     this.#writer = isLeading ? randomBytes(6).toString("hex") : undefined;
     this.#current = undefined;
@@ -209,6 +210,7 @@ export class Shipper {
     this.#step({ type: "stop" });
     await this.#until(() => this.#core.isSettled, limits.archiveStopTimeoutMs);
     let ageMs = this.status?.ageMs ?? 0;
+    // An archive that was failing already would probably only delay the stop until its time limit.
     if (lastState !== undefined && !wasFailing && this.#core.isSettled) {
       try {
         const isStored = await withTimeout(this.#storeLastState(lastState), Math.max(1, endsAt - performance.now()));
@@ -233,6 +235,7 @@ export class Shipper {
   async #storeLastState(lastState: Promise<BackupSource | undefined>): Promise<boolean> {
     const [source, current] = [await lastState, this.#current];
     if (source === undefined || current === undefined) return false;
+    // The archive has this very state already.
     if (current.snapshotIndex === this.#member.replicated.appliedIndex) return false;
     const { storeId, writer } = current.opening.chain;
     const view = await this.#readView(storeId);
@@ -308,6 +311,7 @@ export class Shipper {
   async #open(cause: Cause): Promise<Opening> {
     const writer = this.#writer ?? "";
     const identity = () => this.#member.replicated.service.identity?.storeId;
+    // A store without an id gets one with its next entry, which `confirm` writes.
     if (identity() === undefined) await this.#member.confirm();
     const view = await this.#readView(identity());
     // Confirms the leadership, because a former leader must not number a chain above those of its successor.
@@ -375,6 +379,7 @@ export class Shipper {
     this.#chainWriters.set(chain, new ChainWriter(this.#archive, chain));
     this.#comparedChains.add(chain.name);
     this.#written = [originPath(chain)];
+    // The leadership may have ended during the upload, and the chain must not count for the next one.
     if (chain.writer === this.#writer) this.#current = { opening, snapshotIndex: undefined };
     if (reused !== undefined) this.#chainIsComplete(chain, reused.snapshot);
   }
@@ -465,4 +470,5 @@ const LACKS_SNAPSHOT =
 /** The first entry may have the time of another member. */
 const CLOCKS_APART_MS = 10_000;
 const SNAPSHOT_WAIT_MS = 1_000;
+/** For this long after a store's first entry, an empty archive is expected and causes no warning. */
 const NEW_STORE_MS = 600_000;

@@ -13,6 +13,7 @@ export type TakeOver = (
 
 /** The result rejects if another store has replaced the record `before` meanwhile. */
 export function takingOver(archive: Archive, before: OwnerRecord, deployment: string): TakeOver {
+  // A restore that starts over calls the result again, and must then replace the record of its own earlier attempt.
   let record = before;
   return async (store) => {
     const deposed = liveWriters((await readView(archive)).tree);

@@ -59,7 +59,9 @@ export function objectionTo(store: Candidate, { record, tree }: ArchiveView): Ob
     return store.storeId === undefined && isOwnDeployment ? "empty" : "otherStore";
   }
   if (isOfOtherDeployment(record, store.deployment)) return "otherDeployment";
+  // A takeover names the leaders that it has replaced. They must stop even if they have every entry of the archive.
   if (store.writer !== undefined && owner?.deposed.includes(store.writer)) return "replaced";
+  // An archive without chains has no entries that the store could lack.
   if (tree.live.length === 0) return undefined;
 
   const continues = hasAllEntries(store, tree);
@@ -73,6 +75,7 @@ export function objectionTo(store: Candidate, { record, tree }: ArchiveView): Ob
     if (owner === undefined && continues && store.isCopy) return "fork";
     if (owner !== undefined) return "replaced";
   }
+  // A store that has just taken over lacks the replaced entries on purpose, and has no chain yet that says so.
   return continues || isRestored || isTakeoverPending({ record, tree }) ? undefined : "outdated";
 }
 

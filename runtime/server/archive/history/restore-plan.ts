@@ -46,6 +46,7 @@ export function planRestore(
   const end = period ? { epoch: period.start.epoch, index: period.lastIndex } : entryOf(tree, wanted);
   const newest = whole.nodes.map(lastFileOf).find((file) => file !== undefined);
   if (end === undefined || newest === undefined) return undefined;
+  // The chosen chain decides only where the state ends. The files that lead there may be in any chain.
   const trail = trailsIn(whole.nodes, unusable)(end, (period?.start ?? end).index);
   if ("lacking" in trail) throw broken(trail, period ? "that time" : `entry ${end.index}`);
   const code = whole.nodes.find(({ snapshot }) => snapshot === trail.snapshot)?.origin.code;
@@ -120,6 +121,7 @@ function periodAt(tree: HistoryTree, atUnixMs: number, { chain, acceptsEnd }: Wa
   if (period.flaw !== undefined) throw flawed(period);
   if (atUnixMs <= timeline.toUnixMs) return period;
   const lastIndex = timeline.branch.end?.index ?? 0;
+  // The branch has had later entries, whose times are unknown. Some of them may be from before the wanted time.
   if (lastIndex > period.lastIndex) throw flawed({ ...period, lastIndex, flaw: "gap" });
   if (acceptsEnd && timeline.branch.replacedBy === undefined) return period;
   throw endsEarlier(timeline);

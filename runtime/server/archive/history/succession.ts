@@ -26,8 +26,10 @@ export function originOf(tree: HistoryTree, leader: Successor): Origin {
 
   const replaces: Record<string, number> = {};
   for (const branch of tree.branches) {
+    // A rival's branch stays live, because it may be the real service. A restore must then be told which one to take.
     if (cause === "Rival" && branch !== parent && branch.replacedBy === undefined) continue;
     for (const node of branch.nodes) {
+      // Chains from before the store's last restore or copy belong to a history that it has left, so it replaces them.
       const isPast = node.history.index < branchIndex;
       if (branch === parent && !isPast && (cause === "Rival" || isReached(node))) continue;
       replaces[node.chain.writer] = Math.max(replaces[node.chain.writer] ?? 0, node.history.index);
@@ -37,6 +39,7 @@ export function originOf(tree: HistoryTree, leader: Successor): Origin {
   const restoredFrom = { epoch: epochAt(history, branchIndex - 1) ?? 0, index: branchIndex - 1 };
   const archived = lastArchived(tree, parent, history);
   const continues = cause === "Restore" ? restoredFrom : archived && { epoch: archived.epoch, index: archived.index };
+  // Each origin repeats the earlier restores, so `isNewlyRestored` still knows them after their chains have expired.
   const known = [epochAt(history, history.restoreIndex) ?? [], ...tree.nodes.map(({ origin }) => origin.restores)];
   const restores = [...new Set(known.flat())].slice(0, RESTORES_MAX);
   const { index, epochs } = history;
@@ -86,6 +89,7 @@ function replacesWriterOf({ nodes }: Branch, { chain }: ChainNode): boolean {
 /** A leader may begin its chain before its first entry, so its epoch is that of the entry after the origin. */
 function hasEntriesOf({ epochs }: History, { origin, history }: ChainNode): boolean {
   const leaderEpoch = epochAt(history, origin.index + 1);
+  // A store remembers only its newest epochs, so the lack of an older one does not show that it lacks the entries.
   const mayHaveForgotten = epochAt({ epochs }, origin.index + 1) === undefined;
   return mayHaveForgotten || epochs.some(({ epoch }) => epoch === leaderEpoch);
 }
@@ -100,11 +104,13 @@ function lastArchived(tree: HistoryTree, parent: Branch | undefined, history: Hi
 function causeOf(tree: HistoryTree, parent: Branch | undefined, leader: Successor): Cause {
   const { writer, cause, history, copyIndex } = leader;
   const [live] = tree.live;
+  // `hasMissedHistory` looks for this cause, because the archive may only seem empty while its disk is not mounted.
   if (live === undefined) return "First";
   // A store that continues no branch replaces them all. Unless it was restored, an operator has chosen it.
   if (parent === undefined) return isNewlyRestored(tree, history) ? "Restore" : "Takeover";
   // The leader has seen no sign of its rival for long enough.
   if (cause === "Takeover") return cause;
+  // Another store has written if a second branch is live, or if this store's own branch has entries that it lacks.
   const isForeign = (branch: Branch) => branch !== parent || !hasReached(history, positionOf(branch.nodes[0].history));
   if (tree.live.some(isForeign)) return "Rival";
   // A leader that found the archive empty takes its predecessors for rivals when their deleted chains come back.
@@ -126,4 +132,5 @@ export function isNewlyRestored(tree: HistoryTree, history: History): boolean {
   );
 }
 
+/** The list `restores` of an origin has a length of one byte. */
 const RESTORES_MAX = 255;
