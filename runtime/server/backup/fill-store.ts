@@ -80,6 +80,7 @@ export async function fillStore(
     await snapshot.onSaved?.();
   } catch (error) {
     if (failure === undefined && error instanceof NotLeaderError) error.message = lostClaim(error);
+    // After a fatal error of the engine, the error of the call is only its consequence.
     throw failure ?? error;
   } finally {
     await engine.stop();

@@ -68,10 +68,12 @@ export async function fillFromBackup(
         records.map((record) => repaired(record, repair)),
         laterFormat(first.format, 2),
       );
+    // A backup in format 1 has no record `Service`. The new head adds one, which the count at the end must include.
     const counted = (record: SnapshotRecord) =>
       record.type === "End" && service === undefined ? { ...record, recordCount: record.recordCount + 1 } : record;
     async function* chunks(): AsyncGenerator<Uint8Array> {
       yield chunkOf(head);
+      // The head replaces the backup's own records `Start` and `Service`.
       yield chunkOf(first.records.slice(service === undefined ? 1 : 2).map(counted));
       let next = await parts.next();
       for (; next.done !== true; next = await parts.next()) yield chunkOf(next.value.records.map(counted));

@@ -83,6 +83,7 @@ export class DiskSpace {
     this.#sizes = { ...this.#owner.sizes(), freeBytes: this.#freeBytes() };
     this.budget.update(this.#sizes);
     this.#peakBytes = Math.max(this.#peakBytes, this.#sizes.rowBytes + this.#sizes.keyBytes);
+    // A checkpoint or the placeholder would take space from the reserve of the log.
     if (this.isFull) return;
     if (wasFull) this.#owner.onRelief();
     this.#placeholder ??= this.#writePlaceholder();
@@ -121,4 +122,5 @@ const COMPACT_BELOW_FRACTION = 7 / 8;
 /** A busy service waits for its checkpoint, so larger states are left to RocksDB and to `hawser compact`. */
 const COMPACTED_BYTES_MAX = 2 ** 30;
 const INTERVAL_MS = 250;
+/** Each reported shortage may cost a checkpoint, so it is reported only every five seconds. */
 const CHECKS_PER_SHORTAGE = 20;

@@ -184,6 +184,7 @@ export class StateStorage {
         this.#open(checkpoint),
       );
     else await restoreSnapshot(state, watch({ index, chunks: this.#counted(withRows(checked, this.#directory)) }));
+    // A failed read may have been caught on its way up, so the restore can resolve although the state is wrong.
     if (this.error !== undefined) throw this.error;
     this.#savedIndex = state.replicated.appliedIndex;
     if (this.isOnDisk) this.space.measure();
@@ -250,6 +251,8 @@ export class StateStorage {
       if (manifest === undefined) continue;
       const path = join(this.#directory, name);
       const isForeign = this.#isForeign(manifest.storeId);
+      // This store's rows are fine if the log has reached them. Another store's rows are not needed if the state came
+      // from a snapshot of this log.
       if (isForeign ? this.#hasSnapshot : index <= appliedIndex) continue;
       const problem = isForeign
         ? `has the rows of the store ${manifest.storeId}, but the log beside it is new or another store's`
@@ -269,6 +272,7 @@ export class StateStorage {
     const checkpoint = this.#options.home.shared === undefined ? this.#checkpoint : undefined;
     const [checked] = await Promise.allSettled([checkpoint && findDamage(this.#directory, checkpoint)]);
     const damage = checked.status === "fulfilled" ? checked.value : undefined;
+    // The working store may have the last copy of a file that the checkpoint has lost, so it is kept under doubt.
     await this.#working?.close(checked.status === "rejected" || damage !== undefined);
     // A snapshot that has outlasted the stop's time limit may have replaced the checkpoint meanwhile.
     if (damage === undefined || checkpoint !== this.#checkpoint) return undefined;
@@ -284,6 +288,7 @@ export class StateStorage {
   }
 
   #backupFailed(cause: unknown): Error {
+    // A lack of file descriptors is no damage, and must not make an operator restore a backup.
     if (lacksDescriptors(cause)) return storeFault(this.#directory, cause, DESCRIPTORS_ADVICE);
     const { home, onProblem } = this.#options;
     const problem = `a backup cannot read the state: ${cause instanceof Error ? cause.message : cause}`;
@@ -353,6 +358,7 @@ export class StateStorage {
     const opened = this.#replaceWorkingStore(checkpoint).catch((error: unknown) => {
       throw error instanceof EngineError ? error : unusableDirectory(this.#directory, error);
     });
+    // `close` waits for this, but only the caller gets the error.
     this.#opening = opened.catch(() => {});
     return opened;
   }

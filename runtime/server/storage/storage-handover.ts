@@ -53,6 +53,7 @@ export class StorageHandover {
       this.#reported = undefined;
       return CHECK_MS;
     }
+    // A member with a mark would have the same problem as this one, or get it soon.
     const avoided = await marks.read();
     try {
       this.#report(`this member's storage is ${health}, so ${await move(avoided)} leads now`);

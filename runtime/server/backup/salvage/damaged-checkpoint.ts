@@ -78,6 +78,8 @@ export class DamagedCheckpoint {
       yield recordOf(pair);
     }
     if (count === 0) return;
+    // The tree of expiries has the name of each key. With it, a lost answer can still be read directly, or at least be
+    // named.
     for (const [scoped, expiry] of this.#pairs(EXPIRIES_TREE)) {
       const key = answerKey(decodeValue<"KeyExpiry">(expiry).at, scoped as string);
       if (!gaps.some((gap) => isInGap(key, gap))) continue;
