@@ -107,6 +107,7 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
 
   interrupted({ problem }: Findings, top: CallableFunction): HandlerFault {
     const handler = this.#running as string;
+    // From now on each call of this handler can be interrupted, however busy the handler is.
     this.#policy.suspect(handler);
     const fault = faultAt(`${handler} ${problem}`, top);
     // The first frame is the inspector's expression.

@@ -153,6 +153,8 @@ export class QueryWatchdog implements QuerySupervisor {
   #learn(stored: ReadonlyMap<MemberId, Uint8Array>): void {
     const { memberId, isCluster } = this.#member;
     const notes = readQueryNotes(stored, isCluster ? this.#member.members() : []);
+    // Only the first reading shows the note of this member's last process. Later ones show what this process has
+    // written.
     if (this.#state === "unread") this.#inheritedHandler = notes.get(memberId)?.stuckHandler;
     this.#state = "open";
     this.evidence.learn(notes, performance.now());

@@ -61,6 +61,8 @@ export class SharedCall {
     if (Atomics.compareExchange(cells, CALL, this.#number, 0) === this.#number) return false;
     // The interruption or the kill is on its way, and must hit nothing but this call.
     while (Atomics.compareExchange(cells, CALL, -this.#number, 0) === DOOMED);
+    // The watching thread may still be storing evidence against this call, which the caller can only withdraw once it
+    // is complete.
     Atomics.wait(cells, IS_HELD, 1);
     return true;
   }

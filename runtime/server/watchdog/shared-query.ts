@@ -47,6 +47,7 @@ export class SharedQuery {
   take(number: number): { readonly member: number; readonly query: Uint8Array } | undefined {
     const member = this.#cells[MEMBER] as number;
     const query = this.bytes.slice(0, this.#cells[BYTE_LENGTH]);
+    // The bytes were copied first. They belong to this query only if it still runs afterwards.
     const isRunning = Math.abs(Atomics.compareExchange(this.#cells, QUERY, number, -number)) === number;
     return isRunning ? { member, query } : undefined;
   }

@@ -117,6 +117,7 @@ export class WatchdogThread implements InspectorEntries {
 
   /** Makes a call under the thread's watch. A call within another one counts as part of it. */
   watch(call: WatchedCall, owner: CallOwner, { run, holder, args }: Invocation): unknown {
+    // Nothing is watched while a debugger can attach, because a call that waits at a breakpoint would look stuck.
     if (this.#call !== undefined || this.#inspector?.url() !== undefined) return Reflect.apply(run, holder, args);
     this.#call = call;
     this.#owner = owner;
@@ -157,6 +158,7 @@ export class WatchdogThread implements InspectorEntries {
     this.#session ??= connected(this.#inspector as Inspector);
     this.#invocation = invocation;
     this.#session.post("Runtime.evaluate", ENTER);
+    // `enter` clears the invocation as its last step, which a terminated call never reaches.
     const wasInterrupted = this.#invocation !== undefined;
     const outcome = wasInterrupted ? { error: this.#fault } : this.#outcome;
     this.#call = this.#owner = this.#invocation = this.#outcome = this.#fault = undefined;
@@ -212,6 +214,7 @@ export class WatchdogThread implements InspectorEntries {
 
   #send(member: number, write: PreparedWrite): Int32Array {
     const isOver = new Int32Array(new SharedArrayBuffer(4));
+    // Without the thread nobody would signal the end, and each write would wait for its time limit.
     if (this.#worker === undefined) return isOver.fill(1);
     this.post({ type: "write", member, write, isOver });
     return isOver;

@@ -150,6 +150,8 @@ export class CallWatch {
   /** `fate` says what happens to the call or the process. */
   #report(at: string | undefined, fate: string): StuckReport {
     const position = this.#position;
+    // The operator needs no setting for a call that its mark makes the next start skip. A new setting must repeat the
+    // calls of the present one.
     const skips =
       position && this.#findings.mark !== "stuck" ? [...this.#member.facts.givenSkips, position] : undefined;
     const skipCalls = skips?.map(callName).join(",");

@@ -22,6 +22,8 @@ parentPort?.on("message", receive);
 setInterval(tick, TICK_MS);
 
 function tick(): void {
+  // The time is counted in ticks and not by a clock, so that a pause of the whole process does not count against a
+  // call.
   shared.addAwakeTime(TICK_MS);
   queries.tick(TICK_MS);
   const number = shared.running;
@@ -30,6 +32,8 @@ function tick(): void {
 }
 
 function newWatch(number: number): CallWatch | undefined {
+  // The call may end during this read. That does no harm, because the watch acts only if the next tick finds the same
+  // number.
   const asked = shared.read();
   const call = { ...asked, isInterruptible: asked.isInterruptible && data.entries !== undefined };
   const member = members.get(call.member);
