@@ -129,6 +129,7 @@ export class MemberApplication {
     waiting ??= storage?.ready();
     if (indexBuilder?.isActive && !isEmptyEntry(stored))
       waiting ??= indexBuilder.beforeEntry(state.replicated, readLogEntry(stored));
+    // The entry starts over after each wait, because another reason to wait may have come up meanwhile.
     if (waiting !== undefined) return waiting.then(() => this.#apply(stored));
     checkDelivery(stored, this.#deliveredIndex);
     this.#deliveredIndex = stored.index;
@@ -151,6 +152,8 @@ export class MemberApplication {
     const { version } = replicated.service;
     this.#shell.step({ type: "entry", entry, byteLength: stored.payload.length });
     if (storage?.error !== undefined) return Promise.reject(storage.error);
+    // The core has refused the entry. It gives the error only after it has posted its note, and the engine must wait
+    // until then.
     if (replicated.appliedIndex < entry.index) return this.refused.promise;
     backups.updateShipper();
     ship?.(entry);
@@ -165,6 +168,7 @@ export class MemberApplication {
     this.refused = deferred();
     this.#shell.step({ type: "restoring" });
     await reader.reading;
+    // Rows on disk do not fill the heap, so their snapshot is not refused for its size.
     const guard = (loaded: SnapshotRef) => (storage?.isOnDisk ? loaded : heap.guarding(loaded));
     const watch = (loaded: SnapshotRef) => (core.phase === "stopped" ? loaded : loading.watching(guard(loaded)));
     await (storage?.restore(snapshot, watch) ?? restoreSnapshot(state, watch(snapshot)));

@@ -107,6 +107,8 @@ export class MemberBackups {
   async refusalAsFollower(): Promise<Error | undefined> {
     const guard = this.shipper?.guard;
     if (guard?.refusalAtStart() === undefined) return undefined;
+    // A follower may only lag behind the archive, so the refusal counts only if it remains after the follower has
+    // caught up.
     const caughtUp = await this.#parts.options.engine.followerBarrier?.().catch(() => undefined);
     return caughtUp && guard.refusalAtStart();
   }

@@ -64,6 +64,7 @@ export class MemberConnections {
   }
 
   async close(): Promise<void> {
+    // A stop can come while the listener still opens. It would otherwise stay open after the stop.
     if (this.listener === undefined) await this.#listening;
     this.#closed ??= this.listener?.close();
     await this.#closed;

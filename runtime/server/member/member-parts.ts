@@ -147,6 +147,7 @@ export class MemberParts {
       onMove: (progress) => options.logStateMove?.(progress),
       onProblem: (problem) => options.onReport({ type: "engineProblem", problem }),
       state,
+      // A fault is found in the middle of a step, which must end first.
       onFault: (error) => inMicrotask(() => this.#shell.step({ type: "failed", error })),
       requestSnapshot: () => this.#shell.step({ type: "snapshotWanted" }),
     });

@@ -32,6 +32,7 @@ export function deliverReports(
       const problem = report.type === "protocolViolation" && report.isUnsent ? report.problem : problemOf(report);
       if (problem === undefined) return;
       const hasKinds = ["engineProblem", "handlerWarning", "handlerLeftover", "migrationWarning"].includes(report.type);
+      // These types cover many different problems, so each text is reported once. Its numbers vary, and do not count.
       const kind = hasKinds ? problem.replaceAll(/\d+/g, "") : report.type;
       warnOnce(kind, `${problem}; this is reported once, the options onReport and logger report every case`);
     });
