@@ -137,6 +137,8 @@ export class AdminCommands {
     if (!("error" in last))
       return { index, changed: last.changed - addedCount, ...(lastId !== undefined && { lastId }) };
     const { error } = last;
+    // The encoding has put changes of its own before the operator's, whose positions must be those of the operator's
+    // input.
     if (addedCount === 0 || !(error instanceof AdminCommandError) || error.position === undefined) throw error;
     const position = error.position < addedCount ? undefined : error.position - addedCount;
     throw new AdminCommandError(error.message, position, { cause: error.cause });

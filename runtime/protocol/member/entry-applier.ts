@@ -62,6 +62,7 @@ export class EntryApplier {
     const { member, guard, snapshots } = this.#parts;
     guard.hasAccepted = false;
     member.options.heap?.changed();
+    // A restored store continues the indexes of its backup, whereas its engine counts from 1.
     member.indexBase = member.replicated.appliedIndex - engineIndex;
     snapshots.restored();
     this.#noteRetirement();

@@ -65,6 +65,8 @@ export class EntryGuard {
   *#refuse({ index }: AppliedEntry, error: EngineError): Procedure {
     this.#notes.noteProblem(index - this.#member.indexBase, this.divergedIndex);
     this.#notes.post(true);
+    // The refusal stops the member, so the note for the leader and the deletion of the wrong snapshots must be done
+    // first.
     yield* this.#notes.posted();
     if (this.#snapshotsDeleted !== undefined) yield* outcomeOf(this.#snapshotsDeleted);
     this.#member.emit({ type: "refuse", error });
@@ -73,6 +75,7 @@ export class EntryGuard {
   #diverged(index: number, entry: AppliedEntry): EngineError | undefined {
     const member = this.#member;
     const { versions, acceptDivergence } = member.options;
+    // Once one entry has diverged, later ones may differ too. So the operator's consent covers the rest of this replay.
     if (member.phase === "starting" && (this.hasAccepted || acceptDivergence === index)) {
       if (!this.hasAccepted) member.report({ type: "divergenceAccepted", index });
       this.hasAccepted = true;
@@ -81,6 +84,7 @@ export class EntryGuard {
     const handlers = migratorOf(member.options.stateMachine)?.handlersIn(index) ?? [];
     const isFirst = this.divergedIndex === undefined;
     this.divergedIndex ??= index;
+    // A member without peers keeps its snapshots, because nobody could give it a better state.
     if (isFirst && this.#notes.isCluster && member.memberIds.length !== 1) {
       this.quarantineError = divergedError(index, handlers);
       this.#snapshotsDeleted = member.ask({ type: "quarantine", index: index - member.indexBase });

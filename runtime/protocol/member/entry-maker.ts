@@ -95,6 +95,7 @@ export class EntryMaker {
    * does not restart, and would otherwise repeat the ids and keys that followed the image. The shell looks every second.
    */
   look(wallUnixMs: number): void {
+    // The clock of a resumed machine may also have been set back, so a jump in either direction counts.
     const pauseMs = Math.abs(wallUnixMs - (this.#awakeUnixMs ?? wallUnixMs));
     this.#awakeUnixMs = wallUnixMs;
     if (pauseMs > EPOCH_PAUSE_MAX_MS && this.#usesWallClock(undefined)) this.renewEpoch();
@@ -153,6 +154,7 @@ export class EntryMaker {
     const ahead =
       this.#aheadCode && aheadOfEntry(this.#member, this.#aheadCode, { records, service, decisions }, this.#notes);
     const isOffClock = proposedAt !== wallUnixMs && this.#clock.aheadMs !== undefined;
+    // A new epoch takes its key prefix and its ids from the wall clock, which `proposedAt` does not show in this case.
     const wallClock = isOffClock && this.#usesWallClock(service) ? Math.floor(wallUnixMs) : undefined;
     const entry = {
       type: "LogEntry",

@@ -129,6 +129,8 @@ function rollbackProblem(
 export function* rollBackFormat({ member, commits, snapshots, notes }: FormatParts, format: LogFormat): Procedure {
   function* commit(): Procedure<number> {
     yield* member.ask({ type: "readBarrier" });
+    // The check runs with no other entry in flight, because any entry could add something that the older format cannot
+    // hold.
     const refusal = rollbackRefusal(member, format, yield* notes.read());
     if (refusal !== undefined) throw refusal;
     const { service, appliedIndex } = member.replicated;

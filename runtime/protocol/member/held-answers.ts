@@ -26,6 +26,7 @@ export class HeldAnswers {
   /** Call this before the endpoint hears of the entry. */
   converted(index: number): void {
     this.#index = index;
+    // The check needs a next entry, which an idle service would write only much later.
     this.#commits.wake();
     if (this.isHolding) return;
     this.isHolding = true;
@@ -46,6 +47,7 @@ export class HeldAnswers {
       const released = this.#held.filter((held) => held.index <= index);
       this.#held = this.#held.slice(released.length);
       if (member.phase !== "stopped") for (const { effect } of released) member.emit(effect);
+      // A later entry with a conversion may have been applied during the wait, and needs its own check.
       this.isHolding = index < this.#index;
     }
   }

@@ -40,11 +40,14 @@ export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<Mem
     assertLeading();
     for (const memberId of candidates) {
       const note = notes.get(memberId);
+      // A note from before the roll call does not show that its member still runs.
       if (problems.has(memberId) || note === undefined || note.index < index) continue;
       const obstacle = obstacleIn(note, member);
       const successor = obstacle
         ? undefined
         : yield* parts.commits.alone(invite(parts, memberId, endsAt, assertLeading));
+      // Another member than the invited one may have won. That is a success unless the operator has named the
+      // successor.
       if (successor !== undefined && (move.to ?? successor) === successor) return successor;
       assertLeading();
       problems.set(memberId, obstacle ?? "has not taken over, because it is slow or runs an earlier hawser");

@@ -95,6 +95,7 @@ export class Leadership {
     const term: Term = { beganAt: member.now, isOver, isReady: false, isChecking: false, withholdsTenants: false };
     this.#term = term;
     member.procedures.run(this.#lead(term));
+    // Usually nothing has to be prepared, and `#lead` has announced the leadership before `run` returns.
     if (!term.isReady) member.tell({ type: "leadership", leadership: { role: "follower" } });
   }
 
@@ -286,6 +287,7 @@ export class Leadership {
     while (this.#hasUnchecked) {
       const { appliedIndex } = member.replicated;
       if (yield* until(term.isOver, member.now + member.options.limits.lastCheckAfterMs)) return;
+      // The service is not idle, so its next entry carries the check at no cost.
       if (member.replicated.appliedIndex !== appliedIndex || !this.#hasUnchecked) continue;
       if ("error" in (yield* outcomeOf(commits.commit()))) yield* until(term.isOver, member.now + RETRY_MS);
     }
@@ -304,6 +306,7 @@ export class Leadership {
       const wantsFormat2 =
         this.#isNewStore && !hasServiceState(replicated.service.format) && hasServiceState(logFormatMax);
       const isAsking = wantsFormat2 && (replicated.appliedIndex > 0 || !hasServiceState(entries.firstFormat));
+      // A member without a note may run a hawser that reads only format 1.
       const format = Math.min(logFormatMax, ...member.memberIds.map((memberId) => notes.get(memberId)?.formatMax ?? 1));
       if (isAsking && member.memberIds.length > 0 && hasServiceState(format))
         this.#endFormat1(...(hasFormatRecord(format) ? [{ type: "Format", format } as const] : []));
@@ -319,6 +322,7 @@ export class Leadership {
     if (index === undefined || this.#diverged.get(memberId) === index) return;
     this.#diverged.set(memberId, index);
     this.#member.report({ type: "memberDiverged", memberId, index });
+    // After a failure the divergence is forgotten, so that the next reading of the notes tries again.
     if ("error" in (yield* outcomeOf(this.#parts.snapshots.saveAnswered(appliedIndex + 1))))
       this.#diverged.delete(memberId);
   }

@@ -176,6 +176,7 @@ export class MemberCore {
       do commits.stepEnded();
       while (member.procedures.resumeOne(dueAt));
     } catch (error) {
+      // After a fault of the storage, any error may be its consequence. The member then fails with the fault itself.
       if (stateFault?.error === undefined) throw error;
     }
     if (stateFault?.error === undefined) return member.take();
@@ -203,6 +204,8 @@ export class MemberCore {
         commits.begin();
         return;
       case "role":
+        // Procedures compare roles by identity to notice that their leadership has ended, so each event needs a new
+        // object.
         member.role = { ...event.role };
         this.#parts.notes.checkMembers();
         commits.discard();
@@ -265,6 +268,7 @@ export class MemberCore {
     if (endpoint === undefined || member.phase === "stopped") return;
     for (const effect of endpoint.step(event, member.now)) {
       if (effect.type === "read") this.#reads?.requested(effect.readId);
+      // The end of a connection waits too, or it would overtake the answers that are held for that connection.
       else if (this.#held.isHolding && (effect.type === "send" || effect.type === "drop")) this.#held.hold(effect);
       else member.emit(effect);
       if (effect.type === "propose") commits.add(effect.record);
@@ -334,6 +338,7 @@ export class MemberCore {
     member.assertLeader();
     yield* member.ask({ type: "readBarrier" });
     const { format, identity } = member.replicated.service;
+    // The store of an earlier release gets its identity with its next entry, and the archive needs it to name a chain.
     if (hasServiceState(format) && identity === undefined) yield* commits.commit();
     return undefined;
   }

@@ -54,6 +54,7 @@ export class SkipPlan {
   /** Returns the entry with the calls that it must skip. */
   amend<Entry extends { readonly payload: Uint8Array }>(entry: Entry, index: number): Entry {
     const { suspect } = this.marks;
+    // Nearly all entries leave here, without being decoded a second time.
     if (suspect?.index !== index && !this.#wanted.some((call) => call.index === index)) return entry;
     const { message } = decodeLogMessage(entry.payload);
     // After a restore, another entry can have the same index.

@@ -35,6 +35,7 @@ export function verdictOn(facts: CallFacts): Verdict {
   const { cpuMs, cpuMsMax, awakeMs, heapShare } = facts;
   const problem = facts.isInterruptible ? reasonToInterrupt(facts) : undefined;
   if (problem !== undefined) return { type: "interrupt", problem };
+  // An exit follows only after the blame, so that the evidence for the next process is stored first.
   if (facts.isBlamed) return { type: facts.mayExit && cpuMs >= cpuMsMax ? "exit" : "wait" };
   // A loop that allocates would abort the process before its time is up.
   if (cpuMs >= Math.min(BLAMED_AFTER_CPU_MS, cpuMsMax) || heapShare >= BLAMED_HEAP_SHARE) return { type: "blame" };

@@ -126,6 +126,7 @@ export class VersionChanges {
     // Tables stay locked until a migration is cancelled, so cancelling does not wait for a member that is down.
     const isCallOff = this.#modeOf(version) === "Undo";
     const roll = yield* callRoll(this.#parts, version, isCallOff ? Math.min(timeoutMs, ABSENT_AFTER_MS) : timeoutMs);
+    // The mode is asked again, because the migration may have ended during the roll call.
     const ignoresSilent = call.isOffline || (isCallOff && this.#modeOf(version) === "Undo");
     refuseUnless(ignoresSilent ? { ...roll, silent: [] } : roll, change);
     const isOlderFormat = logFormat !== undefined && logFormat < newestLogFormat;

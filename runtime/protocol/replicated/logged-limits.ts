@@ -26,7 +26,7 @@ export type LoggedValues = Readonly<Record<Name, number>> & {
 export class LoggedLimits {
   /** The limits for the entry that is being applied. */
   readonly active: ReplicatedLimits;
-  /** Set if the state is on disk. It turns the configured values into those for which the disk has space. */
+  /** Adjusts the configured limits to the free disk space. It is set only if the state is on disk. */
   onDisk: ((configured: LoggedValues) => LoggedValues) | undefined;
   readonly #own: ReplicatedLimits;
   /** The values before the first record `Limits`. */

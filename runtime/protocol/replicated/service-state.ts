@@ -90,6 +90,8 @@ export class ServiceState {
     if (epoch !== undefined && epoch !== this.epochs.at(-1)?.epoch) {
       this.epochs = [...this.epochs.slice(1 - EPOCHS_MAX), { epoch, index }];
     }
+    // From format 2 on only a record `Format` changes the format, because an entry may be encoded in a later one than
+    // its log.
     if (hasServiceState(this.format)) return;
     this.setFormat(hasServiceState(format) ? 2 : 1);
     this.#lastId = lastIdOfFormat1(index - 1);

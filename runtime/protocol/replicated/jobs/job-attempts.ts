@@ -81,6 +81,7 @@ export class JobAttempts {
     const { work } = this.#parts;
     const job = work.get(workId);
     if (job === undefined || job.lost === 0) return;
+    // Only the attempt that has ended last counts. A report of an older one says nothing about the losses since.
     if (attempt !== job.begun - (isRunning(job) ? 1 : 0)) return;
     job.lost = 0;
     if (job.stage === "Waiting") work.requeue(job, 0);
@@ -91,6 +92,7 @@ export class JobAttempts {
   end({ workId, attempt, until, counts }: EndAttempt): void {
     const { work } = this.#parts;
     const job = work.get(workId);
+    // The leader has decided before this entry was applied. The attempt may have ended or been extended since.
     if (job === undefined || !isRunning(job) || job.begun !== attempt || job.until !== until) return;
     if (counts) this.#timedOut(job);
     else work.handBack(job);
@@ -106,6 +108,7 @@ export class JobAttempts {
         work.requeue(job, 0);
         continue;
       }
+      // A worker that has let its time run out may hang, so it gets no further job until the log hears from it.
       if (job.stage === "Held" && job.holder !== undefined) work.routes.silence(job.holder);
       this.#timedOut(job);
     }

@@ -439,6 +439,7 @@ export class JobQueue {
 
   #restoreJob({ workId, capability, payload: untransferable, holder, attempts }: JobRecord & { type: "Work" }): void {
     const { policy, stage = holder === undefined ? "Waiting" : "Held", begun = 0, lost = 0, until } = attempts ?? {};
+    // The record may be a view of memory that is used again, so the payload is copied.
     const [payload, mayHaveRun] = [new Uint8Array(untransferable), attempts?.mayHaveRun === true];
     const job = { workId, capability, payload, policy, stage, holder, begun, lost, until, mayHaveRun };
     this.#insert(job);

@@ -27,6 +27,7 @@ export class KeyPrefixes {
     // A machine that is resumed twice from one image of its memory draws the same epoch, but at another time.
     const time = Math.abs(wallUnixMs).toString(16).padStart(TIME_DIGITS, "0").slice(-TIME_DIGITS);
     const prefix = storeIdOf(epoch).slice(0, -TIME_DIGITS) + time;
+    // The last epoch has added no job, so its range is replaced. Otherwise each restart would add a record for good.
     if (this.#ranges.at(-1)?.afterWorkId === lastWorkId) this.#ranges.pop();
     this.add({ type: "KeyPrefix", afterWorkId: lastWorkId, prefix });
   }

@@ -55,6 +55,7 @@ export class JobDelivery {
     const line = this.#queues.get(sessionId) ?? { session, waiting: new Fifo(), pauseMs: 0, stepBytes: 0 };
     this.#queues.set(sessionId, line);
     line.waiting.push({ work, logIndex: this.#parts.replicated.appliedIndex });
+    // If other jobs wait, the queue is paused, and its deadline sends them all in order.
     if (line.waiting.size === 1) this.#send(line, now);
     return true;
   }
