@@ -50,6 +50,7 @@ function* fieldsIn({ types = {}, messages }: History): Generator<{ owner: string
     for (const [name, message] of Object.entries(members))
       if (message.from === undefined) owners.push([`${family}.${name}`, message]);
   for (const [owner, { struct, fields = struct ?? {}, cases = {} }] of owners) {
+    // The outer loop also visits what is appended here, so the fields of cases are found too.
     for (const [name, member] of Object.entries(cases)) owners.push([`${owner}.${name}`, definitionOf(member)]);
     for (const [name, field] of Object.entries(fields)) yield { owner, name, field: definitionOf(field) };
   }

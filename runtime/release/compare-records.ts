@@ -79,6 +79,7 @@ function compareLayout(
   const alike = all.filter(({ kind }) => kind === known.kind);
   const own = alike.find(({ id }) => id === known.id);
   if (own === undefined) return misread(`this code lacks ${known.name}`);
+  // Another name for the tag is only a rename, unless the old name still exists with another tag.
   if (own.name !== known.name && alike.some(({ name }) => name === known.name))
     return misread(`${known.name} is stored with the tag ${known.id}, which this code gives to ${own.name}`);
 

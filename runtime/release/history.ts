@@ -43,6 +43,7 @@ interface ConversionSite {
 
 /** The `schema` of a catalog is JSON, except that it writes NaN and infinities as YAML does. No caller needs those values. */
 export function historyIn(schema: string): History {
+  // The pattern matches strings first and puts them back, so that `.inf` within a text stays as it is.
   return JSON.parse(schema.replace(/("(?:[^"\\]|\\.)*")|-?\.inf|\.nan/g, (_, text) => text ?? "null"));
 }
 

@@ -63,6 +63,7 @@ function namedTypesOf(definition: Definition, types: ByName<Definition>): Readon
   const named = new Map<string, Definition>();
   for (let link: Definition | undefined = definition; link !== undefined; ) {
     const name: string = link.type?.match(/\b[A-Z]\w*/g)?.at(-1) ?? "";
+    // A type can contain itself, so the walk ends at a name that it has seen.
     link = named.has(name) || !Object.hasOwn(types, name) ? undefined : types[name];
     if (link !== undefined) named.set(name, link);
   }

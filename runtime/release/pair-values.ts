@@ -35,6 +35,7 @@ function pairCases(stored: readonly Value[], own: readonly Value[]): Pairs {
   const pairs: (readonly [Value, Value])[] = [];
   for (const was of stored) {
     const [is, namesake] = [ownByTag.get(was.form), ownByName.get(was.name)];
+    // The name has moved to another tag, so the stored bytes would be read as another case.
     if (namesake !== undefined && namesake !== is) {
       return `${was.path} is stored as ${was.form}, and this code has it as ${namesake.form}`;
     }
