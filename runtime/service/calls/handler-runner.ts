@@ -79,6 +79,8 @@ export class HandlerRunner {
       removeTraps?.();
       database.meter = outerMeter;
       this.#table.isCalling = isCalling;
+      // A call can run within another one, as a conversion does. Reports run the program's logger, so they wait for the
+      // outermost.
       if (!isCalling) supervisor?.callEnded();
       if (!isCalling && warnings.pending.length > 0) warnings.report();
       for (const watcher of watchers) watcher.ended(handler, call, hasThrown);

@@ -54,6 +54,7 @@ export class RunningCall implements TableUse, PlatformObserver {
     if (allowance.rowsRead < 0) this.#exceeded("rowsRead");
     if (allowance.bytesRead < 0) this.#exceeded("bytesRead");
     this.#bytesUntilHeapCheck -= byteLength + ROW_OVERHEAD_BYTES;
+    // The heap differs between members, so it must not decide the outcome of a call in the log.
     if (this.#bytesUntilHeapCheck < 0 && this.context === undefined) this.#checkHeap();
   }
 
@@ -109,6 +110,7 @@ export class RunningCall implements TableUse, PlatformObserver {
 
   #exceeded(limit: keyof TableUse): void {
     const problem = this.#allowance.problem(limit, this.handler.path);
+    // Another budget would change outcomes in the log, so a call of the log can get it only in a new release.
     if (this.#isStrict) this.#fail(this.context === undefined ? problem : `${problem}, in a new release`);
     // One warning is enough for the call.
     this.#allowance[limit] = Number.POSITIVE_INFINITY;

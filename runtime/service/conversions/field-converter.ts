@@ -92,6 +92,8 @@ export class FieldConverter {
     const [before, after] = [given, older].map((record) => this.#textOf(this.#removed, since - 1, record));
     if (before !== undefined && after !== undefined && agreeInSignificantDigits(before, after)) return undefined;
     const cause = `up and down turn ${before} into ${after ?? "an invalid value"}`;
+    // A difference is only a rounding if `up` gives the same new value again. Otherwise `down` is wrong, which `rounds`
+    // does not excuse.
     if (after === undefined || !this.#givesBack(copy, older))
       throw new Obstacle(`conversions.${via}.down does not undo its up`, { cause });
     return cause;

@@ -38,6 +38,7 @@ function checkedRun(path: string, convert: Convert, input: ConversionInput, trap
     throw new Obstacle(`${path} calls ${run.randomness}, which only a migration may do`);
   };
   const first = runAt(USUAL_UNIX_MS);
+  // A conversion that has not read the clock would take the same path at any other time.
   if (first.clock === undefined) return first;
   // A test such as "is it today?" shows only today, or at a time that the value itself names.
   const ownTimes = timesIn(input.make()).slice(0, OWN_TIMES_MAX);

@@ -25,6 +25,7 @@ export class RowExamples {
     const group = this.#patterns.get(pattern);
     if (group === undefined) return;
     group.count += 1;
+    // One pattern never shows more examples than this, even if it is the only one.
     if (group.count > EXAMPLES_MIN) return;
     group.examples.push({ key: shortened(key), before: before && textOf(sides[0]), after: after && textOf(sides[1]) });
   }

@@ -40,6 +40,8 @@ export class ServiceCallVersions implements CallVersions {
     return commands.map((frame) => {
       const given = messages.tryDecode("command", frame);
       if (given === undefined || given.version <= active) return frame;
+      // The active version would need a value for a field that the caller's version has removed, and the caller has
+      // given none.
       if (lacksFieldOf(active, given.version, definition.removedFields?.command?.[given.message.type])) return frame;
       const older = messages.transcoded("command", frame, active);
       // The older version may need more bytes, which can make a command too long for the log.

@@ -45,6 +45,8 @@ export class ServiceMessages {
       if (decoded.version <= versionInForce) return decoded;
       cause = new Error(`the message has version ${decoded.version}; upgrade the service first`);
     } catch (error) {
+      // Every member can read a message of this version and fails at the same conversion, so its own text is safe to
+      // use.
       if (error instanceof ConversionError && error.version <= versionInForce) throw error;
       if (error instanceof HandlerFault) throw error;
       cause = error;

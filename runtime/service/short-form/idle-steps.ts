@@ -23,6 +23,7 @@ function usesRows(step: AnyStep): boolean {
   try {
     const result = step(standIn as never, { tables: standIn } as never);
     if (result === standIn) return true;
+    // An async step rejects when it uses a stand-in, and an unhandled rejection would end the process.
     if (result instanceof Promise) result.catch(() => {});
   } catch {
     // A function may also throw to say that it must never run.

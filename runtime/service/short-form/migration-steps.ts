@@ -50,6 +50,7 @@ export function migrationsOf(
     if (!existsIn(since, table)) refuseIdleStep(down, `migrations.${name}.down`, `${table.name} is removed`);
     if (up !== undefined && existsIn(since - 1, table))
       steps.up[table.name] = namedStep(`migrations.${name}`, rows.step(table, up, since));
+    // One migration without `down` prevents the rollback of its whole release.
     if (down === undefined) steps.down = undefined;
     else if (steps.down && existsIn(since, table))
       steps.down[table.name] = namedStep(`migrations.${name}.down`, rows.step(table, down, since - 1));

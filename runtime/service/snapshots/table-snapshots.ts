@@ -72,6 +72,7 @@ export async function restored(
     const chunk = whole === undefined ? part : whole.add(part);
     if (chunk === undefined) continue;
     const takenBytes = LEAST_PROCESS_BYTES + database.heapBytes;
+    // Rows on disk do not fill the heap, so they never have to wait.
     if (stored !== undefined || takenBytes < limitBytes * SAFE_FRACTION) {
       load(chunk);
       continue;
@@ -117,6 +118,7 @@ async function checkOtherCode(database: Database, version: ActiveVersion, hasCat
       `systemTables.since is ${since}, but this store has run version ${version.service} ${how} system tables: ${advice}`,
     );
   }
+  // Rows that a migration has not reached yet may still break an index that its version makes unique.
   for (const table of isMigrating ? [] : database.stored) {
     const uniques = table.uniques.filter((unique) => unique.holdsIn(version.schema) && !unique.isVerified);
     if (uniques.length === 0) continue;

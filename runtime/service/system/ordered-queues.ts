@@ -41,6 +41,7 @@ export class OrderedQueues {
         new TypeError(`the name of a line must be a text of at most ${LINE_LENGTH_MAX} characters`),
         `the ordering key of a job must be a string of at most ${LINE_LENGTH_MAX} characters`,
       );
+    // A job that waits behind a head is only a row, so it counts against the tables and not against the limits on jobs.
     const isBusy = this.#tables.heads.get(line) !== undefined;
     if (isBusy) checkQuota();
     else this.#checkCapacity(payload.length, capability);
@@ -133,6 +134,7 @@ export class OrderedQueues {
     const alone = { capability: code.jobNames.capability(piece.type), payload, parts: [first] };
     const handler = code.handlers.work?.[piece.type];
     const { queued, jobDetails } = this.#tables;
+    // The parts of a job that was split run alone, or they would be combined again and fail in the same way.
     if (handler?.combine === undefined || jobDetails.get(workId)?.isSplit === true) return alone;
     const [pieces, parts] = [[piece], [first]];
     // In format 3 the worker gets the ids and keys of the parts in the frame of the job.

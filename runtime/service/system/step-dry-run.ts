@@ -86,6 +86,7 @@ export class StepDryRun implements BackgroundCheck {
   *catchUp(): Work {
     if (this.#isRefused || this.#repeatsWholeRun) return;
     yield* this.#untilThrown(this.#runChanged());
+    // Catching up is not exact, so only a full run can confirm the problem.
     if (!this.#findings.isEmpty) yield* this.#wholeRun();
   }
 
@@ -190,6 +191,7 @@ export class StepDryRun implements BackgroundCheck {
         counts.rowsChanged += database.changeCount - changeCount;
       });
     }
+    // A step that has failed has left its row unconverted, and the checks below would only report that again.
     if (!this.#findings.isEmpty) return;
     for (const table of this.#strandedIn(database)) findStranded(table, this.#target.version, this.#findings);
     for (const table of new Set(this.#steps.map((migrationStep) => tableOf(database, migrationStep))))

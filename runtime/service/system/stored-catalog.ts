@@ -114,6 +114,8 @@ export class StoredCatalog {
     const alike = (layout: AnyLayout) => layout.kind === kind && layout.version === version;
     const own = this.#own.find((layout) => alike(layout) && layout.name === name);
     const stored = this.#stored.find((layout) => alike(layout) && layout.id === own?.id);
+    // Without a layout on both sides there is nothing to compare. Data that this code lacks is refused when it is
+    // decoded.
     if (own === undefined || stored === undefined) return undefined;
     const written = { layouts: [{ ...stored, values: stored.values.filter(isStored) }] };
     const [difference] = compareRecords(written, { layouts: this.#own.filter(alike) }, this.#renames);

@@ -346,6 +346,7 @@ export class Database {
     this.#followed?.forEach((rows, table) => {
       rows.forEach((old, key) => {
         const text = table.rows.get(key);
+        // A row that was changed and then changed back gives its handler nothing to see.
         if (text !== old) changes.push({ table, old, text });
       });
     });
@@ -370,6 +371,7 @@ export class Database {
     const old = table.rows.get(key);
     checkKey?.(key, old);
     if (!table.isSystem) this.guard?.put(table, key, old, text, given as Row);
+    // A put that changes no byte must not wake watches or call the handlers `changed`.
     if (old === text) return;
     if (this.dryRunMemory !== undefined && !table.isSystem) this.unfilled?.checkListed(table, row);
     for (const unique of table.uniques)
@@ -418,6 +420,8 @@ export class Database {
   #checkCapacity(context: ApplyContext & Partial<WithSystemCalls>, text: RowText, old: RowText | undefined): void {
     const growth = weightOf(text) - weightOf(old);
     const limits = limitsOf(context);
+    // A change that adds no bytes is always allowed, so that handlers can still shrink rows while the tables are over
+    // the limit.
     if (growth > 0 && this.sums.bytes + growth > limits.tablesBytesMax) {
       this.dryRunMemory?.tablesFull(limits);
       const problem = isLowered(limits, "tablesBytesMax") ? "there is no room for another row" : "the tables are full";

@@ -14,6 +14,7 @@ export function fieldsIn(
 ): readonly JsonField[] {
   const reached = new Set<JsonShape | undefined>([shape]);
   const fields: JsonField[] = [];
+  // The loop also visits what it adds to the set, and visits each shape once, because a type can contain itself.
   for (const next of reached) {
     if (next === undefined) continue;
     if (next.kind === "named") reached.add(shapes[next.name]);

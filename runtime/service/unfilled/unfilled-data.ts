@@ -175,6 +175,7 @@ export class UnfilledData {
   #mayGetRows({ sources, hasVersionChanged }: ReleasePlan, reader: RuleReader | undefined): boolean {
     if (hasVersionChanged) return true;
     const tables = sources.map((name) => this.#host.table(name));
+    // The answer depends on whether the sources are empty, so a watch must run again when that changes.
     for (const { sizeTopic } of tables) reader?.dependOn(sizeTopic);
     return tables.some(({ bytes }) => bytes > 0);
   }

@@ -206,6 +206,8 @@ export class ServiceMigrator implements Migrator {
     if (asked === undefined) return undefined;
     const answer = result && messages.asWritten("result", result)?.message;
     const isComparable = neededVersion <= (this.#code.definition.versions.at(-1) ?? 1);
+    // After a rollback this code may be unable to compute the bytes of the first command. A retry is then assumed if
+    // the stored answer fits the command.
     const couldBeSame = !isComparable && (answer === undefined || messages.belongsTo(asked.message, answer.type));
     // The HTTP API has sorted the maps of the first command, if that command came over HTTP.
     const frames = new Set([command, withSortedMaps(messages.codec("command"), command)]);
