@@ -79,6 +79,7 @@ export class AppClients {
     while (!signal.aborted) {
       try {
         this.#worker = await Client.open({ ...this.#connectOptions({ jobs, jobConcurrency }), signal });
+        // `drainWorker` may have run just before this client was assigned, and has then missed it.
         if (signal.aborted) return await this.#worker.drain();
         this.#logger.info({ event: "workerStarted" }, "this server takes jobs");
         loggedProblem = undefined;
@@ -86,6 +87,7 @@ export class AppClients {
       } catch (error) {
         await this.#worker?.close();
         const problem = textOfThrown(error);
+        // The loop tries every second, so a lasting problem is logged only once.
         if (!signal.aborted && problem !== loggedProblem)
           this.#logger.error({ event: "workerFailed", problem }, "this server takes no jobs, and keeps trying");
         loggedProblem = problem;

@@ -31,6 +31,7 @@ export class JobClients {
     let own: AppClient | undefined;
     let isOver = signal.aborted;
     const end = (): void => {
+      // Both the signal and the job's end call this. By the second call, the client may be lent to another job.
       if (!isOver && own !== undefined) this.#lent.delete(own);
       isOver = true;
     };
@@ -38,6 +39,7 @@ export class JobClients {
       if (own !== undefined && !hasEnded(own)) return own;
       if (own !== undefined) this.#lent.delete(own);
       own = this.#idleClient();
+      // Nothing would end a loan that began after the attempt, so the client stays free for other jobs.
       if (!isOver) this.#lent.add(own);
       return own;
     };

@@ -24,12 +24,14 @@ export function requestOf(incoming: Incoming, body: Uint8Array, proxies: number,
   // A request of HTTP/1.0 need not name a host.
   const host = headers.host || "localhost";
   const origin = `${peer?.isEncrypted || isForwardedTls ? "https" : "http"}://${host}`;
+  // With one of these characters the header could change the path or the host of the URL that the route sees.
   if (/[/\\?#@]/.test(host) || !URL.canParse(origin))
     throw new Problem(400, "ERR_BAD_REQUEST", "the header Host is not valid");
   checkTransferCoding(headers);
   const allHeaders = new Headers();
   for (const [name, values = []] of Object.entries(headers))
     for (const value of [values].flat()) allHeaders.append(name, value);
+  // The constructor of `Request` throws if GET or HEAD has a body.
   const hasBody = body.length > 0 && method !== "GET" && method !== "HEAD";
   for (const name of [...connectionHeaders, "expect"]) allHeaders.delete(name);
   if (hasBody) allHeaders.set("content-length", `${body.length}`);

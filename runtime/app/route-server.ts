@@ -95,6 +95,7 @@ export class RouteServer {
       const refusal = response.headersSent ? undefined : problemOfCallerError(error);
       if (!isAbort && refusal === undefined && !(error instanceof Problem)) this.#logFailure(route, error);
       abort.abort();
+      // The status is sent already, so only a broken connection can tell the caller that the answer is incomplete.
       if (response.headersSent) response.destroy();
       else {
         failure = isAbort && !(error instanceof Problem) ? callerLeft() : (refusal ?? problemFor(error, server));
@@ -133,6 +134,7 @@ export class RouteServer {
         this.#logFailure(route, reason);
         reject(reason);
         abort.abort(reason);
+        // Nobody will read an answer that comes after the deadline, so its source must be stopped.
         answer.then((late) => late.body?.cancel()).catch(() => {});
       });
     });

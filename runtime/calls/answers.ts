@@ -26,6 +26,7 @@ export class Answers implements AsyncIterableIterator<TypedMessage> {
       this.#end({});
     },
     reject: (error) => {
+      // A program that aborts wants no more answers. After any other failure it still gets those that have arrived.
       if (error instanceof RequestError && error.code === "ERR_ABORTED") this.#unread.clear();
       this.#end({ error });
     },
@@ -77,6 +78,7 @@ export class Answers implements AsyncIterableIterator<TypedMessage> {
         reader?.resolve({ done: false, value: next.answer });
         if (this.#outcome === undefined) this.#events.taken(next.bytes);
       } else if (this.#outcome !== undefined && "error" in this.#outcome) {
+        // Like a generator, the iterator throws once and is done afterwards.
         reader?.reject(this.#outcome.error);
         this.#outcome = {};
       } else {

@@ -170,6 +170,7 @@ class ClientShell {
 
   async send(message: TypedMessage, options?: FlowCallOptions): Promise<void> {
     const flow = this.#flows.find(({ ask }) => ask === message?.type);
+    // No call would wait for the answer, so a later call could take it for its own.
     if (flow !== undefined) throw new InvalidArgumentError(`${flow.ask} has an answer: call ${flow.method}() instead`);
     await new Promise((resolve, reject) => this.#start(undefined, { ...message }, options, { resolve, reject }));
   }

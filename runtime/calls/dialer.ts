@@ -95,6 +95,7 @@ export class Dialer {
       attempt.isUsable = false;
       const closed = this.#close(attempt, failure, unconfirmed);
       this.#released = this.#released.then(() => closed);
+      // A link that has lasted this long was healthy, even if the server has sent nothing over it.
       if (performance.now() - attempt.startedAt > sessionLimits.backoffMaxMs) this.#backoff.reset();
     }
     if (isLast) void this.#released.then(() => this.#finish());

@@ -287,6 +287,7 @@ export class ServedConnection implements LinkEvents {
     } catch (error) {
       const { signal } = context;
       const hasObeyedSignal = signal.aborted && [error, (error as Error | undefined)?.cause].includes(signal.reason);
+      // A handler that stops at its signal has not failed, so nothing is reported. The core only frees its slot.
       if (hasObeyedSignal) this.#step((now) => this.#core.answer(request, undefined, now));
       else this.#step((now) => this.#core.fail(request, error, now));
     }

@@ -109,6 +109,7 @@ class StreamLink implements Link {
       events.lost();
     });
     stream.resume();
+    // A stream that has ended already may emit nothing more, and a link must report no event before it is returned.
     if (stream.destroyed || stream.readableEnded) inMicrotask(() => events.lost());
   }
 
@@ -188,6 +189,7 @@ class StreamLink implements Link {
     try {
       for (const { decoded, frameBytes } of read()) this.#events.received(decoded, frameBytes);
     } catch (error) {
+      // After a bad frame, the start of the next one in the stream is unknown.
       this.#isDecoding = false;
       this.#events.badFrame(error);
     }

@@ -85,6 +85,8 @@ export async function serveTransport<Types extends CallTypes>(
     },
     received(routingId, frame) {
       const connection = connections.get(routingId);
+      // A socket with `ZMQ_PROBE_ROUTER` begins with an empty frame. Only the first frame of a connection can be that
+      // probe.
       if (connection === undefined || (silent.delete(connection) && isProbe(frame, calls.requests))) return;
       deliverFrame(frame, calls.requests, connection);
     },

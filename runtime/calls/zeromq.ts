@@ -207,6 +207,7 @@ class SocketLink implements Link {
       } catch (error) {
         const { code } = error as { readonly code?: string };
         if (code !== "EAGAIN") {
+          // This code is how a ROUTER says that its peer has left, which is an orderly end.
           this.#events.lost(code === "EHOSTUNREACH" ? undefined : error);
           break;
         }

@@ -81,6 +81,7 @@ export class HttpApi implements AsyncDisposable {
     const listener = new HttpListener({ ...options, address: text("address", options.address) }, this.handle);
     await listener.listen((reach) => assertProtected(reach, this.#options));
     this.#listeners.push(listener);
+    // A stop that began while this listener was starting may have missed it.
     if (this.#stopping !== undefined) await listener.stop();
     return listener.address;
   }

@@ -161,6 +161,7 @@ export class ClientCore {
     progress.queued = this.#queues.get(call.flow)?.add(progress);
     this.nextDeadline = Math.min(this.nextDeadline, dueAt);
     this.sendWaiting();
+    // The caller may change the message after this returns. A request that has left already needs no copy.
     if (progress.queued?.isInChain) this.#copyMessage(progress);
   }
 
@@ -248,6 +249,7 @@ export class ClientCore {
     this.#isDelivering = true;
     for (let arrival = this.#inbox.first; arrival !== undefined; arrival = this.#inbox.first) {
       const progress = "message" in arrival ? this.#callAnsweredBy(arrival.message) : undefined;
+      // A message for `onMessage`, or the end of the connection, must not reach the program before an earlier answer.
       if (progress === undefined && this.#isProgramBehind) break;
       this.#inbox.shift();
       if ("failure" in arrival) this.#disconnect(arrival.failure);
@@ -269,6 +271,7 @@ export class ClientCore {
 
   #answer(progress: Progress, message: TypedMessage, bytes: number, now: number): void {
     const { call, state } = progress;
+    // A connection keeps its order, so an answer shows that all messages before its request have arrived.
     if (!this.#settings.hidesConnections) this.#oneWayArrived = Math.max(this.#oneWayArrived, progress.oneWayBefore);
     this.#hasTrustedOrder ||= isInOrder(call.flow);
     this.#isProgramBehind ||= state === "sent";
@@ -284,6 +287,8 @@ export class ClientCore {
 
   #offer(progress: Progress, message: TypedMessage, bytes: number, now: number): void {
     this.#countUnread(progress, bytes);
+    // A connection that can pause has done so long before this limit. The newest answer is not counted, so a single
+    // long one passes.
     if (!this.#isPaused && progress.unreadBytes - bytes > limits.flowQueueBytesMax) {
       const reason = `${limits.flowQueueBytesMax} bytes of its answers are unread, and this connection cannot pause`;
       this.#giveUp(progress, { code: "ERR_OVERLOADED", reason }, now);
@@ -319,9 +324,11 @@ export class ClientCore {
 
   #disconnect(failure: Failure): void {
     if (!this.#settings.reconnects) this.#end ??= failure;
+    // Nothing has left over a connection that was never established, so those calls are known to be not applied.
     const stateOfSent = this.#effects.wasEstablished() ? "sent" : "waiting";
     this.#progress.forEach((progress) => {
       const { call, state } = progress;
+      // A client that reconnects keeps its unsent calls for the next connection.
       if (state === "waiting" && this.#end === undefined) return;
       this.#forget(progress);
       if (isAwaited(progress)) call.reject(errorOf(call, state === "sent" ? stateOfSent : state, failure));
@@ -378,6 +385,7 @@ export class ClientCore {
 
   /** Why only a new connection can help the flows whose calls have timed out unsent; `undefined` if it is not so. */
   #stallReason(starved: ReadonlySet<Flow>): string | undefined {
+    // With `lateAnswerMs` the ids of lost calls become free by themselves.
     if (Number.isFinite(this.#settings.lateAnswerMs)) return undefined;
     const { lost } = this.#counts;
     if (lost > limits.flowLostCallsMax) return `the answers to ${lost} calls never came`;

@@ -292,6 +292,7 @@ export class ServerCore {
     const requests = this.#requests.takeAll();
     for (const request of requests) this.#drop(request);
     this.#stopWaiting();
+    // A dropped message without an answer has no call that could fail, so only an abrupt end tells its sender.
     this.#effects.close(requests.some(({ flow }) => flow === undefined));
   }
 
@@ -384,6 +385,7 @@ export class ServerCore {
   /** The connection stays open, because the handlers may only be slow, and closing would drop the waiting messages. */
   #reportBlocked(): void {
     this.#blockedAt = Number.POSITIVE_INFINITY;
+    // A connection that is ending has a time limit of its own, which is reported when it runs out.
     if (!this.isOpen) return;
     const types = new Set(this.#load.running.toArray().map(({ request }) => request.message.type));
     const problem = `requests have waited ${this.#settings.stallTimeoutMs} ms for the handlers of ${[...types].join(", ")}`;
@@ -427,6 +429,7 @@ export class ServerCore {
     const oldest = this.#load.waiting.first;
     if (oldest !== this || (isInOrder(request.flow) && this.#runningInOrder !== undefined)) return false;
     const isBehindGap = this.#isAfterGap && isInOrder(request.flow) && this.#canSend;
+    // A request that is only refused or dropped starts no handler, so it needs no free slot.
     if (!isBehindGap && !request.isLate && this.#load.running.size >= this.#settings.inFlightMax) return false;
     this.#requests.shift();
     this.#blockedAt = undefined;

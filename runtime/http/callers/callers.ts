@@ -102,18 +102,21 @@ export class Callers {
 
   /** `work`: the job type that the request takes or finishes, if any. `earlier`: the result of an earlier call. */
   async admit(visitor: Visitor, work: string | undefined, request: ObservedRequest, earlier?: Caller): Promise<Caller> {
+    // The count is read before any wait, so that a review during this admission makes the caller outdated.
     const { reviewCount } = this.#route.accessReviews;
     const isForOneUse = earlier?.user?.recheck === false;
     const user = isForOneUse ? earlier.user : this.#options.user && (await this.#userOf(visitor));
     if (earlier !== undefined && user?.name !== earlier.user?.name) throw invalidToken();
     request.user = user?.name;
     let { identified, denial } = this.#judged(identityOf(visitor, user?.name), user?.claims, work);
+    // This member may lag behind the entry that has granted the access, so it catches up before it refuses.
     if (denial !== undefined && this.#dependsOnState(denial) && (await this.#catchUp.hasAdvanced()))
       ({ identified, denial } = this.#judged(identified.client, identified.proven, work));
     if (denial !== undefined) throw this.#problemOf(denial);
     if (isOtherTenant(earlier?.tenant, identified.tenant)) throw invalidToken();
     const rates =
       this.#route.authorize && (await this.#authorize(identified.client, work === undefined ? {} : { [work]: "1" }));
+    // The token may have expired during the waits above.
     if (hasEnded(user)) throw invalidToken();
     const { client, proven, caller, version, account, tenant } = identified;
     const [trace, admittedAt] = [request.span?.context, performance.now()];
@@ -212,6 +215,7 @@ export class Callers {
       client: anonymous,
       reason: detail ? `${reason}: ${detail}` : reason,
     });
+    // A token that could not be checked may be valid, so it does not count as a wrong guess.
     if (cause === "undecided") throw undecided(reason);
     this.#wrongTokens.wrong(account, digest, performance.now());
     throw visitor.token === "" ? missingToken() : invalidToken(reason);

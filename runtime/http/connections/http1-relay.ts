@@ -51,6 +51,8 @@ export function relayAsHttp1(
     .once("close", () => {
       if (!response.headersSent) fail();
       near.resume().end();
+      // The rest of the body is read and dropped, because flow control would otherwise keep the caller waiting to send
+      // it.
       request.off("data", pass).resume();
     });
 }
