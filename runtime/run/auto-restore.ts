@@ -46,6 +46,7 @@ export async function autoRestore(
     const takeOver = takeOverFor(archive, view, backup);
     const sign = await signOfLife(archive, settings);
     if (sign !== undefined) {
+      // The sign of life may come from another member of this cluster, which has restored the store in the meantime.
       if (await target.hasData()) return;
       const advice = "Correct DATA, ETCD or ETCD_PREFIX. If this server is to be a copy, give it no BACKUP_TO";
       throw new EngineError("ERR_STORE_REPLACED", `the store has no data, but the service runs: ${sign}. ${advice}`);
@@ -127,4 +128,5 @@ function greets(address: string, timeoutMs: number): Promise<boolean> {
   }).finally(() => socket.destroy());
 }
 
+/** A busy leader uploads once in each `archiveEveryMs`, so a few such periods show whether one runs. */
 const ARCHIVE_TURNS = 3;

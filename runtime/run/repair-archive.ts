@@ -73,6 +73,7 @@ async function repairBy(plan: RestorePlan, repair: Replay): Promise<Outcome> {
     failedIndex: failedIndex && Math.max(failedIndex, plan.snapshot.index + 1),
     hasLaterLeader: change !== plan.leaderChanges.at(-1),
   };
+  // Either the leader has not changed within the entries that this code replays, or no chain there lacks its snapshot.
   if (change?.chain === undefined) return outcome;
   const { index, chain } = change;
   const before = { ...plan, logs: plan.logs.filter(({ from }) => from < index) };

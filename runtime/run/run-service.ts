@@ -62,6 +62,7 @@ async function run(options: ProgramOptions, settings: Settings): Promise<Running
   };
   handleSignals(safeLogger(logger), stopAtSignal, reload);
   const { server, httpAddress, adminAddress } = await start(true).catch((error: unknown) => {
+    // A signal during the start makes the start reject. That is a stop on request, and no failure.
     if (!isStopping) throw error;
     return exit(0, process.stdout);
   });

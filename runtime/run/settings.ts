@@ -190,6 +190,7 @@ export class Settings {
     try {
       return await step();
     } catch (error) {
+      // Calls of this method can be nested, and a message must be rewritten only once.
       if (!(error instanceof Error && "option" in error) || this.#named.has(error)) throw error;
       const settings = new Map(Object.entries({ ...OPTIONS, ...own }));
       const { message, stack } = error;
@@ -197,6 +198,7 @@ export class Settings {
         const name = settings.get(option);
         return name && this.nameOf(name);
       });
+      // The replacement is a function, because `$` has a special meaning in a replacement string.
       if (stack !== undefined) error.stack = stack.replace(message, () => error.message);
       error.option = settings.get(String(error.option)) ?? error.option;
       this.#named.add(error);

@@ -58,6 +58,7 @@ export async function tryUpgrade(
     if (problem !== undefined) return visibleText(problem);
     if (state.version === version)
       throw new InvalidArgumentError(`${source} has version ${version} already, so there is no upgrade to try`);
+    // Any upgrade passes on empty tables. The rows are probably in the later entries, so a pass would be misleading.
     if (rows.wasEmpty && state.laterCount > 0)
       throw new InvalidArgumentError(`the newest snapshot of ${source} has no rows yet: try a file of hawser backup`);
     for await (const line of rows.report()) print(line);
