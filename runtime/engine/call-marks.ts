@@ -72,6 +72,7 @@ export class CallMarks {
       if (isDeepStrictEqual(suspect, stored.suspect)) return false;
       return this.#replace(SUSPECT, (inode) => encodeSuspectMessage({ type: "SuspectCall", inode, ...suspect }, 1));
     };
+    // Both changes must run, so they cannot be joined by `||`.
     return [changeCalls(), changeSuspect()].includes(true);
   }
 

@@ -98,6 +98,7 @@ class Trap {
 function standingIn(real: AnyFunction, wrapper: AnyFunction): AnyFunction {
   for (const key of Reflect.ownKeys(real)) {
     const descriptor = Reflect.getOwnPropertyDescriptor(real, key) as PropertyDescriptor;
+    // The wrapper of `Date` has an observed `now` of its own, which the real one must not replace.
     if (key !== "now") Reflect.defineProperty(wrapper, key, descriptor);
   }
   platformState().wrappers.add(wrapper);

@@ -133,6 +133,8 @@ async function newestIn(directory: string): Promise<FoundSnapshot> {
   const stores = new Set(found.map(({ manifest }) => manifest?.storeId));
   const [newest] = found.sort((a, b) => (b.manifest?.index ?? 0) - (a.manifest?.index ?? 0));
   if (newest !== undefined && stores.size === 1) return newest;
+  // With several stores, one is chosen only if it provably succeeds all others. Otherwise the operator must name a
+  // file.
   const heads = await snapshotHeadsIn(directory);
   const lastOfEach = [...stores].map((storeId) => found.find(({ manifest }) => manifest?.storeId === storeId));
   const ends = lastOfEach.map((last) => heads.find(({ path }) => path === last?.path));

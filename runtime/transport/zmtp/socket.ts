@@ -273,6 +273,7 @@ export class ZmtpSocket {
   }
 
   #unthrottle(): void {
+    // Reading pauses at a half and resumes at a quarter, so that it does not switch with every frame.
     if (!this.#isThrottled || this.#outbox.bytes > this.#settings.queueBytesMax / 4) return;
     this.#isThrottled = false;
     this.#readOn();
@@ -404,6 +405,7 @@ export class ZmtpSocket {
   #lose(reason: string): void {
     const wasOpen = this.#phase === "open";
     this.destroy();
+    // This can run within `send`, whose caller does not expect a callback.
     if (wasOpen) inMicrotask(() => this.#handlers.lost(reason));
   }
 }

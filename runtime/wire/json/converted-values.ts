@@ -39,7 +39,7 @@ export function converted<Message>(
   return new Converter(shapes, conversion).of(message, shapes[family], undefined, "") as Message;
 }
 
-/** Leaves out the fields, and replaces the values, that the versions up to those in `upTo` have removed. */
+/** Drops removed fields and replaces removed enum values, up to the versions in `upTo`. */
 export function withoutRemoved<Message>(
   message: Message,
   { shapes, values, fields }: Removals,

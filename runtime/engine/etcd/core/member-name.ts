@@ -61,7 +61,7 @@ export class MemberName {
     this.#setTaken(false);
   }
 
-  /** Handles a question or an objection that the watch has shown. */
+  /** Handles a write to the key `join` or `keep`, by which processes claim a member's name. */
   written(keyValue: KeyValue): void {
     const { key, modRevision } = keyValue;
     const { memberId, claim } = leaderOf(keyValue);
