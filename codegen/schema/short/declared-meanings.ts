@@ -87,6 +87,7 @@ export class DeclaredMeanings {
 
   #isRefused({ was, is }: NumberChange, hasOtherUnit: boolean): boolean {
     const { rules } = this.#next;
+    // The unit says what the values count, so with the same unit another named type cannot change their meaning.
     if (was.unit !== undefined && was.unit === is.unit) return false;
     const [before = [], after = []] = [was.types, is.types];
     if (rules.has("statedMeanings")) return was.unit !== is.unit || before.join() !== after.join();

@@ -125,6 +125,7 @@ function fieldGroups(history: SchemaDocument, today: Declarations, next: NextRel
     const isOpen = (gone: string) =>
       !sources.includes(gone) && own(next.file.document.dropped, labelOf(owner, gone)) === undefined;
     const ask = (field: Field, all: readonly string[]) => {
+      // A conversion already says where the field's values come from.
       if (field.via !== undefined || field.from !== undefined) return;
       const gone = all.filter(isOpen);
       const alike = gone.filter((name) => isAlike(field, name));

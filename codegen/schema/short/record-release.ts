@@ -56,6 +56,7 @@ export function recordRelease(
     });
   else if (last !== undefined)
     records.set(next.number - 1, { ...withCurrentFills(last, document), ...(!isFinal && { layouts }) });
+  // A retired release keeps its changes, because a store that has run it is still compared with them.
   for (const [release, record] of records)
     if (release < oldestServed(document)) records.set(release, { layouts: [], changes: record.changes });
 
