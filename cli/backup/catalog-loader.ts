@@ -10,6 +10,7 @@ import { storedDefinition } from "../state/stored-definition.ts";
 export function catalogLoader(engine: ConsensusEngine | undefined, functions: string | undefined): LoadTables {
   if (engine?.stateHome === undefined)
     throw usageError("restore", "--on-disk needs --data, or --etcd with --snapshots, --member and --snapshots-address");
+  // A missing package must fail the command now, before the restore has marked the store.
   loadBinding();
   return async (chunks, stored) => {
     const definition = await storedDefinition(await takeCatalog(chunks), functions);
@@ -22,6 +23,7 @@ async function takeCatalog(chunks: AsyncIterator<Uint8Array>): Promise<Catalog> 
   for (let next = await chunks.next(); !next.done; next = await chunks.next()) {
     const message = reader.read(next.value);
     if (message?.type === "Catalog") return message;
+    // The catalog comes first if there is one, possibly in several parts.
     if (message?.type !== "Part") break;
   }
   throw new CommandError(

@@ -61,6 +61,7 @@ function pipe(): BackupPlace {
   let aheadBytes = 0;
   return {
     write(bytes) {
+      // The rehearsal may have sent the first bytes already.
       const rest = bytes.subarray(aheadBytes);
       aheadBytes -= bytes.length - rest.length;
       return send(rest);

@@ -146,7 +146,9 @@ async function hasData(store: SelectedStore): Promise<boolean> {
 }
 
 async function isArchive(source: string, values: Values): Promise<boolean> {
+  // A scheme has at least two letters, because `C:/` is a path on Windows.
   if (/^\w{2,}:\//.test(source)) return true;
+  // At a first deployment the archive's directory does not exist yet, which counts as an empty archive.
   if (values["if-archived"] && !existsSync(source)) return true;
   const { isMemberSource } = await import("../../runtime/engine/inspection/index.ts");
   const isMember = await isMemberSource(source);

@@ -77,6 +77,7 @@ async function readAll(archive: Archive, output: CommandOutput) {
     // Reads the oldest chains first, before the server removes them.
     for (const files of listed.toReversed()) {
       const check = await checkChain(archive, files, FILES_AHEAD, () => fileCount++);
+      // The server's retention has removed this chain since it was listed, which is no damage.
       if (check === undefined) continue;
       if (files.origin !== undefined) fileCount++;
       all.unshift(files);

@@ -93,7 +93,8 @@ export class FrameCarrier {
   }
 
   /**
-   * Converts a frame of a family that the catalog does not describe, so a new field must be optional or have a default.
+   * Converts a frame for which the catalog has no layout, such as stored claims. It decodes with the old schema and
+   * encodes with the new one, which throws if a new field is required and has no default.
    */
   plain(family: ServiceFamily, frame: Uint8Array): Uint8Array {
     const { message, carried } = this.#decoded(family, frame, {});

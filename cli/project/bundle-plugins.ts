@@ -30,6 +30,7 @@ function withPureConstants(code: string): string {
     .flatMap((statement) => (statement?.type === "VariableDeclaration" ? statement.declarations : []))
     .flatMap(({ init }) => (init && !PLAIN_VALUES.has(init.type) ? [init] : []));
   let marked = code;
+  // The last constant comes first, so that the positions of the earlier ones stay valid.
   for (const { start, end } of constants.toReversed())
     marked = `${marked.slice(0, start)}/* @__PURE__ */ (() => (${code.slice(start, end)}))()${marked.slice(end)}`;
   return marked;

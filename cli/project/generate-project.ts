@@ -57,6 +57,7 @@ export async function generateProject(options: ProjectOptions, output: CommandOu
   if (check) return reportDifferences(changes.length > 0 ? changes : await planThreadPrograms(), output);
 
   await write(changes, output);
+  // The programs of threads import generated code, so they are bundled only after it is written.
   await write(await planThreadPrograms(), output);
   for (const [task, inputs] of inputsByTask) record.add(nameOf(task), inputs, [task.out]);
   vectors.addComputed();

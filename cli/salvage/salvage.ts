@@ -28,6 +28,7 @@ Example:
     const [path, ...more] = positionals;
     if (!path || more.length > 0)
       throw usageError("salvage", "salvage needs one data directory, or a member's SNAPSHOTS");
+    // Standard output gets the list of losses, so it cannot take the backup too.
     if (!out || out === "-") throw usageError("salvage", "salvage needs --out FILE");
     if (existsSync(out)) throw new CommandError(`${out} exists, and may have what the store has lost: name a new file`);
     // This needs generated code, without which the other commands must run.

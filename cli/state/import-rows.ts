@@ -210,6 +210,7 @@ class Import {
   async #checkAndPut(isLast: boolean): Promise<void> {
     const lastId = this.#canCheck ? await this.#planChecked() : await this.#planUnchecked();
     this.#unchecked.clear();
+    // A row that waits for another one may be freed by a later line, so the blocked rows are sent only at the end.
     const groups = isLast ? this.#plan.blockedGroups() : [];
     for (const group of groups) await this.#checkCycle(group);
     const path = this.#path("put", lastId);

@@ -37,6 +37,7 @@ export function placesOf(
     .map(({ name }) => name);
   if (missing.length > 0)
     throw new LineError(line, `no column is named ${missing.join(" or ")}. ${fillAdvice(missing)}`);
+  // Spreadsheets add empty columns at the end, and a row need not have cells for those.
   return places.slice(0, places.findLastIndex((place) => place !== "unnamed") + 1);
 }
 

@@ -13,6 +13,7 @@ export function cellsOfCopyLine(line: string, delimiter: string): readonly (stri
       start = at + 1;
     }
   }
+  // Only a backslash at the very end makes the loop step over the end of the last cell.
   if (start <= line.length) throw new ValueError("the line ends with a backslash: write a line break as \\n");
   return cells.map((cell) => (cell === "\\N" ? undefined : cell.replace(ESCAPE, unescaped)));
 }

@@ -101,6 +101,7 @@ class Survey {
       const cell = isNumeric(column) ? record.cells[at]?.trim() : undefined;
       if (cell === undefined) continue;
       const [reading, other] = readingsOf(cell);
+      // A number with two readings, such as 1,234, says nothing about the file's decimal mark.
       if (reading === undefined || other !== undefined) continue;
       this.#decimal ??= reading.mark && { mark: reading.mark, source: `${shown(cell)} in line ${record.line}` };
       if (isBeyondSpreadsheets(reading.number)) this.#exactColumns.add(column);

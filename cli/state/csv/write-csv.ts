@@ -92,6 +92,7 @@ export class CsvWriter implements RowWriter {
     const instant = time?.isExportedAsText ? isoTimeOf(BigInt(text), time.unit) : undefined;
     if (instant !== undefined) return instant;
     const isKept = /^-?[\d.]+$/.test(text) && text !== "-0.0" && text.replace("-", "").length <= SAVED_DIGITS_MAX;
+    // A spreadsheet would round or reformat this number. The apostrophe makes it a text there.
     if (!isRaw && !isKept) return `'${text}`;
     const local = text.replace(".", decimal);
     // With a fourth decimal, 1.234 cannot be taken for a thousand.
