@@ -35,8 +35,8 @@ export function exportRows(request: ListRequest, options: ExportOptions, output:
     const batches = await source.lines("rows", request.parameters);
     // The service has read the rows between these two requests.
     const version = await versionOf(source, options).then(
-      (after) => (after === before ? after : changed(batches)),
-      () => changed(batches),
+      (after) => (after === before ? after : giveUp(batches, new CommandError(CHANGED))),
+      (error: unknown) => giveUp(batches, error),
     );
     if (version !== undefined) output.printError(noteOf(version, options));
     if (csv === undefined || shape === undefined) {
@@ -115,9 +115,9 @@ async function versionOf(source: OpenSource, options: ExportOptions): Promise<Ve
 }
 
 /** Ends the list, whose connection would keep the process alive. */
-async function changed(batches: AsyncIterable<unknown> | Iterable<unknown>): Promise<never> {
+async function giveUp(batches: AsyncIterable<unknown> | Iterable<unknown>, error: unknown): Promise<never> {
   for await (const _ of batches) break;
-  throw new CommandError("the service has changed its version just now: repeat the command");
+  throw error;
 }
 
 function noteOf(version: Version, { table, hasVersion }: ExportOptions): string {
@@ -129,3 +129,5 @@ function noteOf(version: Version, { table, hasVersion }: ExportOptions): string 
 function midMigration(table: string): string {
   return `${table} is in the middle of a migration, so rows may be missing or not converted yet`;
 }
+
+const CHANGED = "the service has changed its version just now: repeat the command";
