@@ -1,6 +1,9 @@
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import fc from "fast-check";
 import { startAdminEndpoint } from "hawser/admin";
@@ -52,6 +55,23 @@ async function post({ url }: ServedClub, parameters: string, rows: readonly obje
   const headers = { Authorization: `Bearer ${TOKEN}` };
   return (await fetch(`${url}/api/rows/put?table=counts${parameters}`, { method: "POST", headers, body })).json();
 }
+
+test("an export that loses its server after the rows says so, and does not blame a change of version", async () => {
+  const club = await serve(first);
+  let hasSentRows = false;
+  const proxy = createServer(async ({ url = "", headers: { authorization = "" } }, response) => {
+    if (hasSentRows) return void response.writeHead(502).end();
+    hasSentRows = url.includes("rows.jsonl");
+    const answer = await fetch(club.url + url, { headers: { authorization } });
+    response.writeHead(answer.status, { "content-type": `${answer.headers.get("content-type")}` });
+    response.end(await answer.text());
+  });
+  onTestFinished(() => void proxy.close());
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  const result = await hawser(`http://127.0.0.1:${(proxy.address() as AddressInfo).port}`, "counts");
+  expect(result).toMatchObject({ stdout: "", stderr: expect.stringContaining("502") });
+  expect(result.exitCode).not.toBe(0);
+});
 
 test("CSV goes out and comes back, and a wrong cell or a missing column changes nothing", async () => {
   const [from, to] = [await serve(first), await serve(first)];
