@@ -139,7 +139,9 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     nemesis: ["a refusal names its limit"],
     simulator: ["rates", "retry delay", "quiescence"],
   },
-  "An error that your own function throws": { nemesis: ["an error of a handler reaches its caller", "no process fails"] },
+  "An error that your own function throws": {
+    nemesis: ["an error of a handler reaches its caller", "no process fails"],
+  },
   "The exceptions are": { nemesis: ["no process fails"] },
   "A strict command that does not end": notAGuarantee,
   "An error of work that a handler has left behind": notAGuarantee,
@@ -151,7 +153,9 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "a flipped bit": { nemesis: [refusedStart] },
   "a second process": { nemesis: [kept, "a displaced server answers nothing"] },
 
-  "In edition 2, a value crosses a release": { releases: ["right answers", "right access", "right jobs", "right events"] },
+  "In edition 2, a value crosses a release": {
+    releases: ["right answers", "right access", "right jobs", "right events"],
+  },
   "Otherwise the call or the upgrade": { releases: ["confirmed refusals", "right rows"] },
   "Releases that were made in an earlier edition": notAGuarantee,
   "An answered command keeps its outcome": { nemesis: [kept], simulator: ["divergence found"] },

@@ -1,4 +1,4 @@
-import * as fc from "fast-check";
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Chain } from "../../runtime/calls/core/chain.ts";
 import type { Flow } from "../../runtime/calls/core/flows.ts";
