@@ -131,19 +131,6 @@ test("an end that the server had sent before the close confirms nothing", async 
   await expect(client.close()).rejects.toMatchObject({ code: "ERR_PEER_LOST" });
 });
 
-// docs/reference/known-bugs.md. Without further bytes, a client cannot tell why the server has ended its side.
-test.fails("an end of the server that crosses the close confirms nothing", async () => {
-  const accepted: Socket[] = [];
-  const port = await listen((socket) => void accepted.push(socket));
-  const socket = connect(port, "127.0.0.1");
-  const client = connectStream(clientCalls, socket, { closeTimeoutMs: 1e6 });
-  await client.send({ type: "Note", key: "" });
-  const closed = client.close();
-  await until(() => socket.writableFinished && accepted.length > 0);
-  accepted[0]?.end();
-  await expect(closed).rejects.toMatchObject({ code: "ERR_PEER_LOST" });
-});
-
 test("a signal ends a loop over answers, and so does a flow that the version lacks", async () => {
   const { dial } = await serve();
   await using client = connectStream(clientCalls, dial());

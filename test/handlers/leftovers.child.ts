@@ -1,5 +1,4 @@
 /** A strict command leaves promises behind. The server then starts again from its log, and the program rejects one of its own. */
-import assert from "node:assert";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { connect } from "hawser/client";
@@ -23,11 +22,9 @@ class Task extends Promise<never> {
   }
 }
 
-const [directory, lateFailure] = process.argv.slice(2) as [string, string?];
+const [directory] = process.argv.slice(2) as [string];
 
 function action(): string {
-  if (lateFailure === "a second promise") void Promise.resolve().then(() => void fail("too late"));
-  if (lateFailure === "a timer") setTimeout(() => assert.fail("too late"));
   void new Task("in a subclass");
   void fail("at once");
   void Promise.resolve().then(() => Promise.reject("no error"));

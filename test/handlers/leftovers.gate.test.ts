@@ -26,14 +26,9 @@ test("promises that a strict handler leaves behind are logged, live and in a rep
   }
 });
 
-// The first row of docs/reference/known-bugs.md.
-test.fails.each(["a second promise", "a timer"])("%s that fails after the call does not end the server", (failure) => {
-  expect(runChild(failure).stderr).not.toContain("too late");
-});
-
-function runChild(...args: string[]) {
+function runChild() {
   const directory = newDirectory();
   const program = join(import.meta.dirname, "leftovers.child.ts");
   const flags = ["--unhandled-rejections=strict", ...sourceFlags];
-  return spawnSync(process.execPath, [...flags, program, directory, ...args], { encoding: "utf8" });
+  return spawnSync(process.execPath, [...flags, program, directory], { encoding: "utf8" });
 }

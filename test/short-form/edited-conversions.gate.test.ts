@@ -3,8 +3,8 @@ import { cpSync } from "node:fs";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
-import type { Build, Untyped } from "../support/short-project.ts";
-import { twoReleases } from "./two-releases.ts";
+import type { Untyped } from "../support/short-project.ts";
+import { twoReleases } from "../support/two-releases.ts";
 
 const schema = `service: shop
 strict: true
@@ -28,18 +28,15 @@ async function storeWith(count: number) {
     onTestFinished(() => server.stop());
     return server;
   };
-  const fill = async (build: Build, address: string) => {
-    const client = await build.connect(address);
-    return client.fill({ count }, { idempotencyKey: "fill" }).finally(() => client.$client.disconnect());
-  };
   const old = await start(first.service({ commands: { Fill } }), "data", {});
-  await fill(first, old.address);
+  const client = await first.connect(old.address);
+  await client.fill({ count }, { idempotencyKey: "fill" }).finally(() => client.$client.disconnect());
   await old.stop();
   const run = (up: (euros: number) => number, options: object = {}, name = "data") => {
     const toCents = { up, down: (cents: number) => Math.floor(cents / 100) };
     return start(second.service({ commands: { Fill }, conversions: { toCents } }), name, options);
   };
-  return { project, run, retry: (address: string) => fill(second, address) };
+  return { project, run };
 }
 
 const original = (euros: number) => euros * 100;
@@ -96,13 +93,4 @@ test("for an old caller's command that was answered just before a kill", async (
   cpSync(project.path("data"), project.path("killed"), { recursive: true });
   await expect(run(editedFor(5), "killed")).rejects.toMatchObject({ code: "ERR_DIVERGED" });
   await run(reworded, "killed");
-});
-
-test.fails("for the stored answer of an idempotency key", async () => {
-  const { run, retry } = await storeWith(1);
-  const server = await run(original);
-  const { cents } = await retry(server.address);
-  await server.stop();
-  const edited = await run(editedFor(1)).catch(() => undefined);
-  if (edited !== undefined) expect((await retry(edited.address)).cents).toBe(cents);
 });

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
 import type { Untyped } from "../support/short-project.ts";
-import { twoReleases, warningsIn } from "./two-releases.ts";
+import { twoReleases, warningsIn } from "../support/two-releases.ts";
 
 const schema = `service: club
 types: { Place: { fields: { city: string } } }
@@ -58,14 +58,6 @@ test("a strict service refuses a step that would lose a value, and no other", as
   expect((await upgrade(({ id }: Untyped, { tables }: Untyped) => tables.members.delete(id))).members.size).toBe(0);
   await upgrade(({ id, name = "" }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Split", id, text: name }));
   expect((await upgrade(misspelt, { acceptLoss: true })).members.get(1).first).toBeUndefined();
-});
-
-// docs/reference/known-bugs.md lists these two.
-test.fails.each([
-  ["has no up", { down() {} }],
-  ["writes another row and forgets return", ({ id }: Untyped, { tables }: Untyped) => void tables.cards.put({ id })],
-])("a migration that %s fails the dry run", async (_, split) => {
-  await expect((await upgrader())(split)).rejects.toThrow("cannot be activated");
 });
 
 test("fills says that a new field replaces nothing, and the dry run holds the step to it", async () => {

@@ -2,8 +2,8 @@
 import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
+import { twoReleases } from "../support/two-releases.ts";
 import { typeErrorsIn } from "../support/type-errors.ts";
-import { twoReleases } from "./two-releases.ts";
 
 const USERS = "users: { row: User, fields: { mail: string, views: int }, key: mail }";
 const schema = `service: club\ntables:\n  ${USERS}\ncommands: { Ping: {} }\n`;

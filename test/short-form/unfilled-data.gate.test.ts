@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
-import { twoReleases, warningsIn } from "./two-releases.ts";
+import { twoReleases, warningsIn } from "../support/two-releases.ts";
 
 const schema = `service: shop
 caller: { id: id }
@@ -79,16 +79,6 @@ test("a release of hawser 0.4.0 keeps the outcomes in its log, and its queries f
   const build = await project.build();
   expect(await outcomes(build, { migrations: { fill } })).toEqual(["Migrating", "Migrating", "Migrating"]);
   expect(await outcomes(build, { migrations: { fill: wrapped } })).toEqual(["answered", "Migrating", "Migrating"]);
-});
-
-// docs/reference/known-bugs.md lists this.
-test.fails("a rule does not read a table that a wrong fills leaves out", async () => {
-  const edits = [...additions, ...declared("{ table: users, fills: [] }")];
-  const { second } = await twoReleases(`${schema}edition: 2`, ...edits);
-  const make = () => second.service({ ...handlers, migrations: { fill } }, { upgrade: "manual" });
-  const machine: Untyped = await testService(make, { version: 1, rows: { users: [{ id: 1, isBanned: true }] } });
-  const eve = await machine.session({ claims: { id: 1 } });
-  await expect(eve.submit({ type: "Buy" })).rejects.toMatchObject({ cause: "Migrating" });
 });
 
 test("fills is checked, and follows renames in the history", async () => {

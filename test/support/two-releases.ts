@@ -1,5 +1,5 @@
 import type { ServerReport } from "hawser/server";
-import { type Build, Project } from "../support/short-project.ts";
+import { type Build, Project } from "./short-project.ts";
 
 export interface TwoReleases {
   readonly project: Project;

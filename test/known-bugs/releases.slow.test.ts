@@ -1,0 +1,130 @@
+/** A price that the first release has stored meets the second release. */
+import type { ShortServiceOptions } from "hawser/service";
+import { expect } from "vitest";
+import { Deployment } from "../support/deployment.ts";
+import { post } from "../support/post.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
+import { knownBug } from "./known-bug.ts";
+
+const schemaIn = (edition: string) => `service: shop
+${edition}
+types: { Euros: { type: int }, Cents: { type: int } }
+tables:
+  items: { row: Item, fields: { id: id, euros: Euros } }
+  notes: { fields: { id: id } }
+commands: { Add: { returns: { item: Item } } }
+queries: { Get: { returns: { item: Item } } }
+`;
+const ITEM = { id: 1, euros: 5 };
+const handlersWith = (item: object) => ({
+  commands: {
+    Add(_: Untyped, { tables }: Untyped) {
+      tables.items.put(item);
+      return { item };
+    },
+  },
+  queries: { Get: (_: Untyped, { tables }: Untyped) => ({ item: tables.items.get(1) }) },
+});
+
+/** Deploys the first release, and adds the item. `deploy` starts the code of the present schema. */
+async function openShop(schema: string) {
+  const [project, deployment] = [await Project.released(schema), new Deployment()];
+  async function deploy(more: object = {}, options?: ShortServiceOptions): Promise<void> {
+    const { service, api } = await project.build();
+    await deployment.deploy(service({ ...handlersWith(ITEM), ...more }, options), { api });
+  }
+  const itemOf = async (path: string, headers = {}): Promise<Untyped> =>
+    (await post(deployment.url + path, {}, headers)).body?.["item"];
+  const get = (release: number) => itemOf(`/queries/v${release}/Get`);
+  const addOnce = (release: number) => itemOf(`/commands/v${release}/Add`, { "idempotency-key": "add" });
+  await deploy();
+  expect(await addOnce(1)).toEqual(ITEM);
+  return { project, deploy, get, addOnce };
+}
+
+/** Resolves with the error of a refused start. */
+const refusalOf = (start: Promise<void>) => start.catch((error: unknown) => error);
+
+const MIGRATED = ["commands:", "migrations: { scale: items }\ncommands:"];
+const REPLACED = ["euros: Euros", "cents: { type: Cents, was: null, fallback: 0 }", ...MIGRATED];
+const scale = ({ id, euros }: Untyped) => ({ id, cents: euros * 100 });
+
+for (const [title, step] of Object.entries({
+  "it has no up": { down() {} },
+  "it writes another row, and forgets return": ({ id }: Untyped, { tables }: Untyped) => void tables.notes.put({ id }),
+})) {
+  knownBug("lossy-migration", title, async () => {
+    const { project, deploy, get } = await openShop(schemaIn("edition: 2"));
+    await project.edit(...REPLACED).release();
+    if (await refusalOf(deploy({ migrations: { scale: step } }))) return () => {};
+    const item = await get(2);
+    return () => expect(item).toEqual({ id: 1, cents: 500 });
+  });
+}
+
+knownBug("placeholder", "an old caller reads a field that a migration has replaced", async () => {
+  const { project, deploy, get } = await openShop(schemaIn(""));
+  await project.edit(...REPLACED).release();
+  await deploy({ migrations: { scale } });
+  const item = await get(1);
+  return () => expect([ITEM, undefined]).toContainEqual(item);
+});
+
+knownBug("retried-answer", "a newer caller retries after a migration has replaced the field", async () => {
+  const { project, deploy, addOnce } = await openShop(schemaIn("edition: 2"));
+  await project.edit(...REPLACED).release();
+  await deploy({ migrations: { scale } });
+  const item = await addOnce(2);
+  return () => expect([{ id: 1, cents: 500 }, undefined]).toContainEqual(item);
+});
+
+knownBug("changed-unit", "Euros become int, and then Cents", async () => {
+  const { project } = await openShop(schemaIn("edition: 1"));
+  const toInt = await project.edit("euros: Euros", "euros: int").run("release", "--yes");
+  const toCents = await project.edit("euros: int", "euros: Cents").run("release", "--yes");
+  return () => expect([toInt.exitCode, toCents.exitCode]).toContain(1);
+});
+
+knownBug("half-rename", "a field is renamed in the row, and not in the answer", async () => {
+  const project = await Project.released(`service: club
+edition: 1
+tables: { members: { fields: { id: id, phone: string? } } }
+queries: { Get: { returns: { id: id, phone: string? } } }
+`);
+  const { exitCode } = await project
+    .edit("phone: string?", "mobile: { type: string?, was: phone }")
+    .run("release", "--yes");
+  return () => expect(exitCode).toBe(1);
+});
+
+const CONVERTED = ["euros: Euros", "cents: { type: Cents, from: euros, via: toCents }"];
+const converting = (up: (euros: number) => number) => ({ conversions: { toCents: { up } } });
+const [original, edited] = [converting((euros) => euros * 100), converting((euros) => euros * 101)];
+
+knownBug("edited-conversion", "the value is in the stored answer of an idempotency key", async () => {
+  const { project, deploy, addOnce } = await openShop(schemaIn("edition: 2"));
+  await project.edit(...CONVERTED).release();
+  await deploy(original);
+  const first = await addOnce(2);
+  if (await refusalOf(deploy(edited))) return () => {};
+  const second = await addOnce(2);
+  return () => expect(second).toEqual(first);
+});
+
+knownBug("edited-conversion", "the value is in a row before a manual upgrade", async () => {
+  const { project, deploy, get } = await openShop(schemaIn("edition: 2"));
+  await project.edit(...CONVERTED).release();
+  await deploy(original, { upgrade: "manual" });
+  const first = await get(2);
+  if (await refusalOf(deploy(edited, { upgrade: "manual" }))) return () => {};
+  const second = await get(2);
+  return () => expect(second).toEqual(first);
+});
+
+knownBug("clock-conversion", "its result differs only at times that are not tried", async () => {
+  const { project, deploy } = await openShop(schemaIn("edition: 2"));
+  await project.edit(...CONVERTED).release();
+  const isSale = () => new Date(Date.now()).getUTCFullYear() === 2150;
+  const refusal = await refusalOf(deploy(converting((euros) => euros * (isSale() ? 90 : 100))));
+  return () => expect(refusal).toBeInstanceOf(Error);
+});

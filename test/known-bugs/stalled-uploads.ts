@@ -1,0 +1,14 @@
+import { onTestFinished, vi } from "vitest";
+import { Archive } from "../../runtime/server/archive/archive.ts";
+import { deferred } from "../../runtime/shell/deferred.ts";
+
+/** Makes the uploads of snapshots hang, as on a slow link, while entries pass. The result lets them fail. */
+export function stallSnapshotUploads(): () => void {
+  const { write } = Archive.prototype;
+  const stall = deferred();
+  const spy = vi.spyOn(Archive.prototype, "write").mockImplementation(function (this: Archive, path, content) {
+    return content.type === "BackupPart" ? stall.promise : write.call(this, path, content);
+  });
+  onTestFinished(() => spy.mockRestore());
+  return () => stall.reject(new Error("the upload has failed"));
+}

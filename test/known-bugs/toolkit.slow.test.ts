@@ -1,0 +1,49 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+import { sourceFlags } from "../support/node-flags.ts";
+import { runHawser } from "../support/run-hawser.ts";
+import { root, runProgram } from "../support/run-program.ts";
+import { Project } from "../support/short-project.ts";
+import { knownBug } from "./known-bug.ts";
+
+/** A protocol whose one message has a value of this type. */
+function projectWith(type: string): Project {
+  return new Project(`protocol: shelf
+frame: { tag: u8, byteOrder: big, trailing: reject }
+types: { Tree: { depth: 3, struct: { children: "map<u8, string<u8>, Tree>" } } }
+messages: { client: { Put: { tag: 1, fields: { value: ${type} } } } }
+`);
+}
+
+for (const [title, type] of [
+  ["the decoder takes any depth of maps", "Tree"],
+  ["the decoder refuses a varint with a needless byte", "v32"],
+] as const) {
+  knownBug("conform-misses", title, async () => {
+    const adapter = [process.execPath, ...sourceFlags, join(import.meta.dirname, "adapter.child.ts"), type];
+    const { schema } = projectWith(type);
+    const { exitCode, printed } = await runHawser([
+      "conform",
+      "--schema",
+      schema,
+      "--timeout",
+      "600",
+      "--",
+      ...adapter,
+    ]);
+    return () => expect(exitCode, printed).not.toBe(0);
+  });
+}
+
+knownBug("kaitai-numbers", "JavaScript reads a negative i64", async () => {
+  const project = projectWith("i64");
+  expect(await project.run("generate", "--emit", "kaitai", "--out", project.folder)).toMatchObject({ exitCode: 0 });
+  const [ksy = ""] = readdirSync(project.folder, { recursive: true, encoding: "utf8" }).filter((name) =>
+    name.endsWith(".ksy"),
+  );
+  const program = join(import.meta.dirname, "kaitai.child.ts");
+  const { status, stdout, stderr } = runProgram(program, [project.path(ksy), "01ffffffff00000001"], root);
+  expect(status, stderr).toBe(0);
+  return () => expect(Number(stdout)).toBe(1 - 2 ** 32);
+});
