@@ -10,13 +10,15 @@ knownBug("export-hangs", "the program gives run no arguments", async () => {
   const project = await Project.released(
     "service: shelf\ntables: { items: { fields: { id: id } } }\ncommands: { Add: {} }\n",
   );
-  const { folder, service } = await project.build();
+  const { connect, folder, service } = await project.build();
   const archive = project.path("archive");
   const local = { address: "tcp://127.0.0.1:0", adminAddress: "off" };
   await using production = await startService({
     stateMachine: service({ commands: { Add() {} } }),
     settings: { ...local, data: project.path("data"), backupTo: archive, logLevel: "error" },
   });
+  await using client = await connect(production.address);
+  await client.add();
   await until(() => production.server.status().continuousBackup?.ageMs === 0);
 
   const defaults = { ...local, data: project.path("other-data"), httpAddress: "http://127.0.0.1:0" };

@@ -7,6 +7,7 @@ import { sourceFlags } from "../support/node-flags.ts";
 import { post } from "../support/post.ts";
 import { ServiceProcess } from "../support/running-service.ts";
 import { Project } from "../support/short-project.ts";
+import { until } from "../support/until.ts";
 import { knownBug } from "./known-bug.ts";
 
 async function newTill(edition = "edition: 2") {
@@ -64,7 +65,8 @@ knownBug("skipped-slow-command", "the server is killed before the command's time
   const first = launch();
   slowDown();
   const unanswered = call(first, "/commands/Pay");
-  await first.logs("handlerStuck");
+  // On a busy machine an earlier line names the call as waiting.
+  await until(() => first.log.some(({ event, cpuMs }) => event === "handlerStuck" && Number(cpuMs) >= 2_000));
   await first.end("SIGKILL");
   await unanswered;
   speedUp();

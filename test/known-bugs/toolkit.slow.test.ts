@@ -7,13 +7,18 @@ import { root, runProgram } from "../support/run-program.ts";
 import { Project } from "../support/short-project.ts";
 import { knownBug } from "./known-bug.ts";
 
+const TREE = 'types: { Tree: { depth: 3, struct: { children: "map<u8, string<u8>, Tree>" } } }';
+
 /** A protocol whose one message has a value of this type. */
-function projectWith(type: string): Project {
-  return new Project(`protocol: shelf
+async function projectWith(type: string): Promise<Project> {
+  const project = new Project(`protocol: shelf
 frame: { tag: u8, byteOrder: big, trailing: reject }
-types: { Tree: { depth: 3, struct: { children: "map<u8, string<u8>, Tree>" } } }
+${type === "Tree" ? TREE : ""}
 messages: { client: { Put: { tag: 1, fields: { value: ${type} } } } }
 `);
+  const { exitCode, printed } = await project.run("check");
+  expect(exitCode, printed).toBe(0);
+  return project;
 }
 
 for (const [title, type] of [
@@ -22,7 +27,7 @@ for (const [title, type] of [
 ] as const) {
   knownBug("conform-misses", title, async () => {
     const adapter = [process.execPath, ...sourceFlags, join(import.meta.dirname, "adapter.child.ts"), type];
-    const { schema } = projectWith(type);
+    const { schema } = await projectWith(type);
     const { exitCode, printed } = await runHawser([
       "conform",
       "--schema",
@@ -32,12 +37,12 @@ for (const [title, type] of [
       "--",
       ...adapter,
     ]);
-    return () => expect(exitCode, printed).not.toBe(0);
+    return () => expect(exitCode, printed).toBe(1);
   });
 }
 
 knownBug("kaitai-numbers", "JavaScript reads a negative i64", async () => {
-  const project = projectWith("i64");
+  const project = await projectWith("i64");
   expect(await project.run("generate", "--emit", "kaitai", "--out", project.folder)).toMatchObject({ exitCode: 0 });
   const [ksy = ""] = readdirSync(project.folder, { recursive: true, encoding: "utf8" }).filter((name) =>
     name.endsWith(".ksy"),
