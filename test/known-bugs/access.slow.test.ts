@@ -1,8 +1,12 @@
 /** Code that runs before its manual upgrade. A migration is about to move each ban from `users` into the new table `bans`. */
+import { startServer } from "hawser/server";
 import { testService } from "hawser/testing";
-import { expect } from "vitest";
+import { expect, onTestFinished } from "vitest";
+import { LocalCluster } from "../../examples/own-engine/local-cluster.ts";
+import { freePort } from "../support/child-server.ts";
 import type { Build, Untyped } from "../support/short-project.ts";
 import { twoReleases } from "../support/two-releases.ts";
+import { eventually } from "../support/until.ts";
 import { knownBug } from "./known-bug.ts";
 
 const schema = `service: shop
@@ -44,6 +48,37 @@ knownBug("unfilled-rule", "0.4.0 has made the release, and the step is wrapped",
   const wrapped = (row: Untyped, ...rest: [Untyped]) => fill(row, ...rest);
   const isSold = await sellsToBannedUser(await project.build(), { ...checkInRule, migrations: { fill: wrapped } });
   return () => expect(isSold).toBe(false);
+});
+
+knownBug("unfilled-rule", "a member runs the previous release", async () => {
+  const { first, second } = await twoReleases(schema, ...withBans("users"));
+  const cluster = new LocalCluster(["a", "b"]);
+  const members = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
+  async function start(memberId: "a" | "b", stateMachine: Untyped) {
+    const own = { memberId, address: members[memberId], members, engine: cluster.engine(memberId), stateMachine };
+    const server = await startServer({ ...own, claims: () => ({ id: 1 }), onReport() {} });
+    onTestFinished(() => server.stop().catch(() => {}));
+    return server;
+  }
+  const previous = () =>
+    first.service({
+      allow: { Buy: ({ id }: Untyped, _: Untyped, { tables }: Untyped) => !tables.users.get(id)?.isBanned },
+      commands: checkInRule.commands,
+      sessionCreated: (_: Untyped, { tables }: Untyped) => void tables.users.put({ id: 1, isBanned: true }),
+    });
+  const [a, b] = await Promise.all([start("a", previous()), start("b", previous())]);
+  const eve = await first.connect(Object.values(members));
+  onTestFinished(() => eve.$client.disconnect());
+  await expect(eve.buy()).rejects.toMatchObject({ refusal: { kind: "Forbidden" } });
+
+  await a.stop();
+  const renewed = await start("a", second.service(checkInRule, { upgrade: "manual" }));
+  await eventually(async () => {
+    if (b.leadership.role === "leader") await b.moveLeadership();
+    expect(renewed.leadership.role).toBe("leader");
+  });
+  const answer = await eve.buy().catch(() => undefined);
+  return () => expect(answer?.isSold ?? false).toBe(false);
 });
 
 knownBug("unfilled-command", "a command reads the new table", async () => {
