@@ -3,8 +3,7 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 
 /**
  * Loads a package that users install only if they need it. This uses `require`, because a missing package in an `import`
- * declaration would fail with Node's own message before this code could explain the solution. `alongside`: other packages to
- * install with it.
+ * declaration would fail with Node's own message before this code could explain the solution.
  *
  * A package of plain JavaScript belongs into a bundle. So its `load` calls the global `require("name")`, which bundlers
  * follow. A package with native code must stay in node_modules. So its `load` calls `requireInstalled`, which bundlers do
@@ -12,16 +11,11 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
  *
  * Throws `InvalidArgumentError` if the package is not installed or cannot be loaded.
  */
-export function optionalPackage<Package>(
-  name: string,
-  neededBy: string,
-  load: () => unknown,
-  alongside: readonly string[] = [],
-): Package {
+export function optionalPackage<Package>(name: string, neededBy: string, load: () => unknown): Package {
   try {
     return withRequire(load) as Package;
   } catch (cause) {
-    throw packageError(name, neededBy, cause, alongside);
+    throw packageError(name, neededBy, cause);
   }
 }
 
@@ -54,7 +48,7 @@ function ownRequire(): NodeJS.Require {
   }
 }
 
-/** Creates the error for a package that could not be loaded. `cause`: the error of the attempt. */
+/** Creates the error for a package that could not be loaded. `cause`: the error of the attempt. `alongside`: other packages to install with it. */
 export function packageError(
   name: string,
   neededBy: string,

@@ -197,6 +197,13 @@ describe("the chunks of the build", () => {
     expect(scriptsOfCommand("lint", "examples/key-value/kv.yaml")).not.toContain("/node_modules/esbuild/");
   });
 
+  test("let a bundler make a server without the optional packages", () => {
+    const stdin = { contents: 'export { runService } from "hawser";', resolveDir: consumer };
+    const alias = Object.fromEntries(Object.keys(peerDependencies).map((name) => [name, "not-installed"]));
+    const options = { bundle: true, platform: "node", logLevel: "silent", write: false } as const;
+    expect(buildSync({ ...options, stdin, alias }).errors).toEqual([]);
+  });
+
   test("let a bundler drop what a page does not use", () => {
     function page(names: string, entryPoint: string): string {
       const stdin = { contents: `export ${names} from "${entryPoint}";`, resolveDir: consumer };
