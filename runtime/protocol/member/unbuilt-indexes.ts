@@ -8,6 +8,9 @@
  *
  * The second rule blocks the process, so a member lets an entry wait if it can foresee the need. It does not let all
  * entries wait: most new indexes serve only queries, and a follower would fall behind the log for nothing.
+ *
+ * The second rule applies if the entry comes from code that did without the index or from a leader in memory, if another
+ * member has other code, if the log's format is held below 4, and to events of a service without system tables.
  */
 import { hasServiceState, hasStateOnDisk } from "../replicated/format-features.ts";
 import type { IndexPort, UnbuiltIndex } from "../replicated/index-port.ts";
