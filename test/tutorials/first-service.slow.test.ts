@@ -23,7 +23,7 @@ test("the tutorial for a first service works as printed, and its programs have n
 
   const project = join(folder, "seats");
   const programs = readdirSync(project).filter((name) => name.endsWith(".ts"));
-  expect(programs).toHaveLength(4);
+  expect(programs).toHaveLength(3);
   const types = ["--types", "node", "--typeRoots", join(root, "node_modules/@types")];
   const args = [
     join(root, "node_modules/typescript/bin/tsc"),
