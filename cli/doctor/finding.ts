@@ -1,4 +1,4 @@
-/** The codes of all findings. Each finding explains itself, and says what to do. */
+/** The codes of all findings. docs/operating/connection-problems.md explains each. */
 export const findingCodes = [
   "name-not-resolved",
   "port-closed",

@@ -3,6 +3,13 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findingCodes } from "../../cli/doctor/index.ts";
 
+/** Every finding of the doctor is explained, and a test causes it. */
+test("docs/operating/connection-problems.md explains every finding, and no other", () => {
+  const document = readFileSync(join(import.meta.dirname, "../../docs/operating/connection-problems.md"), "utf8");
+  const explained = [...document.slice(document.indexOf("## Findings of the doctor")).matchAll(/^\| `([a-z-]+)` \|/gm)];
+  expect(explained.map(([, code]) => code).sort()).toEqual([...findingCodes].sort());
+});
+
 test("every finding is found in a test", () => {
   const tests = readdirSync(import.meta.dirname)
     .filter((name) => name.endsWith(".test.ts"))
