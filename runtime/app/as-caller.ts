@@ -46,34 +46,43 @@ interface Call {
   readonly type: string;
 }
 
-/** Lets `asCaller` take this request. `admit` runs at most once, because a token may be valid for one check only. */
+/**
+ * Lets `asCaller` take this request. `admit` runs at most once, because a token may be valid for one check only. `onFailure`
+ * gets each error just before the route does.
+ */
 export function offerCaller(
   request: Request,
   calls: ServiceCalls<ClientCodec>,
   admit: () => Promise<SenderCalls>,
+  onFailure: (error: unknown) => void = () => {},
 ): void {
+  function fail(error: unknown): never {
+    onFailure(error);
+    throw error;
+  }
+  function clientOf(sender: SenderCalls): object {
+    const verbs = {
+      submit: (command: Call, options?: CallerOptions) => submit(sender, request.method, command, options).catch(fail),
+      query: (query: Call) => sender.query(query).catch(fail),
+      watch: refuseWatch,
+      subscribe: refuseWatch,
+    };
+    return methodsOf(verbs, { ...calls, subscribePages: refuseWatch });
+  }
   let opened: Promise<object> | undefined;
   const open = () => {
-    opened ??= admit().then((sender) => clientOf(sender, calls, request.method));
-    return opened;
+    opened ??= admit().then(clientOf);
+    return opened.catch(fail);
   };
   Object.defineProperty(request, OPEN_CLIENT, { value: open, configurable: true });
 }
 
-function clientOf(sender: SenderCalls, calls: ServiceCalls<ClientCodec>, method: string): object {
-  const verbs = {
-    async submit(command: Call, options: CallerOptions = {}) {
-      checkKeys(options, ["idempotencyKey"], "the options of a command as the caller");
-      // A link on any site makes a browser send such a request with the user's cookies, and without an origin to check.
-      if (SAFE_METHODS.includes(method))
-        throw new InvalidArgumentError(`a request by ${method} cannot send ${command.type} as its caller: use POST`);
-      return sender.submit(command, { idempotencyKey: shortText("idempotencyKey", options.idempotencyKey, 1) });
-    },
-    query: (query: Call) => sender.query(query),
-    watch: refuseWatch,
-    subscribe: refuseWatch,
-  };
-  return methodsOf(verbs, { ...calls, subscribePages: refuseWatch });
+async function submit(sender: SenderCalls, method: string, command: Call, options: CallerOptions = {}) {
+  checkKeys(options, ["idempotencyKey"], "the options of a command as the caller");
+  // A link on any site makes a browser send such a request with the user's cookies, and without an origin to check.
+  if (SAFE_METHODS.includes(method))
+    throw new InvalidArgumentError(`a request by ${method} cannot send ${command.type} as its caller: use POST`);
+  return sender.submit(command, { idempotencyKey: shortText("idempotencyKey", options.idempotencyKey, 1) });
 }
 
 function refuseWatch(): never {

@@ -20,6 +20,7 @@ import type { RequestObserver } from "../http/requests/request-observer.ts";
 import { accountKey } from "../protocol/server/client-accounts.ts";
 import { isRequestError, isSessionError } from "../protocol/shared/errors.ts";
 import type { Server } from "../server/server.ts";
+import { tolerateUnawaited } from "../shell/unawaited-errors.ts";
 import { loggedError } from "../telemetry/logged-errors.ts";
 import type { Logger } from "../telemetry/logging.ts";
 import { admitByApi } from "./api-sender.ts";
@@ -84,7 +85,9 @@ export class RouteServer {
       if (this.#isDraining) throw stopping();
       const request = requestOf(incoming, body, proxies, signal);
       requests.set(response, request);
-      offerCaller(request, calls, () => admitByApi(api, calls.codec, incoming, observed));
+      // Any sender can make such a call fail, so a missing `await` must not end the server.
+      const onFailure = (error: unknown) => tolerateUnawaited(error, () => this.#logFailure(route, error, UNAWAITED));
+      offerCaller(request, calls, () => admitByApi(api, calls.codec, incoming, observed), onFailure);
       const answer = route.answer(request, clients.addClient({ address }));
       await sendResponse(await this.#inTime(route, answer, abort), response, signal);
       // Nobody reads the body of an answer to HEAD. A router such as Hono drops it, and its source would run for ever.
@@ -161,11 +164,8 @@ export class RouteServer {
     else this.#senderBytes.set(sender, senderBytes);
   }
 
-  #logFailure({ pattern }: Route, error: unknown): void {
-    this.#parts.logger.error(
-      { event: "requestFailed", route: pattern, error: loggedError(error) },
-      "a route has failed",
-    );
+  #logFailure({ pattern }: Route, error: unknown, message = "a route has failed"): void {
+    this.#parts.logger.error({ event: "requestFailed", route: pattern, error: loggedError(error) }, message);
   }
 }
 
@@ -217,6 +217,7 @@ function problemOfCall(error: Error, server: Server): Problem {
   return server.mayLockTables ? migrating() : problem;
 }
 
+const UNAWAITED = "a call as the caller has failed, and its route has not awaited it";
 const UNKNOWN = { outcome: "unknown" } as const;
 const TEMPORARY_STATUSES = [429, 503, 504];
 /** Keeps each `Request` as long as its response, because Node stops firing the signal of a request that it has collected. */

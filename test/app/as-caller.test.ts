@@ -3,7 +3,7 @@ import { isRequestError } from "hawser/client";
 import type { FindUser } from "hawser/run";
 import { testApp, testService } from "hawser/testing";
 import { SignJWT } from "jose";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { type AppOptions, asCaller } from "./generated/server.ts";
 import { post } from "./post.ts";
 import { type StageOptions, start } from "./stage.ts";
@@ -139,6 +139,29 @@ test("a route can catch a refusal as the error of a client", async () => {
     },
   });
   expect((await call("/", as("robot"))).body).toEqual(["ERR_FORBIDDEN", "not-applied"]);
+});
+
+test.each<[string, string, (request: Request) => Promise<unknown>]>([
+  ["a refusal", "robot", async (request) => (await asCaller(request)).ban({ owner: "", isOn: true })],
+  ["a wrong token", "wrong", asCaller],
+  ["an invalid argument", "ann", async (request) => (await asCaller(request)).read({ text: 1 as never })],
+])("%s that the route has not awaited is logged, and is no unhandled rejection", async (_, token, use) => {
+  const { call, logged } = await begin({
+    routes: {
+      "/"(request) {
+        void use(request);
+        return Response.json({});
+      },
+    },
+  });
+  // The test runner has its own listener, which a server lacks.
+  const listeners = process.listeners("unhandledRejection");
+  process.removeAllListeners("unhandledRejection");
+  onTestFinished(() => {
+    for (const listener of listeners) process.on("unhandledRejection", listener);
+  });
+  expect((await call("/", as(token))).status).toBe(200);
+  await expect.poll(() => logged("requestFailed")).toMatchObject([{ route: "/" }]);
 });
 
 test("a link cannot make a route send a command with the user's cookie", async () => {

@@ -1,4 +1,4 @@
-/** Mistakes in handlers and routes, on a server in its own process. */
+/** Mistakes in handlers, on a server in its own process. */
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -15,7 +15,7 @@ async function newTill(edition = "edition: 2") {
 ${edition}
 caller: { role: string }
 tables: { payments: { fields: { id: id } } }
-commands: { Pay: {}, Erase: {}, Leave: { args: { what: string } } }
+commands: { Pay: {}, Leave: { args: { what: string } } }
 queries: { Count: { returns: { count: int } } }
 `);
   const slowFile = project.path("slow");
@@ -86,10 +86,3 @@ for (const [what, edition] of [
     return () => expect(crash).toBeUndefined();
   });
 }
-
-knownBug("unawaited-call", "the rule refuses the call", async () => {
-  const server = (await newTill()).launch();
-  await call(server, "/erase");
-  const crash = await crashOf(server);
-  return () => expect(crash).toBeUndefined();
-});

@@ -4,14 +4,14 @@ import { limits } from "hawser/server";
 import type { Untyped } from "../support/short-project.ts";
 
 const [generated, slowFile] = process.argv.slice(2) as [string, string];
-const { asCaller, run, service } = await import(`${generated}/server.ts`);
+const { run, service } = await import(`${generated}/server.ts`);
 
 async function sendMail(): Promise<never> {
   throw new Error("the mail server is down");
 }
 
 const handlers = {
-  allow: { Pay: () => true, Leave: () => true, Count: () => true, Erase: () => false },
+  allow: { Pay: () => true, Leave: () => true, Count: () => true },
   commands: {
     Pay(_: Untyped, { tables, id }: Untyped) {
       while (existsSync(slowFile));
@@ -22,7 +22,6 @@ const handlers = {
       if (what === "a second promise") void Promise.resolve().then(() => void sendMail());
       if (what === "a timer") setTimeout(() => JSON.parse("{"));
     },
-    Erase() {},
   },
   queries: { Count: (_: Untyped, { tables }: Untyped) => ({ count: tables.payments.size }) },
 };
@@ -33,11 +32,4 @@ Object.assign(limits, { lastCheckAfterMs: 3_600_000 });
 await run(service(handlers), {
   args: [],
   user: () => ({ name: "ann", claims: { role: "User" } }),
-  runAs: { role: "System" },
-  routes: {
-    async "POST /erase"(request: Request) {
-      (await asCaller(request)).erase();
-      return new Response("{}");
-    },
-  },
 });

@@ -3,11 +3,11 @@ import { faultAt, type HandlerFault, unreadFaultAt } from "../../protocol/replic
 import { RAISE_HEAP } from "../../protocol/replicated/limits.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { type PlatformObserver, QUERY_CLOCK_PROBLEM, type Wrapper } from "../../shell/platform.ts";
+import { tolerateUnawaited } from "../../shell/unawaited-errors.ts";
 import { type Allowance, READ_LESS } from "./budget.ts";
 import type { Handler } from "./handler-table.ts";
 import type { HandlerWarnings } from "./handler-warnings.ts";
 import { HeapGuard } from "./heap-guard.ts";
-import { expectRejectedFault } from "./rejected-faults.ts";
 
 /** One call of a handler. The tables and the platform tell it what the handler does, and it applies the rules. */
 export class RunningCall implements TableUse, PlatformObserver {
@@ -136,7 +136,9 @@ export class RunningCall implements TableUse, PlatformObserver {
 }
 
 function throwFault(fault: HandlerFault): never {
-  expectRejectedFault(fault);
+  // Within an `async` callback the fault rejects a promise that nothing awaits, and Node would end the process: on every member,
+  // and again in each replay. The call fails and is reported in any case.
+  tolerateUnawaited(fault);
   throw fault;
 }
 
