@@ -19,6 +19,7 @@ import type { RestoringServer } from "./auto-restore.ts";
 import { claimsTypeOf } from "./claims-type.ts";
 import { Credentials } from "./credentials.ts";
 import { withDevClaims } from "./dev-claims.ts";
+import { refuseIfExportOnly } from "./export-only.ts";
 import { lineFormatOf, lineLogger } from "./line-logger.ts";
 import { type Membership, membershipOf } from "./membership.ts";
 import { logEndpoints } from "./open-listeners.ts";
@@ -80,6 +81,7 @@ export interface PreparedService extends Pick<StartedService, "logger" | "reload
 /** Does everything that comes before the server loads. Nothing is left running if it rejects. `isDev`: under `hawser dev`. */
 export function prepareService(options: ProgramOptions, settings: Settings, isDev = false): Promise<PreparedService> {
   return settings.naming(async () => {
+    refuseIfExportOnly();
     const logger = options.logger ?? lineLogger(settings, process.stdout);
     const log = safeLogger(logger);
     const credentials = new Credentials(settings, claimsTypeOf(options.stateMachine), log);

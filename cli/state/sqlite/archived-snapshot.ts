@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { mayChangeState, type SnapshotRecord } from "../../../runtime/engine/inspection/index.ts";
+import { EXPORT_ONLY } from "../../../runtime/run/export-only.ts";
 import { Archive } from "../../../runtime/server/archive/archive.ts";
 import type { RestorePlan } from "../../../runtime/server/archive/history/restore-plan.ts";
 import { entriesOf, snapshotBytes } from "../../../runtime/server/archive/restore-archive.ts";
@@ -75,6 +76,7 @@ async function withReplay<Result>(program: string, flags: readonly string[], out
   const backup = join(folder, "backup");
   const child = spawn(process.execPath, [resolve(program), ...flags, `--export-archive=${backup}`], {
     stdio: ["ignore", "pipe", "pipe"],
+    env: { ...process.env, [EXPORT_ONLY]: "true" },
   });
   const cleanUp = () => {
     child.kill();

@@ -60,11 +60,11 @@ test("an encrypted archive gives its snapshot, and with the service's program an
     await until(() => Date.now() > paidAt + 5);
   }
   await shipped();
-  const writeProgram = (handlers: string, generated = build.folder) =>
+  const writeProgram = (handlers: string, generated = build.folder, options = {}) =>
     project.write(
       `import { run, service } from "${generated}/server.ts";
       import { bankHandlers } from "${import.meta.dirname}/bank.ts";
-      await run(service(${handlers}));`,
+      await run(service(${handlers}), ${JSON.stringify(options)});`,
       "server.ts",
     );
   writeProgram("bankHandlers");
@@ -88,6 +88,9 @@ test("an encrypted archive gives its snapshot, and with the service's program an
   expect(state()).toEqual([3, entries[1]]);
   await exported(archive, path, "--server", program, "--at", `${firstAt}Z`);
   expect(state()[0]).toBe(1);
+
+  writeProgram("bankHandlers", build.folder, { args: [] });
+  expect(await refused(archive, path, "--server", program)).toContain("its flags have not reached run");
 
   writeProgram("{ commands: { ...bankHandlers.commands, Pay() { throw new Error(); } } }");
   expect(await refused(archive, path, "--server", program)).toContain("diverges");
