@@ -169,6 +169,11 @@ export const ruleTable = {
     from: "deploy",
     text: "Before a manual upgrade, queries and `changed` also fail on new data that only `versionChanged` may fill.",
   },
+  returnedRows: {
+    edition: 2,
+    from: "active",
+    text: "A migration must return, put or delete each row that loses a value, even if it writes other rows. It needs an `up` if its table also gains a field that `fills` does not leave out.",
+  },
   acceptedRollbacks: {
     edition: 2,
     from: "schema",

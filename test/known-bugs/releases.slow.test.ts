@@ -54,7 +54,7 @@ for (const [title, step] of Object.entries({
   "it writes another row, and forgets return": ({ id }: Untyped, { tables }: Untyped) => void tables.notes.put({ id }),
 })) {
   knownBug("lossy-migration", title, async () => {
-    const { project, deploy, get } = await openShop(schemaIn("edition: 2"));
+    const { project, deploy, get } = await openShop(schemaIn("edition: 1"));
     await project.edit(...REPLACED).release();
     if (await refusalOf(deploy({ migrations: { scale: step } }))) return () => {};
     const item = await get(2);

@@ -24,8 +24,10 @@ const handlers = {
   jobs: { Split: {} },
 };
 
-async function upgrader(line?: string): Promise<(split: unknown, options?: object) => Promise<Untyped>> {
-  const { second } = await twoReleases(`${schema}strict: true`, ...edits, ...declared(line));
+type Upgrade = (split: unknown, options?: object) => Promise<Untyped>;
+
+async function upgrader(line?: string, edition = "strict: true", changes = edits): Promise<Upgrade> {
+  const { second } = await twoReleases(schema + edition, ...changes, ...declared(line));
   return async (split, options) => {
     const make = () => second.service({ ...handlers, migrations: { split } }, { upgrade: "manual" });
     const rows = { members: [ann, { id: 2, places: [] }] };
@@ -58,6 +60,27 @@ test("a strict service refuses a step that would lose a value, and no other", as
   expect((await upgrade(({ id }: Untyped, { tables }: Untyped) => tables.members.delete(id))).members.size).toBe(0);
   await upgrade(({ id, name = "" }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Split", id, text: name }));
   expect((await upgrade(misspelt, { acceptLoss: true })).members.get(1).first).toBeUndefined();
+});
+
+test("in edition 2 a step confirms each row that loses a value, whatever else it writes", async () => {
+  const upgrade = await upgrader("members", "edition: 2");
+  const copy = ({ id, name }: Untyped, { tables }: Untyped) => void tables.cards.put({ id, label: name });
+  await expect(upgrade(copy)).rejects.toThrow(/\[ 1 \] .*returns nothing for a row whose name would be deleted/);
+  await expect(upgrade({ down() {} })).rejects.toThrow("migrations.split has no up, so members would lose a field");
+
+  const confirmed = await upgrade((row: Untyped, context: Untyped) => copy(row, context) ?? row);
+  expect(confirmed.cards.get(1).label).toBe("Ann");
+  const put = (row: Untyped, { tables }: Untyped) => void (row.name && tables.members.put({ ...row, first: row.name }));
+  expect((await upgrade(put)).members.get(1).first).toBe("Ann");
+  const deleted = await upgrade(({ id }: Untyped, { tables }: Untyped) => void tables.members.delete(id));
+  expect(deleted.members.size).toBe(0);
+});
+
+test("in edition 2 that also holds if the value belongs in a field that exists, and a removal needs no up", async () => {
+  const upgrade = await upgrader("members", "edition: 2", ["name: string?, ", ""]);
+  const forgetful = (row: Untyped) => void { ...row, places: [{ city: row.name }] };
+  await expect(upgrade(forgetful)).rejects.toThrow("returns nothing for a row whose name would be deleted");
+  expect((await upgrade({ down: (row: Untyped) => row })).members.size).toBe(2);
 });
 
 test("fills says that a new field replaces nothing, and the dry run holds the step to it", async () => {

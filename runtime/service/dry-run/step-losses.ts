@@ -1,3 +1,4 @@
+import { rulesOf } from "../../release/rules.ts";
 import { converted } from "../../wire/json/converted-values.ts";
 import type { JsonField, JsonRecordShape, JsonShapes } from "../../wire/json/shapes.ts";
 import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
@@ -6,6 +7,7 @@ import { stateJsonOf } from "../inspection/state-json.ts";
 import type { Context } from "../service-code.ts";
 import type { StepDefinition } from "../system/migration-steps.ts";
 import type { Database } from "../tables/database.ts";
+import type { TreeKey } from "../tables/keys.ts";
 import type { Row } from "../tables/stored-table.ts";
 import { fieldsIn } from "../unfilled/new-fields.ts";
 import { ACCEPT_LOSS } from "../upgrades/row-fit.ts";
@@ -31,6 +33,7 @@ export class StepLosses {
   /** The value of a union has such a name in `type`, and a step may spread it. */
   readonly #caseNames: ReadonlySet<unknown>;
   readonly #report: (problem: string) => void;
+  readonly #mustReturn: boolean;
   #hasWritten = false;
 
   constructor(step: StepDefinition, definition: ServiceDefinition, report: (problem: string) => void) {
@@ -43,11 +46,15 @@ export class StepLosses {
       Object.values(this.#shapes).flatMap((shape) => (shape.kind === "union" ? Object.keys(shape.cases) : [])),
     );
     this.#report = (problem) => report(`${problem}; ${ACCEPT_LOSS}`);
+    const { table, from, to } = step;
+    this.#mustReturn = from < to && existsIn(to, table) && to >= rulesOf(definition).since("returnedRows");
   }
 
-  /** The context for the step's next row. */
-  contextFor(own: Context, database: Database): CheckedContext {
+  /** The context for the step's next row, which has this key. */
+  contextFor(own: Context, database: Database, key: TreeKey): CheckedContext {
     const { changeCount } = database;
+    const stored = () => database.table(this.#step.table.name).rows.tree.get(key);
+    const before = stored();
     this.#hasWritten = false;
     // A job can carry the old value to a worker, whose result fills the new field.
     const noting =
@@ -60,6 +67,7 @@ export class StepLosses {
     const onResult = (given: Row, result: unknown) => {
       if (typeof result === "object" && result !== null)
         this.#checkNames("returns", this.#step.table, result, this.#ownNames);
+      else if (this.#mustReturn && stored() === before) this.#checkLeft(given);
       else if (!this.#hasWritten && database.changeCount === changeCount) this.#checkIdle(given);
     };
     return { ...own, ...{ jobs: work }, work, [ON_RESULT]: onResult };
@@ -90,12 +98,22 @@ export class StepLosses {
     const [added] = plan?.tables.get(table.name)?.unfilledFields ?? [];
     // The rows of a rollback are checked for lost values anyway.
     if (added === undefined || to < from) return;
+    this.#reportLost(
+      given,
+      (lost) => `it returns and writes nothing, so ${lost} would be deleted and ${added.name} not filled`,
+    );
+  }
+
+  /** Nothing shows whether the step has moved the value elsewhere, so its author must confirm the row. */
+  #checkLeft(given: Row): void {
+    this.#reportLost(given, (lost) => `it returns nothing for a row whose ${lost} would be deleted`);
+  }
+
+  #reportLost(given: Row, problemOf: (field: string) => string): void {
+    const { table, to } = this.#step;
     this.#visit(table, given, (record, fields) => {
       const lost = fields.find(({ name, versions }) => versions?.removed === to && record[name] !== undefined);
-      if (lost === undefined) return;
-      this.#report(
-        `it returns and writes nothing, so ${lost.name} would be deleted and ${added.name} not filled: return the new row, even if it is unchanged`,
-      );
+      if (lost !== undefined) this.#report(`${problemOf(lost.name)}: return the new row, even if it is unchanged`);
     });
   }
 

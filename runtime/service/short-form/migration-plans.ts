@@ -107,6 +107,8 @@ function releasePlan(service: PlannedService, release: number, migrations: reado
       : newFields(service, release, table, [table.name]).filter((field) => !unfilledFields.has(field));
     if (others.length > 0) unlisted.set(table.name, new Set(others));
     if (!isNew && !isReadOnly && unfilledFields.size === 0) continue;
+    if (losesField(table) && release >= rulesOf(definition).since("returnedRows"))
+      demandUp(migrations, table, unfilledFields);
     const unfilledIndexes = indexesOn(unfilledFields, table, shapes);
     tables.set(table.name, { isNew, isReadOnly, unfilledFields, unfilledIndexes, isHiddenInOldLogs });
   }
@@ -123,6 +125,15 @@ function releasePlan(service: PlannedService, release: number, migrations: reado
     unlisted,
     changed: choicesOf(definition, migrations),
   };
+}
+
+/** Without an `up` the dry run has no step to check, and the removed field's values would be gone. */
+function demandUp(migrations: readonly OwnMigration[], table: TableDefinition, [added]: Iterable<JsonField>): void {
+  const idle = migrations.find((migration) => migration.table === table.name && migration.up === undefined);
+  if (idle === undefined || added === undefined) return;
+  throw new InvalidArgumentError(
+    `migrations.${idle.name} has no up, so ${table.name} would lose a field and ${added.name} not be filled: write up, even if it returns each row unchanged`,
+  );
 }
 
 /** Many services have a `versionChanged` that fills nothing of their newest release, so its refusals begin an edition later. */

@@ -309,7 +309,7 @@ export class StepDryRun implements BackgroundCheck {
     };
     try {
       this.#checkRounding(migrationStep, key);
-      const checked = losses?.contextFor(own, this.#tried.database) ?? own;
+      const checked = losses?.contextFor(own, this.#tried.database, key) ?? own;
       const isWatched = this.#usedByHandler.size > 0 || this.#missedBy.get(migrationStep) !== undefined;
       const context = isWatched ? watched(checked, (name) => this.#checkUse(migrationStep, name)) : checked;
       runStep(this.#tried, migrationStep, key, context, check);
