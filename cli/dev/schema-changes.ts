@@ -44,6 +44,7 @@ function disagrees(old: RecordedLayout, before: readonly RecordedLayout[], after
   const own = now?.find(({ id }) => id === old.id);
   if (own === undefined) return true;
   const hasMoved = formerly?.some(({ name }) => name === own.name) || now?.some(({ name }) => name === old.name);
+  // A rename is harmless. A name that has moved to another id would reach another handler, even if the bytes fit.
   if (own.name !== old.name && hasMoved) return true;
   const [written, read] = SENT.some((family) => family === old.kind) ? [old, own] : [own, old];
   const differences = compareRecords({ layouts: [written] }, { layouts: [read] });

@@ -23,6 +23,7 @@ export type SqliteValue = null | number | bigint | string | Uint8Array;
 export async function checkTarget(path: string): Promise<void> {
   loadSqlite();
   const existing = await stat(path).catch(() => undefined);
+  // An empty file, as mktemp makes it, has nothing to lose.
   if (!existing?.isFile() || existing.size === 0) return;
   await using file = await open(path);
   const { buffer: header } = await file.read(Buffer.alloc(APPLICATION_ID_OFFSET + 4), { position: 0 });

@@ -190,6 +190,7 @@ export class Messages {
     const { version } = this;
     const own = version === undefined ? undefined : { version };
     const showsAll = own === undefined;
+    // A generated writer knows only the newest version, and is used only where it gives the same text as the general one.
     const writer = source === this.#newest ? this.#writers.get(family)?.get(message.type) : undefined;
     if (writer !== undefined && (showsAll ? !writer.hidesFields : version === source)) return writer.write(message);
     const hidesDropped = !(showsAll && this.#showsDroppedFields);

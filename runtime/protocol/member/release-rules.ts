@@ -34,6 +34,7 @@ function headWithoutLimits(
   service: readonly ServiceRecord[] | undefined,
 ): EntryHead {
   if (hasServiceState(state.format)) return { format: state.format, check: state.checks.next(appliedIndex), service };
+  // Only a new store can begin in a later format. An existing one keeps the oldest that fits, so that older members can read it.
   if (appliedIndex > 0 || !hasServiceState(firstFormat)) return { format: service === undefined ? 1 : 2, service };
   const first: readonly ServiceRecord[] = [
     ...(hasFormatRecord(firstFormat) ? [{ type: "Format", format: firstFormat } as const] : []),

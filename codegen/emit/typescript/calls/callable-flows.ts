@@ -60,6 +60,7 @@ function resolveFlow(model: Model, name: string, flow: Flow): CallableFlow | str
   const matching = new Map<number, Matching>();
   for (const version of model.versions) {
     const present = flow.answer.filter((answer) => findMessage(version, answers, answer));
+    // In a version without a last answer the call could never end.
     if (!present.some(isLast) || !findMessage(version, requests, flow.ask)) continue;
     const parts = [
       idPart(version, requests, flow.ask, flow),
