@@ -164,7 +164,7 @@ export function plainText({ place: { entry, at }, type, fields }: LogLine): stri
 function lineOfReport(place: ValueRecord, record: LogRecord & { type: "FinishWork" }, read: PayloadReader): LogLine {
   const { type, sessionId, requestId, caller, workId, attempt, outcome } = record;
   const details = outcome.type === "Done" ? payloadFields(outcome.result, "workResult", read) : {};
-  const problem = outcome.type === "Failed" ? outcome.problem : undefined;
+  const { problem, isFinal } = outcome.type === "Failed" ? outcome : {};
   return {
     place,
     type,
@@ -176,6 +176,7 @@ function lineOfReport(place: ValueRecord, record: LogRecord & { type: "FinishWor
       attempt,
       outcome: outcome.type,
       problem,
+      isFinal,
       ...details,
     },
   };
