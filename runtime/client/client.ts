@@ -1,9 +1,9 @@
 import {
-  answerHeadOf,
   connectHelpOf,
   decodeServerMessage,
   encodeClientMessage,
   logOf,
+  longAnswerOf,
   openingVersion,
   telemetryOf,
 } from "#needs-node";
@@ -640,9 +640,9 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   #tooLong(frame: LongFrame): boolean {
     this.#receivedCount += 1;
     this.#telemetry?.traffic.received({ length: frame.byteLength });
-    const answer = answerHeadOf(frame.head);
-    if (answer !== undefined) this.#step({ type: "tooLong", answer, frame });
-    return answer !== undefined;
+    const event = longAnswerOf(frame);
+    if (event !== undefined) this.#step(event);
+    return event !== undefined;
   }
 
   #save(session: SavedSession): void {

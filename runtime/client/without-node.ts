@@ -44,4 +44,4 @@ export const showPayloadOf: WithNode["showPayloadOf"] = () => {};
 export const logOf: WithNode["logOf"] = () => () => {};
 
 /** Servers that browsers can reach send no answer that is too long. */
-export const answerHeadOf: WithNode["answerHeadOf"] = () => undefined;
+export const longAnswerOf: WithNode["longAnswerOf"] = () => undefined;

@@ -13,7 +13,7 @@ import type {
 } from "../../../generated/protocol/messages.ts";
 import { RequestError, type RequestErrorCode, SessionError, type SessionErrorCode } from "../shared/errors.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
-import type { AnswerHead, FrameLengths } from "../shared/message-head.ts";
+import type { AnswerHead } from "../shared/message-head.ts";
 import { hasServices } from "../shared/versions.ts";
 import { type Call, outcomeOf, ownCallId } from "./call.ts";
 import { tooLargeError, tooOldText } from "./call-errors.ts";
@@ -107,7 +107,7 @@ export class ClientCalls {
    */
   add(call: Call, now: number): void {
     const { payload } = call;
-    if (this.#end !== undefined) {
+    if (this.#end !== undefined && call.callId !== ownCallId) {
       const { code, message } = this.#end;
       if (code === "ERR_CLOSED") this.#refuse(call, code, message);
       else this.#output.reject(call, new SessionError(code, "not-applied", message));
@@ -252,11 +252,11 @@ export class ClientCalls {
   /**
    * Fails a call whose result is too long to receive. The call is not sent again, because that would bring the same result.
    */
-  tooLong(answer: AnswerHead, { byteLength, byteLengthMax }: FrameLengths): void {
+  tooLong(answer: AnswerHead, problem: string): void {
     const call = this.#callOf(answer);
     if (call === undefined) return;
     this.#settle(call);
-    const text = `the answer to the ${call.kind} has ${byteLength} bytes, this client's transport takes ${byteLengthMax}: see its option frameBytesMax`;
+    const text = `the answer to the ${call.kind} ${problem}`;
     const outcome = call.type === "submit" ? "applied" : "not-applied";
     this.#output.reject(call, new RequestError("ERR_INVALID_RESULT", outcome, text));
   }
@@ -324,17 +324,18 @@ export class ClientCalls {
 
   /** Fails every call because the client is disconnected: by the application, or else for this `reason`. */
   disconnect(reason = "the client was disconnected"): void {
-    this.#failAll("ERR_DISCONNECTED", reason);
+    for (const call of this.#pending.all()) this.#fail(call, "ERR_DISCONNECTED", reason);
   }
 
-  /** Fails every call, now and later, because the client is closed: by the application, or else for this `reason`. */
-  close(reason?: string): void {
+  /**
+   * Fails the calls, now and later, because the client is closed: by the application, or else for this `reason`. With
+   * `keepsOwn`, a worker's reports still wait for their answers.
+   */
+  close(keepsOwn: boolean, reason?: string): void {
     this.#end = { code: "ERR_CLOSED", message: reason ?? "the client is closed" };
-    this.#failAll("ERR_CLOSED", reason ?? "the client was closed");
-  }
-
-  #failAll(code: RequestErrorCode, text: string): void {
-    for (const call of this.#pending.all()) this.#fail(call, code, text);
+    for (const call of this.#pending.all()) {
+      if (!keepsOwn || call.callId !== ownCallId) this.#fail(call, "ERR_CLOSED", reason ?? "the client was closed");
+    }
   }
 
   /** Fails every call, now and later, because the session has ended. */

@@ -64,12 +64,16 @@ export class ClientJobs {
 
   /** When an attempt may time out; `undefined` if none can. */
   get nextDeadline(): number | undefined {
-    return this.#jobs.size > 0 && Number.isFinite(this.#dueFrom) ? this.#dueFrom : undefined;
+    return this.hasJobs && Number.isFinite(this.#dueFrom) ? this.#dueFrom : undefined;
   }
 
   /** Whether the worker was told to drain, and has nothing left to do. */
   get isDrained(): boolean {
-    return this.#isDraining && this.#jobs.size === 0;
+    return this.#isDraining && !this.hasJobs;
+  }
+
+  get hasJobs(): boolean {
+    return this.#jobs.size > 0;
   }
 
   /** Takes a job, unless it is a duplicate. */
@@ -154,16 +158,11 @@ export class ClientJobs {
     this.#dueFrom = Math.max(dueFrom, now + this.#limits.callScanMs);
   }
 
-  /**
-   * Stops the handlers, and reports their attempts as failed. Closing the session returns the other jobs without
-   * counting an attempt.
-   */
-  close(now: number, isConnected: boolean): void {
-    const error = new RequestError("ERR_CLOSED", "unknown", "the worker was closed");
-    this.#waiting.clear();
-    for (const job of this.#running) this.#stop(job, error);
-    this.proceed(now, isConnected);
-    this.end(error);
+  /** Stops the handlers, and starts no others. `proceed` reports their attempts as failed. */
+  close(): void {
+    this.drain();
+    for (const job of this.#running)
+      this.#stop(job, new RequestError("ERR_CLOSED", "unknown", "the worker was closed"));
   }
 
   /** Stops the handlers and forgets all jobs, because the cluster gives them to others. */

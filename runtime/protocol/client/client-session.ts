@@ -154,12 +154,10 @@ export class ClientSession {
     return { tally: this.#output.tally, pendingCount: this.#calls.size, circuits: this.#route.circuits };
   }
 
-  /** Number of further calls that fit, even if their payloads have the greatest length. */
-  get room(): number {
-    return this.roomBeside(0, 0);
-  }
-
-  /** Like `room`, after adding `calls` calls with `payloadBytes` of payload that the session does not know of yet. */
+  /**
+   * Number of further calls that fit, even if their payloads have the greatest length, after adding `calls` calls with
+   * `payloadBytes` of payload that the session does not know of yet.
+   */
   roomBeside(calls: number, payloadBytes: number): number {
     return this.#calls.roomBeside(calls, payloadBytes);
   }
@@ -167,7 +165,7 @@ export class ClientSession {
   /** When the next `deadline` event is due, in monotonic milliseconds; `undefined` if none is. */
   get nextDeadline(): number | undefined {
     if (this.#state.name === "over") return undefined;
-    if (this.#state.name === "closing") return this.#state.at;
+    if (this.#state.name === "closing") return earliest(this.#state.at, this.#calls.nextDeadline, undefined);
     // A disconnected client keeps its process alive only for calls that wait, and for jobs.
     const ofWork = this.#work?.nextDeadline;
     if (this.#state.name === "idle") return earliest(this.#calls.nextCallDeadline, ofWork, undefined);
@@ -186,6 +184,7 @@ export class ClientSession {
     // The event may have unblocked waiting commands.
     this.#calls.sendCommands(now);
     const state = this.#state;
+    if (state.name === "closing" && state.isReporting && this.#calls.size === 0) this.#closeSession(state.at);
     if (before.name === "connected" && state !== before) before.keepAlives.end();
     const hasConnection = state.name === "connected" || state.name === "connecting";
     // A call that gets no answer is the first sign that the leader may have changed.
@@ -264,7 +263,7 @@ export class ClientSession {
         this.#received(event.version, event.message);
         return;
       case "tooLong":
-        if (this.#noteContact(1)) this.#calls.tooLong(event.answer, event.frame);
+        if (this.#noteContact(1)) this.#calls.tooLong(event.answer, event.problem);
         return;
       case "progressed":
         this.#progressed();
@@ -301,7 +300,8 @@ export class ClientSession {
   /** Lets a worker start jobs and report outcomes. Its reports need request ids, like commands. */
   #proceed(work: ClientJobs): void {
     const { size } = this.#calls;
-    work.proceed(this.#now, this.#state.name === "connected");
+    const state = this.#state;
+    work.proceed(this.#now, state.name === "connected" || (state.name === "closing" && state.isReporting));
     if (this.#calls.size > size) this.#save();
     if (work.isDrained) this.#close();
   }
@@ -348,19 +348,28 @@ export class ClientSession {
   #close(): void {
     const state = this.#state;
     if (state.name === "closing" || state.name === "over") return;
-    this.#work?.close(this.#now, state.name === "connected");
-    // A worker's last reports must leave before the session closes.
+    this.#work?.close();
     this.#calls.sendCommands(this.#now);
-    this.#calls.close();
+    this.#calls.close(true);
     this.#watches.end();
-    if (state.name !== "connected") {
-      this.#finish({ type: "closed" });
-      return;
-    }
     this.#search.stop();
-    for (const message of closeMessages(state.version, this.#now + this.#options.epochOffsetMs))
+    if (state.name !== "connected") this.#finishClosing();
+    else this.#state = { name: "closing", at: this.#now + this.#limits.closeTimeoutMs, isReporting: true };
+  }
+
+  /**
+   * The cluster returns the jobs of a closed session as if they had never started. So a worker asks for this only when its
+   * reports are answered. If they never are, the session expires instead, and the attempts count.
+   */
+  #closeSession(at: number): void {
+    for (const message of closeMessages(this.#output.version, this.#now + this.#options.epochOffsetMs))
       this.#output.send(message);
-    this.#state = { name: "closing", at: this.#now + this.#limits.closeTimeoutMs };
+    this.#state = { name: "closing", at, isReporting: false };
+  }
+
+  #finishClosing(): void {
+    this.#calls.close(false);
+    this.#finish({ type: "closed" });
   }
 
   /** Ends the client without closing its session, which another client may continue. */
@@ -368,7 +377,7 @@ export class ClientSession {
     if (this.#state.name === "over") return;
     const error = new RequestError("ERR_CLOSED", "not-applied", reason);
     this.#work?.end(error);
-    this.#calls.close(reason);
+    this.#calls.close(false, reason);
     this.#watches.end(error);
     this.#finish({ type: "closed", reason });
   }
@@ -377,12 +386,12 @@ export class ClientSession {
 
   #received(version: ProtocolVersion, message: ServerMessage): void {
     const state = this.#state;
+    const messages = message.type === "Batch" ? message.items : [message];
     if (state.name === "closing") {
-      if (message.type === "SessionClosed") this.#finish({ type: "closed" });
+      for (const each of messages) if (this.#state === state) this.#handleWhileClosing(each);
     } else if (state.name === "connecting") {
       this.#handshake(state, version, message);
     } else if (state.name === "connected" && this.#noteContact(version)) {
-      const messages = message.type === "Batch" ? message.items : [message];
       // A message can end the connection, and the rest of its batch is then void.
       for (const each of messages) if (this.#state === state) this.#handleMessage(state, each);
       if (this.#owesConfirmation && this.#state === state) {
@@ -390,6 +399,13 @@ export class ClientSession {
       }
       this.#owesConfirmation = false;
     }
+  }
+
+  #handleWhileClosing(message: ServerMessage): void {
+    if (message.type === "SessionClosed") this.#finishClosing();
+    else if (message.type === "ClientResponse") this.#calls.answered(message, this.#now);
+    else if (message.type === "RequestError") this.#calls.failed(message, this.#now);
+    else if (message.type === "WorkRequest") this.#work?.arrived(message, this.#storeId, this.#now);
   }
 
   /**
@@ -624,11 +640,11 @@ export class ClientSession {
 
   /**
    * Ends a client that cannot use the session that it was granted. The session is closed too, because jobs would
-   * otherwise be assigned to it.
+   * otherwise be assigned to it. A session with unreported attempts is left to expire, so that they count.
    */
   #refuseSession(version: ProtocolVersion, error: SessionError): void {
     this.#output.speak(version);
-    this.#output.send({ type: "CloseSession", reason: "ClientShutdown" });
+    if (!this.#work?.hasJobs) this.#output.send({ type: "CloseSession", reason: "ClientShutdown" });
     this.#end("sessionRejected", error);
   }
 
@@ -728,7 +744,7 @@ export class ClientSession {
   }
 
   #lost(reason: string): void {
-    if (this.#state.name === "closing") this.#finish({ type: "closed" });
+    if (this.#state.name === "closing") this.#finishClosing();
     else if (this.#state.name === "connecting" || this.#state.name === "connected") this.#broken(reason);
   }
 
@@ -785,7 +801,7 @@ export class ClientSession {
     this.#calls.deadline(this.#now);
     const state = this.#state;
     if (state.name === "closing" || state.name === "over") {
-      if (state.name === "closing" && state.at <= this.#now) this.#finish({ type: "closed" });
+      if (state.name === "closing" && state.at <= this.#now) this.#finishClosing();
       return;
     }
     this.#inbox.deadline(this.#now);

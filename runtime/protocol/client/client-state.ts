@@ -16,8 +16,11 @@ export type ClientState =
   | { readonly name: "waiting"; readonly at: number; readonly soonestAt: number }
   | Connecting
   | Connected
-  /** The client waits, until `at`, for the server to confirm that the session is closed. */
-  | { readonly name: "closing"; readonly at: number }
+  /**
+   * The client waits, until `at`, for the server to confirm that the session is closed. While `isReporting`, it has not
+   * asked for that yet, because a worker's last reports have no answer.
+   */
+  | { readonly name: "closing"; readonly at: number; readonly isReporting: boolean }
   /** The client has ended for good: it was closed, its session expired, or its session was refused. */
   | { readonly name: "over" };
 

@@ -267,7 +267,7 @@ export class GroupCommit {
           if (roles !== this.#roles) break;
           // The entries that were applied during the barrier may have given jobs to a session that expires in this one.
           entry = (this.#unsent.shift() as readonly LogRecord[]).map((record) =>
-            record.type === "ExpireSession"
+            record.type === "ExpireSession" || record.type === "CloseSession"
               ? this.#revised(record)
               : this.#postponed.marked(this.#inActiveVersion(record)),
           );
@@ -287,7 +287,7 @@ export class GroupCommit {
         // replicated state applies each only once.
         this.#fail(lost, error);
         if (isWake || this.#entries.awaitsDecisions) member.tell({ type: "wakeFailed" });
-        if (reserved.size > 0) yield* this.#commitFromReserve([...reserved]);
+        if (reserved.size > 0) yield* this.#commitFromReserve(Array.from(reserved, this.#revised));
       }
     }
     this.#inFlight = false;
@@ -320,12 +320,7 @@ export class GroupCommit {
   }
 
   #failOvertaken(): void {
-    const reporting = this.#queue.sessionsWith(({ type }) => type === "FinishWork");
-    // A worker's `CloseSession` fails along with its reports. Otherwise it would return those attempts as if they had
-    // never started.
-    const isFailed = (record: LogRecord) =>
-      holdsCommands(record) || (record.type === "CloseSession" && reporting.has(record.sessionId));
-    const overtaken = this.#queue.takeCommandsOf(this.#queue.sessionsWith(dependsOnVersion), isFailed);
+    const overtaken = this.#queue.takeCommandsOf(this.#queue.sessionsWith(dependsOnVersion));
     this.#queuedVersion = this.#member.replicated.service.version;
     this.#sendBack(overtaken);
   }

@@ -76,16 +76,11 @@ export class ProposalQueue {
     return sessionIds;
   }
 
-  /**
-   * Removes and returns the commands of some sessions, or the records that `isWanted` selects, in order for each session.
-   */
-  takeCommandsOf(
-    sessionIds: ReadonlySet<SessionId>,
-    isWanted: (record: LogRecord) => boolean = holdsCommands,
-  ): readonly LogRecord[] {
+  /** Removes and returns the commands of some sessions, in order for each session. */
+  takeCommandsOf(sessionIds: ReadonlySet<SessionId>): readonly LogRecord[] {
     const taken: LogRecord[] = [];
     const isKept = (record: LogRecord): boolean => {
-      if (!isWanted(record) || !sessionIds.has(record.sessionId)) return true;
+      if (!holdsCommands(record) || !sessionIds.has(record.sessionId)) return true;
       this.#byteLength -= weight(record);
       taken.push(record);
       return false;
