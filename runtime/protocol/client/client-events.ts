@@ -327,7 +327,7 @@ export type ClientStatus =
   | { readonly type: "sessionRenewing"; readonly sessionId: SessionId }
   /** The cluster ended the session. All calls fail, and the client has ended. */
   | { readonly type: "sessionExpired"; readonly error: SessionError }
-  /** The cluster refused the session, and the client has ended. */
+  /** The cluster refused the session, or the client cannot use it. The client has ended. */
   | { readonly type: "sessionRejected"; readonly error: SessionError }
   /** The client was closed: by the application, or else for this `reason`. */
   | { readonly type: "closed"; readonly reason?: string };

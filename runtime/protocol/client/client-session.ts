@@ -724,8 +724,8 @@ export class ClientSession {
   }
 
   /**
-   * Fails the call or the watch of a message that could not be encoded. Any other message has no caller to tell, and the
-   * server would miss it, so the connection ends with the reason.
+   * Fails the call or the watch of a message that could not be encoded. Any other message has no caller to tell, and
+   * would fail again on the next connection, so the client ends with the reason.
    */
   #unsent(message: ClientMessage, problem: string): void {
     switch (message.type) {
@@ -739,7 +739,8 @@ export class ClientSession {
         this.#watches.unsent(message.watchId, problem);
         return;
       default:
-        this.#lost(problem);
+        if (this.#state.name !== "closing" && this.#state.name !== "over")
+          this.#end("sessionRejected", new SessionError("ERR_UNSUPPORTED", "unknown", problem));
     }
   }
 
