@@ -1,3 +1,4 @@
+import { callListener } from "#needs-node";
 import { Call, type CallExtras, type CallId } from "../protocol/client/call.ts";
 import { RequestError, type SessionError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
@@ -121,7 +122,8 @@ export class Calls {
     detach(call, outcome);
     const onCommitted = (call.attachment as Attachment | undefined)?.onCommitted;
     // The application must not interrupt the effects of this step.
-    if (onCommitted !== undefined && call.type === "submit") inMicrotask(() => onCommitted(call.commitIndex));
+    if (onCommitted !== undefined && call.type === "submit")
+      inMicrotask(() => callListener(onCommitted, call.commitIndex));
     call.settle(answer);
   }
 

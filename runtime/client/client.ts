@@ -1,4 +1,5 @@
 import {
+  callListener,
   connectHelpOf,
   decodeServerMessage,
   encodeClientMessage,
@@ -555,7 +556,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       case "outdated":
         this.#isOutdated = effect.isOutdated;
         // The application must not interrupt the effects of this step.
-        queueMicrotask(() => this.#options.onOutdated?.(effect.isOutdated));
+        inMicrotask(() => callListener(this.#options.onOutdated, effect.isOutdated));
         return;
       case "report":
         this.#report(effect.status);

@@ -1,3 +1,4 @@
+import { callListener } from "#needs-node";
 import { InvalidArgumentError, isRequestError } from "../protocol/shared/errors.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import type { Client } from "./client.ts";
@@ -155,7 +156,7 @@ class PageChain implements LiveList<PageAnswer> {
   readonly #changed = (): void => {
     if (this.#isStopped || this.state === this.#reported) return;
     this.#reported = this.#state;
-    this.#listener(this.#state);
+    callListener(this.#listener, this.#state);
   };
 
   #settle(): void {

@@ -1,3 +1,4 @@
+import { callListener } from "#needs-node";
 import type { WatchId } from "../../generated/protocol/messages.ts";
 import type { ClientEvent, Staleness } from "../protocol/client/client-events.ts";
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
@@ -68,7 +69,7 @@ export class Watches {
     const payload = encoded(this.#codec.query, query, "query");
     if (typeof listener !== "function") throw new InvalidArgumentError("the listener must be a function");
     const watchId = this.#newId();
-    const tell = () => listener(subscriber.state as WatchState<never>);
+    const tell = () => callListener(listener, subscriber.state as WatchState<never>);
     const stop = (): void => {
       this.#untold.delete(tell);
       if (this.#subscribers.delete(watchId)) this.#step({ type: "unwatch", watchId });

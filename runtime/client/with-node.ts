@@ -4,7 +4,9 @@ import type { ClientStatus } from "../protocol/client/client-events.ts";
 import type { ClientSession } from "../protocol/client/client-session.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { checkCurveOptions } from "../security/curve-options.ts";
+import { callSafely, warn } from "../shell/call-safely.ts";
 import { clientLog } from "../telemetry/logging.ts";
 import { type CheckedObservation, checkObservation, type ObservationOptions } from "../telemetry/options.ts";
 import { resolveTransport } from "../transport/named.ts";
@@ -81,6 +83,16 @@ export function showPayloadOf(prototype: { readonly payload: unknown }): void {
       }
     },
   });
+}
+
+/** Calls a listener of the application. Its error becomes a warning, because no caller could catch it, and Node would exit. */
+export function callListener<Value>(listener: ((value: Value) => unknown) | undefined, value: Value): void {
+  if (listener !== undefined) callSafely(listener, value, warnOfListener);
+}
+
+function warnOfListener(error: unknown): void {
+  const stack = error instanceof Error ? error.stack : undefined;
+  warn(`a listener of a client has failed: ${stack ?? textOfThrown(error)}`);
 }
 
 /** The function that logs a client's statuses. */

@@ -41,6 +41,9 @@ export const connectHelpOf: WithNode["connectHelpOf"] = () => "";
 /** The consoles of browsers offer the values of getters by themselves. */
 export const showPayloadOf: WithNode["showPayloadOf"] = () => {};
 
+/** A page survives an uncaught error, and its console and error trackers report it. */
+export const callListener: WithNode["callListener"] = (listener, value) => listener?.(value);
+
 export const logOf: WithNode["logOf"] = () => () => {};
 
 /** Servers that browsers can reach send no answer that is too long. */
