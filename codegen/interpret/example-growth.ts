@@ -1,6 +1,16 @@
 import { typeNamed } from "../model/measure.ts";
 import type { NamedStep, NamedType, Step, VersionModel } from "../model/model.ts";
-import { cycleOf, namesIn } from "../model/recursion.ts";
+import { cycleOf, namesIn, reachable } from "../model/recursion.ts";
+
+export interface GrowthGoal {
+  readonly type: string;
+  readonly depth: number;
+  /**
+   * Makes up the key of a map. With it, no example of the schema is used for a value that can contain the type, because
+   * such an example has a depth of its own.
+   */
+  readonly keyOf?: ((key: Step) => string | undefined) | undefined;
+}
 
 /**
  * Controls how deep the example of a recursive type nests. It nests in one place until it is deep enough, and nowhere
@@ -8,16 +18,19 @@ import { cycleOf, namesIn } from "../model/recursion.ts";
  */
 export class ExampleGrowth {
   readonly #version: VersionModel;
-  readonly #goal: { readonly type: string; readonly depth: number } | undefined;
+  readonly #goal: GrowthGoal | undefined;
+  /** The goal's type and those that contain it, if their examples are replaced. */
+  readonly #replaced: ReadonlySet<string>;
   readonly #open: NamedType[] = [];
   #isGrown = false;
   /** Whether a value has reached the goal. */
   isAtGoal = false;
 
   /** Without a goal, an example nests one value inside another. */
-  constructor(version: VersionModel, goal?: { readonly type: string; readonly depth: number }) {
+  constructor(version: VersionModel, goal?: GrowthGoal) {
     this.#version = version;
     this.#goal = goal;
+    this.#replaced = new Set(goal?.keyOf === undefined ? [] : typesAround(goal.type, version));
   }
 
   /** Makes a value of a named type; `undefined` if it would be too deep. */
@@ -43,7 +56,18 @@ export class ExampleGrowth {
 
   /** Whether the example should nest further through this step, instead of using the schema's own example. */
   seeks(step: Step): boolean {
-    return !this.#isGrown && this.#leadsBack(step) && this.#hasGoal(this.#open.at(-1)?.name ?? "");
+    if (this.#isGrown) return false;
+    return this.replaces(step) || (this.#leadsBack(step) && this.#hasGoal(this.#open.at(-1)?.name ?? ""));
+  }
+
+  /** Whether the schema's example of a step is left out, also after the goal is reached. */
+  replaces(step: Step): boolean {
+    return this.#replaced.size > 0 && namesIn(step).some((name) => this.#replaced.has(name));
+  }
+
+  /** A key for a map whose example is left out. */
+  keyOf(key: Step): string | undefined {
+    return this.#goal?.keyOf?.(key);
   }
 
   /** Whether a type is mutually recursive with the type of the goal. */
@@ -56,4 +80,9 @@ export class ExampleGrowth {
     const cycle = innermost === undefined ? [] : cycleOf(innermost.name, this.#version);
     return cycle.length > 0 && namesIn(step).some((name) => cycle.some((type) => type.name === name));
   }
+}
+
+function typesAround(inner: string, { types }: VersionModel): readonly string[] {
+  const references = new Map(types.map(({ name, step }) => [name, namesIn(step)]));
+  return [...references.keys()].filter((name) => reachable(name, references).has(inner));
 }

@@ -195,9 +195,10 @@ export class ExampleValues {
     for (const part of parts.filter(isThere)) {
       const { name = "", step, example } = part;
       const context = { ...around, values: { ...around.values, ...values }, parts };
+      const isReplaced = this.#growth.seeks(step) || this.#growth.replaces(step);
       const own = Object.hasOwn(given, name)
         ? this.#chosen(step, given[name] ?? null, context)
-        : this.#value(step, this.#growth.seeks(step) ? undefined : (example ?? undefined), context);
+        : this.#value(step, isReplaced ? undefined : (example ?? undefined), context);
       // A length of the header has no example, and is a property only in the message of unlisted tags.
       const value =
         own === undefined && part.place === "head" && baseOf(step, this.#version).kind === "number" ? 0 : own;
@@ -253,8 +254,9 @@ export class ExampleValues {
 
   #named(step: NamedStep, context: FieldContext): Value | undefined {
     const type = typeNamed(step.name, this.#version);
-    const isOwn = type.example !== undefined && !this.#growth.seeks(type.step) && !this.#growth.avoids(type.step);
-    if (isOwn) return this.#chosen(step, type.example ?? null, context);
+    const growth = this.#growth;
+    const isReplaced = growth.seeks(type.step) || growth.avoids(type.step) || growth.replaces(type.step);
+    if (type.example !== undefined && !isReplaced) return this.#chosen(step, type.example ?? null, context);
     return this.#value(
       { ...type.step, checks: [...(type.step.checks ?? []), ...(step.checks ?? [])] },
       undefined,
@@ -295,7 +297,7 @@ export class ExampleValues {
     const count = Math.min(exact ?? Math.max(fewest, this.#growth.avoids(step) ? 0 : 1), exampleCountMax);
     const element = count > 0 ? this.#value(step.item, undefined, context) : undefined;
     if (step.key !== undefined) {
-      const key = this.#value(step.key, undefined, context);
+      const key = this.#value(step.key, undefined, context) ?? this.#growth.keyOf(step.key);
       return typeof key === "string" && element !== undefined ? Object.fromEntries([[key, element]]) : {};
     }
     return element === undefined ? [] : Array.from({ length: count }, () => element);

@@ -2,7 +2,7 @@ import { isFlagBit } from "../model/bit-layout.ts";
 import { trueNumber } from "../model/measure.ts";
 import type { NumberStep, Step } from "../model/model.ts";
 import { BitWriter, withoutTrailingZeros } from "./bits.ts";
-import { shortestForm } from "./number-form.ts";
+import { overlongForm, shortestForm } from "./number-form.ts";
 
 /** The purpose of a part of a frame. */
 export type PartKind =
@@ -39,6 +39,10 @@ export interface WrittenPart {
 /** Writes the bits of a frame, and records what they are. */
 export class FrameRecorder extends BitWriter {
   readonly parts: WrittenPart[] = [];
+  /** The indexes of the parts with a number that decoders also accept in more bytes. */
+  readonly stretchable: number[] = [];
+  /** The index of the part whose number gets those bytes. */
+  overlongPart: number | undefined;
   /** The path of the value that is being written. */
   id = "";
   /** The step of that value. */
@@ -56,7 +60,10 @@ export class FrameRecorder extends BitWriter {
 
   number(step: NumberStep, number: bigint): void {
     const onWire = step.value === "boolean" && number === 1n ? BigInt(trueNumber(step)) : number;
-    for (const { value, bits, order } of shortestForm(step, onWire)) this.integer(value, bits, order, isFlagBit(step));
+    const overlong = overlongForm(step, onWire);
+    if (overlong !== undefined) this.stretchable.push(this.parts.length);
+    const form = (this.parts.length === this.overlongPart ? overlong : undefined) ?? shortestForm(step, onWire);
+    for (const { value, bits, order } of form) this.integer(value, bits, order, isFlagBit(step));
   }
 
   float(value: number, bits: 32 | 64, order: "big" | "little"): void {

@@ -34,6 +34,8 @@ export interface WritingContext {
   readonly version: VersionModel;
   readonly family: Family;
   readonly functions: OwnFunctions;
+  /** The index of a part whose number is written in more bytes than it needs. */
+  readonly overlongPart?: number | undefined;
 }
 
 /**
@@ -75,9 +77,10 @@ export class FrameWriter {
   /** How many nested messages with padding have been written. */
   #paddedNested = 0;
 
-  constructor({ version, family, functions }: WritingContext, known: readonly Computed[]) {
+  constructor({ version, family, functions, overlongPart }: WritingContext, known: readonly Computed[]) {
     this.#version = version;
     this.#out = new FrameRecorder(version.packing === "bit");
+    this.#out.overlongPart = overlongPart;
     this.#family = family;
     this.#functions = functions;
     this.#known = known;
@@ -86,6 +89,10 @@ export class FrameWriter {
 
   get parts(): readonly WrittenPart[] {
     return this.#out.parts;
+  }
+
+  get stretchable(): readonly number[] {
+    return this.#out.stretchable;
   }
 
   bytes(): Uint8Array {

@@ -59,6 +59,25 @@ export function shortestForm(step: NumberStep, number: bigint): readonly WireInt
   return [{ value: firstAnnounced + BigInt(index), bits, order }, ...shortestForm(next, number)];
 }
 
+/** The longest encoding that decoders accept for a number; `undefined` if they accept only the shortest. */
+export function overlongForm(step: NumberStep, number: bigint): readonly WireInteger[] | undefined {
+  const { bits, order, coding, longer = [], isShortest, bytesMax = Math.ceil(bits / 7) } = step;
+  if (isShortest || (coding === "fixed" && longer.length === 0)) return undefined;
+  const shortest = shortestForm(step, number);
+  if (coding !== "fixed") {
+    if (shortest.length >= bytesMax) return undefined;
+    return Array.from({ length: bytesMax }, (_, index) => {
+      const value = index === bytesMax - 1 ? 0n : (shortest[index]?.value ?? 0n) | 0x80n;
+      return { value, bits: 8, order: "big" };
+    });
+  }
+  const index = longer.findLastIndex((next) => next !== null);
+  const marker = 2n ** BigInt(bits) - BigInt(longer.length - index);
+  const longest = longer[index];
+  if (!longest || shortest[0]?.value === marker) return undefined;
+  return [{ value: marker, bits, order }, ...shortestForm(longest, number)];
+}
+
 function varintBytes(number: bigint): readonly WireInteger[] {
   if (number < 0n) throw new NotEncodable(`${number} is negative`);
   const bytes: WireInteger[] = [];

@@ -25,6 +25,7 @@ class Reader {
     let value = 0;
     for (let shift = 0; shift < 35; shift += 7) {
       const byte = this.unsigned(1);
+      if (byte === 0 && shift > 0 && has("refuses an overlong varint")) throw new Error("a byte is needless");
       value += (byte & 0x7f) * 2 ** shift;
       if (byte < 0x80 && (value < 2 ** 32 || has("wraps a varint"))) return value % 2 ** 32;
     }
@@ -44,6 +45,11 @@ class Reader {
     const items: Item[] = [];
     while (items.length < count && !(isNegative && has("reads a count as signed"))) items.push(read());
     return items;
+  }
+
+  tree(depth: number): object {
+    if (depth > 3 && !has("takes any depth of maps")) throw new Error("the tree is too deep");
+    return { children: Object.fromEntries(this.list(1, () => [this.text(), this.tree(depth + 1)])) };
   }
 
   end(): void {
@@ -98,6 +104,7 @@ const fieldsByTag: Record<number, (reader: Reader) => object> = {
     const [from, to] = has("swaps two fields") ? [point(), point()].reverse() : [point(), point()];
     return { type: "Span", from, to };
   },
+  8: (reader) => ({ type: "Plant", tree: reader.tree(1) }),
 };
 
 function decode(hex: string): object {

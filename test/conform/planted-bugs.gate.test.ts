@@ -14,6 +14,7 @@ frame: { tag: u8, byteOrder: big, trailing: reject }
 types:
   Point: { struct: { x: u8, name: string<u8> } }
   Stop: { struct: { note: string<u8>? } }
+  Tree: { depth: 3, struct: { children: "map<u8, string<u8>, Tree>" } }
 messages:
   all:
     Path: { tag: 1, fields: { points: "list<u16, Point>" } }
@@ -23,6 +24,7 @@ messages:
     Grid: { tag: 5, fields: { rows: "list<u8, list<u8, u8>>" } }
     Route: { tag: 6, fields: { stops: "list<u8, Stop>" } }
     Span: { tag: 7, fields: { from: Point, to: Point } }
+    Plant: { tag: 8, fields: { tree: Tree } }
 `,
 );
 const source = readFileSync(join(import.meta.dirname, "planted-bugs.child.ts"), "utf8");
@@ -49,6 +51,8 @@ test.each([
   ["keeps an absent field", "decode/all.Route.stops/mixed"],
   ["swaps two fields", "decode/all.Span/distinct"],
   ["wraps a varint", "refuse/all.Blob.id/overflow"],
+  ["refuses an overlong varint", "decode/all.Blob.id/overlong-value"],
+  ["takes any depth of maps", "refuse/all.Plant/too-deep-Tree"],
   ["reads a count as signed", "refuse/all.Path.points/count-sign"],
   ["refuses a count with a sign bit", "decode/all.Samples.numbers/32768"],
   ["cuts a length to 16 bits", "refuse/all.Blob.data/length-bit-16"],

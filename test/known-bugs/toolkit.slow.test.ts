@@ -1,44 +1,19 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { sourceFlags } from "../support/node-flags.ts";
-import { runHawser } from "../support/run-hawser.ts";
 import { root, runProgram } from "../support/run-program.ts";
 import { Project } from "../support/short-project.ts";
 import { knownBug } from "./known-bug.ts";
-
-const TREE = 'types: { Tree: { depth: 3, struct: { children: "map<u8, string<u8>, Tree>" } } }';
 
 /** A protocol whose one message has a value of this type. */
 async function projectWith(type: string): Promise<Project> {
   const project = new Project(`protocol: shelf
 frame: { tag: u8, byteOrder: big, trailing: reject }
-${type === "Tree" ? TREE : ""}
 messages: { client: { Put: { tag: 1, fields: { value: ${type} } } } }
 `);
   const { exitCode, printed } = await project.run("check");
   expect(exitCode, printed).toBe(0);
   return project;
-}
-
-for (const [title, type] of [
-  ["the decoder takes any depth of maps", "Tree"],
-  ["the decoder refuses a varint with a needless byte", "v32"],
-] as const) {
-  knownBug("conform-misses", title, async () => {
-    const adapter = [process.execPath, ...sourceFlags, join(import.meta.dirname, "adapter.child.ts"), type];
-    const { schema } = await projectWith(type);
-    const { exitCode, printed } = await runHawser([
-      "conform",
-      "--schema",
-      schema,
-      "--timeout",
-      "600",
-      "--",
-      ...adapter,
-    ]);
-    return () => expect(exitCode, printed).toBe(1);
-  });
 }
 
 knownBug("kaitai-numbers", "JavaScript reads a negative i64", async () => {

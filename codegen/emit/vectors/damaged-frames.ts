@@ -71,7 +71,7 @@ function cut({ bytes }: WrittenFrame, part: WrittenPart): readonly DamagedFrame[
   return [{ id: `${part.id}/truncated-${what}`, rule: "truncated", bytes: bytes.slice(0, end - 1), note }];
 }
 
-const partNames = {
+export const partNames = {
   magic: "magic",
   version: "version",
   tag: "tag",

@@ -1,23 +1,52 @@
-import { ExampleGrowth } from "../../interpret/example-growth.ts";
+import { ExampleGrowth, type GrowthGoal } from "../../interpret/example-growth.ts";
 import { ExampleValues } from "../../interpret/example-values.ts";
+import { readFrame } from "../../interpret/read-frame.ts";
+import type { ValueRecord } from "../../interpret/value.ts";
+import { acceptedValues } from "../../model/accepted-values.ts";
+import type { Step, VersionModel } from "../../model/model.ts";
+import { refusalRules } from "./refusal-rules.ts";
+import { addressSamples, textSamples } from "./sample-values.ts";
 import type { TypeHomes } from "./type-homes.ts";
 import type { RecordVariation } from "./variations.ts";
-import type { VectorMessage, VectorSource } from "./vector-source.ts";
+import { contentOf, encoded, type VectorMessage, type VectorSource } from "./vector-source.ts";
 
 /** Examples of a message in which a type contains itself as often as it may, or once more. */
 export function deepMessages(
-  { version }: VectorSource,
+  source: VectorSource,
   homes: TypeHomes,
   message: VectorMessage,
   more: 0 | 1,
 ): readonly RecordVariation<"depth">[] {
+  const { version } = source;
   return version.types.flatMap(({ name, depth, kind }) => {
     // A list or map has no home message (see `TypeHomes`), because it has no fields to vary.
     if (depth === undefined || (kind !== "alias" && !homes.isHome(message, name))) return [];
-    const growth = new ExampleGrowth(version, { type: name, depth: depth + more });
-    const [example] = new ExampleValues(version, growth).ofMessage(message.family, message.name);
-    if (example === undefined || !growth.isAtGoal) return [];
+    // The schema's examples stay wherever they allow the right depth, because a frozen version keeps its vectors.
+    const keepsExamples = isTooDeep(source, message, grown(version, message, { type: name, depth: depth + 1 }));
+    const keyOf = keepsExamples ? undefined : (key: Step) => sampleKey(key, version);
+    const value = grown(version, message, { type: name, depth: depth + more, keyOf });
+    if (value === undefined) return [];
     const note = `${depth + more} values of ${name} inside one another.`;
-    return [{ id: `/${more === 0 ? "deepest" : "too-deep"}-${name}`, value: example.value, note, kind: "depth" }];
+    return [{ id: `/${more === 0 ? "deepest" : "too-deep"}-${name}`, value, note, kind: "depth" }];
   });
+}
+
+function grown(version: VersionModel, { family, name }: VectorMessage, goal: GrowthGoal): ValueRecord | undefined {
+  const growth = new ExampleGrowth(version, goal);
+  const [example] = new ExampleValues(version, growth).ofMessage(family, name);
+  return growth.isAtGoal ? example?.value : undefined;
+}
+
+function isTooDeep(source: VectorSource, { family }: VectorMessage, value: ValueRecord | undefined): boolean {
+  const frame = value && encoded(source, family, value);
+  const problem = frame && readFrame(frame.bytes, source.model, family, source.functions).problem;
+  return problem?.code === refusalRules.depth;
+}
+
+function sampleKey(key: Step, version: VersionModel): string | undefined {
+  const base = contentOf(key, version);
+  if (base.kind !== "bytes" || base.form === "bytes") return undefined;
+  if (base.form !== "utf8") return addressSamples[base.form].order;
+  const accepted = acceptedValues(key, version, () => undefined);
+  return textSamples(accepted, "a", 1).find(({ value }) => value !== "")?.value;
 }

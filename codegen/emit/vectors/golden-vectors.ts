@@ -7,7 +7,7 @@ import type { WrittenFrame } from "../../interpret/write-frame.ts";
 import { caseNamed, endsAtZero, numberRange } from "../../model/measure.ts";
 import type { Model, VersionModel } from "../../model/model.ts";
 import { leniencies } from "./broken-values.ts";
-import { withPadding } from "./damaged-frames.ts";
+import { partNames, withPadding } from "./damaged-frames.ts";
 import { deepMessages } from "./deep-messages.ts";
 import { distinctFields } from "./distinct-values.ts";
 import { exampleFrame } from "./example-frame.ts";
@@ -66,6 +66,14 @@ interface Candidate {
   readonly value: ValueRecord;
   readonly note: string;
   readonly decodeOnly: boolean;
+  readonly isDeep?: boolean;
+}
+
+/** A message that has become a vector. */
+interface Written {
+  readonly candidate: Candidate;
+  readonly frame: WrittenFrame;
+  readonly vector: GoldenVector;
 }
 
 class GoldenVectors {
@@ -107,7 +115,7 @@ class GoldenVectors {
         return { id: `${name}/distinct`, value, note: "Fields with equal examples differ.", decodeOnly: false };
       }),
       ...[...this.#golden.ofMessage(message, usual.value), ...deepMessages(this.#source, this.#homes, message, 0)].map(
-        ({ id, value, note }) => ({ id: name + id, value, note, decodeOnly: false }),
+        ({ id, value, note, kind }) => ({ id: name + id, value, note, decodeOnly: false, isDeep: kind === "depth" }),
       ),
       ...this.#lenient
         .ofMessage(message, usual.value)
@@ -117,18 +125,47 @@ class GoldenVectors {
       .ofMessage(message, usual.value)
       .map(({ id, value, note }) => ({ id: name + id, value, note, decodeOnly: false }));
     const taken = new Set<string>();
-    const vectors = [...candidates, ...deciding].flatMap((candidate) => {
+    const written = [...candidates, ...deciding].flatMap((candidate: Candidate): readonly Written[] => {
       if (taken.has(candidate.id)) return [];
-      const bytes = encoded(this.#source, family, candidate.value)?.bytes;
-      const growthMax = LONG_SAMPLES.some((end) => candidate.id.endsWith(end)) ? longestSampleSize + 1 : sampleSizeMax;
-      if (bytes === undefined || bytes.length > frame.bytes.length + growthMax) return [];
+      const varied = encoded(this.#source, family, candidate.value);
+      const isLong = candidate.isDeep || LONG_SAMPLES.some((end) => candidate.id.endsWith(end));
+      const growthMax = isLong ? longestSampleSize + 1 : sampleSizeMax;
+      if (varied === undefined || varied.bytes.length > frame.bytes.length + growthMax) return [];
+      const { bytes } = varied;
       // A variation can read back differently because of the other fields, for example as another case or as absent.
       const vector = this.#vector(family, candidate, bytes);
       if (!isSound?.(vector) && !this.#isRead(family, bytes, candidate.value, !candidate.decodeOnly)) return [];
       taken.add(candidate.id);
-      return [vector];
+      return [{ candidate, frame: varied, vector }];
     });
-    return [...vectors, ...this.#afterZero(message, usual.value, frame), ...this.#ignored(message, usual.value, frame)];
+    return [
+      ...written.map(({ vector }) => vector),
+      ...this.#afterZero(message, usual.value, frame),
+      ...this.#ignored(message, usual.value, frame),
+      ...this.#overlong(message, written),
+    ];
+  }
+
+  /** Messages in which one number has needless bytes. Each number is stretched once, in the first vector that has it. */
+  #overlong(message: VectorMessage, written: readonly Written[]): readonly GoldenVector[] {
+    const { family, name } = message;
+    const vectors = new Map<string, GoldenVector>();
+    for (const { candidate, frame } of written.filter(({ candidate }) => !candidate.isDeep && !candidate.decodeOnly)) {
+      for (const index of frame.stretchable) {
+        const part = frame.parts[index];
+        if (part === undefined || !this.#homes.isHome(message, part.owner)) continue;
+        const place = `${part.id.replaceAll(/\[\d+\]/g, "")} ${partNames[part.kind]}`;
+        if (vectors.has(place)) continue;
+        const { value } = candidate;
+        const bytes = encoded(this.#source, family, value, undefined, index)?.bytes;
+        // The further bytes can break a constraint, such as that of a length around them.
+        if (bytes === undefined || !this.#isRead(family, bytes, value)) continue;
+        const id = `${family}.${name}${part.id}/overlong-${partNames[part.kind]}`;
+        const note = "A number in more bytes than it needs.";
+        vectors.set(place, this.#vector(family, { id, value, note, decodeOnly: true }, bytes));
+      }
+    }
+    return [...vectors.values()];
   }
 
   /** The message for unlisted tags, with the tags at both ends of the type's range. */

@@ -20,7 +20,7 @@ import {
 import { deepMessages } from "./deep-messages.ts";
 import { NestedMessages, tagBytes } from "./nested-messages.ts";
 import { type RefusalRule, refusalRules } from "./refusal-rules.ts";
-import { sampleSizeMax } from "./sample-values.ts";
+import { longestSampleSize, sampleSizeMax } from "./sample-values.ts";
 import { TypeHomes } from "./type-homes.ts";
 import { Variations } from "./variations.ts";
 import {
@@ -194,7 +194,8 @@ class RefusedVectors {
     ];
     const broken = values.flatMap(({ id, value, note, kind }) => {
       const bytes = encoded(this.#source, family, value)?.bytes;
-      const isLong = bytes === undefined || bytes.length > frame.bytes.length + sampleSizeMax;
+      const growthMax = kind === "depth" ? longestSampleSize : sampleSizeMax;
+      const isLong = bytes === undefined || bytes.length > frame.bytes.length + growthMax;
       return isLong ? [] : [{ id, rule: kind, bytes, note }];
     });
     const longer = Uint8Array.from([...frame.bytes, 0]);

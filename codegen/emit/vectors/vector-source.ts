@@ -50,15 +50,16 @@ export function byTag(messages: readonly VectorMessage[]): readonly VectorMessag
   return messages.toSorted((a, b) => (a.tag < b.tag ? -1 : 1));
 }
 
-/** The bytes of a message; `undefined` if it cannot be encoded. `ignored` follows its last field. */
+/** The bytes of a message; `undefined` if it cannot be encoded. `writeFrame` describes the last two arguments. */
 export function encoded(
   { version, functions }: VectorSource,
   family: string,
   value: ValueRecord,
   ignored?: Uint8Array,
+  overlongPart?: number,
 ): WrittenFrame | undefined {
   try {
-    return writeFrame(version, family, value, functions, ignored);
+    return writeFrame(version, family, value, functions, ignored, overlongPart);
   } catch (error) {
     if (error instanceof NotEncodable) return undefined;
     throw error;

@@ -1,0 +1,81 @@
+import { describe, expect, test } from "vitest";
+import { goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
+import { refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { documentOf } from "../support/document-of.ts";
+
+/** The bytes of each vector by its id, for a protocol with the one message `Put`. */
+function vectorsOf(types: string, value: string, frame = "{ tag: u8 }"): Readonly<Record<string, string>> {
+  const schema = `protocol: shelf
+frame: ${frame}
+types: { ${types} }
+messages: { client: { Put: { tag: 1, fields: { value: ${value} } } } }
+`;
+  const model = lowerSchema(documentOf(schema));
+  const all = model.versions.flatMap((one) => [...goldenVectors(model, one), ...refusedVectors(model, one)]);
+  return Object.fromEntries(all.map(({ id, hex }) => [id.replace("client.Put", ""), hex]));
+}
+
+describe("a type that contains itself has vectors at and beyond its depth", () => {
+  const tree = (children: string) => `Tree: { depth: 3, struct: { children: ${children} } }`;
+  const list = tree('"list<u8, Tree>"');
+
+  test.each([
+    ["through a map", tree('"map<u8, string<u8>, Tree>"'), "Tree", "01", "010161"],
+    ["as a map", 'Tree: { depth: 3, type: "map<u8, string<u8>, Tree>", example: {} }', "Tree", "01", "010161"],
+    ["if its own field has an example", tree('{ type: "list<u8, Tree>", example: [{ children: [] }] }'), "Tree", "01", "01"],
+    ["if the message's field has an example", list, "{ type: Tree, example: { children: [] } }", "01", "01"],
+    ["inside a map", list, '"map<u8, string<u8>, Tree>"', "01010161", "01"],
+    [
+      "in a later case of a union",
+      `${list}, Shape: { union: u8, cases: { None: { tag: 1 }, Some: { tag: 2, fields: { tree: Tree } } } }`,
+      "Shape",
+      "0102",
+      "01",
+    ],
+  ])("%s", (_, types, value, head, level) => {
+    expect(vectorsOf(types, value)).toMatchObject({
+      "/deepest-Tree": `${head}${level.repeat(2)}00`,
+      "/too-deep-Tree": `${head}${level.repeat(3)}00`,
+    });
+  });
+
+  test("if its levels are large", () => {
+    const types = 'Tree: { depth: 100, struct: { name: "bytes[64]", children: "list<u8, Tree>" } }';
+    const vectors = vectorsOf(types, "Tree");
+    expect(vectors["/deepest-Tree"]).toHaveLength(2 * (1 + 100 * 65));
+    expect(vectors["/too-deep-Tree"]).toHaveLength(2 * (1 + 101 * 65));
+  });
+});
+
+describe("a number has a vector with needless bytes", () => {
+  const overlongOf = (...args: Parameters<typeof vectorsOf>) =>
+    Object.fromEntries(Object.entries(vectorsOf(...args)).filter(([id]) => id.includes("/overlong-")));
+
+  test.each([
+    ["{ type: v32, example: 1 }", { ".value/overlong-value": "018180808000" }],
+    ["{ type: z32, bytesMax: 2, example: -1 }", { ".value/overlong-value": "018100" }],
+    ['{ type: "string<v32>", example: a }', { ".value/overlong-length": "01818080800061" }],
+    ['{ type: "list<u8, v32>", example: [1, 2] }', { ".value[0]/overlong-value": "0102818080800002" }],
+    ["{ type: v32, overlong: reject, example: 1 }", {}],
+    ["u16", {}],
+  ])("%s", (value, expected) => {
+    expect(overlongOf("", value)).toEqual(expected);
+  });
+
+  test("in the last form of a longer", () => {
+    const vectors = overlongOf("Size: { type: u8, longer: [u16, u32, none], example: 1 }", "Size");
+    expect(vectors).toEqual({ ".value/overlong-value": "01fe00000001" });
+  });
+
+  test("in a later case of a union", () => {
+    const some = "Some: { tag: 2, fields: { size: { type: v32, example: 1 } } }";
+    const vectors = overlongOf(`Shape: { union: u8, cases: { None: { tag: 1 }, ${some} } }`, "Shape");
+    expect(vectors).toEqual({ ".value.Some.size/overlong-value": "01028180808000" });
+  });
+
+  test("which the length around it counts", () => {
+    const vectors = overlongOf("", "{ type: v32, example: 1 }", "{ header: { kind: tag<u8>, length: length<v32> } }");
+    expect(Object.values(vectors)).toEqual(["01818080800001", "01058180808000"]);
+  });
+});
