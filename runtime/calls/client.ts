@@ -50,7 +50,8 @@ export interface CallClientOptions<Types extends CallTypes> {
   readonly reconnect?: boolean | undefined;
   /**
    * How long `close` waits for evidence that the messages of `send` have arrived. Without evidence it rejects with
-   * `ERR_PEER_LOST`. Default: it waits a second, and tells only `onError`.
+   * `ERR_PEER_LOST`. Default: it waits a second, and tells only `onError`. On a plain stream the evidence is the server's
+   * end, which it may also send for its own reasons.
    */
   readonly closeTimeoutMs?: number | undefined;
   /** Gets the messages that answer no call. Default: they are reported to `onError`. */

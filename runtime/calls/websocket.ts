@@ -2,15 +2,21 @@
 
 import { withTimeout } from "../shell/with-timeout.ts";
 import type { ClientConnection } from "../transport/transport.ts";
+import { endedByServer } from "../transport/websocket/subprotocol.ts";
 import { pause } from "./link.ts";
 
 interface WebSocket {
   readonly readyState: number;
   close(code: number): void;
-  addEventListener?(event: "close", listener: (event: { readonly code: number }) => void): void;
+  addEventListener?(event: "close", listener: (event: CloseEvent) => void): void;
   /** Only sockets of the package `ws` have these. */
   pause?(): void;
   resume?(): void;
+}
+
+interface CloseEvent {
+  readonly code: number;
+  readonly reason: string;
 }
 
 /** Returns false if the socket cannot pause. */
@@ -31,9 +37,10 @@ export async function confirmOverWebSocket(connection: ClientConnection, withinM
     await pause();
   }
   if (socket()?.readyState !== OPEN) return false;
-  const code = new Promise((resolve) => socket()?.addEventListener?.("close", (event) => resolve(event.code)));
+  const closed = new Promise<CloseEvent>((resolve) => socket()?.addEventListener?.("close", resolve));
   socket()?.close(NORMAL_CLOSURE);
-  return (await withTimeout(code, Math.max(0, endsAt - performance.now()))) === NORMAL_CLOSURE;
+  const reply = await withTimeout(closed, Math.max(0, endsAt - performance.now()));
+  return reply?.code === NORMAL_CLOSURE && reply.reason !== endedByServer;
 }
 
 const OPEN = 1;

@@ -45,15 +45,6 @@ async function socketPair(): Promise<{ readonly near: Socket; readonly far: Sock
   return { near, far };
 }
 
-knownBug("crossing-close", "the server ends its side without reading", async () => {
-  const [{ clientCalls }, { near, far }] = [await generate(), await socketPair()];
-  const client: Untyped = connectStream(clientCalls, near, { closeTimeoutMs: 1e6 });
-  await client.send({ type: "Note" });
-  near.once("finish", () => far.end());
-  const error = await client.close().catch((thrown: unknown) => thrown);
-  return () => expect(error).toBeInstanceOf(Error);
-});
-
 knownBug("surplus-answer", "the server repeats its first answer", async () => {
   const [{ clientCalls, encodeServerMessage }, { near, far }] = [await generate(), await socketPair()];
   const client: Untyped = connectStream(clientCalls, near, { onError() {} });

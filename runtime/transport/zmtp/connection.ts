@@ -1,6 +1,7 @@
 import { isIPv6, type LookupFunction } from "node:net";
 import type { TcpAddress } from "../../network/tcp-address.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
+import { withTimeout } from "../../shell/with-timeout.ts";
 import { type DialAttempt, type HostAddresses, hostAddresses } from "../host-addresses.ts";
 import type { ClientConnection, ConnectionHandlers } from "../transport.ts";
 import { connectDirectly } from "./direct-io.ts";
@@ -61,8 +62,11 @@ export class ZmtpConnection implements ClientConnection {
   }
 
   async confirmClose(withinMs: number): Promise<boolean> {
-    await this.#socket.finish(withinMs);
-    return this.#socket.hasPeerReadAll;
+    const endsAt = performance.now() + withinMs;
+    // The server's own end can cross this side's, and then looks like a reply. The answer to a PING cannot.
+    const hasReceipt = await withTimeout(this.#socket.awaitReceipt(), withinMs);
+    await this.#socket.finish(Math.max(0, endsAt - performance.now()));
+    return hasReceipt === true && this.#socket.hasPeerReadAll;
   }
 
   send(frame: Uint8Array): void {

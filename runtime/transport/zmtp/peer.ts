@@ -60,7 +60,7 @@ export class Peer {
   #knowsPing = false;
   /** `undefined` before the handshake is complete, and if the peer knows no PING. */
   #heartbeat: Heartbeat | undefined;
-  /** Only a SERVER asks for receipts, and only if the peer knows PING. */
+  /** Exists only if the peer knows PING, and on a CLIENT only after `requestReceipt`. */
   #receipts: Receipts | undefined;
   /** Exists only while a frame is incomplete, to save memory. */
   #progress: FrameProgress | undefined;
@@ -153,6 +153,7 @@ export class Peer {
 
   /** Like `SendQueue.requestReceipt`. */
   requestReceipt(arrived: () => void, now: number): boolean {
+    if (this.#knowsPing) this.#receipts ??= new Receipts();
     this.#receipts?.request(arrived);
     this.noteAllSent(now);
     return this.#receipts !== undefined;

@@ -65,6 +65,7 @@ export class ZmtpSocket {
   /** Whether the owner has paused reading. */
   #isPaused = false;
   #hasPeerReadAll = false;
+  #allSent: (() => void) | undefined;
   /** Whether some received data waits for the next turn. */
   #isYielding = false;
   /** Whether received frames are being delivered. Answers to them are sent after the last one. */
@@ -179,6 +180,20 @@ export class ZmtpSocket {
   /** Like `SendQueue.requestReceipt`. */
   requestReceipt(arrived: () => void): boolean {
     return this.#peer.requestReceipt(arrived, performance.now());
+  }
+
+  /** Sends a PING behind the waiting messages, unless the peer knows none. Resolves to false if the connection ends first. */
+  async awaitReceipt(): Promise<boolean> {
+    this.setReading(true);
+    const unlessClosed = (start: (done: () => void) => void) =>
+      Promise.race([new Promise<void>(start).then(() => true), this.#closed.then(() => false)]);
+    // A command would overtake those messages.
+    if (!this.#outbox.isEmpty) {
+      await unlessClosed((done) => {
+        this.#allSent = done;
+      });
+    }
+    return this.#phase === "open" && unlessClosed((done) => this.requestReceipt(done) || done());
   }
 
   /** Like `SendQueue.abort`. */
@@ -326,6 +341,7 @@ export class ZmtpSocket {
     if (!this.#outbox.isEmpty) return;
     if (this.#phase === "finishing") this.#socket.end();
     else this.#peer.noteAllSent(now);
+    this.#allSent?.();
   };
 
   #write(pieces: readonly Uint8Array[]): void {

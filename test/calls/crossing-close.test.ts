@@ -1,0 +1,69 @@
+/** A relay holds back the server's own close until the client has begun to close too. */
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { connectStream, connectTransport, serveTransport } from "hawser/calls";
+import { webSocket } from "hawser/transport/websocket";
+import { webSocketServer } from "hawser/transport/websocket/server";
+import { zmtp } from "hawser/transport/zmtp";
+import { expect, onTestFinished, test } from "vitest";
+import { deferred } from "../../runtime/shell/deferred.ts";
+import { until } from "../support/until.ts";
+import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
+import { shelf } from "./shelf.ts";
+
+/** Returns the port, and the server's end of the first connection. */
+async function accept(): Promise<{ readonly port: number; readonly accepted: Promise<Socket> }> {
+  const listener = createServer({ allowHalfOpen: true }).listen(0, "127.0.0.1");
+  await once(listener, "listening");
+  const { promise: accepted, resolve } = deferred<Socket>();
+  listener.once("connection", (socket) => resolve(socket.on("error", () => {})));
+  onTestFinished(async () => {
+    listener.close();
+    (await accepted).destroy();
+  });
+  return { port: (listener.address() as AddressInfo).port, accepted };
+}
+
+test.each([
+  ["zmtp", "tcp", zmtp, zmtp],
+  ["the package ws", "ws", webSocketServer(), webSocketServer()],
+  ["the platform's WebSocket", "ws", webSocketServer(), webSocket()],
+])("over %s, a close that crosses the server's is no evidence", async (_, scheme, listening, connecting) => {
+  const notes: string[] = [];
+  const Note: ClientHandlers["Note"] = ({ key }, { peer }) => {
+    notes.push(key);
+    peer.end();
+  };
+  const handlers = { ...shelf, Note };
+  await using server = await serveTransport(clientCalls, listening, `${scheme}://127.0.0.1:0`, handlers);
+  const { port, accepted } = await accept();
+  const relayed = server.address.replace(/:\d+/, `:${port}`);
+  const client = connectTransport(clientCalls, connecting, relayed, { closeTimeoutMs: 1e6 });
+  const near = await accepted;
+  const far = connect({ host: "127.0.0.1", port: Number(new URL(server.address).port), allowHalfOpen: true });
+  onTestFinished(() => void far.destroy());
+  near.pipe(far.on("error", () => {}));
+  far.pipe(near);
+  await client.peek({ key: "" });
+
+  far.unpipe(near);
+  await client.send({ type: "Note", key: "read" });
+  await until(() => notes.length > 0);
+  await client.send({ type: "Note", key: "unread" });
+  const outcome = client.close().catch((error: unknown) => error);
+  await sleep(100);
+  if (far.readableEnded) near.end();
+  else far.pipe(near);
+  expect([await outcome, notes]).toMatchObject([{ code: "ERR_PEER_LOST" }, ["read"]]);
+});
+
+test("over a plain stream, a server that ends its side without reading looks like one that has read", async () => {
+  const { port, accepted } = await accept();
+  const socket = connect(port, "127.0.0.1");
+  const client = connectStream(clientCalls, socket, { closeTimeoutMs: 1e6 });
+  const peer = await accepted;
+  await client.send({ type: "Note", key: "" });
+  socket.once("finish", () => peer.end());
+  await expect(client.close()).resolves.toBeUndefined();
+});
