@@ -79,7 +79,8 @@ function varintInstances(step: NumberStep, count: number): Readonly<Record<strin
     bits: 7,
   }));
   const all = { value: joinedNumber([...higher, { expression: "groups[0] & 127", bits: 7 }], bits) };
-  if (hasWideValue(step)) return { value: all, wide_value: { value: `(${all.value}).as<s8>` } };
+  const doc = "Negative from 2^31 on in Java, C#, C++ and Rust. Read wide_value for such numbers.";
+  if (hasWideValue(step)) return { value: { doc, ...all }, wide_value: { value: `(${all.value}).as<s8>` } };
   if (coding !== "zigzag") return { value: all };
   // All bits may not fit a signed type, which is the only kind in some languages.
   const half = { value: joinedNumber([...higher, { expression: "(groups[0] & 127) >> 1", bits: 6 }], bits - 1) };
