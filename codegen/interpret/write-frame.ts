@@ -50,7 +50,8 @@ function settled(context: WritingContext, write: (writer: FrameWriter) => void):
     const writer = new FrameWriter(context, known);
     write(writer);
     const computed = writer.computed();
-    if (textOf(computed) === textOf(known)) return { bytes: writer.bytes(), parts: writer.parts, stretchable: writer.stretchable };
+    if (textOf(computed) === textOf(known))
+      return { bytes: writer.bytes(), parts: writer.parts, stretchable: writer.stretchable };
     known = computed;
   }
   throw new NotEncodable("its lengths and checksums depend on one another");

@@ -1,8 +1,7 @@
 /** What typed calls need of a client's WebSocket. It is not in the transport, because every web page loads that. */
 
 import { withTimeout } from "../shell/with-timeout.ts";
-import type { ClientConnection } from "../transport/transport.ts";
-import { endedByServer } from "../transport/websocket/subprotocol.ts";
+import { type ClientConnection, endedByServer } from "../transport/transport.ts";
 import { pause } from "./link.ts";
 
 interface WebSocket {

@@ -23,7 +23,13 @@ describe("a type that contains itself has vectors at and beyond its depth", () =
   test.each([
     ["through a map", tree('"map<u8, string<u8>, Tree>"'), "Tree", "01", "010161"],
     ["as a map", 'Tree: { depth: 3, type: "map<u8, string<u8>, Tree>", example: {} }', "Tree", "01", "010161"],
-    ["if its own field has an example", tree('{ type: "list<u8, Tree>", example: [{ children: [] }] }'), "Tree", "01", "01"],
+    [
+      "if its own field has an example",
+      tree('{ type: "list<u8, Tree>", example: [{ children: [] }] }'),
+      "Tree",
+      "01",
+      "01",
+    ],
     ["if the message's field has an example", list, "{ type: Tree, example: { children: [] } }", "01", "01"],
     ["inside a map", list, '"map<u8, string<u8>, Tree>"', "01010161", "01"],
     [

@@ -47,6 +47,3 @@ export const closeCodes = {
 
 /** The reason of a close after which a new token will help. */
 export const tokenEnded = "the token has ended";
-
-/** The reason of a normal close that the server begins. Without it, a close that crosses the client's looks like a reply. */
-export const endedByServer = "the server has ended the connection";
