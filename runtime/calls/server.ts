@@ -263,7 +263,8 @@ export class ServedConnection implements LinkEvents {
 
   #finish(): void {
     const { calls, oneWay } = this.#core.dropped;
-    if (calls + oneWay > 0) {
+    // Callers learn of a dropped call by themselves. So it is news only to a program that wants to `refuse` such calls.
+    if (oneWay > 0 || (calls > 0 && this.#server.refuse !== undefined)) {
       const problem = `the connection has closed, and at least ${oneWay} of its messages without an answer and ${calls} calls got no handler`;
       this.#server.report(new PeerError("ERR_PEER_DROPPED", problem), this.#peer.identity);
     }

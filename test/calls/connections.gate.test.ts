@@ -53,7 +53,7 @@ test.each(["zmtp", "webSocket"] as const)("%s: an answer above the transport's l
   const { reports, onError } = reporter();
   const client = await clientOver(name, shelf, { onError });
   await expect(client.load({ size: 2e6, data: noData })).rejects.toMatchObject({ code: "ERR_DISCONNECTED" });
-  expect(reports).toEqual(["ERR_PEER_HANDLER"]);
+  expect(reports).toEqual(["ERR_PEER_LOST"]);
 });
 
 test.each([
@@ -192,10 +192,9 @@ test("a ROUTER serves a REQ peer beside a DEALER that does not read", async () =
     await request.send(encodeClientMessage({ type: "Peek", key: "a" }, 2));
     expect((await request.receive()).map(decodeServerMessage)).toMatchObject([{ message: { key: "a" } }]);
   }
-  await until(() => reports.length === 2);
   await deaf.send([new Uint8Array(256), load]);
-  await until(() => reports.length === 3);
-  expect(reports).toEqual(["ERR_PEER_STALLED", "ERR_PEER_DROPPED", "ERR_PEER_FRAME"]);
+  await until(() => reports.length === 2);
+  expect(reports).toEqual(["ERR_PEER_STALLED", "ERR_PEER_FRAME"]);
   expect(() => calls.connectZeromq(clientCalls, request)).toThrow("must be an open Dealer");
 });
 

@@ -237,8 +237,7 @@ test("no later answer takes the place of one that a handler did not give", async
   // @ts-expect-error Changed is not an answer of this flow.
   const { dial, reports } = await serve({ peek: ({ key }) => ({ type: key === "a" ? "Changed" : "Peeked", key }) });
   expect(await buffer(dial().end(Buffer.concat([peek("a"), peek("b")])))).toHaveLength(0);
-  await until(() => reports.length > 1);
-  expect(reports).toEqual(["ERR_PEER_HANDLER", "ERR_PEER_DROPPED"]);
+  expect(reports).toEqual(["ERR_PEER_HANDLER"]);
 });
 
 test("a handler that outlasts its half-closed connection is aborted", async () => {

@@ -1,4 +1,5 @@
 import { Fifo } from "../../protocol/collections/fifo.ts";
+import { isRequestError } from "../../protocol/shared/errors.ts";
 import { Chain, type Place } from "./chain.ts";
 import {
   type Calls,
@@ -11,7 +12,7 @@ import {
   withId,
 } from "./flows.ts";
 import { limits } from "./limits.ts";
-import { PeerError } from "./peer-error.ts";
+import { PeerError, type PeerErrorCode } from "./peer-error.ts";
 
 export interface ServerSettings {
   readonly inFlightMax: number;
@@ -218,7 +219,9 @@ export class ServerCore {
         }
         this.#outgoing.push({ frame, flow });
       } catch (error) {
-        this.#failCall(request, error);
+        // A program without `refuse` expects what 0.4.0 has reported, whose transport ended the connection at such a frame.
+        const isLost = this.#settings.endsAtFailure && isRequestError(error) && error.code === "ERR_PAYLOAD_TOO_LARGE";
+        this.#failCall(request, error, isLost ? "ERR_PEER_LOST" : "ERR_PEER_HANDLER");
       }
     }
     this.#finish(request, now);
@@ -227,7 +230,7 @@ export class ServerCore {
   }
 
   fail(request: Request, cause: unknown, now: number): void {
-    this.#failCall(request, cause);
+    this.#failCall(request, cause, "ERR_PEER_HANDLER");
     this.#finish(request, now);
     this.advance(now);
   }
@@ -342,8 +345,8 @@ export class ServerCore {
     this.advance(now);
   }
 
-  #failCall(request: Request, cause: unknown): void {
-    const error = new PeerError("ERR_PEER_HANDLER", `the handler of ${request.message.type} failed`, { cause });
+  #failCall(request: Request, cause: unknown, code: PeerErrorCode): void {
+    const error = new PeerError(code, `the handler of ${request.message.type} failed`, { cause });
     this.#effects.report(error);
     if (request.running === undefined) return;
     this.#refuse(request, error);
