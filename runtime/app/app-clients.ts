@@ -15,7 +15,10 @@ import type { Transport } from "../transport/transport.ts";
 import { hasEnded, JobClients } from "./job-clients.ts";
 import type { CheckedApp } from "./options.ts";
 
-/** The ordinary clients of an app: one takes jobs, one makes the calls of all routes, and each running job has one of its own. */
+/**
+ * The ordinary clients of an app: one takes jobs, one makes the calls of all routes, and each running job has one of its own.
+ * Without the rule `separateSessions`, jobs use the client of the routes.
+ */
 export class AppClients {
   readonly #app: CheckedApp;
   readonly #gateway: GatewayRoute;
@@ -33,7 +36,7 @@ export class AppClients {
     this.#logger = logger;
   }
 
-  /** Adds the property `client` to the second argument of a route. */
+  /** Adds the property `client` to the second argument of a route, or of a job that shares their session. */
   addClient<Context extends object>(context: Context): Context {
     return withClient(context, () => this.#clientOfRoutes());
   }
@@ -60,7 +63,7 @@ export class AppClients {
     if (this.#ofRoutes !== undefined && !hasEnded(this.#ofRoutes)) return this.#ofRoutes;
     const options = this.#connectOptions();
     const capabilities = { ...options.capabilities, [manyCallersCapability]: "1" };
-    this.#ofRoutes = this.#open({ ...options, capabilities });
+    this.#ofRoutes = this.#open(this.#app.rules.has("separateSessions") ? { ...options, capabilities } : options);
     return this.#ofRoutes;
   }
 
@@ -99,15 +102,15 @@ export class AppClients {
   /** The leader gets only the message of an error, so its stack is logged here. */
   #handlerOf(jobType: string, run: WorkHandler<unknown, unknown>): WorkHandler<unknown, unknown> {
     return async (job, attempt) => {
-      const loan = this.#ofJobs.lend(attempt.signal);
+      const loan = this.#app.rules.has("separateSessions") ? this.#ofJobs.lend(attempt.signal) : undefined;
       try {
-        return await run(job, withClient(attempt, loan.client));
+        return await run(job, loan === undefined ? this.addClient(attempt) : withClient(attempt, loan.client));
       } catch (error) {
         const fields = { event: "jobThrew", jobType, workId: attempt.workId, attempt: attempt.attempt };
         if (!attempt.signal.aborted) this.#logger.warn({ ...fields, error: loggedError(error) }, "a job has thrown");
         throw error;
       } finally {
-        loan.end();
+        loan?.end();
       }
     };
   }

@@ -14,10 +14,7 @@ export function localTarget(target = ""): string {
   return wholeUrl.test(target) ? target.replace(wholeUrl, "").replace(/^\/?/, "/") : target;
 }
 
-/**
- * Throws a `Problem` if the request names no valid host, or has an unknown transfer coding. The headers describe the body as
- * the route gets it, so that the route can pass the request on to `fetch`.
- */
+/** Throws a `Problem` if the request names no valid host. */
 export function requestOf(incoming: Incoming, body: Uint8Array, proxies: number, signal: AbortSignal): Request {
   const { method, target, headers, peer } = incoming;
   const isForwardedTls = proxies > 0 && /^https\s*(,|$)/i.test(`${headers["x-forwarded-proto"]}`);
@@ -27,21 +24,28 @@ export function requestOf(incoming: Incoming, body: Uint8Array, proxies: number,
   // With one of these characters the header could change the path or the host of the URL that the route sees.
   if (/[/\\?#@]/.test(host) || !URL.canParse(origin))
     throw new Problem(400, "ERR_BAD_REQUEST", "the header Host is not valid");
-  checkTransferCoding(headers);
   const allHeaders = new Headers();
   for (const [name, values = []] of Object.entries(headers))
     for (const value of [values].flat()) allHeaders.append(name, value);
   // The constructor of `Request` throws if GET or HEAD has a body.
   const hasBody = body.length > 0 && method !== "GET" && method !== "HEAD";
-  for (const name of [...connectionHeaders, "expect"]) allHeaders.delete(name);
-  if (hasBody) allHeaders.set("content-length", `${body.length}`);
-  else if (body.length > 0) allHeaders.delete("content-length");
   return new Request(origin + localTarget(target), {
     method,
     headers: allHeaders,
     body: hasBody ? body : null,
     signal,
   });
+}
+
+/**
+ * Makes the headers describe the body as the route gets it, so that the route can pass the request on to `fetch`. Throws a
+ * `Problem` for an unknown transfer coding, of which the route would no longer learn.
+ */
+export function makeForwardable(request: Request, incoming: Incoming, body: Uint8Array): void {
+  checkTransferCoding(incoming.headers);
+  for (const name of [...connectionHeaders, "expect"]) request.headers.delete(name);
+  if (request.body !== null) request.headers.set("content-length", `${body.length}`);
+  else if (body.length > 0) request.headers.delete("content-length");
 }
 
 /**

@@ -164,6 +164,16 @@ export const ruleTable = {
     from: "deploy",
     text: "A job whose worker returns an invalid result fails at once, and does not run again. Generated Python ignores the value of a job without a result.",
   },
+  separateSessions: {
+    edition: 2,
+    from: "deploy",
+    text: "Each running job of the app has a session of its own, and a route's command for a locked table fails at once. Before, jobs and routes share one session, in which such a command waits and holds up the others.",
+  },
+  forwardableRequests: {
+    edition: 2,
+    from: "deploy",
+    text: "A route's `Request` lacks the headers of its connection, such as `Expect`, `Upgrade` and `Transfer-Encoding`. Before, a route must remove them to pass the request to `fetch`.",
+  },
   unfilledWithoutMigration: {
     edition: 2,
     from: "deploy",

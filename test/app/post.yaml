@@ -1,4 +1,5 @@
 service: post ## Sends letters by jobs.
+edition: 2
 caller: { role: Role }
 
 types:
