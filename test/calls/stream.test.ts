@@ -78,18 +78,22 @@ test("a second answer in the same chunk does not go to a call that still waited"
   stream.push(peeked("b"));
   stream.push(null);
   expect((await answers).map(({ key }) => key)).toEqual(["a", "b"]);
-  expect(unclaimed).toEqual([{ type: "Peeked", key: "a" }, "ERR_PEER_MESSAGE"]);
+  expect(unclaimed).toEqual([{ type: "Peeked", key: "a" }]);
 });
 
-test("without onMessage, a surplus answer without an id ends the connection", async () => {
-  const stream = new PassThrough().on("error", () => {});
-  const server = Duplex.from({ readable: stream, writable: new PassThrough() });
+test("without onMessage, a surplus answer without an id is reported, and the next call gets its own", async () => {
+  const stream = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() });
   const reports: string[] = [];
-  const client = connectStream(clientCalls, server, { onError: ({ message }) => reports.push(message) });
-  const answers = Promise.allSettled(["a", "b"].map((key) => client.peek({ key })));
-  stream.end(Buffer.concat(["a", "a", "b"].map((key) => encodeServerMessage({ type: "Peeked", key }, 2))));
-  expect(await answers).toMatchObject([{ value: { key: "a" } }, { reason: { outcome: "not-applied" } }]);
-  expect(reports).toEqual([expect.stringContaining("one Peeked too many")]);
+  await using client = connectStream(clientCalls, stream, { onError: ({ message }) => reports.push(message) });
+  const peeked = (key: string) => encodeServerMessage({ type: "Peeked", key }, 2);
+  const first = client.peek({ key: "a" });
+  stream.push(Buffer.concat([peeked("a"), peeked("a")]));
+  await until(() => reports.length > 0);
+  const second = client.peek({ key: "b" });
+  stream.push(peeked("b"));
+  stream.push(null);
+  expect(await Promise.all([first, second])).toMatchObject([{ key: "a" }, { key: "b" }]);
+  expect(reports).toEqual([expect.stringContaining("earlier calls may have wrong answers")]);
 });
 
 test("the program sees the messages of one chunk in their order, and the end after them", async () => {

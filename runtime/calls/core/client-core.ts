@@ -112,8 +112,6 @@ export class ClientCore {
   /** Whether an answer was delivered that the program may not have seen yet. */
   #isProgramBehind = false;
   #isWakeDue = false;
-  /** Whether a call has taken an answer without an id, since the last report of a surplus one. */
-  #hasTrustedOrder = false;
   #end: Failure | undefined;
 
   constructor(calls: Calls, settings: ClientSettings, effects: ClientEffects) {
@@ -273,7 +271,6 @@ export class ClientCore {
     const { call, state } = progress;
     // A connection keeps its order, so an answer shows that all messages before its request have arrived.
     if (!this.#settings.hidesConnections) this.#oneWayArrived = Math.max(this.#oneWayArrived, progress.oneWayBefore);
-    this.#hasTrustedOrder ||= isInOrder(call.flow);
     this.#isProgramBehind ||= state === "sent";
     if (call.flow === undefined || !isPartial(message, call.flow)) {
       this.#forget(progress);
@@ -304,22 +301,12 @@ export class ClientCore {
     if (isFull !== this.#isPaused && this.#effects.setReading(!isFull)) this.#isPaused = isFull;
   }
 
-  /**
-   * A surplus answer without an id shows that an earlier call may have taken a wrong one, unless the program expects late
-   * answers. A program without `onMessage` expects no such message, so its later calls must not trust the order either.
-   */
   #passOn(message: TypedMessage): void {
-    const isSurplus = this.#hasTrustedOrder && isInOrder(this.#flowsByAnswer.get(message.type));
-    const isTaken = this.#effects.unclaimed(message);
-    if (!isSurplus || Number.isFinite(this.#settings.lateAnswerMs)) {
-      const problem = `${message.type} answers no call, and there is no onMessage`;
-      if (!isTaken) this.#effects.report(new PeerError("ERR_PEER_MESSAGE", problem));
-      return;
-    }
-    this.#hasTrustedOrder = false;
-    const reason = `the server sent one ${message.type} too many, so earlier calls without an id may have wrong answers`;
-    if (!isTaken) this.#disconnect({ code: "ERR_DISCONNECTED", reason });
-    this.#effects.report(new PeerError("ERR_PEER_MESSAGE", reason));
+    if (this.#effects.unclaimed(message)) return;
+    const isSurplus = isInOrder(this.#flowsByAnswer.get(message.type));
+    const risk = isSurplus ? ". It has no id, so earlier calls may have wrong answers" : "";
+    const problem = `${message.type} answers no call, and there is no onMessage${risk}`;
+    this.#effects.report(new PeerError("ERR_PEER_MESSAGE", problem));
   }
 
   #disconnect(failure: Failure): void {
@@ -336,7 +323,6 @@ export class ClientCore {
     if (this.#end !== undefined) this.nextDeadline = Number.POSITIVE_INFINITY;
     const unconfirmed = this.#oneWaySent - this.#oneWayArrived;
     this.#oneWayArrived = this.#oneWaySent;
-    this.#hasTrustedOrder = false;
     this.#isPaused = false;
     this.#inbox.clear();
     this.#effects.release(failure, unconfirmed);
