@@ -3,21 +3,21 @@
  * Without an observer a wrapper only passes the call on. It never throws, since that would leave a library's pool of random
  * bytes unfilled.
  *
- * A strict service installs the traps for good, because libraries such as uuid keep the function that they find when they
- * load. Everything else sets them for one call, and so misses such functions and the named imports from `node:crypto`.
+ * The functions are wrapped when this module loads, because libraries such as uuid keep the function that they find, and a
+ * program may load them before its generated code. Only a strict service also replaces `Date` and `fetch`.
  */
 import nodeCrypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import { observedTime, platformState, unobserved, type Wrapper } from "./platform.ts";
 
 /**
- * `functions` leaves the constructor `Date` alone, so `new Date()` is not seen. Code that has stored the constructor would
+ * `functions` leaves `fetch` and the constructor `Date` alone, so `new Date()` is not seen. Code that has stored the constructor would
  * not recognize dates by another one: a deep clone then turns a date into `{}`.
  */
 export type Traps = "functions" | "all";
 
 /**
- * For generated code. Replaces the global `Date`, the random functions and `fetch`, so that the rules of `strict` apply
+ * For generated code. Replaces the global `Date` and `fetch`, so that the rules of `strict` apply
  * within handlers. Outside of them they behave as before.
  */
 export function installStrictDate(): void {
@@ -31,9 +31,8 @@ export function installStrictDate(): void {
 export function setTraps(which: Traps): (() => void) | undefined {
   const { wrappers } = platformState();
   if (wrappers.has(Date) || (which === "functions" && wrappers.has(Date.now))) return undefined;
-  functionTraps ??= newFunctionTraps();
   const removals = functionTraps.map((trap) => trap.set());
-  if (which === "all") removals.push(replaceDate(() => dateTrap.set()));
+  if (which === "all") removals.push(fetchTrap.set(), replaceDate(() => dateTrap.set()));
   return () => {
     for (const remove of removals) remove?.();
   };
@@ -111,7 +110,6 @@ function newFunctionTraps(): readonly Trap[] {
     new Trap(() => Date, "now", observedNow),
     new Trap(formats, "formatToParts", observedFormat),
     new Trap(formats, "format", observedFormatGetter),
-    new Trap(() => globalThis, "fetch", observedFetch),
     ...randomTraps(Math, "Math", ["random"]),
     ...randomTraps(Object.getPrototypeOf(nodeCrypto.webcrypto), "crypto", ["randomUUID", "getRandomValues"]),
     ...randomTraps(nodeCrypto, "crypto", RANDOM_FUNCTIONS),
@@ -186,4 +184,7 @@ const RANDOM_FUNCTIONS = [
 ];
 
 const dateTrap = new Trap(() => globalThis, "Date", observedDate);
-let functionTraps: readonly Trap[] | undefined;
+const fetchTrap = new Trap(() => globalThis, "fetch", observedFetch);
+const functionTraps = newFunctionTraps();
+
+if (setTraps("functions") !== undefined) syncBuiltinESMExports();

@@ -1,5 +1,4 @@
 import nodeCrypto, { createCipheriv, randomBytes } from "node:crypto";
-import { installStrictDate } from "hawser/service";
 import { pino } from "pino";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { randomOf } from "../../runtime/service/calls/random.ts";
@@ -12,8 +11,7 @@ async function run(action: Probe["action"], start = inKit): Promise<string> {
   return (await host.submit({ type: "Run" })).text;
 }
 
-// Libraries that are loaded after the generated code keep functions like this.
-installStrictDate();
+// Libraries keep functions like this.
 const { random: keptRandom } = Math;
 const { now: keptNow } = Date;
 

@@ -11,14 +11,19 @@ async function changesBy(...specifiers: readonly string[]): Promise<Record<strin
   return JSON.parse((await promisify(execFile)(process.execPath, [...sourceFlags, program, ...specifiers])).stdout);
 }
 
-test("no entry point changes a global, and the generated code of a strict service sets its traps", async () => {
-  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  const entryPoints = Object.keys(exports)
-    .filter((path) => typeof exports[path] === "object")
-    .map((path) => `hawser${path.slice(1)}`);
+const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const entryPoints = Object.keys(exports)
+  .filter((path) => typeof exports[path] === "object")
+  .map((path) => `hawser${path.slice(1)}`);
+
+test("only what runs handlers changes a global, and only a strict service replaces Date and fetch", async () => {
+  const runners = ["hawser/server", "hawser", "hawser/run", "hawser/service", "hawser/testing"];
+  const others = entryPoints.filter((name) => !runners.includes(name));
   const strict = new URL("../../examples/seats/generated/server.ts", import.meta.url).href;
-  const { [strict]: traps, ...changes } = await changesBy(...entryPoints, strict);
-  expect(entryPoints).toEqual(expect.arrayContaining(["hawser", "hawser/server", "hawser/testing"]));
-  expect(changes).toEqual(Object.fromEntries(entryPoints.map((name) => [name, []])));
-  expect(traps).toEqual(expect.arrayContaining(["globalThis.Date", "Math.random", "node:crypto.randomUUID"]));
+  const { [strict]: ofStrict, "hawser/server": ofServer, ...changes } = await changesBy(...others, ...runners, strict);
+  expect(others).toEqual(expect.arrayContaining(["hawser/client", "hawser/wire"]));
+  expect(Object.entries(changes).filter(([, names]) => names.length > 0)).toEqual([]);
+  expect(ofServer).toEqual(expect.arrayContaining(["Date.now", "Math.random", "node:crypto.randomUUID"]));
+  expect(ofServer?.filter((name) => !/^Date\.now$|\.format|random|\.generate/i.test(name))).toEqual([]);
+  expect(ofStrict).toEqual(expect.arrayContaining(["globalThis.Date", "globalThis.fetch"]));
 });

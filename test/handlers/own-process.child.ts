@@ -13,7 +13,7 @@ class EarlyDate extends Date {
     return new Date(this.getTime() + this.getTimezoneOffset() * 60_000).getHours();
   }
 }
-const functions = () => [Date, Date.now, Math.random, fetch, crypto.randomUUID];
+const functions = () => [Date, fetch];
 const nodeFunctions = functions();
 
 const { definition, clientCodec } = await buildService(`

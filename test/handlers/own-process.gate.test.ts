@@ -23,7 +23,7 @@ test("with strict there is one Date, and a budget's error in an async callback f
   expect(await outcomesOf(true)).toMatchObject(expected);
 });
 
-test("without strict, the process keeps Node's functions, and only the use of Date as a clock gets a warning", async () => {
+test("without strict, the process keeps Node's Date and fetch, and only the use of Date as a clock gets a warning", async () => {
   const outcomes = await outcomesOf(false);
   const warnings = ["commands.Now clock", "commands.Read budget"];
   expect(outcomes).toMatchObject({ isSame: true, isSameOutside: true, read: { type: "ReadResult" }, warnings });

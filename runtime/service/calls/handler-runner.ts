@@ -54,7 +54,7 @@ export class HandlerRunner {
     this.#table.isCalling = true;
     let hasThrown = true;
     database.meter = call;
-    const removeTraps = isStrict || handler.trappedCallsLeft > 0 ? setTrapsFor(handler, isStrict) : undefined;
+    const removeTraps = isStrict ? setTraps("all") : undefined;
     call.outer = observePlatform(call);
     try {
       const skipped = (logged as Partial<WithSystemCalls> | undefined)?.system?.skipped;
@@ -117,12 +117,6 @@ function refuseInRollback({ kind }: Handler, { system }: ApplyContext & Partial<
   )
     return;
   throw awaitsUpgradeError("the service is being rolled back: start the code of the active release");
-}
-
-function setTrapsFor(handler: Handler, isStrict: boolean): (() => void) | undefined {
-  if (isStrict) return setTraps("all");
-  handler.trappedCallsLeft -= 1;
-  return setTraps("functions");
 }
 
 const NOUNS: Readonly<Partial<Record<HandlerKind, string>>> = { rule: "a rule", migration: "a migration" };

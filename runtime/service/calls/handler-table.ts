@@ -14,8 +14,6 @@ import { RecentCalls } from "./recent-calls.ts";
 /** A place among a service's handlers. Only `HandlerRunner` calls the function that is there. */
 export interface Handler extends HandlerName {
   readonly budget: TableUse;
-  /** How many more calls without `strict` are checked for a clock and randomness. That takes some microseconds. */
-  trappedCallsLeft: number;
   /** The object with the function. It is looked up for each call, because a test may replace handlers later. */
   holder(): Section | undefined;
 }
@@ -123,7 +121,7 @@ export class HandlerTable {
   #add(kind: HandlerKind, path: string, name: string, holder: Handler["holder"]): Handler {
     const given = this.#budgets[path];
     const budget = given === undefined ? DEFAULT_BUDGET : completeBudget(path, given);
-    const handler = { number: this.all.length, kind, path, name, budget, holder, trappedCallsLeft: 50 };
+    const handler = { number: this.all.length, kind, path, name, budget, holder };
     this.all.push(handler);
     return handler;
   }
