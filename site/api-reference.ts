@@ -32,6 +32,8 @@ export async function writeApiReference(pages: string): Promise<SidebarGroup> {
       "SystemTablesOf",
       "TimerSection",
       "UniqueIndexesOf",
+      "WithNewId",
+      "WithRemovedTables",
       "newestVersion",
       "versions",
     ],

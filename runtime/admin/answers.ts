@@ -221,7 +221,7 @@ export interface SessionRow {
   readonly isFull: boolean;
   readonly workHeld: number;
   readonly protocolVersion: number | null;
-  /** The service's release in which the client calls. It is absent until the leader has seen a call. */
+  /** @internal The service's release in which the client calls. It is absent until the leader has seen a call. */
   readonly callVersion?: number;
   /** The session's owner: a public key, or `user NAME`. */
   readonly owner: string | null;

@@ -26,6 +26,7 @@ export interface SessionStatus {
   /**
    * The release of the service, or the version of its schema, in which the client made its first call over its latest
    * connection. It is absent before that call, on a follower, and for an HTTP API, whose callers have many.
+   * @internal Only the admin page shows it.
    */
   readonly callVersion?: number;
   /** How long the session survives after its client's last contact, in milliseconds; `undefined` on a follower. */

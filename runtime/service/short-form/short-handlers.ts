@@ -102,7 +102,7 @@ export type ShortHandlers<Types extends ShortTypes> = Group<
   >;
 
 /** `versionChanged` can read the tables that its release removes, and fill them again in a rollback. */
-export type WithRemovedTables<Types> = Types extends {
+type WithRemovedTables<Types> = Types extends {
   readonly removedTables: infer Removed extends ShortTypes["tables"];
 }
   ? { readonly tables: Tables<Omit<ShortTypes, "tables"> & { tables: Removed }> }
