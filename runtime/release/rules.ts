@@ -154,6 +154,11 @@ export const ruleTable = {
     text: "At each restart or change of leader, `context.id` and job ids jump to a number from the clock, so a copy of the store does not repeat them. They need 53 bits.",
   },
   drawnIds: { edition: 2, from: "schema", text: "The generated types have `context.newId`." },
+  knownAnswers: {
+    edition: 2,
+    from: "schema",
+    text: "The generated types refuse a handler whose values its answer would all drop, as after a misspelt name in `returns`.",
+  },
   patientJobs: {
     edition: 2,
     from: "active",

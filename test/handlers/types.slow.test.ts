@@ -78,6 +78,40 @@ service({
 });
 `;
 
+const BOOKINGS = `
+service: bookings
+types: { Booking: { fields: { id: id } } }
+commands:
+  Book: { returns: Bookng, refuses: Full }
+  Note: { returns: { note: string? } }
+  Count: { returns: { count: int } }
+`;
+
+const ANSWERS = `
+import { type Handlers } from "./server.ts";
+
+type Commands = Handlers["commands"];
+export const correct: [Commands["Book"][], Commands["Note"][], Commands["Count"][]] = [
+  [() => {}, () => ({}), () => ({ type: "Bookng" }), (_, { id }) => (id > 1 ? { type: "Full" } : undefined)],
+  [() => {}, () => ({}), () => ({ note: "a" }), () => ({ note: "a", more: 1 })],
+  [() => ({ count: 1 }), () => ({ count: 1, more: 1 })],
+];
+// @ts-expect-error
+export const flag: Commands["Book"] = () => true;
+// @ts-expect-error
+export const promise: Commands["Book"] = async () => {};
+export const misspeltAnswer: Commands["Book"] = (_, { id }) => ({ id });
+export const misspeltField: Commands["Note"] = () => ({ nte: "a" });
+`;
+
+test("a handler whose values the answer would all drop compiles only before edition 2", () => {
+  expect(compilerErrors(`${BOOKINGS}edition: 1`, ANSWERS)).toBe("");
+  expect(compilerErrors(`${BOOKINGS}edition: 2`, ANSWERS).split(/\n(?=\S)/)).toEqual([
+    expect.stringContaining("{ id: number; }"),
+    expect.stringContaining("{ nte: string; }"),
+  ]);
+});
+
 test("a strict schema has types for random, iterate and budgets", () => {
   expect(compilerErrors(SCHEMA, PROGRAM)).toBe("");
 });

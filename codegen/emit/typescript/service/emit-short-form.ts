@@ -249,9 +249,13 @@ class ShortService {
     if (only === undefined || other !== undefined) return answerType(call);
     const { fields } = shapesOf(this.#model.all).declared("record", { kind: "record", name: only.typeName });
     const isEmpty = fields.every(({ part, shape }) => part.removed !== undefined || shape.kind === "option");
-    // Without `object` and `then?: never`, an answer without fields would accept a promise or a boolean.
+    // Without `then?: never`, an answer without fields would accept a promise.
     const then = fields.some(({ name }) => name === "then") ? "" : "; readonly then?: never";
-    const untyped = `(Omit<types.${only.typeName}, "type"> & object & { readonly type?: "${only.name}"${then} })`;
+    const own = `Omit<types.${only.typeName}, "type">`;
+    // The compiler refuses a value that shares no field with a type whose fields are all optional. An empty part of an
+    // intersection, such as `object`, turns that check off.
+    const parts = !rulesOf(this.#model).has("knownAnswers") ? [own, "object"] : fields.length > 0 ? [own] : [];
+    const untyped = `(${[...parts, `{ readonly type?: "${only.name}"${then} }`].join(" & ")})`;
     return [untyped, ...call.refusals.map(({ typeName }) => `types.${typeName}`), ...(isEmpty ? ["void"] : [])].join(
       " | ",
     );
