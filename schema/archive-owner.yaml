@@ -7,7 +7,7 @@ doc: >
   The record of which store is the service, in the folder `owner` of an archive. Its frame is the uncompressed body of a
   `Plain` file of hawserarchive, also in an encrypted archive, because it must outlive a change of the key.
 
-versions: { 1: { status: draft, packing: byte, doc: "The first format." } }
+versions: { 1: { status: frozen, packing: byte, doc: "The first format." } }
 
 frame:
   byteOrder: big

@@ -28,7 +28,7 @@ versions:
       An operator can pause a job type, and each job type has a reserve beyond the limits of all jobs. A stored refusal
       is a value with named fields.
   5:
-    status: draft
+    status: frozen
     packing: byte
     doc: >-
       Each epoch after the first gives the default keys of its new jobs another prefix. A failed attempt can be a job's

@@ -45,7 +45,7 @@ versions:
     packing: byte
     doc: Adds the identity of a session, the own keys and the parts of jobs, and watches that change together.
   5: { status: frozen, packing: byte, doc: "A refusal is a value with named fields." }
-  6: { status: draft, packing: byte, doc: "A worker says if a job has run, but its result is invalid." }
+  6: { status: frozen, packing: byte, doc: "A worker says if a job has run, but its result is invalid." }
 
 frame:
   magic: zraft # 7a 72 61 66 74

@@ -5,7 +5,7 @@
 protocol: hawsersuspect
 doc: Tells a single server's next process of a call that has lasted, but that gets another chance.
 
-versions: { 1: { status: draft, packing: byte, doc: "The first format." } }
+versions: { 1: { status: frozen, packing: byte, doc: "The first format." } }
 
 frame:
   version: u8

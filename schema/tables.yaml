@@ -16,7 +16,7 @@ versions:
     doc: >-
       Adds events that wait for a migration, and its undo log, which are gone when the migration has ended. Also adds
       the own keys and the parts of jobs, which exist only while the log has format 3.
-  4: { status: draft, packing: byte, doc: "Adds the digest of the rows that await a conversion." }
+  4: { status: frozen, packing: byte, doc: "Adds the digest of the rows that await a conversion." }
 
 frame:
   magic: rows

@@ -162,6 +162,36 @@ const releasedFormats: readonly ReleasedFormat[] = [
     version: 1,
     wire: "sha256:48f3661730728c50eb27d3654d4e7bd9c8ccaa0f2dc3ae9c1d2b751e8996909f",
   },
+  {
+    schema: "schema/messages.yaml",
+    protocol: "zraft",
+    version: 6,
+    wire: "sha256:5cc742d18f6d1d528e3721120e69024a66311a0c680f4bc564f1d8eec687fea4",
+  },
+  {
+    schema: "schema/log.yaml",
+    protocol: "hawserlog",
+    version: 5,
+    wire: "sha256:96854bd78cd66578f1a9c41961ade0a4825df0e0bc21ee5eb20318d63b5c0401",
+  },
+  {
+    schema: "schema/tables.yaml",
+    protocol: "hawsertables",
+    version: 4,
+    wire: "sha256:fea3f4a04fc20795710c07b8e9c6db15e8870ea02774eb2ed2a9214cf7fa8cb2",
+  },
+  {
+    schema: "schema/archive-owner.yaml",
+    protocol: "hawserowner",
+    version: 1,
+    wire: "sha256:bbe03ad7d47333e1759f4ffe995e0dc84f968a91cfb3e13ebfa9e6f43b654fb1",
+  },
+  {
+    schema: "schema/suspect-call.yaml",
+    protocol: "hawsersuspect",
+    version: 1,
+    wire: "sha256:9560dc08156e821b0957b98615a28722661073559d3d3191f8671314ab1b551c",
+  },
 ];
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));

@@ -2,7 +2,7 @@
 # Writes the fixtures of a released commit anew, by the code of that commit: README.md says what they are.
 set -euo pipefail
 
-commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1|4cc4c648|04a4acd8|COMMIT-OF-0.4.0}
+commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1|4cc4c648|04a4acd8|90adba7d|COMMIT-OF-0.5.0}
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 keys=$here/fixtures/keys
@@ -10,7 +10,8 @@ case $commit in
   fcb8afe | e0564ad | 8c7fee1) release=$commit ;;
   4cc4c648) release=0.2.0 ;;
   04a4acd8) release=0.3.0 ;;
-  *) release=0.4.0 ;;
+  90adba7d) release=0.4.0 ;;
+  *) release=0.5.0 ;;
 esac
 fixtures=$here/fixtures/$release
 
@@ -76,13 +77,14 @@ elif [ "$release" = 0.3.0 ]; then
     run $billing/write-billing.child.ts $kind "$fixtures/billing-$kind" || [ $? -eq 137 ]
   done
   pack_archives
-elif [ "$release" = 0.4.0 ]; then
+elif [ "$release" = 0.4.0 ] || [ "$release" = 0.5.0 ]; then
   run cli/project/generate.ts >/dev/null
-  wallet=test/released/programs/wallet
-  run cli/main.ts generate $wallet/schema.yaml --out $wallet/generated --import-extension .ts >/dev/null
-  cp -r $wallet/generated "$root/$wallet"
+  if [ "$release" = 0.4.0 ]; then service=wallet; else service=ferry; fi
+  program=test/released/programs/$service
+  run cli/main.ts generate $program/schema.yaml --out $program/generated --import-extension .ts >/dev/null
+  cp -r $program/generated "$root/$program"
   for kind in stopped killed backup archive disk-stopped disk-killed; do
-    run $wallet/write-wallet.child.ts $kind "$fixtures/wallet-$kind" || [ $? -eq 137 ]
+    run $program/write-$service.child.ts $kind "$fixtures/$service-$kind" || [ $? -eq 137 ]
   done
   pack_archives
   for state in "$fixtures"/*/state; do
