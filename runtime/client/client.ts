@@ -1,10 +1,10 @@
 import {
+  answerHeadOf,
   callListener,
   connectHelpOf,
   decodeServerMessage,
   encodeClientMessage,
   logOf,
-  longAnswerOf,
   openingVersion,
   telemetryOf,
 } from "#needs-node";
@@ -641,9 +641,9 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   #tooLong(frame: LongFrame): boolean {
     this.#receivedCount += 1;
     this.#telemetry?.traffic.received({ length: frame.byteLength });
-    const event = longAnswerOf(frame);
-    if (event !== undefined) this.#step(event);
-    return event !== undefined;
+    const answer = answerHeadOf(frame.head);
+    if (answer !== undefined) this.#step({ type: "tooLong", answer, frame });
+    return answer !== undefined;
   }
 
   #save(session: SavedSession): void {

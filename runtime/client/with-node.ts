@@ -20,7 +20,7 @@ import type { ConnectOptions } from "./options.ts";
  */
 export { decodeClientSessionMessage, encodeClientSessionMessage } from "../../generated/client-session/codec.ts";
 export { decodeServerMessage, encodeClientMessage } from "../../generated/protocol/codec.ts";
-export { longAnswerOf } from "../protocol/client/long-answer.ts";
+export { answerHeadOf } from "../protocol/shared/message-head.ts";
 export { copyIn } from "../protocol/shared/own-bytes.ts";
 
 /** Older servers speak version 1 only. */

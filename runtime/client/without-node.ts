@@ -15,14 +15,14 @@ type WithNode = typeof import("./with-node.ts");
 export const openingVersion: WithNode["openingVersion"] = 2;
 
 export const checkVersion1: WithNode["checkVersion1"] = () => {
-  throw new InvalidArgumentError("protocolVersionMax is 1, which needs Node");
+  throw new InvalidArgumentError("protocolVersionMax 1 needs Node");
 };
 
 export function transportOf(options: Parameters<WithNode["transportOf"]>[0]): Transport {
   const { transport = webSocket(), curve } = options;
   if (curve !== undefined) throw new InvalidArgumentError("curve needs Node: here, connect to wss:// with a token");
   if (typeof transport === "string") {
-    throw new InvalidArgumentError(`transport is ${describe(transport)}, which needs Node: here, leave it out`);
+    throw new InvalidArgumentError(`transport ${describe(transport)} needs Node: here, leave it out`);
   }
   withMethods("transport", transport, ["checkAddress", "connect", "listen"]);
   return transport;
@@ -47,4 +47,4 @@ export const callListener: WithNode["callListener"] = (listener, value) => liste
 export const logOf: WithNode["logOf"] = () => () => {};
 
 /** Servers that browsers can reach send no answer that is too long. */
-export const longAnswerOf: WithNode["longAnswerOf"] = () => undefined;
+export const answerHeadOf: WithNode["answerHeadOf"] = () => undefined;

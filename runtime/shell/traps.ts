@@ -32,7 +32,10 @@ export function setTraps(which: Traps): (() => void) | undefined {
   const { wrappers } = platformState();
   if (wrappers.has(Date) || (which === "functions" && wrappers.has(Date.now))) return undefined;
   const removals = functionTraps.map((trap) => trap.set());
-  if (which === "all") removals.push(fetchTrap.set(), replaceDate(() => dateTrap.set()));
+  if (which === "all") {
+    removals.push(fetchTrap.set());
+    removals.push(replaceDate(() => dateTrap.set()));
+  }
   return () => {
     for (const remove of removals) remove?.();
   };

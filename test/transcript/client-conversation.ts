@@ -12,8 +12,8 @@ import type {
 import { type ClientObservation, observations } from "../../runtime/protocol/client/client-observation.ts";
 import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
 import { extensionOf } from "../../runtime/protocol/client/extension-calls.ts";
-import { longAnswerOf } from "../../runtime/protocol/client/long-answer.ts";
 import type { RequestError } from "../../runtime/protocol/shared/errors.ts";
+import { answerHeadOf } from "../../runtime/protocol/shared/message-head.ts";
 import { formatInstant, parseDuration } from "./conversation.ts";
 import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf, words } from "./notation.ts";
 
@@ -233,9 +233,10 @@ export function clientConversation(): (command: string) => readonly string[] {
       }
       case "long": {
         const text = command.slice(command.indexOf(argument) + argument.length);
-        const head = encodeServerMessage(parseServerMessage(text, 1), 1);
-        const event = longAnswerOf({ head, byteLength: Number(argument), byteLengthMax: limits.answerFrameBytesMax });
-        return event === undefined ? ["no answer"] : step(event);
+        const answer = answerHeadOf(encodeServerMessage(parseServerMessage(text, 1), 1));
+        if (answer === undefined) return ["no answer"];
+        const frame = { byteLength: Number(argument), byteLengthMax: limits.answerFrameBytesMax };
+        return step({ type: "tooLong", answer, frame });
       }
       case "progress":
         return step({ type: "progressed" });

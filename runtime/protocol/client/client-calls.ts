@@ -13,7 +13,7 @@ import type {
 } from "../../../generated/protocol/messages.ts";
 import { RequestError, type RequestErrorCode, SessionError, type SessionErrorCode } from "../shared/errors.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
-import type { AnswerHead } from "../shared/message-head.ts";
+import type { AnswerHead, FrameLengths } from "../shared/message-head.ts";
 import { hasServices } from "../shared/versions.ts";
 import { type Call, outcomeOf, ownCallId } from "./call.ts";
 import { tooLargeError, tooOldText } from "./call-errors.ts";
@@ -252,11 +252,11 @@ export class ClientCalls {
   /**
    * Fails a call whose result is too long to receive. The call is not sent again, because that would bring the same result.
    */
-  tooLong(answer: AnswerHead, problem: string): void {
+  tooLong(answer: AnswerHead, { byteLength, byteLengthMax }: FrameLengths): void {
     const call = this.#callOf(answer);
     if (call === undefined) return;
     this.#settle(call);
-    const text = `the answer to the ${call.kind} ${problem}`;
+    const text = `the answer to the ${call.kind} has ${byteLength} bytes, this client's transport takes ${byteLengthMax}: see its option frameBytesMax`;
     const outcome = call.type === "submit" ? "applied" : "not-applied";
     this.#output.reject(call, new RequestError("ERR_INVALID_RESULT", outcome, text));
   }

@@ -15,7 +15,7 @@ import type {
   WorkRequest,
 } from "../../../generated/protocol/messages.ts";
 import type { RequestError, SessionError } from "../shared/errors.ts";
-import type { AnswerHead } from "../shared/message-head.ts";
+import type { AnswerHead, FrameLengths } from "../shared/message-head.ts";
 import type { Call } from "./call.ts";
 import type { CircuitState } from "./circuit-breaker.ts";
 import type { Extension } from "./extension-calls.ts";
@@ -139,7 +139,7 @@ export type ClientEvent =
   /** A message from the server has arrived. */
   | { readonly type: "received"; readonly version: ProtocolVersion; readonly message: ServerMessage }
   /** An answer of version 1 is arriving that is too long to receive. */
-  | { readonly type: "tooLong"; readonly answer: AnswerHead; readonly problem: string }
+  | { readonly type: "tooLong"; readonly answer: AnswerHead; readonly frame: FrameLengths }
   /** More of a long frame has arrived, at either end of the connection. */
   | { readonly type: "progressed" }
   /**

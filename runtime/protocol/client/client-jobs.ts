@@ -160,7 +160,7 @@ export class ClientJobs {
 
   /** Stops the handlers, and starts no others. `proceed` reports their attempts as failed. */
   close(): void {
-    this.drain();
+    this.#isDraining = true;
     for (const job of this.#running)
       this.#stop(job, new RequestError("ERR_CLOSED", "unknown", "the worker was closed"));
   }

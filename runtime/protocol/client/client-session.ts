@@ -21,7 +21,7 @@ import { hasReached, positionOf } from "../shared/history.ts";
 import { isOtherCaller } from "../shared/identity.ts";
 import { storeIn } from "../shared/job-notices.ts";
 import { unhandled } from "../shared/unhandled.ts";
-import { hasHistory, hasServices } from "../shared/versions.ts";
+import { confirmsEnd, hasHistory, hasServices } from "../shared/versions.ts";
 import { visibleText } from "../shared/visible-text.ts";
 import type { Call } from "./call.ts";
 import { tooOldText } from "./call-errors.ts";
@@ -35,7 +35,6 @@ import {
   type ClientState,
   type Connected,
   type Connecting,
-  closeMessages,
   connected,
   earliest,
   rejection,
@@ -154,10 +153,12 @@ export class ClientSession {
     return { tally: this.#output.tally, pendingCount: this.#calls.size, circuits: this.#route.circuits };
   }
 
-  /**
-   * Number of further calls that fit, even if their payloads have the greatest length, after adding `calls` calls with
-   * `payloadBytes` of payload that the session does not know of yet.
-   */
+  /** Number of further calls that fit, even if their payloads have the greatest length. */
+  get room(): number {
+    return this.roomBeside(0, 0);
+  }
+
+  /** Like `room`, after adding `calls` calls with `payloadBytes` of payload that the session does not know of yet. */
   roomBeside(calls: number, payloadBytes: number): number {
     return this.#calls.roomBeside(calls, payloadBytes);
   }
@@ -263,7 +264,7 @@ export class ClientSession {
         this.#received(event.version, event.message);
         return;
       case "tooLong":
-        if (this.#noteContact(1)) this.#calls.tooLong(event.answer, event.problem);
+        if (this.#noteContact(1)) this.#calls.tooLong(event.answer, event.frame);
         return;
       case "progressed":
         this.#progressed();
@@ -362,8 +363,10 @@ export class ClientSession {
    * reports are answered. If they never are, the session expires instead, and the attempts count.
    */
   #closeSession(at: number): void {
-    for (const message of closeMessages(this.#output.version, this.#now + this.#options.epochOffsetMs))
-      this.#output.send(message);
+    this.#output.send({ type: "CloseSession", reason: "ClientShutdown" });
+    // Deployed servers do not confirm the end in version 1, but answer the next message by saying that there is no session.
+    if (!confirmsEnd(this.#output.version))
+      this.#output.send({ type: "KeepAlive", timestamp: Math.round(this.#now + this.#options.epochOffsetMs) });
     this.#state = { name: "closing", at, isReporting: false };
   }
 
@@ -801,10 +804,8 @@ export class ClientSession {
   #deadline(): void {
     this.#calls.deadline(this.#now);
     const state = this.#state;
-    if (state.name === "closing" || state.name === "over") {
-      if (state.name === "closing" && state.at <= this.#now) this.#finishClosing();
-      return;
-    }
+    if (state.name === "closing" && state.at <= this.#now) this.#finishClosing();
+    if (state.name === "closing" || state.name === "over") return;
     this.#inbox.deadline(this.#now);
     this.#watches.deadline(this.#now);
     this.#work?.deadline(this.#now);

@@ -1,9 +1,7 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type { Member, RejectionReason, SessionCloseReason, SessionId } from "../../../generated/protocol/messages.ts";
 import { SessionError } from "../shared/errors.ts";
-import type { KnownClientMessage } from "../shared/known-messages.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
-import { confirmsEnd } from "../shared/versions.ts";
 import { visibleText } from "../shared/visible-text.ts";
 import type { ClientSessionOptions } from "./client-events.ts";
 import { KeepAlives } from "./keep-alives.ts";
@@ -96,15 +94,6 @@ export function connected(
   const { connectionTimeoutMs: timeoutMs, epochOffsetMs } = options;
   const intervalMs = options.keepAliveIntervalMs ?? signOfLifeMs(sessionTimeoutMs);
   return { name: "connected", version, keepAlives: new KeepAlives({ intervalMs, timeoutMs, epochOffsetMs }, now) };
-}
-
-/**
- * The messages with which a client ends its session. Deployed servers do not confirm the end in version 1, but answer
- * the next message by saying that there is no session. So a keep-alive follows.
- */
-export function closeMessages(version: ProtocolVersion, unixMs: number): readonly KnownClientMessage[] {
-  const close: KnownClientMessage = { type: "CloseSession", reason: "ClientShutdown" };
-  return confirmsEnd(version) ? [close] : [close, { type: "KeepAlive", timestamp: Math.round(unixMs) }];
 }
 
 /** The error for a session that is refused for good, because another attempt would be refused as well. */

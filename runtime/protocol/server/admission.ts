@@ -44,15 +44,9 @@ export function capabilityProblem(capabilities: Capabilities): string | undefine
   if (entries.length > limits.capabilitiesMax) {
     return `there are ${entries.length} capabilities, the limit is ${limits.capabilitiesMax}`;
   }
-  const byteLength = entries.reduce((sum, [name, value]) => sum + utf8Length(name) + utf8Length(value), 0);
+  const byteLength = entries.flat().reduce((sum, text) => sum + new TextEncoder().encode(text).length, 0);
   if (byteLength > limits.capabilityBytesMax) {
     return `the capabilities are ${byteLength} bytes, the limit is ${limits.capabilityBytesMax}`;
   }
   return undefined;
-}
-
-const encoder = new TextEncoder();
-
-function utf8Length(text: string): number {
-  return encoder.encode(text).length;
 }

@@ -54,7 +54,7 @@ function burst(order: (ids: readonly number[]) => readonly number[], count: numb
   let resolved = 0;
   while (resolved < count) {
     const ids: number[] = [];
-    for (let room = Math.min(session.roomBeside(0, 0), 1_000); room > 0 && submitted < count; room--) {
+    for (let room = Math.min(session.room, 1_000); room > 0 && submitted < count; room--) {
       submitted += 1;
       ids.push(...sentIds(submit(session, submitted)));
     }
