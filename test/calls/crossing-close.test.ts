@@ -7,7 +7,6 @@ import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { zmtp } from "hawser/transport/zmtp";
 import { expect, onTestFinished, test } from "vitest";
-import { deferred } from "../../runtime/shell/deferred.ts";
 import { until } from "../support/until.ts";
 import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
 import { shelf } from "./shelf.ts";
@@ -16,8 +15,9 @@ import { shelf } from "./shelf.ts";
 async function accept(): Promise<{ readonly port: number; readonly accepted: Promise<Socket> }> {
   const listener = createServer({ allowHalfOpen: true }).listen(0, "127.0.0.1");
   await once(listener, "listening");
-  const { promise: accepted, resolve } = deferred<Socket>();
-  listener.once("connection", (socket) => resolve(socket.on("error", () => {})));
+  const accepted = new Promise<Socket>((resolve) =>
+    listener.once("connection", (socket) => resolve(socket.on("error", () => {}))),
+  );
   onTestFinished(async () => {
     listener.close();
     (await accepted).destroy();

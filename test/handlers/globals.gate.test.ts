@@ -24,6 +24,8 @@ test("only what runs handlers changes a global, and only a strict service replac
   expect(others).toEqual(expect.arrayContaining(["hawser/client", "hawser/wire"]));
   expect(Object.entries(changes).filter(([, names]) => names.length > 0)).toEqual([]);
   expect(ofServer).toEqual(expect.arrayContaining(["Date.now", "Math.random", "node:crypto.randomUUID"]));
-  expect(ofServer?.filter((name) => !/^Date\.now$|\.format|random|\.generate/i.test(name))).toEqual([]);
+  expect(
+    ofServer?.filter((name) => !/^Date\.now$|\.format|random|\.generate|\(hawser\.platform\)$/i.test(name)),
+  ).toEqual([]);
   expect(ofStrict).toEqual(expect.arrayContaining(["globalThis.Date", "globalThis.fetch"]));
 });

@@ -23,6 +23,8 @@ async function refusedReport(retryAfterMs: number) {
   const tcp = resolveTransport(undefined, undefined);
   const connections: ClientConnection[] = [];
   const transport: Transport = {
+    name: tcp.name,
+    authenticatesClients: tcp.authenticatesClients,
     checkAddress: (address) => tcp.checkAddress(address),
     listen: (...args) => tcp.listen(...args),
     connect(...args) {
