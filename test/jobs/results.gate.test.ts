@@ -69,6 +69,7 @@ test("an invalid result fails its job at once, and the log replays that", async 
     ["Scan", { pages: "two" }, /the workResult cannot be encoded.*pages/],
     ["Scan", { pages: 1, image: new Uint8Array(3 << 20) }, /limit/],
     ["Book", false, /the workResult cannot be encoded/],
+    ["Scan", { type: "Booked" }, /has answered Scan with Booked/],
   ] as const;
   for (const [job, value, problem] of invalid)
     expect(await run(job, () => value)).toEqual({ runs: 1, end: expect.stringMatching(problem) });

@@ -35,12 +35,15 @@ export class JobReaders implements Reading {
   readonly #problems = new Map<WorkId, JobProblems>();
   readonly #unnamedPolls = new Map<string, UnnamedPolls>();
   readonly #warned = new Set<WorkId>();
+  readonly #hasFinalResults: boolean;
 
   /** `workersOf`: the connected workers of a job type. */
   constructor(parts: JobParts, workersOf: (capability: string) => readonly WorkerSlots[]) {
     this.#parts = parts;
     this.#workersOf = workersOf;
-    this.transcoded = new JobTranscoder(parts.replicated, parts.options.stateMachine);
+    const { stateMachine } = parts.options;
+    this.transcoded = new JobTranscoder(parts.replicated, stateMachine);
+    this.#hasFinalResults = rulesOf(stateMachine && migratorOf(stateMachine)).has("finalResults");
   }
 
   reads(worker: WorkerSlots, job: Job): boolean {
@@ -114,13 +117,13 @@ export class JobReaders implements Reading {
    */
   outcomeOf(session: LiveSession, lease: Lease, outcome: WorkOutcome, now: number): LoggedOutcome {
     if (outcome.type === "Returned") return lease.isRepeated ? UNCOUNTED : outcome;
-    if (outcome.type === "Failed" && outcome.isResultInvalid) {
-      const { stateMachine } = this.#parts.options;
-      const isFinal = rulesOf(stateMachine && migratorOf(stateMachine)).has("finalResults");
+    const isFinal = this.#hasFinalResults;
+    if (outcome.type === "Failed" && outcome.isResultInvalid)
       return { type: "Failed", problem: outcome.problem, ...(isFinal && { isFinal }) };
-    }
     if (outcome.type === "Failed") return this.#couldNotRead(session, lease, outcome, now) ? UNCOUNTED : outcome;
     this.#noteDone(session, lease);
+    const problem = isFinal ? this.transcoded.foreignResult(lease.job.capability, outcome.result) : undefined;
+    if (problem !== undefined) return { type: "Failed", problem, isFinal };
     const result = this.transcoded.result(outcome.result);
     if (result !== undefined) return result === outcome.result ? outcome : { type: "Done", result };
     const problems = this.#problemsOf(lease.job);

@@ -23,6 +23,7 @@ interface Schema {
   readonly definition: {
     readonly versions: readonly number[];
     readonly flows: readonly (NamedFlow & {
+      readonly answers: readonly string[];
       readonly answersSince?: number;
       readonly unanswerableIn?: readonly number[];
     })[];
@@ -193,6 +194,20 @@ export class JobTranscoder {
       const wrong = lacksVersion ? wrongVersionIn(String(error)) : undefined;
       const ahead = wrong?.found === undefined ? 0 : wrong.found - Math.max(...wrong.expected);
       return isNewer || (ahead > 0 && ahead <= VERSIONS_AHEAD_MAX) ? undefined : bytes;
+    }
+  }
+
+  /** The problem of a result that belongs to another job type. A worker's codec accepts the results of all of them. */
+  foreignResult(capability: string, bytes: Uint8Array): string | undefined {
+    const { flows = [], codecs } = this.#service?.definition ?? {};
+    const flow = flows.find((each) => each.kind === "work" && capabilityOf(each) === capability);
+    try {
+      const type = codecs?.workResult?.decode(bytes).message.type;
+      if (flow === undefined || type === undefined || flow.answers.includes(type)) return undefined;
+      return `the worker has answered ${flow.ask} with ${type}, which is not in its flow`;
+    } catch {
+      // Applying the report finds out whether the bytes or a conversion are at fault.
+      return undefined;
     }
   }
 
