@@ -136,15 +136,23 @@ function bringUpToDate(exported: readonly ReleasedExport[]): void {
       const renamed = text.replace(new RegExp(`export declare class ${own}\\b`), `export declare class Released${own}`);
       const replacement = `import type { ${name} as ${own} } from "${todayModule}";\nexport type { ${own} };`;
       writeFileSync(path, `${renamed}\n${replacement}`);
-    } else if (Node.isTypeAliasDeclaration(declaration) && Node.isUnionTypeNode(declaration.getTypeNode())) {
+    } else if (Node.isTypeAliasDeclaration(declaration) && isUnion(declaration.getTypeNode())) {
       if (declaration.getTypeParameters().length === 0) allowNewMembers(path, name, todayModule);
     }
   }
 }
 
+/** `LogFormat` is the union of the items of a list. */
+function isUnion(type: Node | undefined): boolean {
+  return Node.isUnionTypeNode(type) || type?.getText() === "(typeof versions)[number]";
+}
+
 /** Adds those members of today's union to the released one whose `type` is new. */
 function allowNewMembers(path: string, name: string, todayModule: string): void {
-  const renamed = readFileSync(path, "utf8").replace(`export type ${name} =`, `type Released${name} =`);
+  const renamed = readFileSync(path, "utf8")
+    .replace(`export type ${name} =`, `type Released${name} =`)
+    // `OlderLogFormat` is what the release's union has besides its newest member, so it must not get today's newest.
+    .replace(`Exclude<${name},`, `Exclude<Released${name},`);
   const known = `Released${name} | { readonly type: Extract<Released${name}, { readonly type: unknown }>["type"] }`;
   const added = `Exclude<import("${todayModule}").${name}, ${known}>`;
   writeFileSync(path, `${renamed}\nexport type ${name} = Released${name} | ${added};`);

@@ -11,7 +11,7 @@ import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 
 /** Defines the tests that a release's planner of restores and today's agree on random archives. */
-export function archiveTests(sources: () => string): void {
+export function archiveTests(sources: () => string, planner?: "with origins"): void {
   async function stateOf(model: ArchiveModel, plan: () => Promise<RestorePlan | undefined>) {
     const found = await plan().catch((error) => ("code" in error ? undefined : Promise.reject(error)));
     const entry = found && (await model.read(model.archive(undefined), found));
@@ -19,8 +19,19 @@ export function archiveTests(sources: () => string): void {
   }
 
   async function releasedState(model: ArchiveModel, wanted: Wanted) {
-    const released = await import(join(sources(), "runtime/server/archive/restore-plan.ts"));
     const archive = model.archive(undefined);
+    if (planner === "with origins") {
+      const released = await import(join(sources(), "runtime/server/archive/restore-run.ts"));
+      return stateOf(model, () =>
+        released.withIntactFiles(
+          archive,
+          wanted,
+          () => {},
+          async (plan: RestorePlan) => plan,
+        ),
+      );
+    }
+    const released = await import(join(sources(), "runtime/server/archive/restore-plan.ts"));
     const listing = {
       chains: () => archive.chains(),
       filesOf: (chain: Chain) => archive.filesOf(chain),

@@ -6,6 +6,8 @@ import { startServer, typed } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { beforeAll, describe, expect, type TestContext, test } from "vitest";
 import { KeyValueStore, storeCodec } from "../../examples/key-value/state-machine.ts";
+import { compileJava, isJavaMissing, javaSources, outputOf } from "../support/java.ts";
+import { pythonWith } from "../support/python.ts";
 import { generateToday } from "./old-programs.ts";
 import { type Release, runReleased } from "./released-code.ts";
 
@@ -51,6 +53,32 @@ export function generatorTests({ command }: Release, sources: () => string): voi
   });
 }
 
+/** Defines the test that the generated Java of a release keeps its public classes, signatures and constants. */
+export function javaTests({ command }: Release, sources: () => string): void {
+  const schemas = ["messages", "protocols/mqtt", "protocols/dns"];
+  test.skipIf(isJavaMissing())("every public declaration in Java is still there (needs javac and mvn)", async () => {
+    const [before, now] = [join(sources(), "java-before"), join(sources(), "java-now")];
+    for (const schema of schemas.map((name) => join(sources(), "schema", `${name}.yaml`))) {
+      runReleased(sources(), command, "generate", schema, "--out", before, "--emit", "java");
+      await generate(schema, now, "java");
+    }
+    const [released, today] = [await javaDeclarationsIn(before), new Set(await javaDeclarationsIn(now))];
+    expect(released.length).toBeGreaterThan(1_000);
+    expect(released.filter((declaration) => !today.has(declaration))).toEqual([]);
+  });
+}
+
+/** Each public class, and each of its public members with the name of the class before it. */
+async function javaDeclarationsIn(folder: string): Promise<readonly string[]> {
+  const classes = join(folder, "classes");
+  await compileJava(javaSources(folder), classes);
+  const names = readdirSync(classes, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".class"));
+  const text = await outputOf(["javap", "-protected", "-constants", ...names.map((name) => join(classes, name))]);
+  return [...text.matchAll(/^(public .*) \{\n((?: .*\n)*)\}/gm)].flatMap(([, head = "", members = ""]) =>
+    members.split("\n").map((member) => head + member),
+  );
+}
+
 function generate(schema: string, out: string, emit: string): Promise<void> {
   return generateToday(schema, "--out", out, "--emit", emit);
 }
@@ -75,8 +103,10 @@ async function runClient(skip: TestContext["skip"], cwd: string, program: string
   if (process.env["CI"] === undefined && spawnSync(program, ["--help"]).error) skip(`there is no ${program}`);
   const stateMachine = typed(storeCodec, new KeyValueStore());
   const address = "tcp://127.0.0.1:0";
-  await using server = await startServer({ memberId: "a", address, engine: memoryEngine(), stateMachine });
-  const running = promisify(execFile)(program, [...args, server.address.slice("tcp://".length)], { cwd });
+  const options = { memberId: "a", address, engine: memoryEngine(), stateMachine };
+  await using server = await startServer({ ...options, acceptDealers: true });
+  const env = program === "python3" ? await pythonWith("pyzmq") : process.env;
+  const running = promisify(execFile)(program, [...args, server.address.slice("tcp://".length)], { cwd, env });
   running.child.stdin?.end("\n"); // The client in Go waits for Enter.
   return (await running).stdout;
 }

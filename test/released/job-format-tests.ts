@@ -18,7 +18,7 @@ import { api } from "./programs/courier/generated/http.ts";
 type Members = Readonly<Record<string, string>>;
 
 /** Defines the tests that jobs go on while a store changes between a release and today's code, and between their formats. */
-export function jobFormatTests(sources: () => string, logFormat: 2 | 3): void {
+export function jobFormatTests(sources: () => string, logFormat: 2 | 3 | 4): void {
   async function startReleased(settings: object): Promise<Child> {
     const script = join(sources(), "programs/courier/serve-courier.child.ts");
     const child = new Child(script, [JSON.stringify({ version: 1, ...settings })]);

@@ -111,9 +111,10 @@ async function generateAnew(sources: string, place: string, folder: string): Pro
     const name = /^\/\/ Generated from (\S+)/.exec(readFileSync(join(place, codec), "utf8"))?.[1] ?? "";
     const nearby = ["../..", "../../.."].map((up) => join(sources, codec, up, name));
     const out = join(place, dirname(codec));
+    const outputs = existsSync(join(out, "calls.ts")) ? ["--emit", "typescript,calls"] : [];
     rmSync(out, { recursive: true });
     const schema = nearby.find(existsSync) ?? join(sources, "schema/protocols", name);
-    await generateToday(schema, "--out", out, "--import-extension", ".ts");
+    await generateToday(schema, "--out", out, "--import-extension", ".ts", ...outputs);
   }
 }
 

@@ -81,6 +81,7 @@ export const commit90adba7d: Release = {
   ...commit04a4acd8,
   commit: "90adba7d4e8b3e01647d4591aeedb46d859062f2",
   fixtures: "0.4.0",
+  internals: new RegExp(`${commit04a4acd8.internals?.source}|onShown`),
 };
 
 const root = join(import.meta.dirname, "../..");
