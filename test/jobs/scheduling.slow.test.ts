@@ -1,6 +1,7 @@
 import { connect } from "hawser/client";
 import { testService } from "hawser/testing";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { deferred } from "../../runtime/shell/deferred.ts";
 import type { AnyMessage } from "../support/build-service.ts";
 import { begin, clubOf, mail, runner } from "../support/club.ts";
 import { built, combining, type Options, SENT, sms, startPostOffice, withJobs } from "./post-office.ts";
@@ -57,6 +58,29 @@ test("workers that take only a few jobs each starve no type either", async () =>
     await expect.poll(() => order.length).toBe(3 * count);
   }
   expect(order).toBe("MMMMMMMMMSMM");
+});
+
+test.each(["close", "drain"] as const)("workers that %s during their first job starve no type", async (stop) => {
+  const office = await startPostOffice(withJobs({ priority: 1 }));
+  await office.run(({ work }) =>
+    [sms(0), ...Array.from({ length: 20 }, (_, at) => mail(at))].map((job) => work.add(job)),
+  );
+  let order = "";
+  for (let count = 1; count <= 10; count++) {
+    const released = deferred();
+    const handler = async ({ type }: AnyMessage) => {
+      order += type[0];
+      await released.promise;
+      return SENT;
+    };
+    const members = { a: office.server.address };
+    const worker = await connect({ members, codec: built.clientCodec(1), work: { Mail: handler, Sms: handler } });
+    await expect.poll(() => order.length).toBe(count);
+    const stopped = worker[stop]();
+    released.resolve();
+    await stopped;
+  }
+  expect(order).toBe("MMMMMMMMMS");
 });
 
 test("a single poll is refused with advice if the own keys of a job's parts are too long for a header", async () => {

@@ -265,8 +265,11 @@ export class Dispatcher implements JobLeader {
     if (lease.state === "sent" && this.#ending.delete(lease)) this.#leases.hold(lease, now + REPORT_CHECK_MS);
     if (extension !== undefined) return request;
     lease.isReported = true;
-    // Otherwise the job would come straight back to the worker that does not want it.
-    if (worker?.way === "pushed") worker.isSilent = request.outcome.type === "Returned" && !lease.isRecalled;
+    if (worker?.way === "pushed") {
+      // Otherwise the job would come straight back to the worker that does not want it.
+      worker.isSilent = request.outcome.type === "Returned" && !lease.isRecalled;
+      if (worker.isSilent) this.#scheduler.returned(worker, lease.job.capability);
+    }
     const outcome = this.#readers.outcomeOf(session, lease, request.outcome, now);
     return outcome === request.outcome ? request : { ...request, outcome };
   }

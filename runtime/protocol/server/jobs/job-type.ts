@@ -82,6 +82,8 @@ export interface Slots {
   chosen: Job[];
   freed: number;
   choiceCount: number;
+  /** How many jobs the worker has returned without starting them. */
+  returnedCount: number;
 }
 
 /** A slot group's place in one job type. */

@@ -73,7 +73,7 @@ export class Scheduler {
   }
 
   join(slotGroup: SlotGroup, capabilities: readonly string[]): void {
-    const slots: Slots = { slotGroup, typeSlots: [], chosen: [], freed: 0, choiceCount: 0 };
+    const slots: Slots = { slotGroup, typeSlots: [], chosen: [], freed: 0, choiceCount: 0, returnedCount: 0 };
     this.#slots.set(slotGroup, slots);
     for (const capability of capabilities) {
       const candidate = { slots, type: this.#typeOf(capability), hasTurn: false };
@@ -91,8 +91,10 @@ export class Scheduler {
 
   /** Removes a slot group. Its `room` must allow no jobs from now on. */
   leave(slotGroup: SlotGroup): void {
-    const { typeSlots = [], choiceCount = 0 } = this.#slots.get(slotGroup) ?? {};
-    if (typeSlots[0] !== undefined) typeSlots[0].type.leftChoices += choiceCount % FAIR_EVERY;
+    const { typeSlots = [], choiceCount = 0, returnedCount = 0 } = this.#slots.get(slotGroup) ?? {};
+    // A returned job may have been chosen by a former leader.
+    const keptCount = Math.max(0, choiceCount - returnedCount);
+    if (typeSlots[0] !== undefined) typeSlots[0].type.leftChoices += keptCount % FAIR_EVERY;
     for (const candidate of typeSlots) {
       const { type } = candidate;
       type.typeSlots.delete(candidate);
@@ -101,6 +103,16 @@ export class Scheduler {
       this.#forgetIfUnused(type);
     }
     this.#slots.delete(slotGroup);
+  }
+
+  /**
+   * Notes that a worker has returned a job, which therefore was no turn of its type. A worker that stops returns the job that
+   * follows its last report, so short-lived workers could otherwise waste every tenth choice.
+   */
+  returned(slotGroup: SlotGroup, capability: string): void {
+    const [slots, type] = [this.#slots.get(slotGroup), this.#types.get(capability)];
+    if (slots !== undefined) slots.returnedCount += 1;
+    if (type !== undefined) type.lastTurn = 0;
   }
 
   /** Notes that a slot group may have more free slots, or may accept more jobs. */
