@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { parse } from "yaml";
 import { newestVersion } from "../generated/protocol/versions.ts";
 import { freePort } from "./support/child-server.ts";
 import { copyClone } from "./support/copy-clone.ts";
@@ -34,6 +35,17 @@ test("it shows the whole service that npm start runs and kills, in at most 25 li
   expect(files.join("").match(/\n/g)?.length).toBeLessThanOrEqual(25);
 });
 
+// The tests that follow these pages put in the next version, so they would not notice a wrong one.
+test.each(["README.md", "docs/tutorials/changing-the-protocol.md"])(
+  "%s adds the first version that is not frozen",
+  (page) => {
+    const versions: { readonly status: string }[] = Object.values(parse(read("schema/messages.yaml")).versions);
+    expect(read(page)).toContain(
+      `+  ${versions.filter(({ status }) => status !== "draft").length + 1}: { status: draft`,
+    );
+  },
+);
+
 test("its commands change the protocol, call a server, test a codec, and begin a project that serves", async () => {
   const folder = newDirectory();
   copyClone(join(folder, "hawser"));
@@ -45,8 +57,8 @@ test("its commands change the protocol, call a server, test a codec, and begin a
     replace: {
       "npm ci && npm start": "npm run build",
       "npm test": "true",
-      "  6: {": `  ${newestVersion + 1}: {`,
-      "since: 6": `since: ${newestVersion + 1}`,
+      "  7: {": `  ${newestVersion + 1}: {`,
+      "since: 7": `since: ${newestVersion + 1}`,
     },
   });
   expect(commands.at(-1)).toContain("npm run dev");
