@@ -29,6 +29,10 @@ interface Way {
   readonly site?: string;
 }
 
+/**
+ * Two ways are missing, because nginx hides the failure there whatever the server does: it ends an answer to a client of HTTP/1.0
+ * by an ordinary close, and it takes a reset for the end if it asks in HTTP/1.0 with TLS.
+ */
 const WAYS: Readonly<Record<string, Way>> = {
   "HTTP/1.0": { version: "--http1.0" },
   "HTTP/1.1": { version: "--http1.1" },
@@ -174,17 +178,6 @@ describe.each(Object.entries(WAYS))("%s", (_, way) => {
       expect(text, flags.join(" ")).toMatch(new RegExp(`content-length: ${length}\r\n(.+\r\n)*\r\n${body}$`, "i"));
     }
   });
-});
-
-// nginx takes a reset for the end if it asks in HTTP/1.0 with TLS, and ends an answer to a client of HTTP/1.0 by an ordinary close.
-test.for<[string, Way]>([
-  ["asks", { version: "--http1.1", hasTls: true, site: siteWithHttp10.replaceAll("pass http:", "pass https:") }],
-  ["answers", { version: "--http1.0", site }],
-])("nginx hides the break if it %s in HTTP/1.0, as the manual warns", async ([, way], context) => {
-  const rows = new Rows();
-  const routes = { "/": () => new Response(rows.stream(), { headers: UNBUFFERED }) };
-  const { curl } = await serve(way, context, { routes });
-  expect(await curl("/", [], rows.fail)).toEqual({ isComplete: true, text: ROW });
 });
 
 // Unlike curl, Node's client ignores that `close_notify` is missing.

@@ -1,8 +1,7 @@
 /** A relay holds back the server's own close until the client has begun to close too. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
-import { connectStream, connectTransport, serveTransport } from "hawser/calls";
+import { connectTransport, serveTransport } from "hawser/calls";
 import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { zmtp } from "hawser/transport/zmtp";
@@ -50,20 +49,12 @@ test.each([
   far.unpipe(near);
   await client.send({ type: "Note", key: "read" });
   await until(() => notes.length > 0);
-  await client.send({ type: "Note", key: "unread" });
+  const untilRelayed = (before = near.bytesRead) => until(() => near.bytesRead > before);
+  await Promise.all([untilRelayed(), client.send({ type: "Note", key: "unread" })]);
+  const closeRelayed = untilRelayed();
   const outcome = client.close().catch((error: unknown) => error);
-  await sleep(100);
+  await Promise.race([closeRelayed, outcome]);
   if (far.readableEnded) near.end();
   else far.pipe(near);
   expect([await outcome, notes]).toMatchObject([{ code: "ERR_PEER_LOST" }, ["read"]]);
-});
-
-test("over a plain stream, a server that ends its side without reading looks like one that has read", async () => {
-  const { port, accepted } = await accept();
-  const socket = connect(port, "127.0.0.1");
-  const client = connectStream(clientCalls, socket, { closeTimeoutMs: 1e6 });
-  const peer = await accepted;
-  await client.send({ type: "Note", key: "" });
-  socket.once("finish", () => peer.end());
-  await expect(client.close()).resolves.toBeUndefined();
 });

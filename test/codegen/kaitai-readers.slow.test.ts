@@ -97,19 +97,3 @@ test("readers give the texts, structs and unions that follow a flag", async () =
   };
   expect(frame).toMatchObject({ message: { body } });
 });
-
-// The next two tests show bugs of Kaitai Struct that the manual describes. They fail when a new version has fixed them.
-test("JavaScript's runtime misreads 64-bit numbers, without any generated code", () => {
-  const read = (hex: string) => (new KaitaiStream(Buffer.from(hex, "hex")) as { readS8be(): number }).readS8be();
-  // The right numbers are 1 - 2^32 and 2^53 + 1.
-  expect(read("ffffffff00000001")).toBe(1);
-  expect(read("0020000000000001")).toBe(2 ** 53);
-});
-
-test("the compiler leaves the parameters of a type out for Perl", async () => {
-  const inner = { params: [{ id: "outer", type: "s4" }], seq: [{ id: "data", size: "outer" }] };
-  const ksy = { meta: { id: "shelf" }, seq: [{ id: "inner", type: "inner(1234)" }], types: { inner } };
-  const sourceIn = async (target: string) => Object.values(await compiler.compile(target, ksy, null, false)).join("");
-  expect(await sourceIn("python")).toContain("1234");
-  expect(await sourceIn("perl")).not.toContain("1234");
-});

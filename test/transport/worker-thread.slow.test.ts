@@ -1,5 +1,4 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { Child } from "../support/child-process.ts";
 import { Stage } from "../support/interop.ts";
 
 const stage = new Stage();
@@ -25,15 +24,6 @@ test.each([
 ])("a worker thread may exit while zeromq %s", async (_activity, args) => {
   const child = stage.start("transport/busy-thread.child.ts", ...args);
   expect(await child.ended(), child.errors).toEqual({ code: 0, signal: null });
-});
-
-// Once this fails, a new version of the package has made the warning and its section of the manual needless.
-test.each([
-  ["without hawser", "bare-zeromq", []],
-  ["with a client", "worker-thread", ["zeromq", "client", "terminate"]],
-])("the package zeromq aborts the process if its thread is terminated, %s", async (_, program, args) => {
-  const child = new Child(`transport/${program}.child.ts`, args, 'ulimit -c 0; exec "$@"');
-  expect(await child.ended()).toEqual({ code: null, signal: "SIGABRT" });
 });
 
 test("a worker thread on zmtp can be terminated with open sockets, and does not warn", async () => {

@@ -1,19 +1,20 @@
-/** Faults that leave no trace in the bytes of a protocol without ids or counts. The manual says how a schema avoids them. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connectStream, connectZeromq, serveZeromq } from "hawser/calls";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { Dealer, Router, Proxy as ZeromqProxy } from "zeromq";
 import { runHawser } from "../support/run-hawser.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
+import { knownBug } from "./known-bug.ts";
 
 const schema = `protocol: shelf
 frame: { header: { length: length<u32>, kind: tag<u8> } }
 messages:
   client:
+    Note: { tag: 1 }
     Echo: { tag: 2, fields: { number: u8 } }
     Dump: { tag: 3 }
   server:
@@ -44,12 +45,22 @@ async function socketPair(): Promise<{ readonly near: Socket; readonly far: Sock
   return { near, far };
 }
 
-test("without match, a surplus answer that arrives after the next request counts as its answer", async () => {
+knownBug("crossing-close", "the server ends its side without reading", async () => {
+  const [{ clientCalls }, { near, far }] = [await generate(), await socketPair()];
+  const client: Untyped = connectStream(clientCalls, near, { closeTimeoutMs: 1e6 });
+  await client.send({ type: "Note" });
+  near.once("finish", () => far.end());
+  const error = await client.close().catch((thrown: unknown) => thrown);
+  return () => expect(error).toBeInstanceOf(Error);
+});
+
+knownBug("surplus-answer", "the server repeats its first answer", async () => {
   const [{ clientCalls, encodeServerMessage }, { near, far }] = [await generate(), await socketPair()];
   const client: Untyped = connectStream(clientCalls, near, { onError() {} });
   far.on("data", () => far.write(encodeServerMessage({ type: "Echoed", number: 1 }, 1)));
   await client.echo({ number: 1 });
-  expect(await client.echo({ number: 2 })).toEqual({ type: "Echoed", number: 1 });
+  const answer = await client.echo({ number: 2 }).catch(() => undefined);
+  return () => expect(answer?.number).not.toBe(1);
 });
 
 /** Runs libzmq's proxy in front of a server, and returns the proxy's address. */
@@ -66,7 +77,7 @@ async function proxyOf(address: string): Promise<string> {
   return ownAddress;
 }
 
-test("a loop gets only the answers that libzmq's proxy has not dropped at its high-water mark", async () => {
+knownBug("dropped-answers", "a proxy is at its high-water mark", async () => {
   const LINE_COUNT = 1_000;
   async function* dump() {
     for (let count = 0; count < LINE_COUNT; count++) yield { type: "Line", data: new Uint8Array(10_000) };
@@ -79,7 +90,8 @@ test("a loop gets only the answers that libzmq's proxy has not dropped at its hi
   dealer.connect(await proxyOf(router.lastEndpoint ?? ""));
   await using _server = serveZeromq(clientCalls, router, { dump, echo() {} } as Untyped);
   await using client: Untyped = connectZeromq(clientCalls, dealer);
-  const answers = await Readable.from(client.dump({})).toArray();
-  expect(answers.at(-1)).toEqual({ type: "End" });
-  expect(answers.length).toBeLessThan(LINE_COUNT);
+  const answers: unknown[] = await Readable.from(client.dump({}))
+    .toArray()
+    .catch(() => []);
+  return () => expect([LINE_COUNT + 1, 0]).toContainEqual(answers.length);
 });
