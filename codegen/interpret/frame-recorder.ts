@@ -36,6 +36,22 @@ export interface WrittenPart {
   readonly owner: string | undefined;
 }
 
+/** Bytes that a length or a checksum covers, as offsets from the start of the frame. */
+export interface WrittenRegion {
+  /** The path of the value that has the length; empty for the frame. */
+  readonly id: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Other bytes for the end of a region, with which its lengths and checksums are then computed. */
+export interface RegionEdit {
+  /** The index of the region. */
+  readonly region: number;
+  readonly removedCount: number;
+  readonly added: Uint8Array;
+}
+
 /** Writes the bits of a frame, and records what they are. */
 export class FrameRecorder extends BitWriter {
   readonly parts: WrittenPart[] = [];
@@ -43,6 +59,9 @@ export class FrameRecorder extends BitWriter {
   readonly stretchable: number[] = [];
   /** The index of the part whose number gets those bytes. */
   overlongPart: number | undefined;
+  /** Each region comes before those that contain it. */
+  readonly regions: WrittenRegion[] = [];
+  edit: RegionEdit | undefined;
   /** The path of the value that is being written. */
   id = "";
   /** The step of that value. */
@@ -80,6 +99,17 @@ export class FrameRecorder extends BitWriter {
     this.truncate(end);
     const parts = this.parts.splice(this.parts.findLastIndex(({ bit, bitCount }) => bit + bitCount <= end * 8) + 1);
     for (const part of parts) if (part.bit < end * 8) this.parts.push({ ...part, bitCount: end * 8 - part.bit });
+  }
+
+  /** Call this after the last byte of a region, and before its length or checksum is computed. */
+  endRegion(start: number): void {
+    if (this.bit % 8 !== 0) return;
+    const { edit } = this;
+    if (edit?.region === this.regions.length) {
+      this.truncate(Math.max(start, this.byte - edit.removedCount));
+      this.put(edit.added);
+    }
+    this.regions.push({ id: this.id, start, end: this.byte });
   }
 
   part(kind: PartKind, write: () => void): void {

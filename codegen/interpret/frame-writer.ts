@@ -22,7 +22,13 @@ import { paddedMessages, shortestFormMax, unionFor } from "../model/nested-paddi
 import { unscaledNumber, unusedNumber } from "../model/unused-lengths.ts";
 import { bytesOf, recordOf, required } from "./expected-values.ts";
 import { bytesOfText, constantOf } from "./forms.ts";
-import { FrameRecorder, type PartKind, type WrittenPart } from "./frame-recorder.ts";
+import {
+  FrameRecorder,
+  type PartKind,
+  type RegionEdit,
+  type WrittenPart,
+  type WrittenRegion,
+} from "./frame-recorder.ts";
 import { checksum, type OwnFunctions, ownType } from "./functions.ts";
 import { chosenBy, deciding, isAnnounced, type Known, knownAs, outerEntries } from "./names.ts";
 import { Nesting } from "./nesting.ts";
@@ -36,6 +42,7 @@ export interface WritingContext {
   readonly functions: OwnFunctions;
   /** The index of a part whose number is written in more bytes than it needs. */
   readonly overlongPart?: number | undefined;
+  readonly edit?: RegionEdit | undefined;
 }
 
 /**
@@ -77,10 +84,11 @@ export class FrameWriter {
   /** How many nested messages with padding have been written. */
   #paddedNested = 0;
 
-  constructor({ version, family, functions, overlongPart }: WritingContext, known: readonly Computed[]) {
+  constructor({ version, family, functions, overlongPart, edit }: WritingContext, known: readonly Computed[]) {
     this.#version = version;
     this.#out = new FrameRecorder(version.packing === "bit");
     this.#out.overlongPart = overlongPart;
+    this.#out.edit = edit;
     this.#family = family;
     this.#functions = functions;
     this.#known = known;
@@ -93,6 +101,10 @@ export class FrameWriter {
 
   get stretchable(): readonly number[] {
     return this.#out.stretchable;
+  }
+
+  get regions(): readonly WrittenRegion[] {
+    return this.#out.regions;
   }
 
   bytes(): Uint8Array {
@@ -263,6 +275,7 @@ export class FrameWriter {
       const { least, unit } = keptBytes(scope);
       this.#out.dropZeros(start, least, unit);
     }
+    this.#out.endRegion(start);
     const count = this.#out.byte - start;
     if (number !== undefined && extent.kind === "prefix")
       this.#setNumber(number, this.#unmoved(extent.number, this.#scaled(count, extent.scale), padded));
@@ -342,6 +355,7 @@ export class FrameWriter {
     const number = extent.kind === "prefix" ? this.#reserve("length", extent.number) : undefined;
     const start = this.#out.byte;
     write();
+    this.#out.endRegion(start);
     const count = this.#out.byte - start;
     if (number !== undefined && extent.kind === "prefix") this.#setNumber(number, this.#scaled(count, extent.scale));
     else this.#writeSize("length", extent, count, sources);
@@ -394,6 +408,7 @@ export class FrameWriter {
 
   #sequence({ type, parts }: SequenceStep, value: ValueRecord, sources: Sources): void {
     const atEnd: (() => void)[] = [];
+    const start = this.#out.byte;
     if (type !== undefined || sources.parts.length === 0) sources.parts = parts;
     for (const part of parts) {
       if (part.step.kind === "lacking") continue;
@@ -411,6 +426,7 @@ export class FrameWriter {
           else this.#property(part, value[name], sources);
         });
     }
+    if (atEnd.length > 0) this.#out.endRegion(start);
     for (const finish of atEnd) finish();
   }
 

@@ -1,5 +1,5 @@
 import type { VersionModel } from "../model/model.ts";
-import type { WrittenPart } from "./frame-recorder.ts";
+import type { RegionEdit, WrittenPart, WrittenRegion } from "./frame-recorder.ts";
 import { type Computed, FrameWriter, type WritingContext } from "./frame-writer.ts";
 import type { OwnFunctions } from "./functions.ts";
 import { NotEncodable } from "./number-form.ts";
@@ -11,6 +11,7 @@ export interface WrittenFrame {
   readonly parts: readonly WrittenPart[];
   /** The indexes of the parts with a number that decoders also accept in more bytes. */
   readonly stretchable: readonly number[];
+  readonly regions: readonly WrittenRegion[];
 }
 
 /**
@@ -28,6 +29,18 @@ export function writeFrame(
 ): WrittenFrame {
   const context = { version, family: familyOf(version, family), functions, overlongPart };
   return settled(context, (writer) => writer.frame(value, ignored));
+}
+
+/** The bytes of a frame after an edit of one of its `regions`, with lengths and checksums that fit. Throws NotEncodable. */
+export function writeEdited(
+  version: VersionModel,
+  family: string,
+  value: ValueRecord,
+  functions: OwnFunctions,
+  edit: RegionEdit,
+): Uint8Array {
+  const context = { version, family: familyOf(version, family), functions, edit };
+  return settled(context, (writer) => writer.frame(value)).bytes;
 }
 
 /** The bytes of a message inside another one: its tag and its fields. */
@@ -51,7 +64,7 @@ function settled(context: WritingContext, write: (writer: FrameWriter) => void):
     write(writer);
     const computed = writer.computed();
     if (textOf(computed) === textOf(known))
-      return { bytes: writer.bytes(), parts: writer.parts, stretchable: writer.stretchable };
+      return { bytes: writer.bytes(), parts: writer.parts, stretchable: writer.stretchable, regions: writer.regions };
     known = computed;
   }
   throw new NotEncodable("its lengths and checksums depend on one another");

@@ -54,6 +54,38 @@ describe("a type that contains itself has vectors at and beyond its depth", () =
   });
 });
 
+describe("a defect also has a vector whose lengths and checksums fit", () => {
+  const insideOf = (...args: Parameters<typeof vectorsOf>) =>
+    Object.fromEntries(Object.entries(vectorsOf(...args)).filter(([id]) => id.endsWith("-inside")));
+  const number = "{ type: u16, example: 258 }";
+
+  test.each([
+    ["u8", "010101", "0103010200"],
+    ["u8+2", "010301", "0105010200"],
+  ])("behind a length<%s> in the header", (length, truncated, trailing) => {
+    expect(insideOf("", number, `{ head: { kind: tag<u8>, length: "length<${length}>" } }`)).toMatchObject({
+      ".value/truncated-value-inside": truncated,
+      "/trailing-inside": trailing,
+    });
+  });
+
+  test("in a struct with its own length", () => {
+    expect(insideOf(`Box: { struct: { size: ${number} } }`, '"sized<u8, Box>"')).toEqual({
+      ".value.size/truncated-value-inside": "010101",
+      ".value/trailing-inside": "0103010200",
+    });
+  });
+
+  test("before a checksum", () => {
+    const frame = '{ head: { kind: tag<u8> }, tail: { sum: "check<u16le, crc-16/modbus, kind>" } }';
+    expect(insideOf("", "bool", frame)).toMatchObject({ ".value/bool-inside": "010281e1" });
+  });
+
+  test("unless the frame has none", () => {
+    expect(insideOf("", number)).toEqual({});
+  });
+});
+
 describe("a number has a vector with needless bytes", () => {
   const overlongOf = (...args: Parameters<typeof vectorsOf>) =>
     Object.fromEntries(Object.entries(vectorsOf(...args)).filter(([id]) => id.includes("/overlong-")));

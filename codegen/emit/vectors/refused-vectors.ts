@@ -18,6 +18,7 @@ import {
   withSignBit,
 } from "./damaged-frames.ts";
 import { deepMessages } from "./deep-messages.ts";
+import { damagedInside, trailingInside } from "./inner-damage.ts";
 import { NestedMessages, tagBytes } from "./nested-messages.ts";
 import { type RefusalRule, refusalRules } from "./refusal-rules.ts";
 import { longestSampleSize, sampleSizeMax } from "./sample-values.ts";
@@ -173,20 +174,27 @@ class RefusedVectors {
     const frame = example && encoded(this.#source, family, example.value);
     if (example === undefined || frame === undefined) return [];
     const cases = this.#cases.ofMessage(message, example.value);
-    const frames = [frame, ...cases.flatMap(({ value }) => encoded(this.#source, family, value) ?? [])];
+    const intact = { family, value: example.value, frame };
+    const others = cases.flatMap(({ value }) => {
+      const other = encoded(this.#source, family, value);
+      return other === undefined ? [] : [{ family, value, frame: other }];
+    });
     const seen = new Set<string>();
-    const parts = frames.flatMap((one) => {
-      return one.parts.slice(headerLength(one)).flatMap((part) => {
+    const parts = [intact, ...others].flatMap((whole) => {
+      return whole.frame.parts.slice(headerLength(whole.frame)).flatMap((part) => {
         const key = `${part.kind} ${part.id}`;
         if (seen.has(key) || !this.#homes.isHome(message, part.owner)) return [];
         seen.add(key);
-        return [{ whole: one, part }];
+        return [{ whole, part }];
       });
     });
-    const damaged = parts.flatMap(({ whole, part }) => damagedFrames(whole, part, version));
-    const misread = [
-      ...parts.flatMap(({ whole, part }) => tooWideFrames(whole, part, version)),
-      ...this.#signedCounts(message, example.value),
+    const withParts = (damage: typeof damagedFrames) =>
+      parts.flatMap(({ whole, part }) => damage(whole.frame, part, version).map((one) => ({ ...one, whole, part })));
+    const [damaged, tooWide] = [withParts(damagedFrames).filter(isFirst()), withParts(tooWideFrames)];
+    const misread = [...tooWide, ...this.#signedCounts(message, example.value)];
+    const inside = [
+      ...[...damaged, ...tooWide].flatMap((one) => damagedInside(this.#source, one.whole, one.part, one)),
+      ...trailingInside(this.#source, intact),
     ];
     const values = [
       ...this.#broken.ofMessage(message, example.value),
@@ -206,7 +214,7 @@ class RefusedVectors {
       note: "A byte after the last field.",
     };
     const dependent = [...this.#unused(message, example.value), ...this.#withoutCase(message, frame)];
-    return [...damaged.filter(isFirst()), ...broken, ...dependent, trailing, ...misread].map((one) => ({
+    return [...damaged, ...broken, ...dependent, trailing, ...misread, ...inside].map((one) => ({
       ...one,
       id: `.${message.name}${one.id}`,
     }));
