@@ -4,6 +4,7 @@ import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { deferred } from "../shell/deferred.ts";
 import { nextTurn } from "../shell/next-turn.ts";
 import type { Failure } from "./core/client-core.ts";
+import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
 import type { Link, LinkEvents, OpenLink } from "./link.ts";
 
@@ -131,6 +132,12 @@ export class Dialer {
     });
     const attempt: Attempt = { link, startedAt: performance.now(), isUsable: true, hasEnded: false, cause: undefined };
     this.#attempt = attempt;
+    if (!this.#settings.reconnects) return;
+    // A proxy can accept a connection and never answer. Nothing has been sent, so the calls can wait for another one.
+    const { flowConnectTimeoutMs } = limits;
+    this.#timer = setTimeout(() => {
+      if (!link.isEstablished()) lose(undefined, `no connection within ${flowConnectTimeoutMs} ms`);
+    }, flowConnectTimeoutMs);
   }
 
   /** The report tells the program that the server has forgotten what it knew about the connection, such as a subscription. */

@@ -4,24 +4,25 @@ import type { TypedMessage } from "../../runtime/calls/core/flows.ts";
 import { limits } from "../../runtime/calls/core/limits.ts";
 import { clientCalls } from "./generated/shelf/calls.ts";
 
+const lone = { version: 2, inFlightMax: 4, waitingMax: 1, lostAfterMs: 50, reconnects: false, hidesConnections: false };
+const idleEffects = {
+  canWrite: () => true,
+  write() {},
+  wasEstablished: () => true,
+  setReading: () => false,
+  unclaimed: () => true,
+  wake() {},
+  report() {},
+  release() {},
+};
+
 function loneClient(lateAnswerMs: number, hidesConnections = false) {
   const events: string[] = [];
-  const settings = {
-    version: 2,
-    inFlightMax: 4,
-    waitingMax: 1,
-    lateAnswerMs,
-    lostAfterMs: 50,
-    reconnects: false,
-    hidesConnections,
-  };
+  const settings = { ...lone, lateAnswerMs, hidesConnections };
   const core: ClientCore = new ClientCore(clientCalls, settings, {
-    canWrite: () => true,
+    ...idleEffects,
     write: () => events.push("write"),
-    wasEstablished: () => true,
-    setReading: () => false,
     unclaimed: ({ type }) => events.push(`unclaimed ${type}`) > 0,
-    wake: () => {},
     report: ({ code }) => events.push(code),
     release: (_, unconfirmed) => events.push(unconfirmed === 0 ? "close" : `${unconfirmed} in doubt`),
   });
@@ -44,6 +45,37 @@ test("lateAnswerMs frees the id of an answer that never comes", () => {
   expect([events.length, core.nextDeadline]).toEqual([1, 15]);
   core.deadline(15);
   expect(events).toEqual(["write", "write"]);
+});
+
+test.each([
+  ["has no loop, and has held up another call", false, true, ["pause", "Take fails", "List fails", "resume"]],
+  ["has no loop yet, and holds up nothing", false, false, ["pause"]],
+  ["has a slow loop", true, true, ["pause", "Take fails"]],
+])("a call with unread answers that %s", (_, hasLoop, hasOther, expected) => {
+  const events: string[] = [];
+  const settings = { ...lone, waitingMax: 2, lateAnswerMs: Number.POSITIVE_INFINITY };
+  const core = new ClientCore(clientCalls, settings, {
+    ...idleEffects,
+    setReading: (isReading) => events.push(isReading ? "resume" : "pause") > 0,
+  });
+  const start = (type: string, id: number, timeoutMs: number) => {
+    const flow = clientCalls.flows.findLast(({ ask }) => ask === type);
+    const call = {
+      flow,
+      message: { type, id, key: "k", count: 9, size: 0 },
+      timeoutMs,
+      resolve() {},
+      reject: () => events.push(`${type} fails`),
+    };
+    core.start(call, 0);
+    return call;
+  };
+  const list = start("List", 1, 20);
+  if (hasOther) start("Take", 2, 10);
+  core.receive({ type: "Entry", id: 1 } as TypedMessage, 2 * limits.flowUnreadBytesMax, 0);
+  if (hasLoop) core.taken(list, 1, 0);
+  for (const now of [10, 20, 40, 60]) core.deadline(now);
+  expect(events).toEqual(expected);
 });
 
 test("an answer of another flow does not end a call with its id", () => {

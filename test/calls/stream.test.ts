@@ -3,10 +3,12 @@ import { connect, type Socket } from "node:net";
 import { Duplex, PassThrough } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
+import { connect as connectTls } from "node:tls";
 import { connectStream, connectTransport, type PeerError, serveStream, serveTransport } from "hawser/calls";
 import { createMemoryTransport } from "hawser/transport/memory";
 import { expect, onTestFinished, test } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { until } from "../support/until.ts";
 import type { ServerOptions } from "./connections.ts";
 import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
@@ -361,4 +363,24 @@ test("a refuse that rejects is reported, and ends no process", async () => {
   await using client = connectStream(clientCalls, dial());
   await expect(client.take({ key: "" })).rejects.toMatchObject({ code: "ERR_DISCONNECTED" });
   expect(reports).toHaveLength(2);
+});
+
+test("a client that reconnects gives up a handshake that hangs, and keeps a connection that is only idle", async () => {
+  useLimits({ flowConnectTimeoutMs: 300 });
+  const silentPort = await listen((socket) => void socket.on("error", () => {}));
+  const { dial } = await serve();
+  const [reports, sockets]: [string[], Socket[]] = [[], []];
+  const open = () => {
+    sockets.push(sockets.length === 0 ? connectTls(silentPort, "127.0.0.1") : dial());
+    return sockets.at(-1)!;
+  };
+  await using client = connectStream(clientCalls, open, {
+    reconnect: true,
+    onError: ({ message }) => reports.push(message),
+  });
+  expect((await client.sum()).total).toBe(2);
+  expect(reports[0]).toContain("no connection within 300 ms");
+  const connected = sockets.length;
+  await sleep(400);
+  expect([(await client.sum()).total, sockets.length]).toEqual([2, connected]);
 });

@@ -67,6 +67,8 @@ interface Progress {
   oneWayBefore: number;
   /** The size of the offered answers that the program has not taken. */
   unreadBytes: number;
+  /** Whether the program has taken an answer. */
+  hasLoop: boolean;
   /** The size of the request, once it is sent. */
   bytes: number;
   /** When the call times out, or when the id of an abandoned or lost call becomes free. */
@@ -104,6 +106,8 @@ export class ClientCore {
   #started = 0;
   #unreadBytes = 0;
   #isPaused = false;
+  /** Whether a call has timed out during the present pause. */
+  #hasPauseFailedCall = false;
   #sentBytes = 0;
   #oneWaySent = 0;
   #oneWayArrived = 0;
@@ -151,6 +155,7 @@ export class ClientCore {
       lostAt: Number.POSITIVE_INFINITY,
       bytes: 0,
       unreadBytes: 0,
+      hasLoop: false,
       dueAt,
     };
     call.progress = this.#progress.add(progress);
@@ -188,6 +193,7 @@ export class ClientCore {
     const progress = call.progress?.item;
     if (progress?.state !== "sent") return;
     this.#countUnread(progress, -bytes);
+    progress.hasLoop = true;
     progress.dueAt = now + call.timeoutMs;
   }
 
@@ -298,7 +304,9 @@ export class ClientCore {
     progress.unreadBytes += bytes;
     this.#unreadBytes += bytes;
     const isFull = this.#unreadBytes > limits.flowUnreadBytesMax;
-    if (isFull !== this.#isPaused && this.#effects.setReading(!isFull)) this.#isPaused = isFull;
+    if (isFull === this.#isPaused || !this.#effects.setReading(!isFull)) return;
+    this.#isPaused = isFull;
+    this.#hasPauseFailedCall = false;
   }
 
   #passOn(message: TypedMessage): void {
@@ -334,9 +342,7 @@ export class ClientCore {
         this.#forget(progress);
         return;
       }
-      // The time limit is for the server, and not for a slow loop of the program.
-      if (progress.unreadBytes > 0) progress.dueAt = now + progress.call.timeoutMs;
-      else this.#giveUp(progress, { code: "ERR_TIMEOUT", reason: this.#timeoutReason(progress) }, now);
+      this.#timeOut(progress, now);
     }
     if (progress.state === "abandoned" && progress.lostAt <= now) {
       this.#move(progress, "lost");
@@ -344,6 +350,20 @@ export class ClientCore {
       progress.bytes = 0;
     }
     if (progress.call.progress !== undefined) this.#schedule(progress);
+  }
+
+  #timeOut(progress: Progress, now: number): void {
+    if (progress.unreadBytes === 0) {
+      this.#hasPauseFailedCall = this.#isPaused;
+      this.#giveUp(progress, { code: "ERR_TIMEOUT", reason: this.#timeoutReason(progress) }, now);
+    } else if (this.#isPaused && this.#hasPauseFailedCall && !progress.hasLoop) {
+      // A program that has thrown before its loop would otherwise block the connection for ever.
+      const reason = "no loop has started to take its answers, and they have held up other calls";
+      this.#giveUp(progress, { code: "ERR_TIMEOUT", reason }, now);
+    } else {
+      // The time limit is for the server, and not for a slow loop of the program.
+      progress.dueAt = now + progress.call.timeoutMs;
+    }
   }
 
   #schedule({ state, dueAt, lostAt }: Progress): void {

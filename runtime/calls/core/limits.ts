@@ -2,6 +2,8 @@
 export class CallLimits {
   /** @internal How long a call may take, including its wait to be sent. */
   readonly flowTimeoutMs: number = 30_000;
+  /** @internal How long a client with `reconnect` waits for a connection and its handshake, before it tries another one. */
+  readonly flowConnectTimeoutMs: number = 20_000;
   /** @internal Calls that a client has sent, and handlers that a server runs. They are equal so that no request waits in a server. */
   readonly flowInFlightMax: number = 256;
   /** @internal Bytes of unanswered requests from which a client waits. It is half of `flowQueueBytesMax`, so a server does not drop it. */
