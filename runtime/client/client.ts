@@ -22,6 +22,7 @@ import { ClientSession } from "../protocol/client/client-session.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import type { VersionedParts } from "../protocol/client/schema-fit.ts";
 import { InvalidArgumentError, RequestError, SessionError } from "../protocol/shared/errors.ts";
+import { isLongBatch } from "../protocol/shared/frame-draft.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
 import { unhandled } from "../protocol/shared/unhandled.ts";
@@ -607,6 +608,10 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       else if (message.type === "CloseSession") console.warn(error);
       // The session must not be interrupted in the effects of this step.
       else inMicrotask(() => this.#step({ type: "unsent", message, problem: (error as Error).message }));
+      return;
+    }
+    if (message.type === "Batch" && isLongBatch(frame)) {
+      for (const item of message.items) this.#send(connection, item, version);
       return;
     }
     if (connection === this.#connection) this.#telemetry?.traffic.sent(frame);

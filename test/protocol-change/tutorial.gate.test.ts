@@ -108,7 +108,20 @@ test("npm run codegen refuses a new field without since", () => {
   expect(node("cli/project/generate.ts")).toEqual({ status: 1, printed: expect.stringContaining("C001") });
 });
 
-// This test comes last, because it leaves other generated code behind.
+// These tests come last, because they leave other generated code behind.
+test("messages whose new fields would make their batch too long are sent alone", () => {
+  const field = `echo: { type: bytes<u32>?, since: ${newestVersion + 1}, ignorable: true, doc: "An echo." }`;
+  edit("schema/messages.yaml", (text) =>
+    text.replace(/(\n {4}(?:Query|QueryResponse):\n(?:.+\n)+)/g, `$1        ${field}\n`),
+  );
+  const withEcho = "$& echo: new Uint8Array(20_000),";
+  edit("runtime/protocol/client/pending-calls.ts", (text) => text.replace('{ type: "Query",', withEcho));
+  edit("runtime/protocol/server/session-requests.ts", (text) => text.replace('type: "QueryResponse",', withEcho));
+  const generated = node("cli/project/generate.ts");
+  expect(generated.status, generated.printed).toBe(0);
+  expect(node("test/protocol-change/long-fields.child.ts")).toEqual({ status: 0, printed: "200 answers\n" });
+});
+
 test("a field that the peer's version lacks fails its message, and ends neither side", () => {
   const field = `hint: { type: u32?, since: ${newestVersion + 1}, example: 1, doc: "A hint." }`;
   edit("schema/messages.yaml", (text) =>

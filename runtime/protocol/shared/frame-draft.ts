@@ -35,6 +35,14 @@ export class FrameDraft<Message> {
 }
 
 /**
+ * Whether the frame of a batch is longer than its estimate allows, so that its messages must be sent alone. The estimates below do not
+ * know a field that a change of the protocol has added.
+ */
+export function isLongBatch(frame: Uint8Array): boolean {
+  return frame.length > limits.frameMessageBytesMax;
+}
+
+/**
  * The approximate length of a client's message in a batch; `undefined` for a message that must be sent alone. Handshakes
  * are sent alone because they set the version of later frames. Messages that end a session are sent alone because
  * nothing follows them.

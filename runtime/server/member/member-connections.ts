@@ -7,6 +7,7 @@ import type { Gate } from "../../access/gate.ts";
 import { untransferable } from "../../engine/untransferable.ts";
 import type { MemberEffect, MemberEvent, MemberState } from "../../protocol/member/member-events.ts";
 import { accountKey } from "../../protocol/server/client-accounts.ts";
+import { isLongBatch } from "../../protocol/shared/frame-draft.ts";
 import { requestHeadOf } from "../../protocol/shared/message-head.ts";
 import { Traffic } from "../../shell/traffic.ts";
 import type { ClientIdentity, Listener, ListenerHandlers, LongFrame, RoutingId } from "../../transport/transport.ts";
@@ -73,6 +74,10 @@ export class MemberConnections {
   send({ connectionId, message, version }: MemberEffect & { readonly type: "send" }): void {
     const frame = this.#encoder.encode(message, version);
     if (frame === undefined) return;
+    if (message.type === "Batch" && isLongBatch(frame)) {
+      for (const item of message.items) this.send({ type: "send", connectionId, message: item, version });
+      return;
+    }
     this.traffic.sent(frame);
     this.listener?.send(connectionId, frame);
     this.#sendBacklogs.sent(frame.length);

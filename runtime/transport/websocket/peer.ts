@@ -6,7 +6,7 @@ import { limits as socketLimits } from "../sockets/limits.ts";
 import { FrameProgress, Heartbeat, Receipts } from "../sockets/liveness.ts";
 import { ReadingTurns } from "../sockets/reading-turns.ts";
 import { takenBytes } from "../sockets/taken-bytes.ts";
-import { closeCodes, pieceBytes, piecesProtocol } from "./subprotocol.ts";
+import { serverCloseCodes, pieceBytes, piecesProtocol } from "./subprotocol.ts";
 
 /** Callbacks of a peer. None is called after `lost` or `finish`. */
 export interface PeerHandlers {
@@ -169,7 +169,7 @@ export class Peer {
     this.#hasCompleted = true;
     if (this.#phase !== "open" || this.#socket.readyState !== this.#socket.OPEN) return;
     if (!isBinary) {
-      this.#socket.close(closeCodes.notBinary, "hawser's frames are binary");
+      this.#socket.close(serverCloseCodes.notBinary, "hawser's frames are binary");
       this.#handlers.broke?.("the peer sent a text, and frames are binary");
     } else if (this.#isYielding) this.#yielded.push(frame);
     else this.#deliver(frame);

@@ -36,13 +36,14 @@ export function tokenAmong(protocols: readonly string[]): string {
  * Close codes of RFC 6455, section 7.4, and one for applications. They are used because a page can see a close code but not
  * an HTTP status.
  */
-export const closeCodes = {
-  done: 1000,
+export const closeCodes = { done: 1000, unauthorized: 4401 } as const;
+
+/** A page needs no name for these. */
+export const serverCloseCodes = {
   stopping: 1001,
   notBinary: 1003,
   /** The client may connect again at once, with a new token if it needs one. */
   tryLater: 1013,
-  unauthorized: 4401,
 } as const;
 
 /** The reason of a close after which a new token will help. */
