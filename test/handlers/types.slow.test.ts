@@ -124,6 +124,29 @@ test("a spread that drops a field compiles only without strict", () => {
   ]);
 });
 
+test("patch refuses a value that has none of the row's fields", () => {
+  const program = `
+import { service } from "./server.ts";
+
+declare const parsed: { success: true; data: { comment: string } } | { success: false; error: Error };
+service({
+  commands: {
+    Add(args, { id, tables: { notes } }) {
+      notes.patch(id, args);
+      notes.patch(id, {});
+      // @ts-expect-error
+      notes.patch(id, Promise.resolve(args));
+      // @ts-expect-error
+      notes.patch(id, parsed);
+    },
+    AddNote() {},
+    Pin() {},
+  },
+});
+`;
+  expect(compilerErrors(NOTES, program)).toBe("");
+});
+
 function compilerErrors(schema: string, program: string): string {
   const folder = writeService(schema);
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -186,6 +186,7 @@ export type EditableTables<Types extends ServiceTypes> = {
   }[StrictOf<Types>];
 };
 
+// Without `object`, the compiler would infer no names from a value that shares no field with the row, such as a promise.
 export interface Edits<Row, Key extends readonly unknown[]> {
   /** Adds a row. Throws like `put`, and `DuplicateError` with an empty `index` if there is a row with its key. */
   insert(row: { readonly [Name in keyof Row as Name & string]: Row[Name] }): void;
@@ -193,7 +194,7 @@ export interface Edits<Row, Key extends readonly unknown[]> {
    * Changes some fields of the row with this key, and returns the new row. `undefined` keeps a field, and `null` clears an
    * optional one. A record or a list is replaced as a whole. Throws like `put`, and refuses the call if there is no such row.
    */
-  patch<Given extends Changes<Row>>(...keyAndChanges: [...Key, Given & OnlyFieldsOf<Row, Given>]): Row;
+  patch<Given extends Changes<Row> & object>(...keyAndChanges: [...Key, Given & OnlyFieldsOf<Row, Given>]): Row;
 }
 
 export interface StrictEdits<Row, Key extends readonly unknown[]> extends Edits<Row, Key> {
