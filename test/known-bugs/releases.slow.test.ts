@@ -70,6 +70,17 @@ knownBug("placeholder", "an old caller reads a field that a migration has replac
   return () => expect([ITEM, undefined]).toContainEqual(item);
 });
 
+knownBug("gained-migration", "a draft is deployed, and then gets a migration", async () => {
+  const { project, deploy, get } = await openShop(schemaIn("edition: 1"));
+  project.edit("euros: Euros", "euros: Euros, cents: Cents?");
+  await deploy();
+  await project.edit(...MIGRATED).release();
+  const fill = (item: Untyped) => ({ ...item, cents: item.euros * 100 });
+  if (await refusalOf(deploy({ migrations: { scale: fill } }))) return () => {};
+  const item = await get(2);
+  return () => expect(item.cents).toBe(500);
+});
+
 knownBug("retried-answer", "a newer caller retries after a migration has replaced the field", async () => {
   const { project, deploy, addOnce } = await openShop(schemaIn("edition: 2"));
   await project.edit(...REPLACED).release();

@@ -3,7 +3,7 @@ import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
-import type { Untyped } from "../support/short-project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { twoReleases, warningsIn } from "../support/two-releases.ts";
 
 const schema = `service: club
@@ -72,6 +72,8 @@ test("in edition 2 a step confirms each row that loses a value, whatever else it
   expect(confirmed.cards.get(1).label).toBe("Ann");
   const put = (row: Untyped, { tables }: Untyped) => void (row.name && tables.members.put({ ...row, first: row.name }));
   expect((await upgrade(put)).members.get(1).first).toBe("Ann");
+  const twice = (row: Untyped, context: Untyped) => put(row, context) ?? { ...row, first: row.name };
+  expect((await upgrade(twice)).members.get(1).first).toBe("Ann");
   const deleted = await upgrade(({ id }: Untyped, { tables }: Untyped) => void tables.members.delete(id));
   expect(deleted.members.size).toBe(0);
 });
@@ -81,6 +83,74 @@ test("in edition 2 that also holds if the value belongs in a field that exists, 
   const forgetful = (row: Untyped) => void { ...row, places: [{ city: row.name }] };
   await expect(upgrade(forgetful)).rejects.toThrow("returns nothing for a row whose name would be deleted");
   expect((await upgrade({ down: (row: Untyped) => row })).members.size).toBe(2);
+});
+
+test("in edition 2 a step cannot lose its own change", async () => {
+  const upgrade = await upgrader("members", "edition: 2", ["name: string?", "name: string?, first: string?"]);
+  const assigning = (row: Untyped) => void Object.assign(row, { first: row.name });
+  await expect(upgrade(assigning)).rejects.toThrow("changes its argument and returns nothing");
+  const patch = ({ id, name }: Untyped, { tables }: Untyped) => tables.members.patch(id, { first: name });
+  const outdated = (row: Untyped, context: Untyped) => patch(row, context) && row;
+  await expect(upgrade(outdated)).rejects.toThrow("writes first, and then returns the row with the former value");
+
+  const correct = [
+    patch,
+    (row: Untyped) => Object.assign(row, { first: row.name }),
+    (row: Untyped, { tables }: Untyped) => void tables.members.put(Object.assign(row, { first: row.name })),
+    (row: Untyped, context: Untyped) => ({ ...patch(row, context), places: [] }),
+  ];
+  for (const step of correct) expect((await upgrade(step)).members.get(1).first).toBe("Ann");
+  expect((await upgrade(() => {})).members.get(1).first).toBeUndefined();
+});
+
+test("in edition 2 a step that uses the rows of a removed table must store something", async () => {
+  const removed = [
+    "  cards: { fields: { id: id, label: string? } }\n",
+    "",
+    "name: string?",
+    "name: string?, label: string?",
+  ];
+  const { second } = await twoReleases(`${schema}edition: 2`, ...removed, ...declared());
+  async function upgrade(split: unknown, cards: readonly object[]) {
+    const make = () => second.service({ ...handlers, migrations: { split } }, { upgrade: "manual" });
+    const machine: Untyped = await testService(make, {
+      version: 1,
+      rows: { members: [ann, { id: 2, places: [] }], cards },
+    });
+    await machine.upgrade(2);
+    return machine.tables.members.get(2).label;
+  }
+  const labelled = (row: Untyped, { tables }: Untyped) => {
+    const card = tables.cards.get(row.id);
+    return card && { ...row, label: card.label };
+  };
+  const forgetful = (row: Untyped, context: Untyped) => void labelled(row, context);
+  const cards = [{ id: 2, label: "gold" }];
+  await expect(upgrade(forgetful, cards)).rejects.toThrow("migrations.split uses cards, whose rows would be deleted");
+  expect(await upgrade(labelled, cards)).toBe("gold");
+  expect(await upgrade(labelled, [])).toBeUndefined();
+});
+
+test("in edition 2 a store that has run a draft refuses a migration that the draft has gained, until it has a release of its own", async () => {
+  const [project, deployment] = [await Project.released(`${schema}edition: 2\n`), new Deployment()];
+  async function deploy(more: object = {}) {
+    const { service, api } = await project.build();
+    await deployment.deploy(service({ ...handlers, ...more }), { api });
+  }
+  const migrations = { split: (row: Untyped) => ({ ...row, first: row.name }) };
+  await deploy();
+  await post(`${deployment.url}/commands/Add`, { id: 1 });
+  project.edit("name: string?", "name: string?, first: string?");
+  await deploy();
+  project.edit(...declared());
+  await expect(deploy({ migrations })).rejects.toThrow("release 2 has gained the migration split");
+  await project.release();
+  await expect(deploy({ migrations })).rejects.toThrow("hawser recover --discard-later");
+
+  expect(await project.run("recover", deployment.directory, "--discard-later")).toMatchObject({ exitCode: 0 });
+  expect(await project.release()).toContain("Release 3");
+  await deploy({ migrations });
+  expect((await post(`${deployment.url}/queries/v3/Get`, {})).body).toMatchObject({ text: "Ann" });
 });
 
 test("fills says that a new field replaces nothing, and the dry run holds the step to it", async () => {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { rulesOf } from "../../release/rules.ts";
 import { converted } from "../../wire/json/converted-values.ts";
 import type { JsonField, JsonRecordShape, JsonShapes } from "../../wire/json/shapes.ts";
@@ -11,17 +12,19 @@ import type { TreeKey } from "../tables/keys.ts";
 import type { Row } from "../tables/stored-table.ts";
 import { fieldsIn } from "../unfilled/new-fields.ts";
 import { ACCEPT_LOSS } from "../upgrades/row-fit.ts";
+import { watched } from "./watched-tables.ts";
 
-/** In a dry run, the context of a step has a function under this key. The short form gives it the author's result. */
-export const ON_RESULT: unique symbol = Symbol("onResult");
+/** In a dry run, the context of a step has a function under this key. The short form lets it call the author's function. */
+export const CHECKED_CALL: unique symbol = Symbol("checkedCall");
 
 export interface CheckedContext extends Context {
-  readonly [ON_RESULT]?: (given: Row, result: unknown) => void;
+  /** `argument` is the row as the author gets it. */
+  readonly [CHECKED_CALL]?: (given: Row, argument: Row, call: () => unknown) => unknown;
 }
 
 /**
- * Finds two slips in a migration step that compile, and that leave valid rows without their values: a misspelt field, which
- * the encoder ignores, and a missing `return`. Only a dry run looks for them, because older logs have such steps.
+ * Finds slips in a migration step that compile, and that leave valid rows without their values: a misspelt field, which
+ * the encoder ignores, and a missing or outdated `return`. Only a dry run looks for them, because older logs have such steps.
  */
 export class StepLosses {
   readonly #step: StepDefinition;
@@ -34,7 +37,12 @@ export class StepLosses {
   readonly #caseNames: ReadonlySet<unknown>;
   readonly #report: (problem: string) => void;
   readonly #mustReturn: boolean;
+  readonly #checksResults: boolean;
   #hasWritten = false;
+  /** Whether the step has returned or written anything for any row. */
+  #hasActed = false;
+  /** A table with rows that the step has used, and that its release removes. */
+  #usedRemovedTable: string | undefined;
 
   constructor(step: StepDefinition, definition: ServiceDefinition, report: (problem: string) => void) {
     this.#step = step;
@@ -47,13 +55,27 @@ export class StepLosses {
     );
     this.#report = (problem) => report(`${problem}; ${ACCEPT_LOSS}`);
     const { table, from, to } = step;
-    this.#mustReturn = from < to && existsIn(to, table) && to >= rulesOf(definition).since("returnedRows");
+    this.#checksResults = existsIn(to, table) && Math.max(from, to) >= rulesOf(definition).since("returnedRows");
+    this.#mustReturn = from < to && this.#checksResults;
+  }
+
+  /** Call this before a run over all rows, and `end` after it. */
+  begin(): void {
+    this.#hasActed = false;
+    this.#usedRemovedTable = undefined;
+  }
+
+  end(): void {
+    if (this.#hasActed || this.#usedRemovedTable === undefined) return;
+    const problem = `uses ${this.#usedRemovedTable}, whose rows would be deleted, but returns and writes nothing`;
+    this.#report(`${this.#step.name} ${problem}: return the new row`);
   }
 
   /** The context for the step's next row, which has this key. */
   contextFor(own: Context, database: Database, key: TreeKey): CheckedContext {
     const { changeCount } = database;
-    const stored = () => database.table(this.#step.table.name).rows.tree.get(key);
+    const table = database.table(this.#step.table.name);
+    const stored = () => table.rows.tree.get(key);
     const before = stored();
     this.#hasWritten = false;
     // A job can carry the old value to a worker, whose result fills the new field.
@@ -64,18 +86,47 @@ export class StepLosses {
         return add(...args);
       };
     const work = { ...own.work, add: noting(own.work.add), inOrder: noting(own.work.inOrder) };
-    const onResult = (given: Row, result: unknown) => {
-      if (typeof result === "object" && result !== null)
-        this.#checkNames("returns", this.#step.table, result, this.#ownNames);
-      else if (this.#mustReturn && stored() === before) this.#checkLeft(given);
-      else if (!this.#hasWritten && database.changeCount === changeCount) this.#checkIdle(given);
+    const checkedCall = (given: Row, argument: Row, call: () => unknown) => {
+      const original = this.#checksResults ? structuredClone(argument) : undefined;
+      const result = call();
+      const isRow = typeof result === "object" && result !== null;
+      const after = stored();
+      const isIdle = !isRow && !this.#hasWritten && database.changeCount === changeCount;
+      this.#hasActed ||= !isIdle;
+      if (isRow) this.#checkNames("returns", this.#step.table, result, this.#ownNames);
+      else if (this.#mustReturn && after === before) this.#checkLeft(given);
+      else if (isIdle) this.#checkIdle(given);
+      if (original === undefined) return result;
+      if (!isRow && after === before) this.#checkUnchanged(original, argument);
+      if (isRow && after !== before && before !== undefined && after !== undefined)
+        this.#checkOverwritten(writtenFields(table.decode(before), table.decode(after)), original, result as Row);
+      return result;
     };
-    return { ...own, ...{ jobs: work }, work, [ON_RESULT]: onResult };
+    const context = this.#mustReturn ? watched(own, (name) => this.#noteUse(database, name)) : own;
+    return { ...context, ...{ jobs: work }, work, [CHECKED_CALL]: checkedCall };
   }
 
   put(table: TableDefinition, row: Row): void {
     this.#hasWritten = true;
     this.#checkNames("puts", table, row, this.#namesOfAllTables);
+  }
+
+  #noteUse(database: Database, name: string): void {
+    const table = database.stored.find(({ definition }) => definition.name === name);
+    if (table?.definition.removed === this.#step.to && table.rows.tree.size > 0) this.#usedRemovedTable = name;
+  }
+
+  /** The argument is only a copy of the row. Both sides are clones, because cloning changes the class of bytes. */
+  #checkUnchanged(original: Row, argument: Row): void {
+    if (!isDeepStrictEqual(original, structuredClone(argument)))
+      this.#report("it changes its argument and returns nothing, so the change would be lost: return the row");
+  }
+
+  /** The returned row replaces what the step has put or patched under the same key. */
+  #checkOverwritten(written: readonly string[], original: Row, returned: Row): void {
+    const lost = written.find((field) => isDeepStrictEqual(structuredClone(returned[field]), original[field]));
+    if (lost === undefined) return;
+    this.#report(`it writes ${lost}, and then returns the row with the former value: return the new row, or nothing`);
   }
 
   #checkNames(verb: string, table: TableDefinition, row: object, old: OldNames): void {
@@ -136,6 +187,12 @@ export class StepLosses {
     const nested = fields.flatMap(({ shape }) => fieldsIn(shape, this.#shapes).filter(isOld));
     return { inRow: new Set(fields.map(({ name }) => name)), nested: new Set(nested.map(({ name }) => name)) };
   }
+}
+
+function writtenFields(before: Row, after: Row): readonly string[] {
+  return Object.keys(after).filter(
+    (field) => after[field] !== undefined && !isDeepStrictEqual(after[field], before[field]),
+  );
 }
 
 /** The names of the fields that rows have before a step. */

@@ -10,7 +10,7 @@ import {
   type ServiceDefinition,
   type TableDefinition,
 } from "../definition.ts";
-import { type CheckedContext, ON_RESULT } from "../dry-run/step-losses.ts";
+import { CHECKED_CALL, type CheckedContext } from "../dry-run/step-losses.ts";
 import type { Context } from "../service-code.ts";
 import { keyPartsOf, type Row, rowIn } from "../tables/stored-table.ts";
 import { refuseIdleStep } from "./idle-steps.ts";
@@ -122,9 +122,8 @@ class Rows {
     const hasReplaced = replacedRows.some((one) => one.table === table.name && one.since === release);
     return (given, context: CheckedContext) => {
       const whole = { type: table.message, row: given };
-      const returned = convert?.(rowIn(removals ? withRemovedFields(whole, removals, "row") : whole), context);
-      refusePromise(returned, "a migration");
-      if (convert !== undefined) context[ON_RESULT]?.(given, returned);
+      const argument = () => rowIn(removals ? withRemovedFields(whole, removals, "row") : whole);
+      const returned = convert && callStep(convert, given, argument(), context);
       const stored = context.tables[table.name];
       // The result of `delete` is a boolean.
       const row = typeof returned === "object" ? returned : hasReplaced && stored?.get(...keyPartsOf(table, given));
@@ -135,4 +134,14 @@ class Rows {
       stored?.put(rowIn(this.#codec.decode(this.#codec.encode(replaced, release)).message));
     };
   }
+}
+
+function callStep(step: Step, given: Row, argument: Row, context: CheckedContext): unknown {
+  const call = () => {
+    const returned = step(argument, context);
+    refusePromise(returned, "a migration");
+    return returned;
+  };
+  const checkedCall = context[CHECKED_CALL];
+  return checkedCall === undefined ? call() : checkedCall(given, argument, call);
 }

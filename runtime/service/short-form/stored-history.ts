@@ -1,4 +1,4 @@
-import { lastingChanges } from "../../release/changes.ts";
+import { lastingChanges, newestChanges } from "../../release/changes.ts";
 import { compareRecords, type Difference, replacesUnit } from "../../release/compare-records.ts";
 import { type History, historyIn, oldestServed } from "../../release/history.ts";
 import { withMeanings } from "../../release/meanings.ts";
@@ -19,16 +19,18 @@ export class StoredHistory {
     this.#own = sideOf(own);
   }
 
-  /** How the releases up to the active one differ. Drafts have no promise yet, so only the bytes of their data count. */
+  /** How the releases up to the active one differ. Drafts have no promise yet, but a store would skip what they gain. */
   differences(activeRelease: number): readonly string[] {
     const [stored, own] = [this.#stored.history, this.#own.history];
     if (stored.shortForm === undefined || own.shortForm === undefined) return [];
     const isReleased = (release: number) =>
       [stored, own].every(({ versions }) => (versions[release]?.status ?? "draft") !== "draft");
+    const differencesIn = (release: number) =>
+      isReleased(release) ? this.#differencesIn(release) : this.#gainsOfDraft(release);
     const releases = Object.keys(stored.versions).map(Number);
     const texts = releases
-      .filter((release) => release <= activeRelease && isReleased(release))
-      .flatMap((release) => this.#differencesIn(release).map(({ kind, text }) => wordingOf(release, kind, text)));
+      .filter((release) => release <= activeRelease)
+      .flatMap((release) => differencesIn(release).map(({ kind, text }) => wordingOf(release, kind, text)));
     return [...new Set(texts)];
   }
 
@@ -40,6 +42,15 @@ export class StoredHistory {
     const release = stored.version || Math.min(...sides.map(({ history }) => Object.keys(history.versions).length));
     const [was, is] = [describedIn(this.#stored, stored, release), describedIn(this.#own, own, release)];
     return compareRecords({ layouts: [was] }, { layouts: [is] }).find(replacesUnit)?.text;
+  }
+
+  #gainsOfDraft(release: number): readonly Difference[] {
+    if (!rulesIn(this.#own.history).has("finishedDrafts")) return [];
+    const known = newestChanges(this.#stored.history, release);
+    return newestChanges(this.#own.history, release)
+      .filter((own) => own.kind !== "dropped field")
+      .filter((own) => !known.some(({ kind, name }) => kind === own.kind && name === own.name))
+      .map(({ kind, name }) => ({ kind: "change", text: `has gained the ${kind} ${name}` }));
   }
 
   #differencesIn(release: number): readonly Difference[] {

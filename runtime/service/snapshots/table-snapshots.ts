@@ -163,7 +163,7 @@ function checkHistory(history: StoredHistory, { schema }: ActiveVersion): void {
   const differences = history.differences(schema);
   if (differences.length === 0) return;
   throw new UnreadableTablesError(
-    `${differences.join(", and ")} since this store has run it, as happens in a merge of two branches that have both released. ` +
+    `${differences.join(", and ")} since this store has run it, as happens in a merge of two branches that have both released, or after a deploy without hawser release. ` +
       "Take the store's history with hawser recover --discard-later, and release again",
   );
 }
