@@ -57,7 +57,7 @@ export async function sendResponse(answer: Response, response: ServerResponse, s
   const body = answer.body && Readable.fromWeb(answer.body as ReadableStream, { signal }).on("error", () => {});
   // A wrong length would make the caller wait, or corrupt the next answer of its connection.
   response.strictContentLength = true;
-  const headers = headersOf(answer);
+  const headers = headersOf(answer, response.req.method);
   response.writeHead(answer.status, answer.statusText || undefined, [...headers].flat());
   if (body === null || response.req.method === "HEAD") return void response.end();
   let missingBytes = Number(headers.get("content-length") ?? Number.POSITIVE_INFINITY);
@@ -73,7 +73,7 @@ export async function sendResponse(answer: Response, response: ServerResponse, s
   response.end(lastPiece);
 }
 
-function headersOf(answer: Response): Headers {
+function headersOf(answer: Response, method: string | undefined): Headers {
   const headers = new Headers([...answer.headers]);
   // Node chooses the framing that the caller's version of HTTP has. With another one a broken answer could look complete.
   headers.delete("transfer-encoding");
@@ -83,6 +83,8 @@ function headersOf(answer: Response): Headers {
   const codings = headers.get("content-encoding")?.split(",");
   const isDecoded = codings?.every((coding) => DECODED.includes(coding.trim().toLowerCase())) === true;
   if (isDecoded) for (const name of ["content-encoding", "content-length"]) headers.delete(name);
+  // A route may have fetched only the head, whose length is that of a body which this answer lacks.
+  if (answer.body === null && method !== "HEAD") headers.delete("content-length");
   return headers;
 }
 

@@ -179,6 +179,13 @@ test("a route can pass on the answer of another server, which keeps a coding tha
   }
 });
 
+test("a route can answer a GET with the head that it has fetched", async () => {
+  const other = await start({ routes: { "/": () => new Response("far", { headers: { "content-length": "3" } }) } });
+  const { url } = await start({ routes: { "/": () => fetch(other.url, { method: "HEAD" }) } });
+  expect(await textAt(url)).toBe("");
+  expect((await fetch(url, { method: "HEAD" })).headers.get("content-length")).toBe("3");
+});
+
 test("the log says why a route's fetch has failed", async () => {
   const port = await freePort();
   const { url, logged } = await start({ routes: { "/": () => fetch(`http://127.0.0.1:${port}`) } });
