@@ -297,6 +297,25 @@ describeWithS3("behind a faulty proxy", (kind) => {
     expect(await commandsIn("restored")).toBe("a");
   });
 
+  test("after a silent connection the idle ones are not tried", async () => {
+    const archive = archiveAt((await bucket()).to, () => {});
+    const part = { type: "BackupPart", bytes: randomBytes(100) } as const;
+    await archive.write("chain/1", part);
+    const dead = new Set<unknown>();
+    // The proxy answers itself, because some servers close each connection.
+    fault = async ({ socket }, response) => {
+      dead.add(socket);
+      await until(() => dead.size >= 4);
+      return refuse(response, 404, "NoSuchKey");
+    };
+    await Promise.allSettled([2, 3, 4, 5].map((number) => archive.read(`chain/${number}`, "BackupPart")));
+    Object.assign(limits, { archiveRequestTimeoutMs: 1_000 });
+    let silentCount = 0;
+    fault = ({ socket }, _, relay) => (dead.has(socket) ? silentCount++ : relay());
+    expect(part.bytes.equals((await archive.read("chain/1", "BackupPart")).bytes)).toBe(true);
+    expect(silentCount).toBe(1);
+  });
+
   test("a file arrives although each answer is cut", async () => {
     const archive = archiveAt((await bucket()).to, () => {});
     const bytes = randomBytes(1_000_000);

@@ -34,7 +34,7 @@ export class S3Connection {
   readonly #endpoint: string | undefined;
   readonly #region: string | undefined;
   readonly #closing = new AbortController();
-  readonly #running = new Set<AbortController>();
+  readonly #running = new Map<AbortController, Client>();
   #client: Client;
   /** A profile's region may be meant for AWS, while the archive is at a provider that refuses it. */
   #usesProfileRegion = true;
@@ -66,7 +66,7 @@ export class S3Connection {
 
   close(): void {
     this.#closing.abort(new S3Error("the archive was closed", false));
-    for (const request of this.#running) request.abort(this.closed.reason);
+    for (const request of this.#running.keys()) request.abort(this.closed.reason);
     this.#client.destroy();
   }
 
@@ -77,20 +77,27 @@ export class S3Connection {
     const { signal } = own;
     const ended = new Promise<never>((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
     const silenceMs = limits.archiveRequestTimeoutMs;
-    const timer = setTimeout(() => own.abort(new S3Error(`no answer within ${silenceMs} ms`, true)), silenceMs);
+    const client = this.#client;
+    const timer = setTimeout(() => {
+      // The idle connections have probably died with this one, and each would take as long to fail.
+      if (sharesConnections(client, this.#client)) this.#client = this.#newClient();
+      own.abort(new S3Error(`no answer within ${silenceMs} ms`, true));
+    }, silenceMs);
     const transfer: Transfer = { hadBody: false, progressed: () => this.#running.has(own) && timer.refresh() };
     const attempt: Attempt = {
-      client: this.#client,
+      client,
       options: { abortSignal: signal },
       watch: (command) => watched(command, transfer),
       hadBody: () => transfer.hadBody,
     };
-    this.#running.add(own);
+    this.#running.set(own, client);
     try {
       return await Promise.race([ended, call(attempt)]);
     } finally {
       clearTimeout(timer);
       this.#running.delete(own);
+      const isInUse = [this.#client, ...this.#running.values()].some((other) => sharesConnections(client, other));
+      if (!isInUse) client.destroy();
     }
   }
 
@@ -120,6 +127,10 @@ export class S3Connection {
       responseChecksumValidation: "WHEN_REQUIRED",
     });
   }
+}
+
+function sharesConnections(one: Client, other: Client): boolean {
+  return one.config.requestHandler === other.config.requestHandler;
 }
 
 /** The part of the library's requests and responses that is used here. */
