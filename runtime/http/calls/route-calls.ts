@@ -54,7 +54,8 @@ export function callsAs(
         arrived(frame.length);
         return frame;
       },
-      whenGone: incoming.whenGone,
+      // The route awaits the answer, also after its own has begun or ended.
+      whenGone() {},
     };
     const { reply, sending, problem } = await answer(request, { ...sender, idempotencyKey });
     sending.end(Buffer.byteLength(reply.body as string | Uint8Array));
