@@ -48,7 +48,7 @@ interface Call {
 
 /**
  * Lets `asCaller` take this request. `admit` runs at most once, because a token may be valid for one check only. `onFailure`
- * gets each error just before the route does.
+ * gets each error before the route does.
  */
 export function offerCaller(
   request: Request,

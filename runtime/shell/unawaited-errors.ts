@@ -1,25 +1,21 @@
-import { inNextTurn } from "./next-turn.ts";
-
 /**
- * Keeps Node from ending the process if this error rejects a promise that nothing awaits. Call this just before the error is
- * thrown into the application's code. It covers the promises that depend on that one, which a `catch` would not.
+ * Keeps Node from ending the process if this error rejects a promise that nothing awaits. Call this before the error is thrown
+ * into the application's code. It covers the promises that depend on that one, which a `catch` would not, however late they reject.
  */
 export function tolerateUnawaited(error: unknown, report: () => void = () => {}): void {
-  // A loop may catch the same error again and again.
-  if (tolerated.has(error)) return;
-  if (tolerated.size === 0) process.on("unhandledRejection", onUnhandled);
+  if (!(error instanceof Object) || tolerated.has(error)) return;
   tolerated.set(error, report);
-  inNextTurn(() => {
-    tolerated.delete(error);
-    if (tolerated.size === 0) process.off("unhandledRejection", onUnhandled);
-  });
+  if (!process.listeners("unhandledRejection").includes(onUnhandled)) process.on("unhandledRejection", onUnhandled);
 }
 
 function onUnhandled(reason: unknown): void {
-  const report = tolerated.get(reason);
+  const report = reason instanceof Object ? tolerated.get(reason) : undefined;
   if (report !== undefined) report();
-  // Any other rejection gets what it would get without this listener.
-  else if (process.listenerCount("unhandledRejection") === 1) throw reason;
+  else if (process.listenerCount("unhandledRejection") === 1) {
+    // Any other rejection gets what Node's flags say, as it would without this listener.
+    process.off("unhandledRejection", onUnhandled);
+    void Promise.reject(reason);
+  }
 }
 
-const tolerated = new Map<unknown, () => void>();
+const tolerated = new WeakMap<object, () => void>();

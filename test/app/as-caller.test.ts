@@ -1,4 +1,5 @@
 /** A route that calls as its caller gets what that caller would get from the HTTP API. */
+import { setTimeout as delay } from "node:timers/promises";
 import { isRequestError } from "hawser/client";
 import type { FindUser } from "hawser/run";
 import { testApp, testService } from "hawser/testing";
@@ -144,6 +145,7 @@ test("a route can catch a refusal as the error of a client", async () => {
 test.each<[string, string, (request: Request) => Promise<unknown>]>([
   ["a refusal", "robot", async (request) => (await asCaller(request)).ban({ owner: "", isOn: true })],
   ["a wrong token", "wrong", asCaller],
+  ["an error after an async finally", "wrong", (request) => asCaller(request).finally(() => delay(20))],
   ["an invalid argument", "ann", async (request) => (await asCaller(request)).read({ text: 1 as never })],
 ])("%s that the route has not awaited is logged, and is no unhandled rejection", async (_, token, use) => {
   const { call, logged } = await begin({
@@ -162,6 +164,18 @@ test.each<[string, string, (request: Request) => Promise<unknown>]>([
   });
   expect((await call("/", as(token))).status).toBe(200);
   await expect.poll(() => logged("requestFailed")).toMatchObject([{ route: "/" }]);
+});
+
+test("calls that wait for their turn succeed after the route's answer has begun", async () => {
+  async function* report(request: Request): AsyncGenerator<Uint8Array> {
+    yield await delay(5, Buffer.from("rows: "));
+    await delay(5);
+    const caller = await asCaller(request);
+    const answers = await Promise.all(Array.from({ length: 300 }, () => caller.read({ text: "a" })));
+    yield Buffer.from(`${answers.length}`);
+  }
+  const { url } = await begin({ routes: { "/": (request) => new Response(ReadableStream.from(report(request))) } });
+  expect(await (await fetch(url, { headers: as("ann") })).text()).toBe("rows: 300");
 });
 
 test("a link cannot make a route send a command with the user's cookie", async () => {
