@@ -46,13 +46,14 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
   const takeOver = takeOverAdvice(view, store.deployment);
   const forArchive = `To continue the archive's history, keep this store aside, ${restore}`;
   const forStore = `To continue this store's history, and give up what only the archive has, ${takeOver}`;
+  const forTests = store.kind.place === "directory" ? FOR_COPY : FOR_TEST_CLUSTER;
   switch (objection) {
     case "otherDeployment": {
       const moved = `If the service has moved to this store, ${takeOver}`;
       const choices = lacksEntries(store, view)
         ? ["This store lacks entries of the archive", forArchive, forStore]
         : [moved];
-      return [ownerProblem(record, store.deployment), FOR_COPY, histories, ...choices];
+      return [ownerProblem(record, store.deployment), forTests, histories, ...choices];
     }
     case "otherStore":
       return [
@@ -64,7 +65,7 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
       // A restore moves the store's index and time forward, so those would make it look newer than it is.
       return [
         "this store was restored or copied, and has not taken over the archive",
-        FOR_COPY,
+        forTests,
         `Otherwise compare the time of its source: ${archivedHistory(view)}`,
         forStore,
       ];
@@ -76,7 +77,7 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
       ];
     case "replaced": {
       const problem = `the archive has recorded another store, or another state of this one, as its owner at ${timeOf(record.owner?.atUnixMs ?? 0)}`;
-      return [problem, histories, forArchive, forStore, FOR_COPY];
+      return [problem, histories, forArchive, forStore, forTests];
     }
     case "outdated": {
       const mayBeTest = record.number === 0 && tree.live.some((branch) => startOf(branch) !== undefined);
@@ -86,7 +87,7 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
         ...(mayBeTest ? [MAY_BE_TEST] : []),
         forArchive,
         forStore,
-        FOR_COPY,
+        forTests,
       ];
     }
   }
@@ -163,3 +164,6 @@ const RESTORES = {
 } as const;
 const MAY_BE_TEST = "If that store was a test with these settings, stop it, and continue this store's history";
 const FOR_COPY = "If this server is a copy for tests, set BACKUP_TO=off";
+/** Settings that were copied name the service's etcd too, and without the archive nothing would keep the server out. */
+const FOR_TEST_CLUSTER =
+  "If this server is for tests, it needs its own ETCD or ETCD_PREFIX, or it joins the real service. Only then set BACKUP_TO=off";
