@@ -153,7 +153,7 @@ function wrongKind(at: ValueSite, expected: string, value: SchemaValue, hint?: s
   };
   if (hint !== undefined) return { ...problem, hint };
   if (expected === "a text" && ["number", "bigint", "boolean"].includes(typeof value)) {
-    return { ...problem, hint: `put it in quotes: "${value}"` };
+    return { ...problem, hint: "put it in quotes" };
   }
   return expected.includes("number") && typeof value === "string" && /^-?[0-9]+$/.test(value)
     ? { ...problem, hint: "leave the quotes out" }

@@ -311,7 +311,7 @@ export class Declarations {
       this.#reportValue(
         at,
         `an answer needs named fields, and ${written} is only a type`,
-        `write { value: ${written} }`,
+        adviceForAnswer(written, key),
       );
       return [];
     }
@@ -389,3 +389,8 @@ const FOREIGN_TYPES: Readonly<Record<string, string>> = {
   datetime: "time",
   timestamp: "time",
 };
+
+function adviceForAnswer(written: string, key: string): string {
+  if (written === "void") return `leave ${key} out`;
+  return /^\w+(, *\w+)+$/.test(written) ? `write [${written}]` : `write { value: ${written} }`;
+}

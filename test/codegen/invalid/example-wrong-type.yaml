@@ -1,7 +1,7 @@
 # example-wrong-type.yaml:82:38 E002 value: Name (string<u8>) is a text, not 12
 #    |
 # 82 |   Name: { type: string<u8>, example: 12, doc: "A name." }
-#    |                                      ^^ put it in quotes: "12"
+#    |                                      ^^ put it in quotes
 #
 # example-wrong-type.yaml:83:32 E002 value: Flag (bool) is true or false, not "yes"
 #    |

@@ -16,7 +16,7 @@
 # type-syntax-of-other-languages.yaml:55:43 E002 value: string[6] is a text, not 1
 #    |
 # 55 |         f3: { type: "string[6]", example: 1, doc: "L." }
-#    |                                           ^ put it in quotes: "1"
+#    |                                           ^ put it in quotes
 #
 # type-syntax-of-other-languages.yaml:56:22 P001 earlier field: "cstring" is neither an integer type nor a field before this one
 #    |
@@ -26,7 +26,7 @@
 # type-syntax-of-other-languages.yaml:56:49 E002 value: string<cstring> is a text, not 1
 #    |
 # 56 |         f4: { type: "string<cstring>", example: 1, doc: "L." }
-#    |                                                 ^ put it in quotes: "1"
+#    |                                                 ^ put it in quotes
 #
 # type-syntax-of-other-languages.yaml:57:22 P001 earlier field: "varint" is neither an integer type nor a field before this one
 #    |
