@@ -189,6 +189,11 @@ export const ruleTable = {
     from: "active",
     text: "A migration must return, put or delete each row that loses a value, even if it writes other rows. It needs an `up` if its table also gains a field that `fills` does not leave out. The dry run also refuses a step whose change would not be stored, or that reads a removed table and stores nothing.",
   },
+  keptMigrationNames: {
+    edition: 2,
+    from: "schema",
+    text: "A release cannot delete a migration and add one for the same table, because a renamed migration would run again.",
+  },
   finishedDrafts: {
     edition: 2,
     from: "deploy",

@@ -72,8 +72,8 @@ test("in edition 2 a step confirms each row that loses a value, whatever else it
   expect(confirmed.cards.get(1).label).toBe("Ann");
   const put = (row: Untyped, { tables }: Untyped) => void (row.name && tables.members.put({ ...row, first: row.name }));
   expect((await upgrade(put)).members.get(1).first).toBe("Ann");
-  const twice = (row: Untyped, context: Untyped) => put(row, context) ?? { ...row, first: row.name };
-  expect((await upgrade(twice)).members.get(1).first).toBe("Ann");
+  const patch = ({ id, name }: Untyped, { tables }: Untyped) => tables.members.patch(id, { first: name });
+  expect((await upgrade(patch)).members.get(1).first).toBe("Ann");
   const deleted = await upgrade(({ id }: Untyped, { tables }: Untyped) => void tables.members.delete(id));
   expect(deleted.members.size).toBe(0);
 });
@@ -90,14 +90,19 @@ test("in edition 2 a step cannot lose its own change", async () => {
   const assigning = (row: Untyped) => void Object.assign(row, { first: row.name });
   await expect(upgrade(assigning)).rejects.toThrow("changes its argument and returns nothing");
   const patch = ({ id, name }: Untyped, { tables }: Untyped) => tables.members.patch(id, { first: name });
-  const outdated = (row: Untyped, context: Untyped) => patch(row, context) && row;
-  await expect(upgrade(outdated)).rejects.toThrow("writes first, and then returns the row with the former value");
+  for (const changes of [{ first: "Ann" }, { name: null }, { places: [{ city: "Bergen" }] }]) {
+    const outdated = (row: Untyped, { tables }: Untyped) =>
+      tables.members.patch(row.id, changes) && { ...row, places: [] };
+    await expect(upgrade(outdated)).rejects.toThrow("writes its row, and then returns a row");
+  }
+  const reviving = (row: Untyped, { tables }: Untyped) => tables.members.delete(row.id) && row;
+  await expect(upgrade(reviving)).rejects.toThrow("deletes its row, and then returns a row");
 
   const correct = [
     patch,
     (row: Untyped) => Object.assign(row, { first: row.name }),
     (row: Untyped, { tables }: Untyped) => void tables.members.put(Object.assign(row, { first: row.name })),
-    (row: Untyped, context: Untyped) => ({ ...patch(row, context), places: [] }),
+    (row: Untyped, { tables }: Untyped) => tables.cards.put({ id: row.id }) ?? { ...row, first: row.name },
   ];
   for (const step of correct) expect((await upgrade(step)).members.get(1).first).toBe("Ann");
   expect((await upgrade(() => {})).members.get(1).first).toBeUndefined();
@@ -151,6 +156,16 @@ test("in edition 2 a store that has run a draft refuses a migration that the dra
   expect(await project.release()).toContain("Release 3");
   await deploy({ migrations });
   expect((await post(`${deployment.url}/queries/v3/Get`, {})).body).toMatchObject({ text: "Ann" });
+});
+
+test("in edition 2 a migration cannot get another name, under which it would run again", async () => {
+  const { project } = await twoReleases(`${schema}edition: 2\n`, ...declared());
+  const renamed = await project.edit("split: members", "divide: members").run("release", "--yes");
+  expect(renamed).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("divide takes the place of split") });
+  expect(await project.edit("divide: members", "split: members, divide: members").release()).toContain(
+    "+ migration divide",
+  );
+  expect(await project.edit("split: members, ", "number: cards, ").release()).toContain("- migration split");
 });
 
 test("fills says that a new field replaces nothing, and the dry run holds the step to it", async () => {

@@ -28,6 +28,20 @@ test("only a release that the store has run must keep its migrations", () => {
   expect(historyDifferences({ ...plain, versions: { 1: frozen, 2: { status: "draft" } } }, migrating, 2)).toEqual([]);
 });
 
+test("in edition 2 a draft that the store has run may lose a migration, but not give it another table", () => {
+  const draft = {
+    versions: { 1: frozen, 2: { status: "draft" } },
+    strict: { since: 1 },
+    editions: { 2: { since: 1 } },
+  };
+  const [stored, own] = [
+    { ...migrating, ...draft },
+    { ...migratingOf("orders"), ...draft },
+  ];
+  expect(historyDifferences(stored, own, 2)).toEqual(["release 2 has changed the table of the migration shout"]);
+  expect(historyDifferences(stored, { ...plain, ...draft }, 2)).toEqual([]);
+});
+
 test("a dropped field may vanish only with the releases that had it", () => {
   const fields = { note: { removed: 2, dropped: { since: 2 } } };
   const dropping = { ...plain, types: { Payment: { cases: { Card: { fields } } } } };

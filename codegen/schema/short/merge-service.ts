@@ -188,6 +188,9 @@ export class ServiceMerger {
     const written = this.#next.file.document.migrations ?? {};
     const today = Object.keys(written).map((name) => ({ name, at: child("/migrations", name), doc: "" }));
     const taken = new Map<string, string>();
+    const deleted = Object.entries(released).filter(
+      ([name, { isDropped }]) => !isDropped && !Object.hasOwn(written, name),
+    );
     const merged = inReleasedOrder(released, today).map(({ name, now, old }) => {
       if (now === undefined) return [name, { ...old, isDropped: true }];
       const line = written[name] ?? "";
@@ -203,11 +206,17 @@ export class ServiceMerger {
       const hasOtherFills = fills !== undefined && !isDeepStrictEqual(fills.toSorted(), old?.fills);
       if (hasOtherFills) for (const [at, filled] of fills.entries()) this.#checkFilled(`${now.at}/fills/${at}`, filled);
       if (old !== undefined) return [name, hasOtherFills ? { ...old, fills: fills.toSorted() } : old];
+      const [former] = deleted.find(([, migration]) => migration.table === table) ?? [];
       if (this.#next.number === 1) refuse("nothing is released, so no rows need a migration", "remove it");
       else if (removed < this.#next.number)
         refuse(`there is no table ${table}`, "name the table whose rows the migration gets");
       else if (taken.has(table))
         refuse(`${table} has the migration ${taken.get(table)} in this release`, "join the two");
+      else if (former !== undefined && this.#next.rules.has("keptMigrationNames"))
+        refuse(
+          `${name} takes the place of ${former}, and would run for rows that ${former} has changed already`,
+          `keep the name ${former}. If this is another migration, delete ${former} in a later release`,
+        );
       taken.set(table, name);
       return [name, { table, ...this.#next.since(), ...(fills && { fills: fills.toSorted() }) }];
     });

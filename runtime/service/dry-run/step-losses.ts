@@ -98,8 +98,7 @@ export class StepLosses {
       else if (isIdle) this.#checkIdle(given);
       if (original === undefined) return result;
       if (!isRow && after === before) this.#checkUnchanged(original, argument);
-      if (isRow && after !== before && before !== undefined && after !== undefined)
-        this.#checkOverwritten(writtenFields(table.decode(before), table.decode(after)), original, result as Row);
+      if (isRow && after !== before) this.#checkWritten(after === undefined ? undefined : table.decode(after), result);
       return result;
     };
     const context = this.#mustReturn ? watched(own, (name) => this.#noteUse(database, name)) : own;
@@ -119,14 +118,16 @@ export class StepLosses {
   /** The argument is only a copy of the row. Both sides are clones, because cloning changes the class of bytes. */
   #checkUnchanged(original: Row, argument: Row): void {
     if (!isDeepStrictEqual(original, structuredClone(argument)))
-      this.#report("it changes its argument and returns nothing, so the change would be lost: return the row");
+      this.#report(
+        "it changes its argument and returns nothing, so the change would be lost: return the row, or change a copy",
+      );
   }
 
-  /** The returned row replaces what the step has put or patched under the same key. */
-  #checkOverwritten(written: readonly string[], original: Row, returned: Row): void {
-    const lost = written.find((field) => isDeepStrictEqual(structuredClone(returned[field]), original[field]));
-    if (lost === undefined) return;
-    this.#report(`it writes ${lost}, and then returns the row with the former value: return the new row, or nothing`);
+  /** The returned row replaces whatever the step has done under its key. `patch` returns the stored row, which does no harm. */
+  #checkWritten(stored: Row | undefined, returned: object): void {
+    if (isDeepStrictEqual(stored, returned)) return;
+    const verb = stored === undefined ? "deletes" : "writes";
+    this.#report(`it ${verb} its row, and then returns a row that would undo that: do only one of the two`);
   }
 
   #checkNames(verb: string, table: TableDefinition, row: object, old: OldNames): void {
@@ -187,12 +188,6 @@ export class StepLosses {
     const nested = fields.flatMap(({ shape }) => fieldsIn(shape, this.#shapes).filter(isOld));
     return { inRow: new Set(fields.map(({ name }) => name)), nested: new Set(nested.map(({ name }) => name)) };
   }
-}
-
-function writtenFields(before: Row, after: Row): readonly string[] {
-  return Object.keys(after).filter(
-    (field) => after[field] !== undefined && !isDeepStrictEqual(after[field], before[field]),
-  );
 }
 
 /** The names of the fields that rows have before a step. */

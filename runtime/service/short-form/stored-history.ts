@@ -1,4 +1,4 @@
-import { lastingChanges, newestChanges } from "../../release/changes.ts";
+import { lastingChanges } from "../../release/changes.ts";
 import { compareRecords, type Difference, replacesUnit } from "../../release/compare-records.ts";
 import { type History, historyIn, oldestServed } from "../../release/history.ts";
 import { withMeanings } from "../../release/meanings.ts";
@@ -46,11 +46,10 @@ export class StoredHistory {
 
   #gainsOfDraft(release: number): readonly Difference[] {
     if (!rulesIn(this.#own.history).has("finishedDrafts")) return [];
-    const known = newestChanges(this.#stored.history, release);
-    return newestChanges(this.#own.history, release)
-      .filter((own) => own.kind !== "dropped field")
-      .filter((own) => !known.some(({ kind, name }) => kind === own.kind && name === own.name))
-      .map(({ kind, name }) => ({ kind: "change", text: `has gained the ${kind} ${name}` }));
+    const [was, is] = [this.#stored, this.#own].map(({ history }) => ({
+      changes: lastingChanges(history, release, 1).filter(({ kind }) => kind !== "dropped field"),
+    }));
+    return compareRecords(was ?? {}, is ?? {}).filter((difference) => !("lost" in difference));
   }
 
   #differencesIn(release: number): readonly Difference[] {
