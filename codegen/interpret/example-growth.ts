@@ -1,6 +1,7 @@
 import { typeNamed } from "../model/measure.ts";
 import type { NamedStep, NamedType, Step, VersionModel } from "../model/model.ts";
 import { cycleOf, namesIn, reachable } from "../model/recursion.ts";
+import { stepsIn } from "../model/steps-in.ts";
 
 export interface GrowthGoal {
   readonly type: string;
@@ -10,6 +11,8 @@ export interface GrowthGoal {
    * such an example has a depth of its own.
    */
   readonly keyOf?: ((key: Step) => string | undefined) | undefined;
+  /** Fields through which the example does not nest, so that it takes another way. */
+  readonly closed?: readonly Step[];
 }
 
 /**
@@ -21,6 +24,8 @@ export class ExampleGrowth {
   readonly #goal: GrowthGoal | undefined;
   /** The goal's type and those that contain it, if their examples are replaced. */
   readonly #replaced: ReadonlySet<string>;
+  /** The steps of the closed fields, and those inside them. */
+  readonly #closed: ReadonlySet<Step>;
   readonly #open: NamedType[] = [];
   #isGrown = false;
   /** Whether a value has reached the goal. */
@@ -31,6 +36,7 @@ export class ExampleGrowth {
     this.#version = version;
     this.#goal = goal;
     this.#replaced = new Set(goal?.keyOf === undefined ? [] : typesAround(goal.type, version));
+    this.#closed = new Set(goal?.closed?.flatMap(withInnerSteps));
   }
 
   /** Makes a value of a named type; `undefined` if it would be too deep. */
@@ -51,12 +57,12 @@ export class ExampleGrowth {
 
   /** Whether a step should stay empty or absent. */
   avoids(step: Step): boolean {
-    return this.#isGrown && this.#leadsBack(step);
+    return (this.#isGrown || this.#isClosed(step)) && this.#leadsBack(step);
   }
 
   /** Whether the example should nest further through this step, instead of using the schema's own example. */
   seeks(step: Step): boolean {
-    if (this.#isGrown) return false;
+    if (this.#isGrown || this.#isClosed(step)) return false;
     return this.replaces(step) || (this.#leadsBack(step) && this.#hasGoal(this.#open.at(-1)?.name ?? ""));
   }
 
@@ -75,11 +81,20 @@ export class ExampleGrowth {
     return cycleOf(name, this.#version).some((type) => type.name === this.#goal?.type);
   }
 
+  #isClosed(step: Step): boolean {
+    if (this.#closed.size === 0 || step.kind !== "sequence") return this.#closed.has(step);
+    return step.parts.every((part) => this.#closed.has(part.step) || !this.#leadsBack(part.step));
+  }
+
   #leadsBack(step: Step): boolean {
     const innermost = this.#open.at(-1);
     const cycle = innermost === undefined ? [] : cycleOf(innermost.name, this.#version);
     return cycle.length > 0 && namesIn(step).some((name) => cycle.some((type) => type.name === name));
   }
+}
+
+function withInnerSteps(step: Step): readonly Step[] {
+  return [step, ...stepsIn(step).flatMap(withInnerSteps)];
 }
 
 function typesAround(inner: string, { types }: VersionModel): readonly string[] {

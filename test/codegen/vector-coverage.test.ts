@@ -46,6 +46,23 @@ describe("a type that contains itself has vectors at and beyond its depth", () =
     });
   });
 
+  test("through each of its cases", () => {
+    const cases =
+      'Leaf: { tag: 0 }, Row: { tag: 2, fields: { row: "list<u8, Item>" } }, Named: { tag: 3, fields: { table: Table } }';
+    const types = `Table: { type: "map<u8, string<u8>, Item>" }, Item: { depth: 2, union: u8, cases: { ${cases} } }`;
+    expect(vectorsOf(types, "Item")).toMatchObject({
+      "/too-deep-Item": "010201020100",
+      "/too-deep-Item.Named.table": "01030101610301016100",
+    });
+  });
+
+  test("through each of its fields", () => {
+    expect(vectorsOf("Tree: { depth: 2, struct: { left: Tree?, right: Tree? } }", "Tree")).toMatchObject({
+      "/too-deep-Tree": "01010100000000",
+      "/too-deep-Tree.right": "01000100010000",
+    });
+  });
+
   test("if its levels are large", () => {
     const types = 'Tree: { depth: 100, struct: { name: "bytes[64]", children: "list<u8, Tree>" } }';
     const vectors = vectorsOf(types, "Tree");
