@@ -102,6 +102,13 @@ test("what does not fit is refused, and taken again when there is room", () => {
   expect(queue.add(run("s", 0, 1, long), 0)).toBe(true);
 });
 
+test("a field that a change of the schema adds counts towards the length of a batch", () => {
+  const queue = new ProposalQueue(limits);
+  for (const position of [0, 1])
+    queue.add({ ...run("s", position, 1, short), note: { parts: [long] } } as LogRecord, 0);
+  expect(queue.take().records).toHaveLength(1);
+});
+
 /** `firstRequestId` counts the records of a session, so that the test sees their order. */
 function run(sessionId: string, position: number, commands: number, payload: Uint8Array): LogRecord {
   const payloads = new Array<Uint8Array>(commands).fill(payload);

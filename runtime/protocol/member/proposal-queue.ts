@@ -1,4 +1,4 @@
-import type { Capabilities, LogRecord } from "../../../generated/log/messages.ts";
+import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { Fifo } from "../collections/fifo.ts";
 import { holdsCommands } from "../server/commands.ts";
@@ -149,46 +149,28 @@ function commandCount(record: LogRecord): number {
   return record.type === "Commands" ? record.payloads.length : 1;
 }
 
-/** The approximate length of a record in the log. It is never too small. */
+/**
+ * The approximate length of a record in the log. It is never too small, and names no field, so that it also counts those that
+ * a change of the schema adds.
+ */
 function weight(record: LogRecord): number {
-  switch (record.type) {
-    case "Commands": {
-      const { payloads, key, caller } = record;
-      return RECORD_BYTES + payloadBytes(payloads) + textBytes(key?.name) + textBytes(key?.tenant) + textBytes(caller);
-    }
-    case "FinishWork": {
-      const { outcome, caller } = record;
-      const problem = outcome.type === "Failed" ? outcome.problem : undefined;
-      const resultBytes = outcome.type === "Done" ? payloadBytes([outcome.result]) : 0;
-      return 2 * RECORD_BYTES + resultBytes + textBytes(problem) + textBytes(caller);
-    }
-    case "TakeWork":
-      return RECORD_BYTES + textBytes(record.capability);
-    case "CreateSession":
-      return RECORD_BYTES + capabilityBytes(record.capabilities) + textBytes(record.tenant);
-    default:
-      return RECORD_BYTES;
-  }
-}
-
-/** The greatest length of a text in UTF-8, with its own length and a number that may belong to it. */
-function textBytes(text: string | undefined): number {
-  return text === undefined ? 0 : 10 + 3 * text.length;
-}
-
-/** Each payload is stored after its length. */
-function payloadBytes(payloads: readonly Uint8Array[]): number {
-  let bytes = 0;
-  for (const payload of payloads) bytes += 4 + payload.length;
+  let bytes = RECORD_BYTES;
+  for (const name in record)
+    if (name !== "type" && name !== "sessionId") bytes += valueBytes(Reflect.get(record, name));
   return bytes;
 }
 
-/** A character takes up to three bytes in UTF-8, and each text is stored after its length. */
-function capabilityBytes(capabilities: Capabilities): number {
-  let bytes = 0;
-  for (const name in capabilities) bytes += 4 + 3 * (name.length + (capabilities[name]?.length ?? 0));
+/** A character takes up to three bytes in UTF-8. Texts, bytes, lists and maps are stored after their length. */
+function valueBytes(value: unknown): number {
+  if (typeof value === "string") return 4 + 3 * value.length;
+  if (typeof value !== "object" || value === null) return value === undefined ? 0 : 8;
+  if (value instanceof Uint8Array) return 4 + value.length;
+  let bytes = 4;
+  if (Array.isArray(value))
+    for (const item of value) bytes += item instanceof Uint8Array ? 4 + item.length : valueBytes(item);
+  else for (const [name, item] of Object.entries(value)) bytes += valueBytes(name) + valueBytes(item);
   return bytes;
 }
 
-/** Enough for a tag, a session id and two numbers. */
+/** Enough for a tag, a session id, and the flags of optional fields. */
 const RECORD_BYTES = 64;
