@@ -48,12 +48,12 @@ test("lateAnswerMs frees the id of an answer that never comes", () => {
 });
 
 test.each([
-  ["has no loop, and has held up another call", false, true, ["pause", "Take fails", "List fails", "resume"]],
-  ["has no loop yet, and holds up nothing", false, false, ["pause"]],
-  ["has a slow loop", true, true, ["pause", "Take fails"]],
-])("a call with unread answers that %s", (_, hasLoop, hasOther, expected) => {
+  ["nobody takes, and that have held up another call,", false, true, ["pause", "Take fails", "List fails", "resume"]],
+  ["nobody takes, and that hold up nothing,", false, false, ["pause"]],
+  ["a slow loop takes", true, true, ["pause", "Take fails"]],
+])("answers that %s end only a call that blocks the connection", (_, hasLoop, hasOther, expected) => {
   const events: string[] = [];
-  const settings = { ...lone, waitingMax: 2, lateAnswerMs: Number.POSITIVE_INFINITY };
+  const settings = { ...lone, waitingMax: 3, lateAnswerMs: Number.POSITIVE_INFINITY };
   const core = new ClientCore(clientCalls, settings, {
     ...idleEffects,
     setReading: (isReading) => events.push(isReading ? "resume" : "pause") > 0,
@@ -73,9 +73,40 @@ test.each([
   const list = start("List", 1, 20);
   if (hasOther) start("Take", 2, 10);
   core.receive({ type: "Entry", id: 1 } as TypedMessage, 2 * limits.flowUnreadBytesMax, 0);
-  if (hasLoop) core.taken(list, 1, 0);
-  for (const now of [10, 20, 40, 60]) core.deadline(now);
+  start("List", 3, 15);
+  core.receive({ type: "Entry", id: 3 } as TypedMessage, 10, 0);
+  core.taken(list, 1, 0);
+  for (const now of [10, 15, 20, 30, 40]) {
+    if (hasLoop) core.taken(list, 1, now);
+    core.deadline(now);
+  }
   expect(events).toEqual(expected);
+});
+
+test.each([
+  ["stays silent", {}, true],
+  ["has sent something meanwhile", { isHeard: true }, false],
+  ["has a call with a long time limit", { hasLongPoll: true }, false],
+  ["has no reconnect", { reconnects: false }, false],
+])("a connection whose calls go on timing out, and that %s", (_, more, isReplaced) => {
+  const { isHeard, hasLongPoll, reconnects = true } = more as Record<string, boolean>;
+  const reports: string[] = [];
+  const settings = { ...lone, reconnects, lateAnswerMs: 5 };
+  const core = new ClientCore(clientCalls, settings, { ...idleEffects, report: ({ code }) => reports.push(code) });
+  const flow = clientCalls.flows.findLast(({ ask }) => ask === "Take");
+  const start = (timeoutMs: number, now: number) =>
+    core.start(
+      { flow, message: { type: "Take", key: "k" } as TypedMessage, timeoutMs, resolve() {}, reject() {} },
+      now,
+    );
+  if (hasLongPoll) start(600_000, 0);
+  for (const now of [0, 20_000, 40_000]) {
+    expect(reports).toEqual([]);
+    start(1_000, now);
+    if (isHeard && now === 20_000) core.receive({ type: "Missing", id: 99 } as TypedMessage, 3, now);
+    core.deadline(now + 1_000);
+  }
+  expect(reports).toEqual(isReplaced ? ["ERR_PEER_STALLED"] : []);
 });
 
 test("an answer of another flow does not end a call with its id", () => {

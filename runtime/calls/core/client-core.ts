@@ -67,8 +67,6 @@ interface Progress {
   oneWayBefore: number;
   /** The size of the offered answers that the program has not taken. */
   unreadBytes: number;
-  /** Whether the program has taken an answer. */
-  hasLoop: boolean;
   /** The size of the request, once it is sent. */
   bytes: number;
   /** When the call times out, or when the id of an abandoned or lost call becomes free. */
@@ -108,6 +106,8 @@ export class ClientCore {
   #isPaused = false;
   /** Whether a call has timed out during the present pause. */
   #hasPauseFailedCall = false;
+  /** When the first of the sent calls timed out that have done so since the last arrival. */
+  #silentSince: number | undefined;
   #sentBytes = 0;
   #oneWaySent = 0;
   #oneWayArrived = 0;
@@ -155,7 +155,6 @@ export class ClientCore {
       lostAt: Number.POSITIVE_INFINITY,
       bytes: 0,
       unreadBytes: 0,
-      hasLoop: false,
       dueAt,
     };
     call.progress = this.#progress.add(progress);
@@ -170,6 +169,7 @@ export class ClientCore {
 
   receive(message: TypedMessage, frameBytes: number, now: number): void {
     if (this.#end !== undefined) return;
+    this.#silentSince = undefined;
     this.#inbox.push({ message, bytes: frameBytes + limits.flowMessageOverheadBytes });
     this.#deliver(now);
   }
@@ -193,7 +193,6 @@ export class ClientCore {
     const progress = call.progress?.item;
     if (progress?.state !== "sent") return;
     this.#countUnread(progress, -bytes);
-    progress.hasLoop = true;
     progress.dueAt = now + call.timeoutMs;
   }
 
@@ -210,12 +209,14 @@ export class ClientCore {
   deadline(now: number): void {
     this.nextDeadline = Number.POSITIVE_INFINITY;
     const starved = new Set<Flow>();
+    let hasTimedOut = false;
     this.#progress.forEach((progress) => {
       const { call, state, dueAt } = progress;
       if (state === "waiting" && dueAt <= now && call.flow !== undefined) starved.add(call.flow);
+      hasTimedOut ||= state === "sent" && dueAt <= now;
       this.#checkTime(progress, now);
     });
-    const reason = this.#stallReason(starved);
+    const reason = this.#stallReason(starved) ?? (hasTimedOut ? this.#silenceReason(now) : undefined);
     if (reason !== undefined) {
       this.#disconnect({ code: "ERR_DISCONNECTED", reason });
       this.#effects.report(new PeerError("ERR_PEER_STALLED", reason));
@@ -332,6 +333,7 @@ export class ClientCore {
     const unconfirmed = this.#oneWaySent - this.#oneWayArrived;
     this.#oneWayArrived = this.#oneWaySent;
     this.#isPaused = false;
+    this.#silentSince = undefined;
     this.#inbox.clear();
     this.#effects.release(failure, unconfirmed);
   }
@@ -356,14 +358,18 @@ export class ClientCore {
     if (progress.unreadBytes === 0) {
       this.#hasPauseFailedCall = this.#isPaused;
       this.#giveUp(progress, { code: "ERR_TIMEOUT", reason: this.#timeoutReason(progress) }, now);
-    } else if (this.#isPaused && this.#hasPauseFailedCall && !progress.hasLoop) {
-      // A program that has thrown before its loop would otherwise block the connection for ever.
-      const reason = "no loop has started to take its answers, and they have held up other calls";
+    } else if (this.#isPaused && this.#hasPauseFailedCall && this.#holdsMost(progress)) {
+      // A program that has dropped the answers, as by a throw before its loop, would otherwise block the connection for ever.
+      const reason = `none of its answers was taken for ${progress.call.timeoutMs} ms, and they have held up other calls`;
       this.#giveUp(progress, { code: "ERR_TIMEOUT", reason }, now);
     } else {
       // The time limit is for the server, and not for a slow loop of the program.
       progress.dueAt = now + progress.call.timeoutMs;
     }
+  }
+
+  #holdsMost({ unreadBytes }: Progress): boolean {
+    return this.#progress.toArray().every((other) => other.unreadBytes <= unreadBytes);
   }
 
   #schedule({ state, dueAt, lostAt }: Progress): void {
@@ -397,6 +403,19 @@ export class ClientCore {
     if (lost > limits.flowLostCallsMax) return `the answers to ${lost} calls never came`;
     const blocked = [...starved].find((flow) => this.#isBlockedByLostCalls(flow));
     return blocked && `calls whose answers never came block ${blocked.method}(); connect again, or set lateAnswerMs`;
+  }
+
+  /** Call this after a timeout. Returns why the connection counts as dead, as after a crash of the server's machine. */
+  #silenceReason(now: number): string | undefined {
+    if (!this.#settings.reconnects || this.#isPaused) return undefined;
+    this.#silentSince ??= now;
+    const silentMs = now - this.#silentSince;
+    if (silentMs < limits.flowSilenceMaxMs) return undefined;
+    // A call with a longer time limit expects such a silence.
+    const isExpected = this.#progress
+      .toArray()
+      .some(({ state, call }) => state === "sent" && call.timeoutMs > silentMs);
+    return isExpected ? undefined : `calls have timed out for ${Math.round(silentMs)} ms, and nothing has arrived`;
   }
 
   #isBlockedByLostCalls(flow: Flow): boolean {
