@@ -187,7 +187,7 @@ export const ruleTable = {
   returnedRows: {
     edition: 2,
     from: "active",
-    text: "A migration must return, put or delete each row that loses a value, even if it writes other rows. It needs an `up` if its table also gains a field that `fills` does not leave out. The dry run also refuses a step whose change would not be stored, or that reads a removed table and stores nothing.",
+    text: "A migration must return, put or delete each row that loses a value, even if it writes other rows. It needs an `up` if its table also gains a field that `fills` does not leave out. The dry run also refuses a step whose change would not be stored, or that reads a removed table and changes no row.",
   },
   keptMigrationNames: {
     edition: 2,
@@ -197,7 +197,7 @@ export const ruleTable = {
   finishedDrafts: {
     edition: 2,
     from: "deploy",
-    text: "Outside `hawser dev`, a server refuses a migration or conversion that an unreleased schema has gained since its store was upgraded to it.",
+    text: "Outside `hawser dev`, a server refuses other migrations or conversions than those of an unreleased schema to which its store was upgraded.",
   },
   acceptedRollbacks: {
     edition: 2,

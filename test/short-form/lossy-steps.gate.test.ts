@@ -132,6 +132,8 @@ test("in edition 2 a step that uses the rows of a removed table must store somet
   const forgetful = (row: Untyped, context: Untyped) => void labelled(row, context);
   const cards = [{ id: 2, label: "gold" }];
   await expect(upgrade(forgetful, cards)).rejects.toThrow("migrations.split uses cards, whose rows would be deleted");
+  const returnsOld = (row: Untyped, context: Untyped) => forgetful(row, context) ?? row;
+  await expect(upgrade(returnsOld, cards)).rejects.toThrow("but changes no row");
   expect(await upgrade(labelled, cards)).toBe("gold");
   expect(await upgrade(labelled, [])).toBeUndefined();
 });

@@ -28,7 +28,7 @@ test("only a release that the store has run must keep its migrations", () => {
   expect(historyDifferences({ ...plain, versions: { 1: frozen, 2: { status: "draft" } } }, migrating, 2)).toEqual([]);
 });
 
-test("in edition 2 a draft that the store has run may lose a migration, but not give it another table", () => {
+test("in edition 2 a draft that the store has run must keep its migrations too", () => {
   const draft = {
     versions: { 1: frozen, 2: { status: "draft" } },
     strict: { since: 1 },
@@ -39,7 +39,7 @@ test("in edition 2 a draft that the store has run may lose a migration, but not 
     { ...migratingOf("orders"), ...draft },
   ];
   expect(historyDifferences(stored, own, 2)).toEqual(["release 2 has changed the table of the migration shout"]);
-  expect(historyDifferences(stored, { ...plain, ...draft }, 2)).toEqual([]);
+  expect(historyDifferences(stored, { ...plain, ...draft }, 2)).toEqual(["release 2 has lost the migration shout"]);
 });
 
 test("a dropped field may vanish only with the releases that had it", () => {

@@ -39,7 +39,7 @@ export class StepLosses {
   readonly #mustReturn: boolean;
   readonly #checksResults: boolean;
   #hasWritten = false;
-  /** Whether the step has returned or written anything for any row. */
+  /** Whether the step has written anything, or returned another row than it got. */
   #hasActed = false;
   /** A table with rows that the step has used, and that its release removes. */
   #usedRemovedTable: string | undefined;
@@ -67,7 +67,7 @@ export class StepLosses {
 
   end(): void {
     if (this.#hasActed || this.#usedRemovedTable === undefined) return;
-    const problem = `uses ${this.#usedRemovedTable}, whose rows would be deleted, but returns and writes nothing`;
+    const problem = `uses ${this.#usedRemovedTable}, whose rows would be deleted, but changes no row`;
     this.#report(`${this.#step.name} ${problem}: return the new row`);
   }
 
@@ -91,12 +91,12 @@ export class StepLosses {
       const result = call();
       const isRow = typeof result === "object" && result !== null;
       const after = stored();
-      const isIdle = !isRow && !this.#hasWritten && database.changeCount === changeCount;
-      this.#hasActed ||= !isIdle;
+      const isIdle = !this.#hasWritten && database.changeCount === changeCount;
       if (isRow) this.#checkNames("returns", this.#step.table, result, this.#ownNames);
       else if (this.#mustReturn && after === before) this.#checkLeft(given);
       else if (isIdle) this.#checkIdle(given);
       if (original === undefined) return result;
+      this.#hasActed ||= !isIdle || (isRow && !isDeepStrictEqual(original, structuredClone(result)));
       if (!isRow && after === before) this.#checkUnchanged(original, argument);
       if (isRow && after !== before) this.#checkWritten(after === undefined ? undefined : table.decode(after), result);
       return result;

@@ -19,14 +19,14 @@ export class StoredHistory {
     this.#own = sideOf(own);
   }
 
-  /** How the releases up to the active one differ. Drafts have no promise yet, but a store would skip what they gain. */
+  /** How the releases up to the active one differ. Drafts have no promise yet, but their migrations and conversions have run. */
   differences(activeRelease: number): readonly string[] {
     const [stored, own] = [this.#stored.history, this.#own.history];
     if (stored.shortForm === undefined || own.shortForm === undefined) return [];
     const isReleased = (release: number) =>
       [stored, own].every(({ versions }) => (versions[release]?.status ?? "draft") !== "draft");
     const differencesIn = (release: number) =>
-      isReleased(release) ? this.#differencesIn(release) : this.#gainsOfDraft(release);
+      isReleased(release) ? this.#differencesIn(release) : this.#differencesInDraft(release);
     const releases = Object.keys(stored.versions).map(Number);
     const texts = releases
       .filter((release) => release <= activeRelease)
@@ -44,12 +44,12 @@ export class StoredHistory {
     return compareRecords({ layouts: [was] }, { layouts: [is] }).find(replacesUnit)?.text;
   }
 
-  #gainsOfDraft(release: number): readonly Difference[] {
+  #differencesInDraft(release: number): readonly Difference[] {
     if (!rulesIn(this.#own.history).has("finishedDrafts")) return [];
     const [was, is] = [this.#stored, this.#own].map(({ history }) => ({
       changes: lastingChanges(history, release, 1).filter(({ kind }) => kind !== "dropped field"),
     }));
-    return compareRecords(was ?? {}, is ?? {}).filter((difference) => !("lost" in difference));
+    return compareRecords(was ?? {}, is ?? {});
   }
 
   #differencesIn(release: number): readonly Difference[] {
