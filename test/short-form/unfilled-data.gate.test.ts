@@ -141,3 +141,37 @@ queries: { List: { returns: { days: list<Day>, sum: int } } }`,
   expect((await post(`${deployment.url}/queries/v2/List`, {})).body).toMatchObject({ sum: 14 });
   expect(warningsIn(deployment.reports)).toMatch(/queries.List may take a fallback.*changed.days reads week/s);
 });
+
+test("an old client gets rows with unfilled fields, although its answer also needs a conversion", async () => {
+  const project = await Project.released(`service: club
+edition: 2
+tables:
+  members: { row: Member, fields: { id: id } }
+  fees: { row: Fee, fields: { id: id, euros: int } }
+commands: { Add: {} }
+queries: { All: { returns: { members: list<Member>, fees: list<Fee> } } }
+`);
+  await project.edit("euros: int", "cents: { type: int, from: euros, via: toCents }").release();
+  const deployment = new Deployment();
+  const handlers = {
+    commands: {
+      Add: (_: Untyped, { tables }: Untyped) =>
+        tables.members.put({ id: 1, visits: 0 }) ?? tables.fees.put({ id: 1, cents: 500 }),
+    },
+    queries: {
+      All: (_: Untyped, { tables }: Untyped) => ({ members: tables.members.range(), fees: tables.fees.range() }),
+    },
+    conversions: { toCents: { up: (euros: number) => euros * 100, down: (cents: number) => cents / 100 } },
+  };
+  const second = await project.build();
+  await deployment.deploy(second.service(handlers), { api: second.api });
+  await post(`${deployment.url}/commands/v2/Add`, {});
+  const visits = ["{ id: id }", "{ id: id, visits: { type: int, fallback: 0 } }"];
+  await project.edit(...visits, "commands:", "migrations: { count: members }\ncommands:").release();
+  const third = await project.build();
+  const migrations = { count: (row: Untyped) => ({ ...row, visits: 7 }) };
+  await deployment.deploy(third.service({ ...handlers, migrations }, { upgrade: "manual" }), { api: third.api });
+  const all = (release: number) => post(`${deployment.url}/queries/v${release}/All`, {});
+  expect((await all(1)).body).toMatchObject({ members: [{ id: 1 }], fees: [{ id: 1, euros: 5 }] });
+  expect((await all(3)).body?.["members"]).toEqual([{ id: 1 }]);
+});

@@ -7,6 +7,7 @@ import type { JsonUnionShape } from "../../wire/json/shapes.ts";
 import { WireError } from "../../wire/wire-error.ts";
 import type { FamilyCodec, Message, ServiceFamily } from "../definition.ts";
 import { rowIn } from "../tables/stored-table.ts";
+import { hasUnfilled } from "../unfilled/new-fields.ts";
 import { ConversionError } from "./conversion-error.ts";
 import type { Fields } from "./field-converter.ts";
 import type { ConversionFunctions } from "./functions.ts";
@@ -101,7 +102,7 @@ export class ConvertingCodec implements FamilyCodec {
     const last = steps.find((step) => step.conversions.length > 0);
     // A value that today's type refuses is a bug of its handler, whichever release asks.
     if (last !== undefined && from === this.#newest && route?.removed === Number.POSITIVE_INFINITY)
-      this.#encodeToday(message);
+      this.#checkToday(message);
     try {
       const { substituted } = this.unconverted;
       const converted = steps.reduceRight((newer, { apply, release }) => apply(substituted(newer, release)), message);
@@ -154,6 +155,15 @@ export class ConvertingCodec implements FamilyCodec {
       if (!(cause instanceof WireError)) throw cause;
       const names = conversions.map((name) => `conversions.${name}`).join(" and ");
       throw new Obstacle(`${cause.path} would be invalid in release ${release} after ${names}`, { cause });
+    }
+  }
+
+  #checkToday(message: Message): void {
+    try {
+      this.#encodeToday(message);
+    } catch (error) {
+      // A query may return rows with unfilled fields to a release that lacks them. The outcomes of commands are in logs.
+      if (this.#family !== "queryResult" || !hasUnfilled(message)) throw error;
     }
   }
 

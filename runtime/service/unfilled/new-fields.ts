@@ -61,6 +61,19 @@ export function trapFields(value: unknown, shape: JsonShape | undefined, trap: F
   }
 }
 
+/** What an encoder gets for a field that a migration has yet to fill. */
+export const UNFILLED: unique symbol = Symbol("unfilled");
+
+export function hasUnfilled(answer: unknown): boolean {
+  // The loop also visits what it adds to the set, and visits each value once, because an invalid answer can contain itself.
+  const values = new Set([answer]);
+  for (const value of values) {
+    if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) continue;
+    for (const inner of Object.values(value)) values.add(inner);
+  }
+  return values.has(UNFILLED);
+}
+
 function trapField(record: object, name: string, trap: FieldTrap): void {
   const decoded: unknown = Reflect.get(record, name);
   Object.defineProperty(record, name, {

@@ -10,7 +10,7 @@ import type { JsonField, JsonRecordShape } from "../../wire/json/shapes.ts";
 import type { RowOrder } from "../tables/row-order.ts";
 import type { RowText } from "../tables/row-text.ts";
 import type { Row, StoredTable } from "../tables/stored-table.ts";
-import { type FieldTrap, trapFields } from "./new-fields.ts";
+import { type FieldTrap, trapFields, UNFILLED } from "./new-fields.ts";
 import type { MigrationPlans, ReleasePlan, TablePlan } from "./plans.ts";
 
 /** A call of a handler. `context` is `undefined` unless it belongs to an entry of the log, or to the dry run of one. */
@@ -251,5 +251,3 @@ function isAhead(context: ApplyContext): boolean {
 function isUnfilledIndex({ indexes }: StoredTable, order: RowOrder, plan: TablePlan | undefined): boolean {
   return plan?.unfilledIndexes.some((name) => indexes.get(name) === order) === true;
 }
-
-const UNFILLED = Symbol("unfilled");
