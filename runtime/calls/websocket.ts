@@ -1,6 +1,7 @@
 /** What typed calls need of a client's WebSocket. It is not in the transport, because every web page loads that. */
 
 import { withTimeout } from "../shell/with-timeout.ts";
+import { limits } from "../transport/limits.ts";
 import { type ClientConnection, endedByServer } from "../transport/transport.ts";
 import { pause } from "./link.ts";
 
@@ -11,6 +12,7 @@ interface WebSocket {
   /** Only sockets of the package `ws` have these. */
   pause?(): void;
   resume?(): void;
+  ping?(): void;
 }
 
 interface CloseEvent {
@@ -21,9 +23,22 @@ interface CloseEvent {
 /** Returns false if the socket cannot pause. */
 export function setReadingOfWebSocket(connection: ClientConnection, isReading: boolean): boolean {
   const socket = connection.dialedWebSocket as WebSocket | undefined;
-  if (isReading) socket?.resume?.();
-  else socket?.pause?.();
-  return socket?.pause !== undefined;
+  if (socket?.pause === undefined) return false;
+  if (isReading) socket.resume?.();
+  else socket.pause();
+  if (!pinging.has(socket)) keepPinging(socket);
+  return true;
+}
+
+/** The server's pings wait behind the unread answers, also between two pauses. So a socket that has paused sends its own. */
+function keepPinging(socket: WebSocket): void {
+  pinging.add(socket);
+  const timer = setInterval(
+    () => (socket.readyState === OPEN ? socket.ping?.() : clearInterval(timer)),
+    limits.heartbeatIntervalMs / 2,
+  );
+  // Only Node has sockets that can pause.
+  timer.unref();
 }
 
 /** A server repeats the code of a close frame when it has read the frames before (RFC 6455, section 5.5.1). */
@@ -41,6 +56,8 @@ export async function confirmOverWebSocket(connection: ClientConnection, withinM
   const reply = await withTimeout(closed, Math.max(0, endsAt - performance.now()));
   return reply?.code === NORMAL_CLOSURE && reply.reason !== endedByServer;
 }
+
+const pinging = new WeakSet<WebSocket>();
 
 const OPEN = 1;
 const NORMAL_CLOSURE = 1000;

@@ -9,6 +9,7 @@ import { webSocketServer } from "hawser/transport/websocket/server";
 import { zeromq } from "hawser/transport/zeromq";
 import { createZmtpTransport, zmtp } from "hawser/transport/zmtp";
 import { expect, onTestFinished, test } from "vitest";
+import { WebSocket } from "ws";
 import { Dealer, Request } from "zeromq";
 import { deferred } from "../../runtime/shell/deferred.ts";
 import { limits as transportLimits } from "../../runtime/transport/limits.ts";
@@ -16,6 +17,7 @@ import type { Transport } from "../../runtime/transport/transport.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
 import { until } from "../support/until.ts";
+import { useLimits } from "../support/use-limits.ts";
 import {
   attach,
   type ClientOptions,
@@ -71,6 +73,15 @@ test.each([
     ),
   ).toBe(outcome);
   expect((await client.sum()).total).toBe(2);
+});
+
+test("over WebSocket, the pause of a slow loop outlasts the heartbeats", async () => {
+  useLimits({ heartbeatIntervalMs: 300 });
+  await using server = await calls.serveTransport(clientCalls, webSocketServer(), "ws://127.0.0.1:0", shelf);
+  await using client = calls.connectTransport(clientCalls, webSocket({ WebSocket }), server.address);
+  let count = 0;
+  for await (const _ of client.list({ key: "k", count: 100, size: 30_000 })) if (++count === 1) await sleep(1500);
+  expect(count).toBe(101);
 });
 
 test.each([zmtp, webSocketServer()])("$name: a pause outlasts the heartbeats", async (shipped) => {
