@@ -84,7 +84,7 @@ export async function prepareStore(
   const { records, misfits } = carried;
   // The upgrade may delete values, so the store from before it stays too.
   const isUpgrade = service.definition.shortForm !== undefined && versionIn(records) < service.version;
-  const changes = [...carried.changes, ...(isUpgrade ? [`the store is upgraded to release ${service.version}`] : [])];
+  const changes = [...carried.changes, ...(isUpgrade ? [upgradeText(service)] : [])];
   if (misfits.length > 0 && !acceptsLoss) return { type: "refused", misfits };
   await writeStore(copy, records, stored.tail);
   storeProgram(copy, program);
@@ -92,6 +92,12 @@ export async function prepareStore(
   renameSync(data, uncarried);
   renameSync(copy, data);
   return { ...ready, changes, misfits, stalled: stalledIn(records) };
+}
+
+function upgradeText({ definition, version }: CarryTarget): string {
+  if (!definition.migrationPlans?.runsPrevious) return `the store is upgraded to release ${version}`;
+  const advice = `run hawser upgrade with the admin address and --token-file ${devFolder.token}, or leave out that option`;
+  return `release ${version} is not active, and its new fields are not stored, because of upgrade: "manual": ${advice}`;
 }
 
 /**

@@ -53,6 +53,16 @@ test("a renamed service keeps its store, also after the next save", async () => 
   expect(await rows()).toMatchObject(row);
 });
 
+test("a save does not claim an upgrade that is manual", async () => {
+  const { project, dev } = await started();
+  project.save(HANDLERS, project.read(HANDLERS).replace(/\}\);\n\}\n$/, '}, { upgrade: "manual" });\n}\n'));
+  await dev.prints(READY);
+  expect((await runHawser(["release", project.path("schema.yaml")])).exitCode).toBe(0);
+  await dev.prints(READY);
+  project.edit("schema.yaml", "place: string?", "place: string?, note: string?");
+  expect(await dev.prints(READY)).toContain("release 2 is not active, and its new fields are not stored");
+});
+
 test("a save after a release upgrades the store, and can be changed or taken back until the next release", async () => {
   const { project, dev, row, rows } = await started();
   expect((await runHawser(["release", project.path("schema.yaml")])).exitCode).toBe(0);
