@@ -103,6 +103,17 @@ describe("a defect also has a vector whose lengths and checksums fit", () => {
   });
 });
 
+test.each([
+  ['{ type: "list<u8, string<u16>>", example: [ab] }', ".value[2]/truncated-length-last", "0103000261620002616200"],
+  [
+    '{ type: "map<u8, string<u8>, u16>", example: { keys: 1 } }',
+    ".value[4].value/truncated-value-last",
+    "0105046b6579730001016200010161000101430001086b6579736b65797300",
+  ],
+])("%s has a vector that ends in its last element", (value, id, hex) => {
+  expect(vectorsOf("", value)).toMatchObject({ [id]: hex });
+});
+
 describe("a number has a vector with needless bytes", () => {
   const overlongOf = (...args: Parameters<typeof vectorsOf>) =>
     Object.fromEntries(Object.entries(vectorsOf(...args)).filter(([id]) => id.includes("/overlong-")));

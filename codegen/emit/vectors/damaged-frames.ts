@@ -63,7 +63,7 @@ export function withSignBit(frame: WrittenFrame, part: WrittenPart, version: Ver
 }
 
 /** The frame without the part's last byte and everything after it. */
-function cut({ bytes }: WrittenFrame, part: WrittenPart): readonly DamagedFrame[] {
+export function cut({ bytes }: WrittenFrame, part: WrittenPart): readonly DamagedFrame[] {
   if (part.kind === "padding") return [];
   const end = Math.ceil((part.bit + part.bitCount) / 8);
   const what = partNames[part.kind];

@@ -10,6 +10,7 @@ import { greatest, refusedTag, unusedTag } from "../../model/unused-tag.ts";
 import { choiceOf } from "../../plan/frame-parts.ts";
 import { refusedValues } from "./broken-values.ts";
 import {
+  cut,
   type DamagedFrame,
   damagedFrames,
   tooWideFrames,
@@ -18,6 +19,7 @@ import {
   withSignBit,
 } from "./damaged-frames.ts";
 import { deepMessages } from "./deep-messages.ts";
+import { goldenValues } from "./golden-values.ts";
 import { damagedInside, trailingInside } from "./inner-damage.ts";
 import { NestedMessages, tagBytes } from "./nested-messages.ts";
 import { type RefusalRule, refusalRules } from "./refusal-rules.ts";
@@ -80,6 +82,7 @@ class RefusedVectors {
   readonly #broken: Variations<RefusalRule>;
   readonly #emptied: Variations<"empty">;
   readonly #cases: Variations<"case">;
+  readonly #several: Variations<"golden">;
 
   constructor(source: VectorSource) {
     this.#source = source;
@@ -92,6 +95,11 @@ class RefusedVectors {
     this.#emptied = new Variations<"empty">(source, this.#homes, ({ step }) => {
       const base = contentOf(step, source.version);
       return base.kind === "list" ? [{ id: "", value: base.key ? {} : [], note: "", kind: "empty" }] : [];
+    });
+    const golden = goldenValues(source);
+    this.#several = new Variations(source, this.#homes, (site) => {
+      const isList = contentOf(site.step, source.version).kind === "list";
+      return isList ? golden(site).filter(({ id }) => id === "/several") : [];
     });
     this.#cases = new Variations<"case">(source, this.#homes, ({ step, message, outer }) => {
       const base = contentOf(step, source.version);
@@ -214,10 +222,36 @@ class RefusedVectors {
       note: "A byte after the last field.",
     };
     const dependent = [...this.#unused(message, example.value), ...this.#withoutCase(message, frame)];
-    return [...damaged, ...broken, ...dependent, trailing, ...misread, ...inside].map((one) => ({
+    return [
+      ...damaged,
+      ...broken,
+      ...dependent,
+      trailing,
+      ...misread,
+      ...inside,
+      ...this.#cutLists(message, example.value),
+    ].map((one) => ({
       ...one,
       id: `.${message.name}${one.id}`,
     }));
+  }
+
+  /** A decoder compares a count with the bytes that are left, so only a cut in a later element reaches that element's checks. */
+  #cutLists(message: VectorMessage, example: ValueRecord): readonly DamagedFrame[] {
+    const { family } = message;
+    return this.#several.ofMessage(message, example).flatMap(({ id, value }) => {
+      const frame = encoded(this.#source, family, value);
+      if (frame === undefined) return [];
+      const list = id.slice(0, id.lastIndexOf("/"));
+      const elements = frame.parts.filter((part) => part.id.startsWith(`${list}[`));
+      const last = elements.at(-1)?.id.slice(0, elements.at(-1)?.id.indexOf("]", list.length));
+      return elements
+        .filter((part) => part.id.startsWith(`${last}]`))
+        .flatMap((part) => {
+          const cuts = cut(frame, part).map((one) => ({ ...one, id: `${one.id}-last` }));
+          return [...cuts, ...cuts.flatMap((one) => damagedInside(this.#source, { family, value, frame }, part, one))];
+        });
+    });
   }
 
   #signedCounts(message: VectorMessage, example: ValueRecord): readonly DamagedFrame[] {
