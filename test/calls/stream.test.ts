@@ -8,8 +8,8 @@ import { connectStream, connectTransport, type PeerError, serveStream, serveTran
 import { createMemoryTransport } from "hawser/transport/memory";
 import { expect, onTestFinished, test } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
-import { useLimits } from "../support/use-limits.ts";
 import { until } from "../support/until.ts";
+import { useLimits } from "../support/use-limits.ts";
 import type { ServerOptions } from "./connections.ts";
 import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
 import { encodeClientMessage, encodeServerMessage } from "./generated/shelf/codec.ts";

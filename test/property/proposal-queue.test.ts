@@ -104,8 +104,8 @@ test("what does not fit is refused, and taken again when there is room", () => {
 
 test("a field that a change of the schema adds counts towards the length of a batch", () => {
   const queue = new ProposalQueue(limits);
-  for (const position of [0, 1])
-    queue.add({ ...run("s", position, 1, short), note: { parts: [long] } } as LogRecord, 0);
+  const newField = { note: { parts: [long] } };
+  for (const position of [0, 1]) queue.add({ ...run("s", position, 1, short), ...newField }, 0);
   expect(queue.take().records).toHaveLength(1);
 });
 

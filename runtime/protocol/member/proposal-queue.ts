@@ -2,6 +2,7 @@ import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { Fifo } from "../collections/fifo.ts";
 import { holdsCommands } from "../server/commands.ts";
+import { recordWeight } from "../shared/record-weight.ts";
 import type { MemberLimits } from "./limits.ts";
 
 /** Records that are proposed together. */
@@ -39,7 +40,7 @@ export class ProposalQueue {
 
   /** Adds a record. Returns false if the queue is full. `now`: monotonic milliseconds. */
   add(record: LogRecord, now: number): boolean {
-    const byteLength = this.#byteLength + weight(record);
+    const byteLength = this.#byteLength + recordWeight(record);
     if (byteLength > this.#limits.proposalQueueBytesMax) return false;
     this.#byteLength = byteLength;
     const commands = this.#arrivedCommands + commandCount(record);
@@ -81,7 +82,7 @@ export class ProposalQueue {
     const taken: LogRecord[] = [];
     const isKept = (record: LogRecord): boolean => {
       if (!holdsCommands(record) || !sessionIds.has(record.sessionId)) return true;
-      this.#byteLength -= weight(record);
+      this.#byteLength -= recordWeight(record);
       taken.push(record);
       return false;
     };
@@ -123,13 +124,13 @@ export class ProposalQueue {
     let commands = 0;
     for (const [sessionId, line] of this.#sessionQueues) {
       const { record, since: recordSince } = line.first as Waiting;
-      byteLength += weight(record);
+      byteLength += recordWeight(record);
       commands += commandCount(record);
       const isTooMuch = byteLength > this.#limits.batchBytesMax || commands > this.#limits.batchRecordsMax;
       if (isTooMuch && records.length > 0) break;
       records.push(record);
       since = Math.min(since, recordSince);
-      this.#byteLength -= weight(record);
+      this.#byteLength -= recordWeight(record);
       // A map is iterated in the order of insertion, including entries added meanwhile. So inserting the session's
       // queue again moves its next turn to the end.
       this.#sessionQueues.delete(sessionId);
@@ -148,29 +149,3 @@ interface Waiting {
 function commandCount(record: LogRecord): number {
   return record.type === "Commands" ? record.payloads.length : 1;
 }
-
-/**
- * The approximate length of a record in the log. It is never too small, and names no field, so that it also counts those that
- * a change of the schema adds.
- */
-function weight(record: LogRecord): number {
-  let bytes = RECORD_BYTES;
-  for (const name in record)
-    if (name !== "type" && name !== "sessionId") bytes += valueBytes(Reflect.get(record, name));
-  return bytes;
-}
-
-/** A character takes up to three bytes in UTF-8. Texts, bytes, lists and maps are stored after their length. */
-function valueBytes(value: unknown): number {
-  if (typeof value === "string") return 4 + 3 * value.length;
-  if (typeof value !== "object" || value === null) return value === undefined ? 0 : 8;
-  if (value instanceof Uint8Array) return 4 + value.length;
-  let bytes = 4;
-  if (Array.isArray(value))
-    for (const item of value) bytes += item instanceof Uint8Array ? 4 + item.length : valueBytes(item);
-  else for (const [name, item] of Object.entries(value)) bytes += valueBytes(name) + valueBytes(item);
-  return bytes;
-}
-
-/** Enough for a tag, a session id, and the flags of optional fields. */
-const RECORD_BYTES = 64;

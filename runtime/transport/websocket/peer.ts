@@ -6,7 +6,7 @@ import { limits as socketLimits } from "../sockets/limits.ts";
 import { FrameProgress, Heartbeat, Receipts } from "../sockets/liveness.ts";
 import { ReadingTurns } from "../sockets/reading-turns.ts";
 import { takenBytes } from "../sockets/taken-bytes.ts";
-import { serverCloseCodes, pieceBytes, piecesProtocol } from "./subprotocol.ts";
+import { pieceBytes, piecesProtocol, serverCloseCodes } from "./subprotocol.ts";
 
 /** Callbacks of a peer. None is called after `lost` or `finish`. */
 export interface PeerHandlers {
