@@ -425,7 +425,7 @@ describeWithEtcd("a cluster", () => {
     await unnamed.stop();
     await until(() => named.server.leadership.role === "leader");
     await ship(named, "c");
-    const message = expect.stringContaining("needs its own ETCD or ETCD_PREFIX");
+    const message = expect.stringContaining("needs its own ETCD or ETCD_PREFIX, MEMBERS and CURVE_KEYS");
     await expect(join("a", STAGING)).rejects.toMatchObject({ code: "ERR_ARCHIVE_NOT_OWNED", message });
     const follower = await join("a");
     await restore(at("archive"), "--data", at("new"), "--take-over");

@@ -164,6 +164,6 @@ const RESTORES = {
 } as const;
 const MAY_BE_TEST = "If that store was a test with these settings, stop it, and continue this store's history";
 const FOR_COPY = "If this server is a copy for tests, set BACKUP_TO=off";
-/** Settings that were copied name the service's etcd too, and without the archive nothing would keep the server out. */
+/** Settings that were copied name the service's etcd and members too, and hold their keys. Without the archive nothing would keep the server out. */
 const FOR_TEST_CLUSTER =
-  "If this server is for tests, it needs its own ETCD or ETCD_PREFIX, or it joins the real service. Only then set BACKUP_TO=off";
+  "If this server is for tests, it needs its own ETCD or ETCD_PREFIX, MEMBERS and CURVE_KEYS, or it works on the real service. Only then set BACKUP_TO=off";
