@@ -1,8 +1,8 @@
 /** What typed calls need of a client's WebSocket. It is not in the transport, because every web page loads that. */
 
 import { withTimeout } from "../shell/with-timeout.ts";
-import { limits } from "../transport/limits.ts";
 import { type ClientConnection, endedByServer } from "../transport/transport.ts";
+import { limits } from "./core/limits.ts";
 import { pause } from "./link.ts";
 
 interface WebSocket {
@@ -35,7 +35,7 @@ function keepPinging(socket: WebSocket): void {
   pinging.add(socket);
   const timer = setInterval(
     () => (socket.readyState === OPEN ? socket.ping?.() : clearInterval(timer)),
-    limits.heartbeatIntervalMs / 2,
+    limits.flowPingIntervalMs,
   );
   // Only Node has sockets that can pause.
   timer.unref();

@@ -76,7 +76,7 @@ test.each([
 });
 
 test("over WebSocket, the pause of a slow loop outlasts the heartbeats", async () => {
-  useLimits({ heartbeatIntervalMs: 300 });
+  useLimits({ heartbeatIntervalMs: 300, flowPingIntervalMs: 100 });
   await using server = await calls.serveTransport(clientCalls, webSocketServer(), "ws://127.0.0.1:0", shelf);
   await using client = calls.connectTransport(clientCalls, webSocket({ WebSocket }), server.address);
   let count = 0;

@@ -44,6 +44,6 @@ test("in any order of events, each call settles once with its own answer or a tr
 const failures = ["ERR_TIMEOUT", "ERR_ABORTED", "ERR_DISCONNECTED", "ERR_CLOSED"];
 const situations = [
   ...failures.flatMap((code) => [`${code} unknown`, `${code} not-applied`]),
-  ...["answered", "refused", "refused late", "several answers", "paused", "pushed"],
+  ...["answered", "refused", "refused late", "several answers", "paused", "freed", "pushed"],
   ...["expired", "dropped", "confirmed", "stalled", "reconnected"],
 ];

@@ -34,6 +34,8 @@ export class World {
   /** The keys of the messages without an answer that were written to the present connection. */
   #notes: string[] = [];
   #isReading = true;
+  /** Whether a call has timed out since the client stopped reading. */
+  #isPauseHarmful = false;
   #isWakeDue = false;
   /** Whether the connection has ended, and the core still delivers what came before. */
   #isLosing = false;
@@ -57,6 +59,7 @@ export class World {
         wasEstablished: () => true,
         setReading: (isReading) => {
           this.#isReading = isReading;
+          this.#isPauseHarmful = false;
           if (!isReading) note("paused");
           return true;
         },
@@ -99,7 +102,7 @@ export class World {
       },
       reject: ({ code, outcome }: RequestError) => {
         assert.equal(outcome, expected.isWritten ? "unknown" : "not-applied", "the outcome is true");
-        if (code === "ERR_TIMEOUT") assert(this.#now >= expected.dueAt && expected.unread.length === 0, "not early");
+        if (code === "ERR_TIMEOUT") this.#checkTimeout(expected);
         this.#settle(expected, `${code} ${outcome}`);
       },
     };
@@ -109,6 +112,16 @@ export class World {
     this.#client.start(call, this.#now);
     message.key = "reused";
     return expected;
+  }
+
+  #checkTimeout({ dueAt, unread }: Expected): void {
+    assert(this.#now >= dueAt, "not early");
+    assert(
+      unread.length === 0 || this.#isPauseHarmful,
+      "unread answers end a call only after they have failed another",
+    );
+    if (unread.length > 0) this.#note("freed");
+    this.#isPauseHarmful = !this.#isReading;
   }
 
   abort(choice: number): void {

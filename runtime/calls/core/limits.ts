@@ -6,6 +6,8 @@ export class CallLimits {
   readonly flowConnectTimeoutMs: number = 20_000;
   /** @internal How long calls may go on timing out while nothing arrives, before a client with `reconnect` connects again. */
   readonly flowSilenceMaxMs: number = 30_000;
+  /** @internal How often a WebSocket that has paused pings. A server drops a client after 60 s of silence. */
+  readonly flowPingIntervalMs: number = 15_000;
   /** @internal Calls that a client has sent, and handlers that a server runs. They are equal so that no request waits in a server. */
   readonly flowInFlightMax: number = 256;
   /** @internal Bytes of unanswered requests from which a client waits. It is half of `flowQueueBytesMax`, so a server does not drop it. */
