@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { ClientCore } from "../../runtime/calls/core/client-core.ts";
 import type { TypedMessage } from "../../runtime/calls/core/flows.ts";
 import { limits } from "../../runtime/calls/core/limits.ts";
+import type { PeerError } from "../../runtime/calls/core/peer-error.ts";
 import { clientCalls } from "./generated/shelf/calls.ts";
 
 const lone = { version: 2, inFlightMax: 4, waitingMax: 1, lostAfterMs: 50, reconnects: false, hidesConnections: false };
@@ -85,29 +86,45 @@ test.each([
 
 test.each([
   ["stays silent", {}, true],
+  ["takes no more requests", { isFull: true }, true],
   ["has sent something meanwhile", { isHeard: true }, false],
+  ["was idle most of the time", { timeoutMs: 1_000 }, false],
   ["has a call with a long time limit", { hasLongPoll: true }, false],
   ["has no reconnect", { reconnects: false }, false],
 ])("a connection whose calls go on timing out, and that %s", (_, more, isReplaced) => {
-  const { isHeard, hasLongPoll, reconnects = true } = more as Record<string, boolean>;
-  const reports: string[] = [];
-  const settings = { ...lone, reconnects, lateAnswerMs: 5 };
-  const core = new ClientCore(clientCalls, settings, { ...idleEffects, report: ({ code }) => reports.push(code) });
-  const flow = clientCalls.flows.findLast(({ ask }) => ask === "Take");
-  const start = (timeoutMs: number, now: number) =>
-    core.start(
-      { flow, message: { type: "Take", key: "k" } as TypedMessage, timeoutMs, resolve() {}, reject() {} },
-      now,
-    );
-  if (hasLongPoll) start(600_000, 0);
-  for (const now of [0, 20_000, 40_000]) {
+  const { isFull, isHeard, hasLongPoll, reconnects = true, timeoutMs = 20_000 } = more as Record<string, never>;
+  const { core, start, reports } = reconnectingClient(reconnects, !isFull);
+  if (hasLongPoll) start("Take", 600_000, 0);
+  for (const now of [0, 40_000, 80_000]) {
     expect(reports).toEqual([]);
-    start(1_000, now);
-    if (isHeard && now === 20_000) core.receive({ type: "Missing", id: 99 } as TypedMessage, 3, now);
-    core.deadline(now + 1_000);
+    start("Take", timeoutMs, now);
+    if (isHeard && now === 40_000) core.receive({ type: "Missing", id: 99 } as TypedMessage, 3, now);
+    core.deadline(now + timeoutMs);
   }
   expect(reports).toEqual(isReplaced ? ["ERR_PEER_STALLED"] : []);
 });
+
+test("a slow loop is no silence", () => {
+  const { core, start, reports } = reconnectingClient(true, true);
+  start("List", 30_000, 0);
+  core.receive({ type: "Entry", id: 1 } as TypedMessage, 10, 0);
+  for (const now of [30_000, 60_000, 90_000]) core.deadline(now);
+  expect(reports).toEqual([]);
+});
+
+function reconnectingClient(reconnects: boolean, canWrite: boolean) {
+  const reports: string[] = [];
+  const effects = { ...idleEffects, canWrite: () => canWrite, report: ({ code }: PeerError) => reports.push(code) };
+  const core = new ClientCore(clientCalls, { ...lone, reconnects, lateAnswerMs: 5 }, effects);
+  const start = (type: string, timeoutMs: number, now: number) => {
+    const [flow, message] = [
+      clientCalls.flows.findLast(({ ask }) => ask === type),
+      { type, key: "k", count: 9, size: 0 },
+    ];
+    core.start({ flow, message, timeoutMs, resolve() {}, reject() {} }, now);
+  };
+  return { core, start, reports };
+}
 
 test("an answer of another flow does not end a call with its id", () => {
   const { core, events, start } = loneClient(5);

@@ -106,8 +106,10 @@ export class ClientCore {
   #isPaused = false;
   /** Whether a call has timed out during the present pause. */
   #hasPauseFailedCall = false;
-  /** When the first of the sent calls timed out that have done so since the last arrival. */
-  #silentSince: number | undefined;
+  /** How long calls have waited in vain since the last arrival. Time in which the client was idle does not count. */
+  #silentMs = 0;
+  /** The time of the last arrival or timeout. */
+  #silenceCountedAt = 0;
   #sentBytes = 0;
   #oneWaySent = 0;
   #oneWayArrived = 0;
@@ -169,7 +171,8 @@ export class ClientCore {
 
   receive(message: TypedMessage, frameBytes: number, now: number): void {
     if (this.#end !== undefined) return;
-    this.#silentSince = undefined;
+    this.#silentMs = 0;
+    this.#silenceCountedAt = now;
     this.#inbox.push({ message, bytes: frameBytes + limits.flowMessageOverheadBytes });
     this.#deliver(now);
   }
@@ -209,14 +212,13 @@ export class ClientCore {
   deadline(now: number): void {
     this.nextDeadline = Number.POSITIVE_INFINITY;
     const starved = new Set<Flow>();
-    let hasTimedOut = false;
+    const silentBefore = this.#silentMs;
     this.#progress.forEach((progress) => {
       const { call, state, dueAt } = progress;
       if (state === "waiting" && dueAt <= now && call.flow !== undefined) starved.add(call.flow);
-      hasTimedOut ||= state === "sent" && dueAt <= now;
       this.#checkTime(progress, now);
     });
-    const reason = this.#stallReason(starved) ?? (hasTimedOut ? this.#silenceReason(now) : undefined);
+    const reason = this.#stallReason(starved) ?? (this.#silentMs > silentBefore ? this.#silenceReason() : undefined);
     if (reason !== undefined) {
       this.#disconnect({ code: "ERR_DISCONNECTED", reason });
       this.#effects.report(new PeerError("ERR_PEER_STALLED", reason));
@@ -333,7 +335,7 @@ export class ClientCore {
     const unconfirmed = this.#oneWaySent - this.#oneWayArrived;
     this.#oneWayArrived = this.#oneWaySent;
     this.#isPaused = false;
-    this.#silentSince = undefined;
+    this.#silentMs = 0;
     this.#inbox.clear();
     this.#effects.release(failure, unconfirmed);
   }
@@ -357,6 +359,9 @@ export class ClientCore {
   #timeOut(progress: Progress, now: number): void {
     if (progress.unreadBytes === 0) {
       this.#hasPauseFailedCall = this.#isPaused;
+      if (!this.#isPaused && this.#effects.wasEstablished())
+        this.#silentMs += Math.min(progress.call.timeoutMs, now - this.#silenceCountedAt);
+      this.#silenceCountedAt = now;
       this.#giveUp(progress, { code: "ERR_TIMEOUT", reason: this.#timeoutReason(progress) }, now);
     } else if (this.#isPaused && this.#hasPauseFailedCall && this.#holdsMost(progress)) {
       // A program that has dropped the answers, as by a throw before its loop, would otherwise block the connection for ever.
@@ -405,17 +410,15 @@ export class ClientCore {
     return blocked && `calls whose answers never came block ${blocked.method}(); connect again, or set lateAnswerMs`;
   }
 
-  /** Call this after a timeout. Returns why the connection counts as dead, as after a crash of the server's machine. */
-  #silenceReason(now: number): string | undefined {
-    if (!this.#settings.reconnects || this.#isPaused) return undefined;
-    this.#silentSince ??= now;
-    const silentMs = now - this.#silentSince;
-    if (silentMs < limits.flowSilenceMaxMs) return undefined;
+  /** Why the connection counts as dead, as after a crash of the server's machine; `undefined` if it does not. */
+  #silenceReason(): string | undefined {
+    const silentMs = Math.round(this.#silentMs);
+    if (!this.#settings.reconnects || silentMs < limits.flowSilenceMaxMs) return undefined;
     // A call with a longer time limit expects such a silence.
     const isExpected = this.#progress
       .toArray()
       .some(({ state, call }) => state === "sent" && call.timeoutMs > silentMs);
-    return isExpected ? undefined : `calls have timed out for ${Math.round(silentMs)} ms, and nothing has arrived`;
+    return isExpected ? undefined : `calls have waited for ${silentMs} ms in all, and nothing has arrived`;
   }
 
   #isBlockedByLostCalls(flow: Flow): boolean {

@@ -4,8 +4,8 @@ export class CallLimits {
   readonly flowTimeoutMs: number = 30_000;
   /** @internal How long a client with `reconnect` waits for a connection and its handshake, before it tries another one. */
   readonly flowConnectTimeoutMs: number = 20_000;
-  /** @internal How long calls may go on timing out while nothing arrives, before a client with `reconnect` connects again. */
-  readonly flowSilenceMaxMs: number = 30_000;
+  /** @internal How long calls may wait and time out while nothing arrives, before a client with `reconnect` connects again. */
+  readonly flowSilenceMaxMs: number = 60_000;
   /** @internal How often a WebSocket that has paused pings. A server drops a client after 60 s of silence. */
   readonly flowPingIntervalMs: number = 15_000;
   /** @internal Calls that a client has sent, and handlers that a server runs. They are equal so that no request waits in a server. */

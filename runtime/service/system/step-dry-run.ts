@@ -10,7 +10,6 @@ import { BATCH_ITEMS, type BackgroundCheck, runAtOnce, type Work } from "../dry-
 import { StepLosses } from "../dry-run/step-losses.ts";
 import { sampledHeapProblem } from "../dry-run/step-sample.ts";
 import { TrackedCopy } from "../dry-run/tracked-copy.ts";
-import { watched } from "../dry-run/watched-tables.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
 import type { Database } from "../tables/database.ts";
 import type { TreeKey } from "../tables/keys.ts";
@@ -185,14 +184,12 @@ export class StepDryRun implements BackgroundCheck {
     database.dryRunMemory?.allowBatches();
     for (const { migrationStep, counts } of steps) {
       this.#checkOrder(migrationStep, migrationStep.table.name);
-      this.#losses.get(migrationStep)?.begin();
       yield* this.#inBatches(keysOf(tableOf(database, migrationStep).rows.tree), (key, own) => {
         const { changeCount } = database;
         this.#runStep(migrationStep, key, own);
         counts.rowsRead += 1;
         counts.rowsChanged += database.changeCount - changeCount;
       });
-      if (this.#findings.isEmpty) this.#losses.get(migrationStep)?.end();
     }
     // A step that has failed has left its row unconverted, and the checks below would only report that again.
     if (!this.#findings.isEmpty) return;
@@ -408,6 +405,17 @@ function missedHandler(
 
 function isSame(database: Database, earlier: Database): boolean {
   return Buffer.compare(database.sums.digest(), earlier.sums.digest()) === 0;
+}
+
+/** A context that records which tables a handler uses. */
+function watched(own: Context, onUse: (table: string) => void): Context {
+  const tables = new Proxy(own.tables, {
+    get(all, name) {
+      onUse(String(name));
+      return Reflect.get(all, name);
+    },
+  });
+  return { ...own, tables };
 }
 
 function tableOf(database: Database, { table }: StepDefinition): StoredTable {
