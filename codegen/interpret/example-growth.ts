@@ -40,7 +40,16 @@ export class ExampleGrowth {
   }
 
   /** Makes a value of a named type; `undefined` if it would be too deep. */
-  within<Result>({ name }: NamedStep, make: () => Result | undefined): Result | undefined {
+  within<Result>(step: NamedStep, make: () => Result | undefined): Result | undefined {
+    if (this.#isGrown || !this.#closed.has(step)) return this.#nest(step, make);
+    // A closed field that is required gets the flattest value.
+    this.#isGrown = true;
+    const value = this.#nest(step, make);
+    this.#isGrown = false;
+    return value;
+  }
+
+  #nest<Result>({ name }: NamedStep, make: () => Result | undefined): Result | undefined {
     const type = typeNamed(name, this.#version);
     if (cycleOf(name, this.#version).length === 0) return make();
     const level = this.#open.filter((one) => one === type).length + 1;

@@ -323,7 +323,7 @@ export class FrameWriter {
     if (by.kind === "part") {
       const chosen = chosenBy(choice, this.#deciding(by, sources));
       if (chosen === undefined) throw new NotEncodable(`${this.#out.id} has no case for ${by.part}`);
-      this.#write(chosen, value, sources);
+      this.#out.within("", chosen, () => this.#write(chosen, value, sources));
       return;
     }
     const record = recordOf(value);

@@ -63,6 +63,14 @@ describe("a type that contains itself has vectors at and beyond its depth", () =
     });
   });
 
+  test("through the second of two required fields", () => {
+    const cases = "Leaf: { tag: 0 }, Both: { tag: 2, fields: { left: Expr, right: Expr } }";
+    expect(vectorsOf(`Expr: { depth: 2, union: u8, cases: { ${cases} } }`, "Expr")).toMatchObject({
+      "/too-deep-Expr": "010202000000",
+      "/too-deep-Expr.Both.right": "010200020000",
+    });
+  });
+
   test("if its levels are large", () => {
     const types = 'Tree: { depth: 100, struct: { name: "bytes[64]", children: "list<u8, Tree>" } }';
     const vectors = vectorsOf(types, "Tree");
@@ -112,6 +120,25 @@ test.each([
   ],
 ])("%s has a vector that ends in its last element", (value, id, hex) => {
   expect(vectorsOf("", value)).toMatchObject({ [id]: hex });
+});
+
+test("a field that the example lacks has invalid vectors too", () => {
+  const box = 'Box: { struct: { rev: { type: u8, example: 1 }, more: { type: u16, when: "rev>=3", example: 258 } } }';
+  expect(vectorsOf(box, "Box")).toMatchObject({ ".value.more/truncated-value": "010301" });
+});
+
+test("so has each case of a field whose type another field decides", () => {
+  const types =
+    'Small: { type: u8, example: 9 }, Wide: { type: u16, example: 258 }, Text: { type: "string<u8>", example: a }';
+  const box = `Box: { struct: { kind: { type: u8, example: 1 }, body: { by: kind, cases: { 1: Small, 2: Wide, 3: Text } } } }`;
+  expect(Object.values(vectorsOf(`${types}, ${box}`, "Box"))).toEqual(
+    expect.arrayContaining(["0101", "010201", "010301ff"]),
+  );
+});
+
+test("the size of a union can reach beyond the frame", () => {
+  const shape = "Shape: { union: u8, size: u8, cases: { One: { tag: 1, fields: { a: { type: u8, example: 9 } } } } }";
+  expect(vectorsOf(shape, "Shape")).toMatchObject({ ".value/length-beyond": "01010209" });
 });
 
 describe("a number has a vector with needless bytes", () => {

@@ -121,7 +121,8 @@ function overwritten(frame: WrittenFrame, part: WrittenPart, version: VersionMod
     case "count": {
       // The count of a list in `sized<L, T>` is not the first number of its field.
       const step = part.kind === "count" ? content : part.step;
-      const number = step && firstNumber(step, version);
+      const size = content?.kind === "choice" && content.size?.kind === "prefix" ? content.size.number : undefined;
+      const number = (step && firstNumber(step, version)) ?? size;
       if (number === undefined || !isPlain(number)) return [];
       return sizes(frame, { ...part, step }, number, version).map(({ name, rule, size, note }) => {
         return damage(name, rule, withNumber(frame, part, number, size), note);

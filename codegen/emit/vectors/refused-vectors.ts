@@ -5,7 +5,7 @@ import { hexOf, type ValueRecord } from "../../interpret/value.ts";
 import type { WrittenFrame } from "../../interpret/write-frame.ts";
 import { deciderText } from "../../model/conditions.ts";
 import { baseOf, fixedBits } from "../../model/measure.ts";
-import type { Model, NumberStep, VersionModel } from "../../model/model.ts";
+import type { Model, NumberStep, Step, VersionModel } from "../../model/model.ts";
 import { greatest, refusedTag, unusedTag } from "../../model/unused-tag.ts";
 import { choiceOf } from "../../plan/frame-parts.ts";
 import { refusedValues } from "./broken-values.ts";
@@ -19,8 +19,8 @@ import {
   withSignBit,
 } from "./damaged-frames.ts";
 import { deepMessages } from "./deep-messages.ts";
-import { goldenValues } from "./golden-values.ts";
-import { damagedInside, trailingInside } from "./inner-damage.ts";
+import { decidingValues, goldenValues } from "./golden-values.ts";
+import { damagedInside, type IntactMessage, trailingInside } from "./inner-damage.ts";
 import { NestedMessages, tagBytes } from "./nested-messages.ts";
 import { type RefusalRule, refusalRules } from "./refusal-rules.ts";
 import { longestSampleSize, sampleSizeMax } from "./sample-values.ts";
@@ -82,6 +82,7 @@ class RefusedVectors {
   readonly #broken: Variations<RefusalRule>;
   readonly #emptied: Variations<"empty">;
   readonly #cases: Variations<"case">;
+  readonly #decided: Variations<"golden">;
   readonly #several: Variations<"golden">;
 
   constructor(source: VectorSource) {
@@ -96,6 +97,7 @@ class RefusedVectors {
       const base = contentOf(step, source.version);
       return base.kind === "list" ? [{ id: "", value: base.key ? {} : [], note: "", kind: "empty" }] : [];
     });
+    this.#decided = new Variations(source, this.#homes, decidingValues(source), true);
     const golden = goldenValues(source);
     this.#several = new Variations(source, this.#homes, (site) => {
       const isList = contentOf(site.step, source.version).kind === "list";
@@ -181,21 +183,8 @@ class RefusedVectors {
     const [example] = examples.ofMessage(family, message.name);
     const frame = example && encoded(this.#source, family, example.value);
     if (example === undefined || frame === undefined) return [];
-    const cases = this.#cases.ofMessage(message, example.value);
     const intact = { family, value: example.value, frame };
-    const others = cases.flatMap(({ value }) => {
-      const other = encoded(this.#source, family, value);
-      return other === undefined ? [] : [{ family, value, frame: other }];
-    });
-    const seen = new Set<string>();
-    const parts = [intact, ...others].flatMap((whole) => {
-      return whole.frame.parts.slice(headerLength(whole.frame)).flatMap((part) => {
-        const key = `${part.kind} ${part.id}`;
-        if (seen.has(key) || !this.#homes.isHome(message, part.owner)) return [];
-        seen.add(key);
-        return [{ whole, part }];
-      });
-    });
+    const parts = this.#partsToDamage(message, intact);
     const withParts = (damage: typeof damagedFrames) =>
       parts.flatMap(({ whole, part }) => damage(whole.frame, part, version).map((one) => ({ ...one, whole, part })));
     const [damaged, tooWide] = [withParts(damagedFrames).filter(isFirst()), withParts(tooWideFrames)];
@@ -234,6 +223,29 @@ class RefusedVectors {
       ...one,
       id: `.${message.name}${one.id}`,
     }));
+  }
+
+  /** The parts of the example, and those that only another case or another deciding value has. */
+  #partsToDamage(
+    message: VectorMessage,
+    intact: IntactMessage,
+  ): readonly { whole: IntactMessage; part: WrittenPart }[] {
+    const variations = [this.#cases, this.#decided].flatMap((all) => [...all.ofMessage(message, intact.value)]);
+    const others = variations.flatMap(({ id, value }) => {
+      const frame = encoded(this.#source, message.family, value);
+      return frame === undefined ? [] : [{ family: message.family, value, frame, name: id.split("/").at(-1) }];
+    });
+    const seen = new Map<string, Set<Step | undefined>>();
+    return [{ ...intact, name: "" }, ...others].flatMap((whole) => {
+      return whole.frame.parts.slice(headerLength(whole.frame)).flatMap((part) => {
+        const key = `${part.kind} ${part.id}`;
+        const steps = seen.get(key) ?? new Set();
+        if (steps.has(part.step) || !this.#homes.isHome(message, part.owner)) return [];
+        seen.set(key, steps.add(part.step));
+        // The cases of a `by` share the field's name.
+        return [{ whole, part: steps.size === 1 ? part : { ...part, id: `${part.id}(${whole.name})` } }];
+      });
+    });
   }
 
   /** A decoder compares a count with the bytes that are left, so only a cut in a later element reaches that element's checks. */
