@@ -187,7 +187,7 @@ export const ruleTable = {
   returnedRows: {
     edition: 2,
     from: "active",
-    text: "A migration must return, put or delete each row that loses a value, even if it writes other rows. It needs an `up` if its table also gains a field that `fills` does not leave out. The dry run also refuses a step whose change would not be stored, or that reads a removed table and changes no row.",
+    text: "A migration must return, put or delete each row that loses a value, even if it writes other rows, and each row for which it uses a removed table or changes its argument. It needs an `up` if its table also gains a field that `fills` does not leave out. A step cannot return a row over its own write, or the result of another table's `patch`.",
   },
   keptMigrationNames: {
     edition: 2,

@@ -90,11 +90,15 @@ test("in edition 2 a step cannot lose its own change", async () => {
   const assigning = (row: Untyped) => void Object.assign(row, { first: row.name });
   await expect(upgrade(assigning)).rejects.toThrow("changes its argument and returns nothing");
   const patch = ({ id, name }: Untyped, { tables }: Untyped) => tables.members.patch(id, { first: name });
+  const both = (row: Untyped, context: Untyped) => patch(row, context) && assigning(row);
+  await expect(upgrade(both)).rejects.toThrow("changes its argument and returns nothing");
   for (const changes of [{ first: "Ann" }, { name: null }, { places: [{ city: "Bergen" }] }]) {
     const outdated = (row: Untyped, { tables }: Untyped) =>
       tables.members.patch(row.id, changes) && { ...row, places: [] };
     await expect(upgrade(outdated)).rejects.toThrow("writes its row, and then returns a row");
   }
+  const foreign = ({ id }: Untyped, { tables }: Untyped) => tables.cards.put({ id }) ?? tables.cards.patch(id, {});
+  await expect(upgrade(foreign)).rejects.toThrow("returns the result of cards.patch");
   const reviving = (row: Untyped, { tables }: Untyped) => tables.members.delete(row.id) && row;
   await expect(upgrade(reviving)).rejects.toThrow("deletes its row, and then returns a row");
 
@@ -108,7 +112,7 @@ test("in edition 2 a step cannot lose its own change", async () => {
   expect((await upgrade(() => {})).members.get(1).first).toBeUndefined();
 });
 
-test("in edition 2 a step that uses the rows of a removed table must store something", async () => {
+test("in edition 2 a step that uses the rows of a removed table must return its row", async () => {
   const removed = [
     "  cards: { fields: { id: id, label: string? } }\n",
     "",
@@ -127,13 +131,13 @@ test("in edition 2 a step that uses the rows of a removed table must store somet
   }
   const labelled = (row: Untyped, { tables }: Untyped) => {
     const card = tables.cards.get(row.id);
-    return card && { ...row, label: card.label };
+    return card ? { ...row, label: card.label } : row;
   };
   const forgetful = (row: Untyped, context: Untyped) => void labelled(row, context);
   const cards = [{ id: 2, label: "gold" }];
-  await expect(upgrade(forgetful, cards)).rejects.toThrow("migrations.split uses cards, whose rows would be deleted");
-  const returnsOld = (row: Untyped, context: Untyped) => forgetful(row, context) ?? row;
-  await expect(upgrade(returnsOld, cards)).rejects.toThrow("but changes no row");
+  await expect(upgrade(forgetful, cards)).rejects.toThrow("it uses cards, whose rows would be deleted");
+  // The values happen to change no row.
+  expect(await upgrade(labelled, [{ id: 2 }])).toBeUndefined();
   expect(await upgrade(labelled, cards)).toBe("gold");
   expect(await upgrade(labelled, [])).toBeUndefined();
 });

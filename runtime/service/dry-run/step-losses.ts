@@ -12,7 +12,7 @@ import type { TreeKey } from "../tables/keys.ts";
 import type { Row } from "../tables/stored-table.ts";
 import { fieldsIn } from "../unfilled/new-fields.ts";
 import { ACCEPT_LOSS } from "../upgrades/row-fit.ts";
-import { watched } from "./watched-tables.ts";
+import { TableUses } from "./table-uses.ts";
 
 /** In a dry run, the context of a step has a function under this key. The short form lets it call the author's function. */
 export const CHECKED_CALL: unique symbol = Symbol("checkedCall");
@@ -38,11 +38,8 @@ export class StepLosses {
   readonly #report: (problem: string) => void;
   readonly #mustReturn: boolean;
   readonly #checksResults: boolean;
+  readonly #putRows = new WeakSet<Row>();
   #hasWritten = false;
-  /** Whether the step has written anything, or returned another row than it got. */
-  #hasActed = false;
-  /** A table with rows that the step has used, and that its release removes. */
-  #usedRemovedTable: string | undefined;
 
   constructor(step: StepDefinition, definition: ServiceDefinition, report: (problem: string) => void) {
     this.#step = step;
@@ -57,18 +54,6 @@ export class StepLosses {
     const { table, from, to } = step;
     this.#checksResults = existsIn(to, table) && Math.max(from, to) >= rulesOf(definition).since("returnedRows");
     this.#mustReturn = from < to && this.#checksResults;
-  }
-
-  /** Call this before a run over all rows, and `end` after it. */
-  begin(): void {
-    this.#hasActed = false;
-    this.#usedRemovedTable = undefined;
-  }
-
-  end(): void {
-    if (this.#hasActed || this.#usedRemovedTable === undefined) return;
-    const problem = `uses ${this.#usedRemovedTable}, whose rows would be deleted, but changes no row`;
-    this.#report(`${this.#step.name} ${problem}: return the new row`);
   }
 
   /** The context for the step's next row, which has this key. */
@@ -86,33 +71,36 @@ export class StepLosses {
         return add(...args);
       };
     const work = { ...own.work, add: noting(own.work.add), inOrder: noting(own.work.inOrder) };
+    const uses = this.#checksResults ? new TableUses(own.tables) : undefined;
     const checkedCall = (given: Row, argument: Row, call: () => unknown) => {
-      const original = this.#checksResults ? structuredClone(argument) : undefined;
+      const original = uses && structuredClone(argument);
       const result = call();
-      const isRow = typeof result === "object" && result !== null;
       const after = stored();
-      const isIdle = !this.#hasWritten && database.changeCount === changeCount;
-      if (isRow) this.#checkNames("returns", this.#step.table, result, this.#ownNames);
-      else if (this.#mustReturn && after === before) this.#checkLeft(given);
-      else if (isIdle) this.#checkIdle(given);
-      if (original === undefined) return result;
-      this.#hasActed ||= !isIdle || (isRow && !isDeepStrictEqual(original, structuredClone(result)));
-      if (!isRow && after === before) this.#checkUnchanged(original, argument);
-      if (isRow && after !== before) this.#checkWritten(after === undefined ? undefined : table.decode(after), result);
+      if (typeof result === "object" && result !== null) {
+        this.#checkNames("returns", this.#step.table, result, this.#ownNames);
+        if (uses !== undefined) this.#checkSource(uses.tableOfPatched(result));
+        if (uses !== undefined && after !== before)
+          this.#checkWritten(after === undefined ? undefined : table.decode(after), result);
+        return result;
+      }
+      if (this.#mustReturn && after === before) this.#checkLeft(given, uses?.names);
+      else if (!this.#hasWritten && database.changeCount === changeCount) this.#checkIdle(given);
+      if (original !== undefined && !this.#putRows.has(argument)) this.#checkUnchanged(original, argument);
       return result;
     };
-    const context = this.#mustReturn ? watched(own, (name) => this.#noteUse(database, name)) : own;
-    return { ...context, ...{ jobs: work }, work, [CHECKED_CALL]: checkedCall };
+    return { ...own, ...{ jobs: work }, work, tables: uses?.tables ?? own.tables, [CHECKED_CALL]: checkedCall };
   }
 
   put(table: TableDefinition, row: Row): void {
     this.#hasWritten = true;
+    this.#putRows.add(row);
     this.#checkNames("puts", table, row, this.#namesOfAllTables);
   }
 
-  #noteUse(database: Database, name: string): void {
-    const table = database.stored.find(({ definition }) => definition.name === name);
-    if (table?.definition.removed === this.#step.to && table.rows.tree.size > 0) this.#usedRemovedTable = name;
+  /** An arrow function returns the result of its `patch`, although that may be a row of another table. */
+  #checkSource(patchedTable: string | undefined): void {
+    if (patchedTable === undefined || patchedTable === this.#step.table.name) return;
+    this.#report(`it returns the result of ${patchedTable}.patch, which would replace its own row: return that row`);
   }
 
   /** The argument is only a copy of the row. Both sides are clones, because cloning changes the class of bytes. */
@@ -125,7 +113,7 @@ export class StepLosses {
 
   /** The returned row replaces whatever the step has done under its key. `patch` returns the stored row, which does no harm. */
   #checkWritten(stored: Row | undefined, returned: object): void {
-    if (isDeepStrictEqual(stored, returned)) return;
+    if (isDeepStrictEqual(structuredClone(stored), structuredClone(returned))) return;
     const verb = stored === undefined ? "deletes" : "writes";
     this.#report(`it ${verb} its row, and then returns a row that would undo that: do only one of the two`);
   }
@@ -157,15 +145,20 @@ export class StepLosses {
   }
 
   /** Nothing shows whether the step has moved the value elsewhere, so its author must confirm the row. */
-  #checkLeft(given: Row): void {
+  #checkLeft(given: Row, usedTables: ReadonlySet<string> | undefined): void {
     this.#reportLost(given, (lost) => `it returns nothing for a row whose ${lost} would be deleted`);
+    const used = this.#definition.tables.find(
+      ({ name, removed }) => removed === this.#step.to && usedTables?.has(name),
+    );
+    if (used !== undefined)
+      this.#report(`it uses ${used.name}, whose rows would be deleted, and returns nothing: ${RETURN_ADVICE}`);
   }
 
   #reportLost(given: Row, problemOf: (field: string) => string): void {
     const { table, to } = this.#step;
     this.#visit(table, given, (record, fields) => {
       const lost = fields.find(({ name, versions }) => versions?.removed === to && record[name] !== undefined);
-      if (lost !== undefined) this.#report(`${problemOf(lost.name)}: return the new row, even if it is unchanged`);
+      if (lost !== undefined) this.#report(`${problemOf(lost.name)}: ${RETURN_ADVICE}`);
     });
   }
 
@@ -195,3 +188,5 @@ interface OldNames {
   readonly inRow: ReadonlySet<string>;
   readonly nested: ReadonlySet<string>;
 }
+
+const RETURN_ADVICE = "return the new row, even if it is unchanged";
