@@ -90,10 +90,19 @@ test.each([
   ["has sent something meanwhile", { isHeard: true }, false],
   ["was idle most of the time", { timeoutMs: 1_000 }, false],
   ["has a call with a long time limit", { hasLongPoll: true }, false],
+  ["has an unconfirmed message", { hasNote: true }, false],
   ["has no reconnect", { reconnects: false }, false],
 ])("a connection whose calls go on timing out, and that %s", (_, more, isReplaced) => {
-  const { isFull, isHeard, hasLongPoll, reconnects = true, timeoutMs = 20_000 } = more as Record<string, never>;
+  const {
+    isFull,
+    isHeard,
+    hasLongPoll,
+    hasNote,
+    reconnects = true,
+    timeoutMs = 20_000,
+  } = more as Record<string, never>;
   const { core, start, reports } = reconnectingClient(reconnects, !isFull);
+  if (hasNote) start("Note", 1_000, 0);
   if (hasLongPoll) start("Take", 600_000, 0);
   for (const now of [0, 40_000, 80_000]) {
     expect(reports).toEqual([]);

@@ -414,6 +414,8 @@ export class ClientCore {
   #silenceReason(): string | undefined {
     const silentMs = Math.round(this.#silentMs);
     if (!this.#settings.reconnects || silentMs < limits.flowSilenceMaxMs) return undefined;
+    // The server may only be busy. A new connection would then lose these messages, or overtake them.
+    if (this.#oneWaySent > this.#oneWayArrived) return undefined;
     // A call with a longer time limit expects such a silence.
     const isExpected = this.#progress
       .toArray()
