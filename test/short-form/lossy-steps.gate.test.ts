@@ -174,6 +174,12 @@ test("in edition 2 a migration cannot get another name, under which it would run
   expect(await project.edit("split: members, ", "number: cards, ").release()).toContain("- migration split");
 });
 
+test("a conversion that has run is told to keep its name, and not to convert again", async () => {
+  const { project } = await twoReleases(schema, "name: string?", "first: { type: string?, from: name, via: toFirst }");
+  expect((await project.edit("toFirst", "firstOf").run("check")).stderr).toContain("keep the name toFirst");
+  expect(await project.edit(", from: name, via: firstOf", "").run("check")).toMatchObject({ exitCode: 0 });
+});
+
 test("fills says that a new field replaces nothing, and the dry run holds the step to it", async () => {
   const upgrade = await upgrader("{ table: members, fills: [] }");
   expect((await upgrade(() => {})).members.size).toBe(2);

@@ -116,6 +116,15 @@ export class DeclaredConversions {
     const { name, form, fallback } = field;
     const missing = from.find((source) => liveField(released, source) === undefined);
     if (missing !== undefined) {
+      const isDone = (site: ConvertedFields) =>
+        site.owner === owner && site.to.includes(name) && site.from.includes(missing);
+      const [via] =
+        Object.entries(this.#history.shortForm?.conversions ?? {}).find(([, { sites }]) => sites?.some(isDone)) ?? [];
+      if (via !== undefined)
+        return [
+          `${via} has converted ${labelOf(owner, missing)} already`,
+          `keep the name ${via}, or remove from and via`,
+        ];
       const names = Object.keys(released).filter((other) => liveField(released, other));
       const hint =
         names.length === 0
