@@ -5,7 +5,9 @@
 export function tolerateUnawaited(error: unknown, report: () => void = () => {}): void {
   if (!(error instanceof Object) || tolerated.has(error)) return;
   tolerated.set(error, report);
-  if (!process.listeners("unhandledRejection").includes(onUnhandled)) process.on("unhandledRejection", onUnhandled);
+  if (process.listeners("unhandledRejection").includes(onUnhandled)) return;
+  // It comes first, because a listener of `once` is removed when it is called, and could no longer be counted.
+  process.prependListener("unhandledRejection", onUnhandled);
 }
 
 function onUnhandled(reason: unknown): void {
