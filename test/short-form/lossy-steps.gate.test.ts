@@ -92,6 +92,9 @@ test("in edition 2 a step cannot lose its own change", async () => {
   const patch = ({ id, name }: Untyped, { tables }: Untyped) => tables.members.patch(id, { first: name });
   const both = (row: Untyped, context: Untyped) => patch(row, context) && assigning(row);
   await expect(upgrade(both)).rejects.toThrow("changes its argument and returns nothing");
+  const copied = (row: Untyped, { tables }: Untyped) => tables.cards.put(row) ?? assigning(row);
+  const late = (row: Untyped, { tables }: Untyped) => tables.members.put(row) ?? assigning(row);
+  for (const step of [copied, late]) await expect(upgrade(step)).rejects.toThrow("changes its argument");
   for (const changes of [{ first: "Ann" }, { name: null }, { places: [{ city: "Bergen" }] }]) {
     const outdated = (row: Untyped, { tables }: Untyped) =>
       tables.members.patch(row.id, changes) && { ...row, places: [] };

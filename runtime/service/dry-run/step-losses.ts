@@ -38,7 +38,8 @@ export class StepLosses {
   readonly #report: (problem: string) => void;
   readonly #mustReturn: boolean;
   readonly #checksResults: boolean;
-  readonly #putRows = new WeakSet<Row>();
+  /** The row that the author has got, and a copy of it from when it was last stored. */
+  #argument: { readonly row: Row; stored: Row } | undefined;
   #hasWritten = false;
 
   constructor(step: StepDefinition, definition: ServiceDefinition, report: (problem: string) => void) {
@@ -73,7 +74,7 @@ export class StepLosses {
     const work = { ...own.work, add: noting(own.work.add), inOrder: noting(own.work.inOrder) };
     const uses = this.#checksResults ? new TableUses(own.tables) : undefined;
     const checkedCall = (given: Row, argument: Row, call: () => unknown) => {
-      const original = uses && structuredClone(argument);
+      this.#argument = uses && { row: argument, stored: structuredClone(argument) };
       const result = call();
       const after = stored();
       if (typeof result === "object" && result !== null) {
@@ -85,7 +86,7 @@ export class StepLosses {
       }
       if (this.#mustReturn && after === before) this.#checkLeft(given, uses?.names);
       else if (!this.#hasWritten && database.changeCount === changeCount) this.#checkIdle(given);
-      if (original !== undefined && !this.#putRows.has(argument)) this.#checkUnchanged(original, argument);
+      if (this.#argument !== undefined) this.#checkUnchanged(this.#argument.stored, argument);
       return result;
     };
     return { ...own, ...{ jobs: work }, work, tables: uses?.tables ?? own.tables, [CHECKED_CALL]: checkedCall };
@@ -93,7 +94,8 @@ export class StepLosses {
 
   put(table: TableDefinition, row: Row): void {
     this.#hasWritten = true;
-    this.#putRows.add(row);
+    if (table.name === this.#step.table.name && row === this.#argument?.row)
+      this.#argument.stored = structuredClone(row);
     this.#checkNames("puts", table, row, this.#namesOfAllTables);
   }
 
@@ -107,7 +109,7 @@ export class StepLosses {
   #checkUnchanged(original: Row, argument: Row): void {
     if (!isDeepStrictEqual(original, structuredClone(argument)))
       this.#report(
-        "it changes its argument and returns nothing, so the change would be lost: return the row, or change a copy",
+        "it changes its argument and returns nothing, so the change may be lost: return the row, or change a copy",
       );
   }
 
