@@ -113,6 +113,20 @@ test.each([
   expect(reports).toEqual(isReplaced ? ["ERR_PEER_STALLED"] : []);
 });
 
+test.each([
+  ["is answered", true, []],
+  ["times out too", false, ["ERR_PEER_STALLED"]],
+])("a call that is in flight when the silence reaches its limit gets its time, and %s", (_, isAnswered, expected) => {
+  const { core, start, reports } = reconnectingClient(true, true);
+  start("Take", 60_000, 0);
+  start("Take", 5_000, 59_000);
+  core.deadline(60_000);
+  expect(reports).toEqual([]);
+  if (isAnswered) core.receive({ type: "Missing", id: 99 } as TypedMessage, 3, 61_000);
+  core.deadline(64_000);
+  expect(reports).toEqual(expected);
+});
+
 test("a slow loop is no silence", () => {
   const { core, start, reports } = reconnectingClient(true, true);
   start("List", 30_000, 0);

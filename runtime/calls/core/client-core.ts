@@ -110,6 +110,8 @@ export class ClientCore {
   #silentMs = 0;
   /** The time of the last arrival or timeout. */
   #silenceCountedAt = 0;
+  /** Once the silence has reached its limit: how many calls had started by then. Each of those still gets its time. */
+  #startedInSilence: number | undefined;
   #sentBytes = 0;
   #oneWaySent = 0;
   #oneWayArrived = 0;
@@ -172,6 +174,7 @@ export class ClientCore {
   receive(message: TypedMessage, frameBytes: number, now: number): void {
     if (this.#end !== undefined) return;
     this.#silentMs = 0;
+    this.#startedInSilence = undefined;
     this.#silenceCountedAt = now;
     this.#inbox.push({ message, bytes: frameBytes + limits.flowMessageOverheadBytes });
     this.#deliver(now);
@@ -336,6 +339,7 @@ export class ClientCore {
     this.#oneWayArrived = this.#oneWaySent;
     this.#isPaused = false;
     this.#silentMs = 0;
+    this.#startedInSilence = undefined;
     this.#inbox.clear();
     this.#effects.release(failure, unconfirmed);
   }
@@ -416,11 +420,10 @@ export class ClientCore {
     if (!this.#settings.reconnects || silentMs < limits.flowSilenceMaxMs) return undefined;
     // The server may only be busy. A new connection would then lose these messages, or overtake them.
     if (this.#oneWaySent > this.#oneWayArrived) return undefined;
-    // A call with a longer time limit expects such a silence.
-    const isExpected = this.#progress
-      .toArray()
-      .some(({ state, call }) => state === "sent" && call.timeoutMs > silentMs);
-    return isExpected ? undefined : `calls have waited for ${silentMs} ms in all, and nothing has arrived`;
+    this.#startedInSilence ??= this.#started;
+    const started = this.#startedInSilence;
+    const mayBeAnswered = this.#progress.toArray().some(({ state, number }) => state === "sent" && number < started);
+    return mayBeAnswered ? undefined : `calls have waited for ${silentMs} ms in all, and nothing has arrived`;
   }
 
   #isBlockedByLostCalls(flow: Flow): boolean {
