@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connectStream, connectZeromq, serveZeromq } from "hawser/calls";
 import { expect, onTestFinished } from "vitest";
 import { Dealer, Router, Proxy as ZeromqProxy } from "zeromq";
+import { ClientCore } from "../../runtime/calls/core/client-core.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 import { knownBug } from "./known-bug.ts";
@@ -17,11 +18,14 @@ messages:
     Note: { tag: 1 }
     Echo: { tag: 2, fields: { number: u8 } }
     Dump: { tag: 3 }
+    Take: { tag: 4, fields: { id: u32 } }
   server:
     Echoed: { tag: 1, fields: { number: u8 } }
     Line: { tag: 2, fields: { data: bytes<u32> } }
     End: { tag: 3 }
+    Taken: { tag: 4, fields: { id: u32 } }
 flows:
+  take: { ask: Take, answer: [Taken], match: id }
   echo: { ask: Echo, answer: [Echoed] }
   dump: { ask: Dump, answer: [Line, End], last: [End] }
 `;
@@ -88,10 +92,47 @@ knownBug("dropped-answers", "a proxy is at its high-water mark", async () => {
   const [{ clientCalls }, router, dealer] = [await generate(), new Router(), new Dealer()];
   await router.bind("tcp://127.0.0.1:*");
   dealer.connect(await proxyOf(router.lastEndpoint ?? ""));
-  await using _server = serveZeromq(clientCalls, router, { dump, echo() {} } as Untyped);
+  await using _server = serveZeromq(clientCalls, router, { dump, take() {}, echo() {} } as Untyped);
   await using client: Untyped = connectZeromq(clientCalls, dealer);
   const answers: unknown[] = await Readable.from(client.dump({}))
     .toArray()
     .catch(() => []);
   return () => expect([LINE_COUNT + 1, 0]).toContainEqual(answers.length);
+});
+
+/** Sends a message, and hears nothing for minutes. Returns the number of unconfirmed messages at each end of a connection. */
+async function releasesAfterCallsOf(type: string): Promise<readonly number[]> {
+  const { clientCalls } = await generate();
+  const releases: number[] = [];
+  const limits = { inFlightMax: 256, waitingMax: 256, lateAnswerMs: Number.POSITIVE_INFINITY, lostAfterMs: 30_000 };
+  const core = new ClientCore(
+    clientCalls,
+    { ...limits, version: 1, reconnects: true, hidesConnections: false },
+    {
+      canWrite: () => true,
+      write() {},
+      wasEstablished: () => true,
+      setReading: () => true,
+      unclaimed: () => true,
+      wake() {},
+      report() {},
+      release: (_, unconfirmed) => releases.push(unconfirmed),
+    },
+  );
+  for (const [minute, each] of ["Note", type, type, type].entries()) {
+    const [flow, message] = [clientCalls.flows.findLast(({ ask }: Untyped) => ask === each), { type: each, number: 1 }];
+    core.start({ flow, message, timeoutMs: 30_000, resolve() {}, reject() {} }, minute * 60_000);
+    core.deadline(minute * 60_000 + 30_000);
+  }
+  return releases;
+}
+
+knownBug("stalled-sends", "calls without an id time out at a busy server", async () => {
+  const releases = await releasesAfterCallsOf("Echo");
+  return () => expect(releases).not.toContain(1);
+});
+
+knownBug("silent-after-send", "calls with ids time out on a dead connection", async () => {
+  const releases = await releasesAfterCallsOf("Take");
+  return () => expect(releases).not.toEqual([]);
 });
