@@ -71,6 +71,8 @@ knownBug("unfilled-rule", "a member runs the previous release", async () => {
   onTestFinished(() => eve.$client.disconnect());
   await expect(eve.buy()).rejects.toMatchObject({ refusal: { kind: "Forbidden" } });
 
+  // Otherwise the new code would apply that call too, and diverge.
+  await eventually(() => expect(a.status().appliedIndex).toBeGreaterThanOrEqual(b.status().appliedIndex));
   await a.stop();
   const renewed = await start("a", second.service(checkInRule, { upgrade: "manual" }));
   await eventually(async () => {
