@@ -81,6 +81,17 @@ knownBug("gained-migration", "a draft is deployed, and then gets a migration", a
   return () => expect(item.cents).toBe(500);
 });
 
+knownBug("gained-migration", "a migration that has run gets another name", async () => {
+  const { project, deploy, get } = await openShop(schemaIn("edition: 1"));
+  const double = (item: Untyped) => ({ ...item, euros: item.euros * 2 });
+  await project.edit(...MIGRATED).release();
+  await deploy({ migrations: { scale: double } });
+  if ((await project.edit("scale: items", "double: items").run("release", "--yes")).exitCode !== 0) return () => {};
+  await deploy({ migrations: { double } });
+  const item = await get(3);
+  return () => expect(item.euros).toBe(10);
+});
+
 knownBug("retried-answer", "a newer caller retries after a migration has replaced the field", async () => {
   const { project, deploy, addOnce } = await openShop(schemaIn("edition: 2"));
   await project.edit(...REPLACED).release();
