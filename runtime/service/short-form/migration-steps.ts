@@ -122,8 +122,9 @@ class Rows {
     const hasReplaced = replacedRows.some((one) => one.table === table.name && one.since === release);
     return (given, context: CheckedContext) => {
       const whole = { type: table.message, row: given };
-      const argument = () => rowIn(removals ? withRemovedFields(whole, removals, "row") : whole);
-      const returned = convert && callStep(convert, given, argument(), context);
+      const returned =
+        convert &&
+        callStep(convert, given, rowIn(removals ? withRemovedFields(whole, removals, "row") : whole), context);
       const stored = context.tables[table.name];
       // The result of `delete` is a boolean.
       const row = typeof returned === "object" ? returned : hasReplaced && stored?.get(...keyPartsOf(table, given));
