@@ -1,13 +1,13 @@
-import fs, { renameSync } from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
+import { renameSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { limits } from "hawser/server";
-import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { count } from "../support/club.ts";
+import { pretendFreeSpace } from "../support/free-space.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
-import { Cluster, flipBit, largestFileIn, NAMES, type Name, problemsOfServer } from "./cluster.ts";
+import { Cluster, flipBit, largestFileIn, problemsOfServer } from "./cluster.ts";
 
 describeWithEtcd("a leader with its state on disk", () => {
   const normal = { ...limits };
@@ -25,7 +25,7 @@ describeWithEtcd("a leader with its state on disk", () => {
   test("keeps its role on a full disk until another member has enough space", async () => {
     const cluster = await Cluster.create(etcd.endpoints);
     const freeMiB = { a: 1_000, b: 80, c: 50 };
-    pretendFreeSpace(cluster, freeMiB);
+    pretendFreeSpace((name) => cluster.directoryOf(name), freeMiB);
     await cluster.startAll();
     await cluster.grow();
     const { leadership } = cluster.server("a");
@@ -59,16 +59,3 @@ describeWithEtcd("a leader with its state on disk", () => {
     await cluster.run(({ tables }) => tables.users.put({ id: 1, mail: "new" }));
   });
 });
-
-function pretendFreeSpace(cluster: Cluster, freeMiB: Readonly<Record<Name, number>>): void {
-  const { statfsSync } = fs;
-  const spy = vi.spyOn(fs, "statfsSync").mockImplementation((path) => {
-    const name = NAMES.find((each) => String(path).startsWith(cluster.directoryOf(each)));
-    return { ...statfsSync(path), ...(name && { bavail: freeMiB[name] * 256, bsize: 4096, frsize: 4096 }) };
-  });
-  syncBuiltinESMExports();
-  onTestFinished(() => {
-    spy.mockRestore();
-    syncBuiltinESMExports();
-  });
-}
