@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { tries } from "../../test/support/effort.ts";
 import { anySeed } from "../../test/support/seed.ts";
+import { useLimits } from "../../test/support/use-limits.ts";
 import { World } from "./world.ts";
 
 const small = fc.integer({ min: 1, max: 5 });
@@ -26,6 +27,8 @@ const actions = fc.constantFrom(...frequent, ...frequent, "turn", "take", "abort
 const scripts = fc.array(fc.tuple(actions, fc.noBias(fc.nat(99))), { maxLength: 300, size: "max" });
 
 test("in any order of events, each call settles once with its own answer or a true outcome, and each message is accounted for", () => {
+  // Long enough to leave most worlds alone, and short enough for some to reach it.
+  useLimits({ flowSilenceMaxMs: 100 });
   const seen = new Set<string>();
   const property = fc.property(profiles, scripts, (profile, script) => {
     const world = new World(profile, (event) => seen.add(event));
@@ -45,5 +48,5 @@ const failures = ["ERR_TIMEOUT", "ERR_ABORTED", "ERR_DISCONNECTED", "ERR_CLOSED"
 const situations = [
   ...failures.flatMap((code) => [`${code} unknown`, `${code} not-applied`]),
   ...["answered", "refused", "refused late", "several answers", "paused", "freed", "pushed"],
-  ...["expired", "dropped", "confirmed", "stalled", "reconnected"],
+  ...["expired", "dropped", "confirmed", "stalled", "silent", "reconnected"],
 ];

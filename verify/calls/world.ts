@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { type Call, ClientCore } from "../../runtime/calls/core/client-core.ts";
 import type { TypedMessage } from "../../runtime/calls/core/flows.ts";
+import { limits } from "../../runtime/calls/core/limits.ts";
 import type { RequestError } from "../../runtime/protocol/shared/errors.ts";
 import { clientCalls } from "./generated/calls.ts";
 import { keyOf, ServedConnection, type ServerProfile } from "./served-connection.ts";
@@ -36,6 +37,8 @@ export class World {
   #isReading = true;
   /** Whether a call has timed out since the client stopped reading. */
   #isPauseHarmful = false;
+  /** When the client last got a message, on any connection. */
+  #heardAt = 0;
   #isWakeDue = false;
   /** Whether the connection has ended, and the core still delivers what came before. */
   #isLosing = false;
@@ -76,7 +79,10 @@ export class World {
           assert.equal(code, "ERR_PEER_STALLED");
           note("stalled");
         },
-        release: (_, unconfirmed) => this.#release(unconfirmed),
+        release: ({ reason }, unconfirmed) => {
+          if (reason.endsWith("nothing has arrived")) this.#checkSilence(unconfirmed);
+          this.#release(unconfirmed);
+        },
       },
     );
     this.dial();
@@ -176,6 +182,7 @@ export class World {
     for (const frame of frames) {
       const { message } = clientCalls.answers.decode(frame);
       if (message.type === "Changed") this.#pushesOnTheWay.push(keyOf(message));
+      this.#heardAt = this.#now;
       // Two such answers fill the client's buffer.
       this.#client.receive(message, 600_000, this.#now);
     }
@@ -253,6 +260,13 @@ export class World {
     this.#isLosing = true;
     connection.core.lose(this.#now);
     this.#client.lose({ code: "ERR_DISCONNECTED", reason: "the connection has ended" }, this.#now);
+  }
+
+  #checkSilence(unconfirmed: number): void {
+    assert(this.#profile.reconnects, "only a client that reconnects gives up a silent connection");
+    assert(this.#now - this.#heardAt >= limits.flowSilenceMaxMs, "the silence has lasted for its whole limit");
+    assert.equal(unconfirmed, 0, "a silence loses no message");
+    this.#note("silent");
   }
 
   #release(unconfirmed: number): void {
