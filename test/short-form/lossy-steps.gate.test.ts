@@ -100,13 +100,22 @@ test("in edition 2 a step cannot lose its own change", async () => {
       tables.members.patch(row.id, changes) && { ...row, places: [] };
     await expect(upgrade(outdated)).rejects.toThrow("writes its row, and then returns a row");
   }
+  const forgetful = (row: Untyped, context: Untyped) => patch(row, context) && row;
+  await expect(upgrade(forgetful)).rejects.toThrow("writes its row, and then returns a row");
   const foreign = ({ id }: Untyped, { tables }: Untyped) => tables.cards.put({ id }) ?? tables.cards.patch(id, {});
   await expect(upgrade(foreign)).rejects.toThrow("returns the result of cards.patch");
   const reviving = (row: Untyped, { tables }: Untyped) => tables.members.delete(row.id) && row;
   await expect(upgrade(reviving)).rejects.toThrow("deletes its row, and then returns a row");
 
+  // The stored row has `name: undefined`, which the step's object lacks.
+  const twice = ({ id, name }: Untyped, { tables }: Untyped) => {
+    const row = { id, first: name, places: [{ city: "Oslo" }] };
+    tables.members.put(row);
+    return row;
+  };
   const correct = [
     patch,
+    twice,
     (row: Untyped) => Object.assign(row, { first: row.name }),
     (row: Untyped, { tables }: Untyped) => void tables.members.put(Object.assign(row, { first: row.name })),
     (row: Untyped, { tables }: Untyped) => tables.cards.put({ id: row.id }) ?? { ...row, first: row.name },

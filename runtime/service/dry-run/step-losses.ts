@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { rulesOf } from "../../release/rules.ts";
 import { converted } from "../../wire/json/converted-values.ts";
 import type { JsonField, JsonRecordShape, JsonShapes } from "../../wire/json/shapes.ts";
+import { WireError } from "../../wire/wire-error.ts";
 import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import { resolved } from "../inspection/row-shapes.ts";
 import { stateJsonOf } from "../inspection/state-json.ts";
@@ -9,7 +10,8 @@ import type { Context } from "../service-code.ts";
 import type { StepDefinition } from "../system/migration-steps.ts";
 import type { Database } from "../tables/database.ts";
 import type { TreeKey } from "../tables/keys.ts";
-import type { Row } from "../tables/stored-table.ts";
+import type { RowText } from "../tables/row-text.ts";
+import type { Row, StoredTable } from "../tables/stored-table.ts";
 import { fieldsIn } from "../unfilled/new-fields.ts";
 import { ACCEPT_LOSS } from "../upgrades/row-fit.ts";
 import { TableUses } from "./table-uses.ts";
@@ -80,8 +82,7 @@ export class StepLosses {
       if (typeof result === "object" && result !== null) {
         this.#checkNames("returns", this.#step.table, result, this.#ownNames);
         if (uses !== undefined) this.#checkSource(uses.tableOfPatched(result));
-        if (uses !== undefined && after !== before)
-          this.#checkWritten(after === undefined ? undefined : table.decode(after), result);
+        if (uses !== undefined && after !== before) this.#checkWritten(table, after, result);
         return result;
       }
       if (this.#mustReturn && after === before) this.#checkLeft(given, uses?.names);
@@ -113,9 +114,9 @@ export class StepLosses {
       );
   }
 
-  /** The returned row replaces whatever the step has done under its key. `patch` returns the stored row, which does no harm. */
-  #checkWritten(stored: Row | undefined, returned: object): void {
-    if (isDeepStrictEqual(structuredClone(stored), structuredClone(returned))) return;
+  /** The returned row replaces whatever the step has done under its key. That does no harm if it is the stored row. */
+  #checkWritten(table: StoredTable, stored: RowText | undefined, returned: object): void {
+    if (stored !== undefined && isStoredAs(returned, table, stored)) return;
     const verb = stored === undefined ? "deletes" : "writes";
     this.#report(`it ${verb} its row, and then returns a row that would undo that: do only one of the two`);
   }
@@ -182,6 +183,18 @@ export class StepLosses {
     });
     const nested = fields.flatMap(({ shape }) => fieldsIn(shape, this.#shapes).filter(isOld));
     return { inRow: new Set(fields.map(({ name }) => name)), nested: new Set(nested.map(({ name }) => name)) };
+  }
+}
+
+/** `patch` returns the decoded row. An object for `put` can differ from that, as by a field that it leaves out. */
+function isStoredAs(row: object, table: StoredTable, text: RowText): boolean {
+  const stored = table.decode(text);
+  if (isDeepStrictEqual(structuredClone(stored), structuredClone(row))) return true;
+  try {
+    return isDeepStrictEqual(stored, table.decodeBytes(table.encode(row, table.versionOf(text))));
+  } catch (error) {
+    if (error instanceof WireError) return false;
+    throw error;
   }
 }
 
