@@ -86,3 +86,11 @@ for (const [what, edition] of [
     return () => expect(crash).toBeUndefined();
   });
 }
+
+knownBug("own-listener", "a route does not await a call as its caller", async () => {
+  const server = (await newTill()).launch();
+  await call(server, "/forget");
+  const crash = await crashOf(server);
+  expect(server.log.map(({ event }) => event)).toContain("requestFailed");
+  return () => expect(crash).toBeUndefined();
+});

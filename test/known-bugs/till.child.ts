@@ -4,7 +4,7 @@ import { limits } from "hawser/server";
 import type { Untyped } from "../support/short-project.ts";
 
 const [generated, slowFile] = process.argv.slice(2) as [string, string];
-const { run, service } = await import(`${generated}/server.ts`);
+const { asCaller, run, service } = await import(`${generated}/server.ts`);
 
 async function sendMail(): Promise<never> {
   throw new Error("the mail server is down");
@@ -32,4 +32,12 @@ Object.assign(limits, { lastCheckAfterMs: 3_600_000 });
 await run(service(handlers), {
   args: [],
   user: () => ({ name: "ann", claims: { role: "User" } }),
+  runAs: { role: "Route" },
+  routes: {
+    "POST /forget"(request: Request) {
+      process.on("unhandledRejection", () => process.exit(1));
+      void asCaller(request).then((caller: Untyped) => caller.leave({ what: 1 }));
+      return Response.json({});
+    },
+  },
 });

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connectStream, connectZeromq, serveZeromq } from "hawser/calls";
 import { expect, onTestFinished } from "vitest";
 import { Dealer, Router, Proxy as ZeromqProxy } from "zeromq";
-import { ClientCore } from "../../runtime/calls/core/client-core.ts";
+import { type Call, ClientCore } from "../../runtime/calls/core/client-core.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 import { knownBug } from "./known-bug.ts";
@@ -100,8 +100,8 @@ knownBug("dropped-answers", "a proxy is at its high-water mark", async () => {
   return () => expect([LINE_COUNT + 1, 0]).toContainEqual(answers.length);
 });
 
-/** Sends a message, and hears nothing for minutes. Returns the number of unconfirmed messages at each end of a connection. */
-async function releasesAfterCallsOf(type: string): Promise<readonly number[]> {
+/** A client that hears nothing. `releases` has the number of unconfirmed messages at each end of a connection. */
+async function unansweredClient() {
   const { clientCalls } = await generate();
   const releases: number[] = [];
   const limits = { inFlightMax: 256, waitingMax: 256, lateAnswerMs: Number.POSITIVE_INFINITY, lostAfterMs: 30_000 };
@@ -119,9 +119,22 @@ async function releasesAfterCallsOf(type: string): Promise<readonly number[]> {
       release: (_, unconfirmed) => releases.push(unconfirmed),
     },
   );
+  const failures: string[] = [];
+  function start(type: string, now: number): Call {
+    const flow = clientCalls.flows.findLast(({ ask }: Untyped) => ask === type);
+    const reject = ({ code }: Untyped) => void failures.push(code);
+    const call = { flow, message: { type, number: 1 }, timeoutMs: 30_000, resolve() {}, reject };
+    core.start(call, now);
+    return call;
+  }
+  return { core, start, releases, failures };
+}
+
+/** Sends a message, and then a call in each minute. */
+async function releasesAfterCallsOf(type: string): Promise<readonly number[]> {
+  const { core, start, releases } = await unansweredClient();
   for (const [minute, each] of ["Note", type, type, type].entries()) {
-    const [flow, message] = [clientCalls.flows.findLast(({ ask }: Untyped) => ask === each), { type: each, number: 1 }];
-    core.start({ flow, message, timeoutMs: 30_000, resolve() {}, reject() {} }, minute * 60_000);
+    start(each, minute * 60_000);
     core.deadline(minute * 60_000 + 30_000);
   }
   return releases;
@@ -132,7 +145,28 @@ knownBug("stalled-sends", "calls without an id time out at a busy server", async
   return () => expect(releases).not.toContain(1);
 });
 
-knownBug("silent-after-send", "calls with ids time out on a dead connection", async () => {
+knownBug("dead-connection", "calls with ids time out on a dead connection", async () => {
   const releases = await releasesAfterCallsOf("Take");
   return () => expect(releases).not.toEqual([]);
+});
+
+knownBug("dead-connection", "calls end by their signals on a dead connection", async () => {
+  const { core, start, releases } = await unansweredClient();
+  for (let now = 0; now < 300_000; now += 5_000) {
+    core.abort([start("Take", now)], "too slow", now + 5_000);
+    core.deadline(now + 5_000);
+  }
+  return () => expect(releases).not.toEqual([]);
+});
+
+knownBug("hung-calls", "a call is under way when three others have hung", async () => {
+  const { core, start, failures } = await unansweredClient();
+  start("Take", 0);
+  core.deadline(30_000);
+  start("Take", 30_000);
+  start("Take", 45_000);
+  core.deadline(60_000);
+  start("Echo", 74_999);
+  core.deadline(75_000);
+  return () => expect(failures).not.toContain("ERR_DISCONNECTED");
 });
