@@ -94,11 +94,14 @@ describe("the chunks of the build", () => {
   const run = (cwd: string, program: string, flags: readonly string[] = []) =>
     execFileSync(process.execPath, [...flags, "--input-type=module", "--eval", program], { cwd, encoding: "utf8" });
   /** Prints the URLs of all scripts that the process has loaded, when it exits. */
+  // It writes once, because many short writes fill the pipe of a slow reader, and the exit drops the rest.
   const LIST_SCRIPTS = `import { Session } from "node:inspector";
     process.on("exit", () => {
       const session = new Session();
       session.connect();
-      session.on("Debugger.scriptParsed", ({ params }) => console.log(params.url)).post("Debugger.enable");
+      const urls = [];
+      session.on("Debugger.scriptParsed", ({ params }) => urls.push(params.url)).post("Debugger.enable");
+      console.log(urls.join(String.fromCharCode(10)));
     });`;
   const ownScripts = (output: string) => output.split("\n").filter((url) => url.includes("/hawser/dist/"));
   function scriptsOfCommand(...args: readonly string[]): string {
