@@ -192,7 +192,7 @@ export const ruleTable = {
   keptMigrationNames: {
     edition: 2,
     from: "schema",
-    text: "A release cannot delete a migration and add one for the same table, because a renamed migration would run again.",
+    text: "A release cannot delete a migration and add one for the same table, because a renamed migration would run again. One that `oldest` has retired does not count.",
   },
   finishedDrafts: {
     edition: 2,

@@ -184,6 +184,8 @@ test("in edition 2 a migration cannot get another name, under which it would run
     "+ migration divide",
   );
   expect(await project.edit("split: members, ", "number: cards, ").release()).toContain("- migration split");
+  const retiring = project.edit("divide: members", "trim: members").edit("edition: 2", "edition: 2\noldest: 3");
+  expect(await retiring.release()).toContain("+ migration trim");
 });
 
 test("a conversion that has run is told to keep its name, and not to convert again", async () => {

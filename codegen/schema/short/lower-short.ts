@@ -86,7 +86,7 @@ function merged(
   if (today.calls.length === 0) next.refuse("/service", "the service has no calls", "add commands or queries", "H001");
   const service = new ServiceMerger(history, today, next, merger);
   const [tables, timers, messages, flows] = [service.tables(), service.timers(), service.messages(), service.flows()];
-  const migrations = service.migrations(tables);
+  const migrations = service.migrations(tables, oldest);
   const types = withCaller(merger.types(), history, today, next);
   const { unusedAnswers } = service;
   const record = { migrations, replacements: sorted(merger.replacements), unusedAnswers, ...draftWords(today) };

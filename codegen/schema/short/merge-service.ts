@@ -183,13 +183,17 @@ export class ServiceMerger {
   }
 
   /** The history keeps each migration's name for ever, so that a migration which stays in the file never runs again. */
-  migrations(tables: Readonly<Record<string, TableDefinition>>): NonNullable<ShortFormRecord["migrations"]> {
+  migrations(
+    tables: Readonly<Record<string, TableDefinition>>,
+    oldest: number,
+  ): NonNullable<ShortFormRecord["migrations"]> {
     const released = this.#history.shortForm?.migrations ?? {};
     const written = this.#next.file.document.migrations ?? {};
     const today = Object.keys(written).map((name) => ({ name, at: child("/migrations", name), doc: "" }));
     const taken = new Map<string, string>();
+    // A migration that `oldest` has retired must lose its handler, so it is not what a new one renames.
     const deleted = Object.entries(released).filter(
-      ([name, { isDropped }]) => !isDropped && !Object.hasOwn(written, name),
+      ([name, { isDropped, since }]) => !isDropped && since > oldest && !Object.hasOwn(written, name),
     );
     const merged = inReleasedOrder(released, today).map(({ name, now, old }) => {
       if (now === undefined) return [name, { ...old, isDropped: true }];
