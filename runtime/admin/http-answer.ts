@@ -28,10 +28,6 @@ export function refusal(status: number, error: string): Answer {
   return json(status, { error } satisfies ErrorAnswer);
 }
 
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
 /**
  * The page may not load anything from other servers, may not be shown in a frame, and may not contain a base or form
  * that leads to another server.

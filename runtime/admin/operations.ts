@@ -3,11 +3,12 @@ import { EngineError, NotLeaderError, UnavailableError } from "../engine/consens
 import { targetLogFormats } from "../protocol/replicated/log-formats.ts";
 import { AdminCommandError } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { messageOf } from "../protocol/shared/thrown-text.ts";
 import { failureFrame } from "../server/backup/backup-file.ts";
 import type { UpgradeOptions } from "../server/operations.ts";
 import type { Server } from "../server/server.ts";
 import type { LeaderAnswer } from "./answers.ts";
-import { type Answer, HEADERS, json, messageOf, refusal } from "./http-answer.ts";
+import { type Answer, HEADERS, json, refusal } from "./http-answer.ts";
 import { limits } from "./limits.ts";
 import { skippedCallJson } from "./skipped-calls.ts";
 import { checkParameters } from "./state-lists.ts";

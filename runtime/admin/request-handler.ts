@@ -1,8 +1,9 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { namesThisMachine } from "../access/local.ts";
+import { messageOf } from "../protocol/shared/thrown-text.ts";
 import type { AdminAnswers } from "./admin-answers.ts";
 import type { ForwardedRequests } from "./forwarded-requests.ts";
-import { type Answer, json, messageOf, POLICY, refusal, send } from "./http-answer.ts";
+import { type Answer, json, POLICY, refusal, send } from "./http-answer.ts";
 import { limits } from "./limits.ts";
 import type { OperatorRoute } from "./operations.ts";
 import type { Probes } from "./probes.ts";

@@ -25,6 +25,7 @@ import { InvalidArgumentError, RequestError, SessionError } from "../protocol/sh
 import { isLongBatch } from "../protocol/shared/frame-draft.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
+import { messageOf } from "../protocol/shared/thrown-text.ts";
 import { unhandled } from "../protocol/shared/unhandled.ts";
 import { hasWatchGroups } from "../protocol/shared/versions.ts";
 import { Alarm, afterAwake } from "../shell/alarm.ts";
@@ -632,8 +633,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       const { version, message } = decodeServerMessage(frame);
       event = { type: "received", version, message };
     } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error);
-      event = { type: "connectionLost", reason: `the server sent a frame that is not a message: ${problem}` };
+      event = { type: "connectionLost", reason: `the server sent a frame that is not a message: ${messageOf(error)}` };
     }
     this.#step(event);
     this.#telemetry?.received();
@@ -659,7 +659,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       ?.save(session, () => saveSession?.(copyOut(encodeSessionToken(session))))
       .then(
         () => this.#step({ type: "saved" }),
-        (error) => this.#step({ type: "saveFailed", reason: error instanceof Error ? error.message : String(error) }),
+        (error) => this.#step({ type: "saveFailed", reason: messageOf(error) }),
       );
   }
 

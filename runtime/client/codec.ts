@@ -3,6 +3,7 @@ import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts
 import { versionsIn } from "../protocol/shared/negotiation.ts";
 import { copyOut, isBytes } from "../protocol/shared/own-bytes.ts";
 import { type PayloadDecoder, type PayloadEncoder, withSoleAnswer } from "../protocol/shared/payload-codec.ts";
+import { messageOf } from "../protocol/shared/thrown-text.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 
 /**
@@ -146,8 +147,7 @@ function encodedBy(encoder: PayloadEncoder<never>, value: unknown, what: string)
     // The types of `submit` and `query` ensure that this encoder takes the value.
     return encoder.encode(value as never);
   } catch (error) {
-    const problem = error instanceof Error ? error.message : String(error);
-    throw new InvalidArgumentError(`the ${what} cannot be encoded: ${problem}`, { cause: error });
+    throw new InvalidArgumentError(`the ${what} cannot be encoded: ${messageOf(error)}`, { cause: error });
   }
 }
 
@@ -160,9 +160,8 @@ export function decodedAnswer(
   try {
     return decoder.decode(copyOut(payload));
   } catch (error) {
-    const problem = error instanceof Error ? error.message : String(error);
     const outcome = what === "command" ? "applied" : "not-applied";
-    const text = `the ${what} was answered, but the codec cannot decode the answer: ${problem}`;
+    const text = `the ${what} was answered, but the codec cannot decode the answer: ${messageOf(error)}`;
     throw new RequestError("ERR_INVALID_RESULT", outcome, text, { cause: error });
   }
 }

@@ -53,7 +53,7 @@ export class ServerRequests {
     this.#step = step;
     this.stream = new Stream({
       // The session ensures that no more than `limits.serverRequestsBufferedMax` wait.
-      itemsMax: Number.POSITIVE_INFINITY,
+      itemsMax: Infinity,
       pause: () => this.#letSocketsBeRead(),
       taken(request) {
         step({ type: "taken" });

@@ -4,6 +4,7 @@ import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { isBytes } from "../protocol/shared/own-bytes.ts";
+import { messageOf } from "../protocol/shared/thrown-text.ts";
 import { describe } from "../shell/check-options.ts";
 
 /**
@@ -46,9 +47,8 @@ function decoded(token: unknown): ClientSessionToken {
   try {
     return decodeClientSessionMessage(token).message;
   } catch (error) {
-    const problem = error instanceof Error ? error.message : String(error);
     throw new InvalidArgumentError(
-      `session is not a token that saveSession was given: ${problem}; start a new session without it`,
+      `session is not a token that saveSession was given: ${messageOf(error)}; start a new session without it`,
       { cause: error },
     );
   }

@@ -27,9 +27,9 @@ export class Alarm {
   #timer: Timer | undefined;
   #delayMs = 0;
   /** The instant for which the timer is set. */
-  #at = Number.POSITIVE_INFINITY;
+  #at = Infinity;
   /** The instant that was requested while sockets are being read. */
-  #next = Number.POSITIVE_INFINITY;
+  #next = Infinity;
   #reading: Turn | undefined;
   #asOf = 0;
   #lateMs = 0;
@@ -66,8 +66,8 @@ export class Alarm {
     if (this.#reading !== undefined) this.#reading.run = undefined;
     this.#timer = undefined;
     this.#reading = undefined;
-    this.#at = Number.POSITIVE_INFINITY;
-    this.#next = Number.POSITIVE_INFINITY;
+    this.#at = Infinity;
+    this.#next = Infinity;
   }
 
   readonly #isDue = (): void => {
@@ -91,10 +91,10 @@ export class Alarm {
     }
     const next = this.#next;
     this.#reading = undefined;
-    this.#at = Number.POSITIVE_INFINITY;
-    this.#next = Number.POSITIVE_INFINITY;
+    this.#at = Infinity;
+    this.#next = Infinity;
     this.#ring(this.#asOf, this.#lateMs);
-    if (next !== Number.POSITIVE_INFINITY) this.set(next);
+    if (next !== Infinity) this.set(next);
   };
 }
 

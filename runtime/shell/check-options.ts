@@ -72,12 +72,6 @@ export function memberList(
   value: Readonly<Record<string, string>>,
   checkAddress: (address: string) => void,
 ): readonly Member[] {
-  if (typeof value !== "object" || value === null) {
-    throw wrongOption(
-      "members",
-      `is ${describe(value)}, it must be an object of addresses: { a: "tcp://127.0.0.1:7000" }`,
-    );
-  }
   return Object.entries(value).map(([memberId, address]) => {
     try {
       checkAddress(text(`members.${memberId}`, address));

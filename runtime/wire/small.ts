@@ -169,7 +169,7 @@ export function limitedWhenWritten(form: Form<number>, min: number, max?: number
   return { read: form.read, write: limited(form, min, max).write };
 }
 
-function requireRange(at: number, value: number, min: number, max = Number.POSITIVE_INFINITY): void {
+function requireRange(at: number, value: number, min: number, max = Infinity): void {
   if (value < min) throw outOfRange("", at, value, `the smallest is ${min}`);
   if (value > max) throw outOfRange("", at, value, `the largest is ${max}`);
 }
@@ -440,7 +440,7 @@ export interface Frames<Message> {
 }
 
 export function encode<Message>(frames: Frames<Message>, message: Message, version: number): Uint8Array {
-  const frame = new Frame(new Uint8Array(FRAME_BYTES), Number.POSITIVE_INFINITY);
+  const frame = new Frame(new Uint8Array(FRAME_BYTES), Infinity);
   const form = formIn(frames, version, "version");
   frame.version = version;
   for (const byte of [...encoder.encode(frames.magic), version]) u8.write(frame, byte);

@@ -20,7 +20,7 @@ export class CircuitBreaker {
   readonly #limits: ClientSessionLimits;
   #state: CircuitState = "closed";
   #failures = 0;
-  #openUntil = Number.NEGATIVE_INFINITY;
+  #openUntil = -Infinity;
 
   constructor(limits: ClientSessionLimits) {
     this.#limits = limits;
@@ -58,7 +58,7 @@ export class CircuitBreaker {
   /** Notes that the member answered. Returns true if the member was being skipped. */
   succeed(): boolean {
     this.#failures = 0;
-    this.#openUntil = Number.NEGATIVE_INFINITY;
+    this.#openUntil = -Infinity;
     if (this.#state === "closed") return false;
     this.#state = "closed";
     return true;

@@ -54,9 +54,9 @@ export class ClientCalls {
   #end: { readonly code: SessionErrorCode | "ERR_CLOSED"; readonly message: string } | undefined;
   #commitIndex = 0;
   /** When an answer or a part of a long frame last arrived. */
-  #progressedAt = Number.NEGATIVE_INFINITY;
+  #progressedAt = -Infinity;
   /** When the youngest of the answered calls was made, in milliseconds since the Unix epoch. */
-  #answeredUpTo = Number.NEGATIVE_INFINITY;
+  #answeredUpTo = -Infinity;
 
   constructor(options: ClientCallsOptions, output: ClientOutput, fit: SchemaFit) {
     this.#fit = fit;

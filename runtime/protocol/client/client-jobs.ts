@@ -50,7 +50,7 @@ export class ClientJobs {
   /** The answers to extensions that the present event has brought: the milliseconds that are left, or an error. */
   readonly #answers: (readonly [Job, number | Error])[] = [];
   /** No attempt times out before this instant. */
-  #dueFrom = Number.POSITIVE_INFINITY;
+  #dueFrom = Infinity;
   #isDraining = false;
   /** Index of the log entry that applied the request whose answer is being handled. */
   #answerIndex = 0;
@@ -78,7 +78,7 @@ export class ClientJobs {
 
   /** Takes a job, unless it is a duplicate. */
   arrived(request: WorkRequest, storeId: string | undefined, now: number): void {
-    const { workId, attempt, capability, timeout = Number.POSITIVE_INFINITY } = request;
+    const { workId, attempt, capability, timeout = Infinity } = request;
     const known = this.#jobs.get(workId);
     if (capability === cancelNotice && known !== undefined) this.#cancelled(known);
     if (timeout === 0) return;
@@ -149,7 +149,7 @@ export class ClientJobs {
 
   deadline(now: number): void {
     if (now < this.#dueFrom) return;
-    let dueFrom = Number.POSITIVE_INFINITY;
+    let dueFrom = Infinity;
     for (const job of this.#jobs.values()) {
       if (job.awaited?.size) continue;
       if (job.endsAt <= now) this.#timedOut(job);

@@ -779,13 +779,13 @@ export class ClientSession {
       return;
     }
     this.#hangUp(reason);
-    const calledMs = this.#calls.size > 0 ? this.#now - this.#calledAt : Number.POSITIVE_INFINITY;
+    const calledMs = this.#calls.size > 0 ? this.#now - this.#calledAt : Infinity;
     // A worker retries quickly, because after an outage the cluster waits only briefly for the worker, and assigns new jobs
     // to it meanwhile.
     const waitedMs = this.#work === undefined ? calledMs : 0;
     // Without a session nothing can expire, so a client's own `backoffMaxMs` may be as long as it likes.
     const isUnbounded = this.#options.retry !== undefined && this.#sessionId === undefined;
-    const ownMaxMs = isUnbounded ? Number.POSITIVE_INFINITY : signOfLifeMs(this.#sessionTimeoutMs);
+    const ownMaxMs = isUnbounded ? Infinity : signOfLifeMs(this.#sessionTimeoutMs);
     const { delayMs, shortenedMs } = this.#route.delays(retryAfterMs, ownMaxMs, waitedMs);
     this.#state = { name: "waiting", at: this.#now + delayMs, soonestAt: this.#now + shortenedMs };
     this.#output.report({ type: "disconnected", reason, retryInMs: delayMs });
@@ -815,7 +815,7 @@ export class ClientSession {
     if (wantsProbe && state.name === "connected") {
       this.#output.send({ type: "KeepAlive", timestamp: state.keepAlives.probe(this.#now) });
     }
-    if ((stateDeadline(state) ?? Number.POSITIVE_INFINITY) > this.#now) return;
+    if ((stateDeadline(state) ?? Infinity) > this.#now) return;
     switch (state.name) {
       case "waiting":
         this.#dial();

@@ -35,7 +35,7 @@ export class KeepAlives {
 
   /** When a keep-alive or the server's answer is due. */
   get nextDeadline(): number {
-    return Math.min(this.#nextAt, this.#answerDueAt ?? Number.POSITIVE_INFINITY);
+    return Math.min(this.#nextAt, this.#answerDueAt ?? Infinity);
   }
 
   /** The number of the next keep-alive, from 1. The server answers them in order. */

@@ -79,7 +79,7 @@ export class LeaderSearch {
     if (this.#probedAt === undefined) {
       this.#probedAt = now;
       this.#probePause = Math.min(PROBE_PAUSE_MAX, 2 * this.#probePause);
-      this.#at = asksForLeader === true ? now + (this.#patience * probeAfterMs) / 2 : Number.POSITIVE_INFINITY;
+      this.#at = asksForLeader === true ? now + (this.#patience * probeAfterMs) / 2 : Infinity;
       return true;
     }
     this.#stopAsking();

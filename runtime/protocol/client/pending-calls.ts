@@ -23,9 +23,9 @@ export class PendingCalls {
   readonly #commands = new IdRing<Call>();
   readonly #queries = new IdRing<Call>();
   /** No call is due before this instant. The call that was due then may have been answered since. */
-  #dueFrom = Number.POSITIVE_INFINITY;
+  #dueFrom = Infinity;
   /** The earliest instant of the next scan. */
-  #nextScanAt = Number.NEGATIVE_INFINITY;
+  #nextScanAt = -Infinity;
   #nextRequestId: RequestId;
   #nextQueryId: RequestId = 1;
   #lowestRequestId: RequestId;
@@ -180,7 +180,7 @@ export class PendingCalls {
   takeDue(now: number): readonly Call[] {
     if (now < this.#dueFrom || now < this.#nextScanAt) return [];
     const due: Call[] = [];
-    this.#dueFrom = Number.POSITIVE_INFINITY;
+    this.#dueFrom = Infinity;
     this.#nextScanAt = now + this.#limits.callScanMs;
     for (const call of this.#unordered()) {
       if (call.dueAt <= now) due.push(call);

@@ -35,7 +35,7 @@ export class RequestIdReserve {
   /** `first`: the first id of this process; `undefined` if the session is not saved, so that every id may be used. */
   constructor(first: RequestId | undefined, limits: ClientSessionLimits) {
     this.#limits = limits;
-    this.#savedBefore = first ?? Number.POSITIVE_INFINITY;
+    this.#savedBefore = first ?? Infinity;
   }
 
   /** When to repeat a failed save; `undefined` if the last save did not fail. */
@@ -66,7 +66,7 @@ export class RequestIdReserve {
 
   /** Begins again for a new session. A save that is in progress belongs to the old one, and reserves nothing. */
   restart(first: RequestId): void {
-    if (this.#savedBefore !== Number.POSITIVE_INFINITY) this.#savedBefore = first;
+    if (this.#savedBefore !== Infinity) this.#savedBefore = first;
     this.#savingBefore &&= first;
   }
 

@@ -1,3 +1,4 @@
+import { messageOf } from "../../../protocol/shared/thrown-text.ts";
 import { type CheckpointRef, findDamage, REFETCH_ADVICE } from "../../../state/files/checkpoint-files.ts";
 import { hasBinding } from "../../../state/files/rocks-binding.ts";
 import { withRows } from "../../../state/files/with-rows.ts";
@@ -300,8 +301,4 @@ export class OwnSnapshots implements SharedCheckpoints {
 
 function unreadable(directory: string, { index }: SnapshotFile, error: unknown): string {
   return `the snapshot of entry ${index} cannot be read: ${unusableDirectory(directory, error).message}`;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
