@@ -29,8 +29,8 @@ export type Codec = {
     readonly Tickets: types.TicketsResult;
   } };
   readonly work: hawser.PayloadDecoder<types.Print>;
-  readonly workResult: hawser.PayloadEncoder<(Omit<types.PrintResult, "type"> & object & { readonly type?: "PrintResult"; readonly then?: never })> & { readonly answerTo?: {
-    readonly Print: (Omit<types.PrintResult, "type"> & object & { readonly type?: "PrintResult"; readonly then?: never });
+  readonly workResult: hawser.PayloadEncoder<(Omit<types.PrintResult, "type"> & { readonly type?: "PrintResult"; readonly then?: never })> & { readonly answerTo?: {
+    readonly Print: (Omit<types.PrintResult, "type"> & { readonly type?: "PrintResult"; readonly then?: never });
   } };
 };
 

@@ -15,13 +15,13 @@ export const release = 2;
 
 export type Types = {
   commands: {
-    Book: { ask: types.Book; answer: types.BookResult; returned: (Omit<types.BookResult, "type"> & object & { readonly type?: "BookResult"; readonly then?: never }) };
+    Book: { ask: types.Book; answer: types.BookResult; returned: (Omit<types.BookResult, "type"> & { readonly type?: "BookResult"; readonly then?: never }) };
   };
   queries: {
-    Tickets: { ask: types.Tickets; answer: types.TicketsResult; returned: (Omit<types.TicketsResult, "type"> & object & { readonly type?: "TicketsResult"; readonly then?: never }) };
+    Tickets: { ask: types.Tickets; answer: types.TicketsResult; returned: (Omit<types.TicketsResult, "type"> & { readonly type?: "TicketsResult"; readonly then?: never }) };
   };
   work: {
-    Print: { ask: types.Print; answer: types.PrintResult; returned: (Omit<types.PrintResult, "type"> & object & { readonly type?: "PrintResult"; readonly then?: never }) };
+    Print: { ask: types.Print; answer: types.PrintResult; returned: (Omit<types.PrintResult, "type"> & { readonly type?: "PrintResult"; readonly then?: never }) };
   };
   removedCalls: never;
   tables: {
