@@ -273,6 +273,10 @@ export class ArchiveModel {
 
   /** A clone of a whole disk does not know that it is a copy. */
   async #startRival(): Promise<void> {
+    // Before the first entry in a new archive, a clone is no rival: it counts as the service, and the original is refused.
+    const { index } = this.service.last as Entry;
+    if (this.openings.some(({ origin }) => origin.cause === "First" && origin.index === index))
+      await this.#serve(this.service);
     this.rival = await this.#startFrom(this.service.last, this.pick([undefined, "SkipUsedIds", "EndSessions"]));
     await this.#serve(this.rival);
     this.#now += 2_000;
