@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { namesThisMachine } from "../access/local.ts";
-import { messageOf } from "../protocol/shared/thrown-text.ts";
+import { messageOf } from "../protocol/shared/errors.ts";
 import type { AdminAnswers } from "./admin-answers.ts";
 import type { ForwardedRequests } from "./forwarded-requests.ts";
 import { type Answer, json, POLICY, refusal, send } from "./http-answer.ts";

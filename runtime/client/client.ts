@@ -21,11 +21,10 @@ import { type ClientObservation, type ClientStateName, observations } from "../p
 import { ClientSession } from "../protocol/client/client-session.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import type { VersionedParts } from "../protocol/client/schema-fit.ts";
-import { InvalidArgumentError, RequestError, SessionError } from "../protocol/shared/errors.ts";
+import { InvalidArgumentError, messageOf, RequestError, SessionError } from "../protocol/shared/errors.ts";
 import { isLongBatch } from "../protocol/shared/frame-draft.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
-import { messageOf } from "../protocol/shared/thrown-text.ts";
 import { unhandled } from "../protocol/shared/unhandled.ts";
 import { hasWatchGroups } from "../protocol/shared/versions.ts";
 import { Alarm, afterAwake } from "../shell/alarm.ts";

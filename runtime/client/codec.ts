@@ -1,9 +1,8 @@
 import { copyIn } from "#needs-node";
-import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
+import { InvalidArgumentError, messageOf, RequestError } from "../protocol/shared/errors.ts";
 import { versionsIn } from "../protocol/shared/negotiation.ts";
 import { copyOut, isBytes } from "../protocol/shared/own-bytes.ts";
 import { type PayloadDecoder, type PayloadEncoder, withSoleAnswer } from "../protocol/shared/payload-codec.ts";
-import { messageOf } from "../protocol/shared/thrown-text.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 
 /**

@@ -2,9 +2,8 @@ import { decodeClientSessionMessage, encodeClientSessionMessage } from "#needs-n
 import type { ClientSessionToken } from "../../generated/client-session/messages.ts";
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { InvalidArgumentError, messageOf } from "../protocol/shared/errors.ts";
 import { isBytes } from "../protocol/shared/own-bytes.ts";
-import { messageOf } from "../protocol/shared/thrown-text.ts";
 import { describe } from "../shell/check-options.ts";
 
 /**

@@ -6,8 +6,3 @@ export function textOfThrown(error: unknown): string {
     return "something without a text";
   }
 }
-
-/** An error's message without its name, for a sentence that says what has failed. */
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../protocol/shared/thrown-text.ts";
+import { messageOf } from "../../../protocol/shared/errors.ts";
 import { type CheckpointRef, findDamage, REFETCH_ADVICE } from "../../../state/files/checkpoint-files.ts";
 import { hasBinding } from "../../../state/files/rocks-binding.ts";
 import { withRows } from "../../../state/files/with-rows.ts";
