@@ -1,4 +1,4 @@
-import { MapEntries, type Reading } from "./reading.ts";
+import { ANYTHING, MapEntries, type Reading } from "./reading.ts";
 
 /**
  * Finds the first place at which a reader's result differs from the expected one. Returns `undefined` if there is none.
@@ -7,6 +7,7 @@ import { MapEntries, type Reading } from "./reading.ts";
  * nothing if a flag says that a value is absent.
  */
 export function differenceOf(found: Reading | undefined, expected: Reading, path = "frame"): string | undefined {
+  if (expected === ANYTHING) return undefined;
   if (expected instanceof MapEntries) {
     if (!Array.isArray(found)) return `${path} is ${shown(found)}, expected a list`;
     return differenceOf(inOrder(found), inOrder(expected.entries), path);

@@ -28,11 +28,15 @@ export class MapEntries {
   }
 }
 
-/** The expected result for the frame of a message. */
+/** In an expected result, a value that is not compared. */
+export const ANYTHING = "*";
+
+/** The expected result for the frame of a message. With `isOverlong`, a varint may have more bytes than it needs. */
 export function expectedReading(
   message: unknown,
   version: VersionModel,
   family: Family,
+  isOverlong = false,
 ): { readonly [id: string]: Reading } {
   const opening = family.frame.parts.flatMap(({ name = "", role }): [string, Reading][] => {
     if (role?.kind === "magic") return [[name, hex(Buffer.from(role.value))]];
@@ -43,7 +47,7 @@ export function expectedReading(
   if (choice?.kind !== "choice") throw new Error(`the family ${family.name} has no tags`);
   return {
     ...Object.fromEntries(opening),
-    message: new Expectation(version, family).message(message as Fields, choice),
+    message: new Expectation(version, family, isOverlong).message(message as Fields, choice),
   };
 }
 
@@ -52,12 +56,14 @@ type Fields = Readonly<Record<string, unknown>>;
 class Expectation {
   readonly #version: VersionModel;
   readonly #family: Family;
+  readonly #isOverlong: boolean;
   /** Number of bits so far. The length of a message inside another one is part of the result. */
   #bits = 0;
 
-  constructor(version: VersionModel, family: Family) {
+  constructor(version: VersionModel, family: Family, isOverlong: boolean) {
     this.#version = version;
     this.#family = family;
+    this.#isOverlong = isOverlong;
   }
 
   message(message: Fields, choice: ChoiceStep): Reading {
@@ -153,7 +159,8 @@ class Expectation {
     if (extent.kind !== "prefix") return {};
     const groups = extent.number.coding === "fixed" ? undefined : varintBytes(size).map(String);
     this.#bits += (groups?.length ?? prefixSize(extent)) * 8;
-    return { [fieldId(name, companion)]: groups === undefined ? String(size) : { groups, value: String(size) } };
+    const value = String(size);
+    return { [fieldId(name, companion)]: groups ? { groups: this.#isOverlong ? ANYTHING : groups, value } : value };
   }
 
   #map(name: string, { item, extent }: ListStep, key: Step, value: Fields): { readonly [id: string]: Reading } {

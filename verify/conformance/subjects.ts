@@ -145,7 +145,7 @@ function parseVectors<Parsed>(text: string): Parsed {
 function frameVector(vector: WrittenVector, version: VersionModel, family: Family): FrameVector {
   const { id, hex, message, decodeOnly = false } = vector;
   const saysMore = decodeOnly && /duplicate|held-trailing/.test(id);
-  const expected = saysMore ? undefined : expectedReading(message, version, family);
+  const expected = saysMore ? undefined : expectedReading(message, version, family, id.includes("/overlong-"));
   return { id, frame: Buffer.from(hex, "hex"), message, decodeOnly, expected };
 }
 
