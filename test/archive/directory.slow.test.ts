@@ -8,7 +8,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
-import { type Chain, type LogFile, logPath } from "../../runtime/server/archive/names.ts";
+import { type Chain, chainOf, chainsIn, type LogFile, logPath } from "../../runtime/server/archive/names.ts";
 import { cleanup, serve } from "../support/admin-stage.ts";
 import { desk } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
@@ -412,6 +412,30 @@ test.each([
   await second.stop();
   if (problem === undefined) expect(await restored()).toBe("a,b");
 });
+
+test.each([[[]], [["origin.new"]], [["part-1-000001"]]])(
+  "a leader that died when its chain had the files %j is no rival",
+  async (names) => {
+    Object.assign(limits, { archiveLookMs: 5 });
+    const first = await start("data");
+    await first.ship("a");
+    await first.stop();
+    const [last] = chainsIn(readdirSync(at("archive"))) as [Chain];
+    const dead = at(`archive/${chainOf(last.number + 1, Date.now(), last.storeId, "0123456789ab").name}`);
+    mkdirSync(dead);
+    for (const name of names) writeFileSync(join(dead, name), "cut");
+
+    const second = await start("data");
+    await second.ship("b");
+    const listings = vi.spyOn(Archive.prototype, "chains");
+    cleanup(() => listings.mockRestore());
+    await until(() => listings.mock.calls.length >= 3);
+    await second.stop();
+    expect(second.reports.filter(({ type }) => type === "backupFailed")).toEqual([]);
+    expect(await restored()).toBe("a,b");
+    expect(await restore(at("archive"), "--verify")).toEqual(saying(0, "The archive is intact"));
+  },
+);
 
 test("a copy of the store that writes to the same place is reported", async () => {
   Object.assign(limits, { archiveLookMs: 20 });

@@ -178,7 +178,7 @@ export class ArchiveModel {
   /** Asks the real code for the next chain of this store, and writes nothing. */
   async opening(store: Store, cause: Cause): Promise<Opening> {
     const archive = this.archive(this.key);
-    const chains = await archive.chains();
+    const view = await readView(archive);
     const line = lineOf(store.last);
     const lastWith = (record: Entry["record"]) => line.findLast((entry) => entry.record === record)?.index ?? 0;
     const starts = line.filter(({ epoch, before }) => epoch !== before?.epoch).slice(-EPOCHS_MAX);
@@ -187,10 +187,9 @@ export class ArchiveModel {
     const writer = store.epoch.toString(16).padStart(12, "0");
     const copyIndex = lastWith("SkipUsedIds") > store.loadedIndex ? lastWith("SkipUsedIds") : 0;
     const code = { version: 1, keyId: this.key, program: this.#program };
-    const chain = chainOf((chains[0]?.number ?? 0) + 1, this.#now, STORE_ID, writer);
+    const chain = chainOf((view.lastChain?.number ?? 0) + 1, this.#now, STORE_ID, writer);
     const log = { appliedAfter: store.loadedIndex, queuedAfter: (store.queue[0]?.index ?? history.index + 1) - 1 };
     const leader = { writer, cause, atUnixMs: this.#now, history, copyIndex, code };
-    const view = await readView(archive);
     const unnamed = {
       deployment: undefined,
       admittedUnder: undefined,

@@ -47,10 +47,16 @@ export async function readEnds(archive: Archive, chains: readonly Chain[]): Prom
   return historyTree(withGuessedOrigins(listed, new Map()));
 }
 
+export interface ListedView extends ArchiveView {
+  /** The chain with the highest number. The tree lacks it if its leader died before the first file. */
+  readonly lastChain: Chain | undefined;
+}
+
 /** `storeId` is as for `Archive.chains`. */
-export async function readView(archive: Archive, storeId?: string): Promise<ArchiveView> {
+export async function readView(archive: Archive, storeId?: string): Promise<ListedView> {
   const record = await archive.ownerRecord();
-  return { record, tree: await readEnds(archive, await archive.chains(storeId)) };
+  const chains = await archive.chains(storeId);
+  return { record, tree: await readEnds(archive, chains), lastChain: chains[0] };
 }
 
 /** A damaged origin must not stop a backup or a restore. Verification reports it. */

@@ -17,7 +17,6 @@ import type { Archive } from "./archive.ts";
 import { ArchiveProbe } from "./archive-probe.ts";
 import { ChainLostError, ChainWriter } from "./chain-writer.ts";
 import { isReplayable, releaseOf } from "./history/code-changes.ts";
-import type { ArchiveView } from "./history/ownership.ts";
 import { ArchiveKeeper, type KeepingMember } from "./keeper.ts";
 import { type Chain, chainOf, logPath, originPath, partPathsOf, type SnapshotFile, snapshotPath } from "./names.ts";
 import { hasLoss, hasRival, type Opening, openingOf } from "./opening.ts";
@@ -25,7 +24,7 @@ import type { CheckedContinuousBackup } from "./options.ts";
 import { type GuardedStore, OwnerGuard } from "./owner-guard.ts";
 import { OwnershipError } from "./owner-refusals.ts";
 import { programDigest } from "./program-digest.ts";
-import { readView } from "./read-tree.ts";
+import { type ListedView, readView } from "./read-tree.ts";
 import { idOf } from "./sealing.ts";
 import { type ShippedEntry, withoutRetirement } from "./shipped-entries.ts";
 import {
@@ -240,7 +239,7 @@ export class Shipper {
     const { storeId, writer } = current.opening.chain;
     const view = await this.#readView(storeId);
     // A stopped member cannot confirm its leadership, and must not number a chain above those of a successor.
-    if (view.tree.nodes[0]?.chain.writer !== writer || writer !== this.#writer) return false;
+    if (view.lastChain?.writer !== writer || writer !== this.#writer) return false;
     const opening = await this.#openOn(view, { storeId, writer }, "Routine");
     await this.#storeOrigin(opening);
     const { snapshot } = await this.#storeParts({ chain: opening.chain, attempt: 1 }, source);
@@ -321,13 +320,13 @@ export class Shipper {
     return this.#openOn(view, { storeId, writer }, cause);
   }
 
-  async #readView(storeId: string | undefined): Promise<ArchiveView> {
+  async #readView(storeId: string | undefined): Promise<ListedView> {
     if (this.#current !== undefined) await this.#writerOf(this.#current.opening.chain).discardStrays();
     return readView(this.#archive, storeId);
   }
 
   async #openOn(
-    view: ArchiveView,
+    view: ListedView,
     { storeId, writer }: Pick<Chain, "storeId" | "writer">,
     cause: Cause,
   ): Promise<Opening> {
@@ -346,7 +345,7 @@ export class Shipper {
     const isStoreNew = unixMs - (this.#newStoreUnixMs ?? Number.NEGATIVE_INFINITY) < NEW_STORE_MS;
     if (chains.length === 0 && !isStoreNew) this.#keeper?.foundEmpty();
     if (chains.some((other) => other.writer !== writer)) this.#keeper?.foundEarlierChains();
-    const chain = chainOf((chains[0]?.number ?? 0) + 1, unixMs, storeId, writer);
+    const chain = chainOf((view.lastChain?.number ?? 0) + 1, unixMs, storeId, writer);
     const { history } = this.#member.replicated;
     const atUnixMs = Math.floor(unixMs);
     const leader = { writer, cause, atUnixMs, history, copyIndex: this.#copyIndex, code: this.#code() };
