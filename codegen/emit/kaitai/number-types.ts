@@ -53,7 +53,7 @@ function varintType(file: KsyFile, step: NumberStep): string {
     ...(bytesMax === undefined ? [] : [`groups.size > ${bytesMax}`]),
     ...(isShortest ? ["(groups.size > 1 and groups[groups.size - 1] == 0)"] : []),
   ];
-  const tooLarge = `(groups.size == ${count} ? groups[${count - 1}] : 0) >= ${2 ** (bits - 7 * (count - 1))}`;
+  const tooLarge = `(groups.size >= ${count} ? groups[${count - 1}] : 0) >= ${2 ** (bits - 7 * (count - 1))}`;
   const isZigzag = coding === "zigzag";
   return file.type(
     `${coding} ${bits}${formSuffix(step)}`,
@@ -62,7 +62,8 @@ function varintType(file: KsyFile, step: NumberStep): string {
       return {
         doc: `A number of up to ${bits} bits: seven in a byte, the lowest first. The highest bit of a byte says that another follows.`,
         seq: [
-          { id: "groups", type: "u1", repeat: "until", "repeat-until": `_ < 128 or groups.size == ${count}` },
+          // Writers test each byte against the size of the whole list, so that test must be false for all valid numbers.
+          { id: "groups", type: "u1", repeat: "until", "repeat-until": `_ < 128 or groups.size > ${count}` },
           ...overlongRefusal(overlong),
           refusal("too_large", `A number with more than ${bits} bits is refused.`, tooLarge),
         ],
