@@ -1,4 +1,5 @@
 import { createReadStream } from "node:fs";
+import { messageOf } from "../../runtime/protocol/shared/errors.ts";
 import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
 import { findLeader, type Leader, operatorOptions, operatorUsage } from "../cluster/admin-client.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "../command.ts";
@@ -54,7 +55,7 @@ Example:
         await leader.post("api/retire");
         return await download(leader, write, output);
       } catch (error) {
-        const problem = error instanceof Error ? error.message : String(error);
+        const problem = messageOf(error);
         throw new CommandError(`${problem}. The service may have stopped serving: repeat this command`, {
           cause: error,
         });

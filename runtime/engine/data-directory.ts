@@ -2,6 +2,7 @@ import { constants, type StatsFs, statfsSync } from "node:fs";
 import { access, mkdir, stat } from "node:fs/promises";
 import { constants as systemConstants } from "node:os";
 import { dirname, resolve } from "node:path";
+import { messageOf } from "../protocol/shared/errors.ts";
 import { syncDirectory } from "../shell/sync-directory.ts";
 import { EngineError } from "./consensus.ts";
 
@@ -58,7 +59,7 @@ export function problemOf(directory: string, error: unknown): string {
   }
   const fix = fixes[code ?? ""];
   if (fix !== undefined) return `${code}; ${fix}`;
-  return `${error instanceof Error ? error.message : String(error)}; check the disk`;
+  return `${messageOf(error)}; check the disk`;
 }
 
 /** `mkdir` with `recursive` never returns below a directory such as /proc, where nothing can be created. */

@@ -1,3 +1,4 @@
+import { messageOf } from "../protocol/shared/errors.ts";
 import type { Application, EngineFigures, Entry } from "./consensus.ts";
 import { errorCodeOf } from "./data-directory.ts";
 
@@ -79,5 +80,5 @@ export class StoreWriteError extends Error {
 
 /** Turns an error during or after a write into a fatal one, because the contents of the disk are unknown. */
 export function unknownOutcome(error: unknown): StoreWriteError {
-  return new StoreWriteError("unknown", true, error instanceof Error ? error.message : String(error), { cause: error });
+  return new StoreWriteError("unknown", true, messageOf(error), { cause: error });
 }

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { InvalidArgumentError, messageOf } from "../protocol/shared/errors.ts";
 import { nextTurn } from "../shell/next-turn.ts";
 import { STATE_FOLDER } from "../state/files/checkpoint-files.ts";
 import {
@@ -364,7 +364,7 @@ function heldBytesOf(payload: Uint8Array): number {
 
 function unavailable(cause: unknown): UnavailableError {
   const isStorageFull = cause instanceof StoreWriteError && cause.lacksSpace;
-  return new UnavailableError(cause instanceof Error ? cause.message : String(cause), { cause, isStorageFull });
+  return new UnavailableError(messageOf(cause), { cause, isStorageFull });
 }
 
 /** Passes on an error of the application unchanged, and gives an error of the store its code. */

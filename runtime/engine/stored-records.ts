@@ -7,6 +7,7 @@ import {
   encodeEntryMessageInto,
   encodeMemberMessage,
 } from "../../generated/write-ahead/codec.ts";
+import { messageOf } from "../protocol/shared/errors.ts";
 import { continuedCrc32 } from "../wire/index.ts";
 import type { Entry } from "./consensus.ts";
 
@@ -223,7 +224,7 @@ function explained<T>(decode: () => T): T {
   try {
     return decode();
   } catch (error) {
-    throw new DamagedRecordError(error instanceof Error ? error.message : String(error), { cause: error });
+    throw new DamagedRecordError(messageOf(error), { cause: error });
   }
 }
 

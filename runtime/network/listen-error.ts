@@ -1,10 +1,10 @@
-import { ListenError } from "../protocol/shared/errors.ts";
+import { ListenError, messageOf } from "../protocol/shared/errors.ts";
 import { aboutOption, type MessageBuilder } from "../protocol/shared/option-errors.ts";
 
 /** Creates the error for a server that cannot listen. `address`: as the user wrote it. `cause`: the system's error. */
 export function listenError(address: string, cause: unknown): ListenError {
   const isInUse = cause instanceof Error && "code" in cause && cause.code === "EADDRINUSE";
-  const why = cause instanceof Error ? cause.message : String(cause);
+  const why = messageOf(cause);
   const buildMessage: MessageBuilder = (name, the) =>
     isInUse
       ? `${name} "${address}" is in use: stop what listens there, or choose another port by ${the("address")}`

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { messageOf } from "../protocol/shared/errors.ts";
 import { publicCertificate, secretCertificate } from "./certificate.ts";
 import { KeyFileError } from "./key-file-error.ts";
 import type { KeyPair } from "./key-pair.ts";
@@ -82,7 +83,7 @@ function unwritable(path: string, cause: unknown): KeyFileError {
     const message = `key file ${path} is there already: choose another name, or give --force to replace it for good`;
     return new KeyFileError("ERR_KEY_FILE_EXISTS", message, { cause });
   }
-  const why = cause instanceof Error ? cause.message : String(cause);
+  const why = messageOf(cause);
   return new KeyFileError("ERR_KEY_FILE_UNWRITABLE", `key file ${path} cannot be written, ${why}`, { cause });
 }
 

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { InvalidArgumentError, messageOf } from "../protocol/shared/errors.ts";
 import { type CertificateKeys, parseCertificate } from "./certificate.ts";
 import { KeyFileError } from "./key-file-error.ts";
 import { keyFileText } from "./key-file-text.ts";
@@ -135,7 +135,7 @@ function unreadable(path: unknown, cause: unknown): KeyFileError {
     );
   }
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
-  const why = cause instanceof Error ? cause.message : String(cause);
+  const why = messageOf(cause);
   const cure = cures.get(code) ?? "check the path, or make it with hawser keygen";
   return new KeyFileError("ERR_KEY_FILE_UNREADABLE", `key file ${path} cannot be read, ${why}: ${cure}`, { cause });
 }

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { isOnLoopback } from "../../access/local.ts";
 import type { MemberId } from "../../protocol/index.ts";
-import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { InvalidArgumentError, messageOf } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { callSafely, warnOnceOf } from "../../shell/call-safely.ts";
 import { checkKeys, count, describe, duration, flag, text } from "../../shell/check-options.ts";
@@ -225,7 +225,7 @@ function usable(name: string, use: () => unknown): void {
   try {
     use();
   } catch (error) {
-    throw wrongOption(name, `cannot be used: ${error instanceof Error ? error.message : String(error)}`);
+    throw wrongOption(name, `cannot be used: ${messageOf(error)}`);
   }
 }
 

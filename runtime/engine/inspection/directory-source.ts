@@ -3,6 +3,7 @@ import { access, chmod, copyFile, mkdtemp, rm, symlink, truncate } from "node:fs
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { messageOf } from "../../protocol/shared/errors.ts";
 import { STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
 import { checkpointOf, readCheckpoint, withRows } from "../../state/files/with-rows.ts";
 import { EngineError, type Entry } from "../consensus.ts";
@@ -232,7 +233,7 @@ class Tables {
       return read();
     } catch (error) {
       if (error instanceof EngineError) throw error;
-      throw corrupt(this.#path, `${what}: ${error instanceof Error ? error.message : String(error)}`, error);
+      throw corrupt(this.#path, `${what}: ${messageOf(error)}`, error);
     }
   }
 }

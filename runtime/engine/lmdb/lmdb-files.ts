@@ -4,6 +4,7 @@ import { devNull } from "node:os";
 import { join } from "node:path";
 import { getSystemErrorName } from "node:util";
 import type { Database, RootDatabase } from "lmdb";
+import { messageOf } from "../../protocol/shared/errors.ts";
 import { packageError } from "../../shell/optional-package.ts";
 import { PLACEHOLDER_FILE, STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
 import { EngineError } from "../consensus.ts";
@@ -327,7 +328,7 @@ function explainOpenError(directory: string, error: unknown): EngineError {
   }
   const named = withSystemName(error);
   if (errorCodeOf(named) !== undefined) return unusableDirectory(directory, named);
-  return corrupt(path, error instanceof Error ? error.message : String(error), error);
+  return corrupt(path, messageOf(error), error);
 }
 
 /** LMDB gives a system's error as a positive number. Returns the error with its usual name, such as `ENOSPC`, as code. */

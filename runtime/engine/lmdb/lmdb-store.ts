@@ -1,5 +1,6 @@
 import { access, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { messageOf } from "../../protocol/shared/errors.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import { EngineError, type Entry } from "../consensus.ts";
 import { errorCodeOf, isShortage, prepareDataDirectory, unusableDirectory } from "../data-directory.ts";
@@ -412,7 +413,7 @@ export class LmdbStore {
       return read();
     } catch (error) {
       if (isShortage(withSystemName(error))) throw unusableDirectory(this.#directory, withSystemName(error));
-      throw this.#corrupt(`${what}: ${error instanceof Error ? error.message : String(error)}`, error);
+      throw this.#corrupt(`${what}: ${messageOf(error)}`, error);
     }
   }
 

@@ -5,6 +5,7 @@ import type { MemberState } from "../../protocol/member/member-events.ts";
 import { hasStateOnDisk } from "../../protocol/replicated/format-features.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { DiskBudget } from "../../protocol/server/disk-budget.ts";
+import { messageOf } from "../../protocol/shared/errors.ts";
 import {
   type CheckpointRef,
   type FoundCheckpoint,
@@ -385,7 +386,7 @@ export class StateStorage {
         this.error ??= storeFault(directory, cause, DESCRIPTORS_ADVICE);
       } else {
         this.error ??= storeFault(directory, cause, shared && REFETCH_ADVICE);
-        shared?.damaged(cause instanceof Error ? cause.message : String(cause), "read");
+        shared?.damaged(messageOf(cause), "read");
       }
       this.#options.onFault(this.error);
       return this.error;

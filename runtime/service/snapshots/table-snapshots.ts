@@ -2,6 +2,7 @@ import { decodeTablesMessage, encodeTablesMessage } from "../../../generated/tab
 import type { TablesMessage } from "../../../generated/tables/messages.ts";
 import { tooLargeFor } from "../../protocol/replicated/limits.ts";
 import { ChunkAssembler, partsOf } from "../../protocol/shared/chunk-parts.ts";
+import { messageOf } from "../../protocol/shared/errors.ts";
 import { STOP_NEEDS_SNAPSHOT } from "../../protocol/shared/snapshot-advice.ts";
 import { heapLimitBytes } from "../../shell/heap-gauge.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
@@ -298,7 +299,7 @@ function unreadableRow({ name, shortForm, tables }: ServiceDefinition, cause: un
       { cause },
     );
   }
-  const problem = cause instanceof Error ? cause.message : String(cause);
+  const problem = messageOf(cause);
   const advice = shortForm
     ? "If the store is older than oldest, deploy that release first. If it has run another branch or an unreleased schema, use hawser recover"
     : "Keep each table and each version in the schema for as long as rows have it, and change a row only in a new version, with since";

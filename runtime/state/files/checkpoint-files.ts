@@ -5,6 +5,7 @@ import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import { decodeCheckpointMessage, encodeCheckpointMessage } from "../../../generated/state/codec.ts";
 import type { CheckpointFile, Manifest } from "../../../generated/state/messages.ts";
 import { EngineError } from "../../protocol/member/engine-errors.ts";
+import { messageOf } from "../../protocol/shared/errors.ts";
 import { syncDirectory } from "../../shell/sync-directory.ts";
 import { WireError } from "../../wire/index.ts";
 import { digestOfFile } from "./file-digest.ts";
@@ -202,7 +203,7 @@ export function storeFault(
   cause: unknown,
   advice = "Check the disk. If a file is damaged, restore a backup into an empty directory. Without one, run hawser salvage",
 ): EngineError {
-  const problem = cause instanceof Error ? cause.message : String(cause);
+  const problem = messageOf(cause);
   return new EngineError(
     "ERR_STORE_FAILED",
     `the state in ${directory} cannot be read or written: ${problem}. ${advice}`,

@@ -1,3 +1,4 @@
+import { messageOf } from "../../protocol/shared/errors.ts";
 import { encodeZ85 } from "../../security/z85.ts";
 import type { ClientIdentity } from "../transport.ts";
 import type { ZeromqRouter } from "./package.ts";
@@ -139,7 +140,7 @@ function statusFor(
     return isListed ? [letIn, ""] : [refused, "the key of the client is not on the list of this server"];
   } catch (error) {
     // The application may have provided its own implementation of the set, which can throw.
-    return [failed, `clientKeys failed: ${error instanceof Error ? error.message : String(error)}`];
+    return [failed, `clientKeys failed: ${messageOf(error)}`];
   }
 }
 

@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import type { TcpAddress } from "../../network/tcp-address.ts";
 import { formatTcpAddress } from "../../network/tcp-address.ts";
+import { messageOf } from "../../protocol/shared/errors.ts";
 import { inMicrotask } from "../../shell/next-turn.ts";
 import { type DialAttempt, hostAddresses } from "../host-addresses.ts";
 import { limits } from "../limits.ts";
@@ -85,7 +86,7 @@ export class ZeromqConnection implements ClientConnection {
       });
       if (!this.#outbox.isEmpty) this.#dispatcher.dispatch(this.#outbox);
     } catch (error) {
-      this.#lose(error instanceof Error ? error.message : String(error));
+      this.#lose(messageOf(error));
     }
   }
 

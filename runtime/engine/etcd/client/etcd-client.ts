@@ -1,7 +1,7 @@
 import { checkServerIdentity } from "node:tls";
 import type { ChannelCredentials, VerifyOptions } from "@grpc/grpc-js";
 import { encodeFrameMessage } from "../../../../generated/grpc-frame/codec.ts";
-import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import { InvalidArgumentError, messageOf } from "../../../protocol/shared/errors.ts";
 import type { PreparedWrite } from "../../query-notes.ts";
 import type { Transaction, TransactionResult } from "./etcd-api.ts";
 import { EtcdAuthentication } from "./etcd-authentication.ts";
@@ -226,7 +226,7 @@ function credentialsFor(endpoint: string, { ca, cert, key }: EtcdTls): ChannelCr
     return grpc.credentials.createSsl(pem("ca", ca), pem("key", key), pem("cert", cert), verify);
   } catch (error) {
     if (error instanceof InvalidArgumentError) throw error;
-    throw new InvalidArgumentError(`tls cannot be used: ${error instanceof Error ? error.message : String(error)}`);
+    throw new InvalidArgumentError(`tls cannot be used: ${messageOf(error)}`);
   }
 }
 

@@ -3,6 +3,7 @@ import { createHmac } from "node:crypto";
 import { type IncomingMessage, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
+import { messageOf } from "../../../protocol/shared/errors.ts";
 import { type CheckpointRef, MANIFEST_FILE } from "../../../state/files/checkpoint-files.ts";
 import { hostOf, portOf } from "../client/addresses.ts";
 import { limits } from "../limits.ts";
@@ -175,7 +176,7 @@ async function bodyOf(answer: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
 /** The error for a name with several addresses has no message of its own. */
 function reasonOf(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(reasonOf).join(", ");
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }
 
 export function proofOf(secret: Uint8Array, path: string, range: string): string {

@@ -1,6 +1,7 @@
 import { crc32 } from "node:zlib";
 import { decodeStoreMessage, encodeStoreMessage } from "../../../../generated/member-snapshots/codec.ts";
 import type { StoreMessage } from "../../../../generated/member-snapshots/messages.ts";
+import { messageOf } from "../../../protocol/shared/errors.ts";
 import { DamagedRecordError } from "../../stored-records.ts";
 
 /**
@@ -92,7 +93,7 @@ function opened(bytes: Uint8Array): StoreMessage {
   try {
     message = decodeStoreMessage(bytes).message;
   } catch (error) {
-    throw new DamagedRecordError(error instanceof Error ? error.message : String(error), { cause: error });
+    throw new DamagedRecordError(messageOf(error), { cause: error });
   }
   const computed = checksumOf(message);
   if (message.checksum === computed) return message;

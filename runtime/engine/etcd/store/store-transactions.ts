@@ -1,3 +1,4 @@
+import { messageOf } from "../../../protocol/shared/errors.ts";
 import { EngineError, type Entry } from "../../consensus.ts";
 import {
   type ClusterSnapshot,
@@ -497,7 +498,7 @@ function read<Value>({ key, value }: KeyValue, decode: (bytes: Uint8Array) => Va
       const problem = `the key ${key} in etcd has format ${version}, this hawser reads up to ${newest}`;
       throw new EngineError("ERR_STORE_VERSION", `${problem}; use the version that wrote it`, { cause: error });
     }
-    const problem = `the key ${key} in etcd is damaged: ${error instanceof Error ? error.message : String(error)}`;
+    const problem = `the key ${key} in etcd is damaged: ${messageOf(error)}`;
     throw new EngineError("ERR_STORE_CORRUPT", `${problem}; restore etcd from a backup`, { cause: error });
   }
 }
