@@ -194,6 +194,18 @@ describe.each([
     await expect(old.server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
     expect(await serveOnce("data", "c", named)).toBe("a,b,c");
   });
+
+  test("a clone that goes on before its original has an entry in a new archive is the service", async () => {
+    await serveOnce("data", "a", named);
+    rmSync(at("archive"), { recursive: true });
+    Object.assign(limits, { archiveLookMs: 20 });
+    const original = await launch({ data: at("data"), ...named });
+    await until(() => original.events.includes("backupBegan"));
+    cpSync(at("data"), at("clone"), { recursive: true, filter: (path) => !/\/home-|\.sock$/.test(path) });
+    expect(await serveOnce("clone", "x", named)).toBe("a,x");
+    await expect(original.server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
+    expect(await serveOnce("clone", "y", named)).toBe("a,x,y");
+  });
 });
 
 test("another deployment that has started on an empty mount point exits before it writes to the archive", async () => {
