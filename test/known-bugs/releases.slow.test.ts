@@ -1,5 +1,6 @@
 /** A price that the first release has stored meets the second release. */
 import type { ShortServiceOptions } from "hawser/service";
+import { testService } from "hawser/testing";
 import { expect } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
@@ -61,6 +62,17 @@ for (const [title, step] of Object.entries({
     return () => expect(item).toEqual({ id: 1, cents: 500 });
   });
 }
+
+knownBug("lossy-rollback", "a down returns a row with a new field", async () => {
+  const project = await Project.released(schemaIn("edition: 1"));
+  await project.edit("euros: Euros", "euros: Euros, note: string?", ...MIGRATED).release();
+  const { service } = await project.build();
+  const handlers = { ...handlersWith(ITEM), migrations: { scale: { down: (row: object) => row } } };
+  const rows = { items: [{ ...ITEM, note: "fragile" }] };
+  const machine: Untyped = await testService(() => service(handlers, { upgrade: "manual" }), { version: 2, rows });
+  const refusal = await refusalOf(machine.upgrade(1));
+  return () => expect(String(refusal)).toContain("--accept-loss");
+});
 
 knownBug("placeholder", "an old caller reads a field that a migration has replaced", async () => {
   const { project, deploy, get } = await openShop(schemaIn(""));

@@ -79,3 +79,18 @@ test("edition 2 asks for consent, and without strict a rollback stores the place
   expect(notes).toContain("After a rollback, rows have 0 there");
   expect(await rolledBack(second, {})).toEqual({ ...ann, views: 0 });
 });
+
+test("in edition 2, a down must leave out a new field whose value may go", async () => {
+  const added = [", views: int", ", views: int, note: string?", "commands:", "migrations: { note: users }\ncommands:"];
+  const rollBack = ({ second }: Untyped, note: string | undefined, down: (row: Untyped) => object) =>
+    rolledBack(second, { migrations: { note: { up: (row: object) => ({ ...row, note }), down } } });
+  const releases = await twoReleases(`${schema}edition: 2\n`, ...added);
+  for (const down of [(row: object) => row, (row: object) => ({ ...row, views: 8 })]) {
+    await expect(rollBack(releases, "kept", down)).rejects.toThrow(
+      /it returns the row .*ann.* of users, whose note would be lost: leave out .*--accept-loss/,
+    );
+  }
+  expect(await rollBack(releases, "kept", ({ note: _, ...row }) => row)).toEqual(ann);
+  expect(await rollBack(releases, undefined, (row) => row)).toEqual(ann);
+  expect(await rollBack(await twoReleases(`${schema}strict: true\n`, ...added), "kept", (row) => row)).toEqual(ann);
+});

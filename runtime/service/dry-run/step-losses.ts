@@ -42,6 +42,8 @@ export class StepLosses {
   readonly #checksResults: boolean;
   /** The row that the author has got, and a copy of it from when it was last stored. */
   #argument: { readonly row: Row; stored: Row } | undefined;
+  /** What the author has returned, until the short form puts it. */
+  #returned: Row | undefined;
   #hasWritten = false;
 
   constructor(step: StepDefinition, definition: ServiceDefinition, report: (problem: string) => void) {
@@ -66,6 +68,7 @@ export class StepLosses {
     const stored = () => table.rows.tree.get(key);
     const before = stored();
     this.#hasWritten = false;
+    this.#returned = undefined;
     // A job can carry the old value to a worker, whose result fills the new field.
     const noting =
       <Args extends unknown[], Result>(add: (...args: Args) => Result) =>
@@ -83,6 +86,7 @@ export class StepLosses {
         this.#checkNames("returns", this.#step.table, result, this.#ownNames);
         if (uses !== undefined) this.#checkSource(uses.tableOfPatched(result));
         if (uses !== undefined && after !== before) this.#checkWritten(table, after, result);
+        if (this.#checksResults) this.#returned = result as Row;
         return result;
       }
       if (this.#mustReturn && after === before) this.#checkLeft(given, uses?.names);
@@ -91,6 +95,13 @@ export class StepLosses {
       return result;
     };
     return { ...own, ...{ jobs: work }, work, tables: uses?.tables ?? own.tables, [CHECKED_CALL]: checkedCall };
+  }
+
+  /** The returned row that the present put stores. That put already lacks the fields for which its release has no place. */
+  takeReturned(): Row | undefined {
+    const returned = this.#returned;
+    this.#returned = undefined;
+    return returned;
   }
 
   put(table: TableDefinition, row: Row): void {

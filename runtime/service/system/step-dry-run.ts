@@ -304,8 +304,12 @@ export class StepDryRun implements BackgroundCheck {
       const isChecked = this.#steps.some((one) => one.table === table.definition);
       const fit = isChecked ? 0 : fitOf(table, text, this.#target);
       if (typeof fit === "string") throw new Error(`it writes ${rowName(table, given)}, and ${fit}`);
-      const field = lostInPut(this.#code.definition, table, given, text, { from, to });
-      if (field) throw new Error(`it writes ${rowName(table, given)}, whose ${field} would be lost; ${ACCEPT_LOSS}`);
+      const returned = losses?.takeReturned();
+      const field = lostInPut(this.#code.definition, table, returned ?? given, text, { from, to });
+      if (field === undefined) return;
+      const loss = `${rowName(table, given)}, whose ${field} would be lost`;
+      const problem = returned ? `it returns ${loss}: leave out the fields that may go` : `it writes ${loss}`;
+      throw new Error(`${problem}; ${ACCEPT_LOSS}`);
     };
     try {
       this.#checkRounding(migrationStep, key);
