@@ -21,6 +21,8 @@ describe.each(["cjs", "esm"] as const)("a bundle in the format %s", (format) => 
       // Node prints the line of an uncaught error.
       lineLimit: 200,
       platform: "node",
+      // This bundles the sources. The package's build has already replaced their newer syntax, such as `await using`.
+      target: "node20",
       format,
       conditions: ["hawser-source"],
       external,
