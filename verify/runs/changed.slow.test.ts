@@ -1,5 +1,5 @@
 import { execSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
@@ -69,6 +69,13 @@ test("a change of the generator selects the users of its output, unless the reco
   expect(namesOf(open().stale())).toEqual(["generator", "lint"]);
   write("generated/d.ts");
   expect(namesOf(open().stale())).toEqual(["generator", "lint", "server"]);
+});
+
+test("a link to a folder, as in a virtual environment of Python, and a nested repository are no files", () => {
+  const files = [...new Checkout(folder).files.keys()];
+  symlinkSync("../runtime", join(folder, "generated/lib64"));
+  execSync("git init -q nested", { cwd: folder });
+  expect([...new Checkout(folder).files.keys()]).toEqual(files);
 });
 
 test("a failure replaces an earlier success, and no commit excuses it", async () => {

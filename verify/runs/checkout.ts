@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 
 /** The files of a working tree as they were when this object was made: those that git sees, and the generated ones. */
@@ -26,7 +26,8 @@ export class Checkout {
     );
     this.#generated = ignored.filter((path) => !path.includes("/."));
     const paths = [...this.#git("ls-files", "--cached", "--others", "--exclude-standard"), ...this.#generated];
-    const present = paths.filter((path) => existsSync(join(root, path))).sort();
+    // Git also lists deleted files, links to folders, and nested repositories.
+    const present = paths.filter((path) => statSync(join(root, path), { throwIfNoEntry: false })?.isFile()).sort();
     this.files = new Map(
       present.map((path) => [
         path,
