@@ -1,4 +1,4 @@
-import { count, table } from "../markdown.ts";
+import { table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
 /** The costs of a query at a follower, by the member that answers it. */
@@ -12,10 +12,10 @@ export interface ReadCost {
 
 export const reads: Show<ReadsMeasurements> = {
   result: ({ follower }) =>
-    `a query over HTTP costs a follower ${count(follower.followerUs)} µs, and the leader ${count(follower.leaderUs)} µs`,
+    `a query over HTTP costs a follower ${tenths(follower.followerUs)} µs, and the leader ${tenths(follower.leaderUs)} µs`,
   details: (measurements) =>
     table(
       ["answered by", "leader, µs", "follower, µs"],
-      Object.entries(measurements).map(([who, cost]) => [`the ${who}`, count(cost.leaderUs), count(cost.followerUs)]),
+      Object.entries(measurements).map(([who, cost]) => [`the ${who}`, tenths(cost.leaderUs), tenths(cost.followerUs)]),
     ),
 };
