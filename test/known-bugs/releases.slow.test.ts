@@ -74,6 +74,22 @@ knownBug("lossy-rollback", "a down returns a row with a new field", async () => 
   return () => expect(String(refusal)).toContain("--accept-loss");
 });
 
+knownBug("shortened-fallback", "versionChanged empties a new list before the step of its table", async () => {
+  const project = await Project.released(schemaIn("edition: 1"));
+  const tags = "tags: { type: list<string>, was: null, fallback: [new] }";
+  await project.edit(...REPLACED, "fallback: 0 }", `fallback: 0 }, ${tags}`).release();
+  const { service } = await project.build();
+  const handlers = {
+    ...handlersWith(ITEM),
+    versionChanged: (_: number, { tables }: Untyped) => void tables.items.patch(1, { tags: [] }),
+    migrations: { scale: (row: Untyped, { tables }: Untyped) => ({ ...tables.items.get(row.id), ...scale(row) }) },
+  };
+  const rows = { items: [ITEM] };
+  const machine: Untyped = await testService(() => service(handlers, { upgrade: "manual" }), { version: 1, rows });
+  if ((await refusalOf(machine.upgrade(2))) instanceof Error) return () => {};
+  return () => expect(machine.tables.items.get(1).tags).toEqual([]);
+});
+
 knownBug("placeholder", "an old caller reads a field that a migration has replaced", async () => {
   const { project, deploy, get } = await openShop(schemaIn(""));
   await project.edit(...REPLACED).release();

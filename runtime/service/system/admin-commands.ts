@@ -22,7 +22,8 @@ import { bytesOf } from "../tables/row-text.ts";
 import { keyPartsOf, type Row, rowIn, type StoredTable } from "../tables/stored-table.ts";
 import { keyInJson, keyOfJson } from "../transactions/timer-names.ts";
 import type { Transactions } from "../transactions/transactions.ts";
-import { fieldsLost, firstLost, versionsFrom } from "../upgrades/lost-fields.ts";
+import { fieldsLost, versionsFrom } from "../upgrades/lost-fields.ts";
+import { pathLostIn } from "../upgrades/row-differences.ts";
 import { rowName } from "../upgrades/row-fit.ts";
 import { type ConvertedPut, holderOf, idsIn, RowImport } from "./row-imports.ts";
 import type { SystemRules } from "./system-rules.ts";
@@ -140,7 +141,8 @@ function encodeLossless(
 ): Uint8Array {
   const bytes = table.encode(row, version);
   const lacking = fieldsLost(definition, table.definition, version, definition.versions);
-  const lost = lacking.length === 0 ? undefined : firstLost(lacking, row, table.decodeBytes(bytes));
+  if (lacking.length === 0) return bytes;
+  const lost = pathLostIn(definition, table.definition, lacking, row, table.decodeBytes(bytes));
   if (lost === undefined) return bytes;
   throw new Error(
     `${rowName(table, row)} would lose its ${lost}, because version ${version} of the schema has no place for it: convert the field, or leave it out`,

@@ -1,9 +1,11 @@
+import { rulesOf } from "../../release/rules.ts";
 import type { WireError } from "../../wire/wire-error.ts";
 import { existsIn, isConverted, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import type { RowVersions } from "../tables/database.ts";
 import type { TreeKey } from "../tables/keys.ts";
 import type { Row, StoredTable } from "../tables/stored-table.ts";
 import { fieldsLost, firstLost, versionsFrom } from "../upgrades/lost-fields.ts";
+import { pathLostIn } from "../upgrades/row-differences.ts";
 import { rowName } from "../upgrades/row-fit.ts";
 import type { StepDefinition } from "./migration-steps.ts";
 
@@ -104,7 +106,10 @@ function storedVersion(
   }
   const lostIn = (version: number, versions: readonly number[]) => {
     const stored = version === target ? inTarget : storedIn(table, given, version);
-    return stored ? firstLost(fieldsLost(definition, table.definition, version, versions), given, stored) : "values";
+    if (!stored) return "values";
+    const fields = fieldsLost(definition, table.definition, version, versions);
+    if (migrationStep.version < rulesOf(definition).since("returnedRows")) return firstLost(fields, given, stored);
+    return pathLostIn(definition, table.definition, fields, given, stored);
   };
   const holding = (versions: readonly number[]) => versions.find((version) => !lostIn(version, versions));
   // A step may drop what its own version removes, unless another step of that version has yet to process the row.

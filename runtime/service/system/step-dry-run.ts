@@ -307,9 +307,8 @@ export class StepDryRun implements BackgroundCheck {
       const returned = losses?.takeReturned();
       const field = lostInPut(this.#code.definition, table, returned ?? given, text, { from, to });
       if (field === undefined) return;
-      const loss = `${rowName(table, given)}, whose ${field} would be lost`;
-      const problem = returned ? `it returns ${loss}: leave out the fields that may go` : `it writes ${loss}`;
-      throw new Error(`${problem}; ${ACCEPT_LOSS}`);
+      const loss = `it ${returned ? "returns" : "writes"} ${rowName(table, given)}, whose ${field} would be lost`;
+      throw new Error(`${loss}: leave out the fields that may go; ${ACCEPT_LOSS}`);
     };
     try {
       this.#checkRounding(migrationStep, key);

@@ -30,7 +30,10 @@ export function fieldsLost(
   return fields;
 }
 
-/** The first of these fields whose value the stored row lacks. Other fields may differ without a loss, such as in the case of a UUID. */
+/**
+ * The first of these fields whose value the stored row lacks. Other fields may differ without a loss, such as in the case of a UUID.
+ * It takes a shortened list or map for kept, and stays so because logs from before edition 2 must replay. All else uses `pathLostIn`.
+ */
 export function firstLost(fields: readonly string[], given: Row, stored: Row): string | undefined {
   // A part without a name has its fields in the row itself.
   return (fields.includes("") ? Object.keys(given) : fields).find((name) => !isKept(given[name], stored[name]));

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { rulesOf } from "../../release/rules.ts";
 import { BatchPauses } from "../../shell/time-slice.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
 import { existsIn, type FamilyCodec, type ServiceDefinition } from "../definition.ts";
@@ -10,7 +11,8 @@ import type { TreeKey } from "../tables/keys.ts";
 import { bytesOf, type RowText } from "../tables/row-text.ts";
 import { keyPartsOf, type Row, rowIn, type StoredTable } from "../tables/stored-table.ts";
 import { type Findings, shown } from "./findings.ts";
-import { fieldsLost, firstLost, versionsFrom } from "./lost-fields.ts";
+import { fieldsLost, versionsFrom } from "./lost-fields.ts";
+import { type Difference, differencesOf, lossIn, pathText } from "./row-differences.ts";
 
 /** The version of the schema that rows are to be written in. */
 export interface RowTarget {
@@ -60,10 +62,7 @@ export function misfitOf(
   return () => `${rowName(table, table.decode(text))} does not fit version ${version} of the schema: ${problem}`;
 }
 
-/**
- * Returns the field that a put lost during a rollback. A version that the rollback passes would have stored the field, but
- * the stored `text` lacks it.
- */
+/** Returns the path of a value that a put lost during a rollback. `text` is what the put has stored. */
 export function lostInPut(
   definition: ServiceDefinition,
   table: StoredTable,
@@ -72,9 +71,29 @@ export function lostInPut(
   { from, to }: { readonly from: number; readonly to: number },
 ): string | undefined {
   const stored = table.decode(text);
-  const lost = firstLost(fieldsLost(definition, table.definition, to, versionsFrom(definition, from, to)), row, stored);
-  // Code from older generators has no layouts.
-  if (lost !== undefined || !existsIn(from, table.definition)) return lost;
+  const compared = (one: Row) => differencesOf(definition, table.definition, one, stored);
+  const differences = compared(row);
+  const lost =
+    lossIn(fieldsLost(definition, table.definition, to, versionsFrom(definition, from, to)), differences) ??
+    (from >= rulesOf(definition).since("returnedRows") ? differences.find(isDropped) : undefined) ??
+    lossSince(from, table, row, differences, compared);
+  return lost && pathText(lost);
+}
+
+/** Finds the fields of another table's row too. Old fields are no loss, because a step's argument gets them as placeholders. */
+function isDropped({ stored, field }: Difference): boolean {
+  return stored === undefined && field?.versions?.removed === undefined;
+}
+
+/** The first value that version `from` would have stored differently. This needs no layouts, which older generated code lacks. */
+function lossSince(
+  from: number,
+  table: StoredTable,
+  row: Row,
+  differences: readonly Difference[],
+  compared: (row: Row) => readonly Difference[],
+): Difference | undefined {
+  if (differences.length === 0 || !existsIn(from, table.definition)) return undefined;
   let whole: Row;
   try {
     whole = table.decodeBytes(table.encode(row, from));
@@ -82,12 +101,13 @@ export function lostInPut(
     // A value of the row belongs to the older version alone.
     return undefined;
   }
-  return Object.keys(row).find(
-    (name) =>
-      !isDeepStrictEqual(whole[name], stored[name]) &&
-      !isDeepStrictEqual(row[name], stored[name]) &&
-      row[name] !== undefined,
-  );
+  const changed = compared(whole);
+  // Inside a value, an absent field counts too, because the fallback of that value may have the field.
+  const counts = ({ path, given, field }: Difference) =>
+    given !== undefined || (path.length > 1 && field?.versions?.removed === undefined);
+  return differences
+    .filter(counts)
+    .find(({ path }) => changed.some((other) => path.every((key, depth) => other.path[depth] === key)));
 }
 
 /** Reports the rows of a table that is newer than the version of a rollback. */
