@@ -47,7 +47,7 @@ test.each([
     const rollBack = await releasesOf(schema, ["name: string", fields, ...MIGRATED]);
     const migrations = changing(({ first, ...row }) => ({ ...row, name: first }));
     const run = (notify: unknown) => rollBack({ users: [{ id: 1, first: "Ann", notify }] }, migrations);
-    for (const part of parts) await expect(run(part)).rejects.toThrow(/whose notify\S* would be lost/);
+    for (const part of parts) await expect(run(part)).rejects.toThrow("whose notify would be lost");
     expect(await run(whole)).toMatchObject([{ id: 1, name: "Ann" }]);
   },
 );
@@ -58,12 +58,16 @@ test.each([
 ])("a record may go if it equals its fallback %s", async (fallback, equal, other) => {
   const rollBack = await releasesOf("tables:\n  users: { fields: { id: id } }", [
     ...["tables:", "types:\n  Prefs: { fields: { theme: string, lang: string? } }\ntables:"],
-    ...["id: id", `id: id, prefs: { type: Prefs, fallback: ${fallback} }`],
+    ...["id: id", `id: id, rank: { type: int, fallback: 0 }, prefs: { type: Prefs, fallback: ${fallback} }`],
     ...MIGRATED,
   ]);
-  const run = (prefs: object) => rollBack({ users: [{ id: 1, prefs }] }, changing(same));
+  const run = (prefs: object) =>
+    rollBack(
+      { users: [{ id: 1, rank: 1, prefs }] },
+      changing(({ rank: _, ...row }) => row),
+    );
   expect(await run(equal)).toMatchObject([{ id: 1 }]);
-  await expect(run(other)).rejects.toThrow("whose prefs.lang would be lost");
+  await expect(run(other)).rejects.toThrow("whose prefs would be lost");
 });
 
 test.each(["int?", "int, fallback: 0"])("a down restores a nested field that a new %s has replaced", async (type) => {
@@ -139,4 +143,43 @@ test("an upgrade cannot shorten a fallback while the row waits for its step, and
   const put = (tags: readonly string[]) => machine.operator.put("users", { id: 2, name: "Bob", tags });
   await expect(put([])).rejects.toThrow("would lose its tags");
   expect(await put(["new"])).toBe(true);
+});
+
+test("what encoding changes beside a new field is no loss", async () => {
+  const types = "types:\n  Device: { fields: { key: bytes, serial: uuid, volts: f32, turns: int } }\n";
+  const edits = ["turns: int", "turns: int, note: string?", ...MIGRATED];
+  const rollBack = await releasesOf(`${types}tables:\n  users: { fields: { id: id, device: Device } }`, edits);
+  const serial = "0a1b2c3d-0000-4000-8000-00000000000f";
+  const device = { key: Uint8Array.of(1), serial, volts: Math.fround(0.1), turns: 0 };
+  const down = ({ id }: Untyped) => ({
+    id,
+    device: { key: Buffer.of(1), serial: serial.toUpperCase(), volts: 0.1, turns: -0 },
+  });
+  expect(await rollBack({ users: [{ id: 1, device }] }, changing(down))).toEqual([{ id: 1, device }]);
+});
+
+test.each([1, 2])("in edition %i, a patch in versionChanged cannot drop a new field", async (edition) => {
+  const schema = "tables:\n  users: { fields: { id: id, name: string } }";
+  const rollBack = await releasesOf(schema, ["name: string", "name: string, note: string?"], edition);
+  const run = (changes: object) => {
+    const versionChanged = (_: number, { version, tables }: Untyped) => {
+      if (version === 1) tables.users.patch(1, changes);
+    };
+    return rollBack({ users: [{ id: 1, name: "Ann", note: "kept" }] }, {}, { versionChanged });
+  };
+  await expect(run({ name: "Bob" })).rejects.toThrow(/versionChanged writes .* whose note would be lost/);
+  expect(await run({ name: "Bob", note: null })).toEqual([{ id: 1, name: "Bob" }]);
+});
+
+test("a row that stays in its table can also be put into a narrower one", async () => {
+  const schema = "tables:\n  people: { fields: { id: id, name: string } }\n  users: { fields: { id: id } }";
+  const edits = [
+    "name: string",
+    "name: string, note: string?",
+    "commands:",
+    "migrations: { change: people }\ncommands:",
+  ];
+  const rollBack = await releasesOf(schema, edits);
+  const down = (row: object, { tables }: Untyped) => void tables.users.put(row);
+  expect(await rollBack({ people: [{ id: 1, name: "Ann" }] }, changing(down))).toEqual([{ id: 1 }]);
 });

@@ -23,7 +23,7 @@ import { keyPartsOf, type Row, rowIn, type StoredTable } from "../tables/stored-
 import { keyInJson, keyOfJson } from "../transactions/timer-names.ts";
 import type { Transactions } from "../transactions/transactions.ts";
 import { fieldsLost, versionsFrom } from "../upgrades/lost-fields.ts";
-import { pathLostIn } from "../upgrades/row-differences.ts";
+import { differencesOf, pathLostIn } from "../upgrades/row-differences.ts";
 import { rowName } from "../upgrades/row-fit.ts";
 import { type ConvertedPut, holderOf, idsIn, RowImport } from "./row-imports.ts";
 import type { SystemRules } from "./system-rules.ts";
@@ -142,7 +142,7 @@ function encodeLossless(
   const bytes = table.encode(row, version);
   const lacking = fieldsLost(definition, table.definition, version, definition.versions);
   if (lacking.length === 0) return bytes;
-  const lost = pathLostIn(definition, table.definition, lacking, row, table.decodeBytes(bytes));
+  const lost = pathLostIn(version, lacking, differencesOf(definition, table.definition, row, table.decodeBytes(bytes)));
   if (lost === undefined) return bytes;
   throw new Error(
     `${rowName(table, row)} would lose its ${lost}, because version ${version} of the schema has no place for it: convert the field, or leave it out`,

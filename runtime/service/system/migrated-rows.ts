@@ -5,7 +5,7 @@ import type { RowVersions } from "../tables/database.ts";
 import type { TreeKey } from "../tables/keys.ts";
 import type { Row, StoredTable } from "../tables/stored-table.ts";
 import { fieldsLost, firstLost, versionsFrom } from "../upgrades/lost-fields.ts";
-import { pathLostIn } from "../upgrades/row-differences.ts";
+import { differencesOf, pathLostIn } from "../upgrades/row-differences.ts";
 import { rowName } from "../upgrades/row-fit.ts";
 import type { StepDefinition } from "./migration-steps.ts";
 
@@ -108,8 +108,9 @@ function storedVersion(
     const stored = version === target ? inTarget : storedIn(table, given, version);
     if (!stored) return "values";
     const fields = fieldsLost(definition, table.definition, version, versions);
+    if (fields.length === 0) return undefined;
     if (migrationStep.version < rulesOf(definition).since("returnedRows")) return firstLost(fields, given, stored);
-    return pathLostIn(definition, table.definition, fields, given, stored);
+    return pathLostIn(version, fields, differencesOf(definition, table.definition, given, stored));
   };
   const holding = (versions: readonly number[]) => versions.find((version) => !lostIn(version, versions));
   // A step may drop what its own version removes, unless another step of that version has yet to process the row.

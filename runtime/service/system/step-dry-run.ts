@@ -305,7 +305,8 @@ export class StepDryRun implements BackgroundCheck {
       const fit = isChecked ? 0 : fitOf(table, text, this.#target);
       if (typeof fit === "string") throw new Error(`it writes ${rowName(table, given)}, and ${fit}`);
       const returned = losses?.takeReturned();
-      const field = lostInPut(this.#code.definition, table, returned ?? given, text, { from, to });
+      const isMoved = !existsIn(to, migrationStep.table);
+      const field = lostInPut(this.#code.definition, table, returned ?? given, text, { from, to, isMoved });
       if (field === undefined) return;
       const loss = `it ${returned ? "returns" : "writes"} ${rowName(table, given)}, whose ${field} would be lost`;
       throw new Error(`${loss}: leave out the fields that may go; ${ACCEPT_LOSS}`);

@@ -1,6 +1,7 @@
 import { existsIn } from "../definition.ts";
 import type { Database } from "../tables/database.ts";
 import type { TreeKey } from "../tables/keys.ts";
+import { patched } from "../tables/patch-row.ts";
 import type { RowText } from "../tables/row-text.ts";
 import type { Row, StoredTable } from "../tables/stored-table.ts";
 import type { Edits, Index, Pages } from "../tables/table-types.ts";
@@ -151,9 +152,11 @@ export class CarriedRows {
       iterate,
       insert: (row: Row) => this.#put(use, row, plain.insert),
       patch: (...given: [...unknown[], Row]) => {
-        get(...given.slice(0, -1));
+        const before = get(...given.slice(0, -1));
         const row = plain.patch(...(given as [never]));
-        this.#put(use, row, () => {});
+        // The result already lacks what the version drops. A table with a step keeps that until the step has run.
+        const hasStep = this.#migrated.has(table.definition.name);
+        this.#put(use, hasStep ? row : patched(before as Row, given.at(-1) as Row, () => false), () => {});
         return row;
       },
     };
@@ -187,7 +190,9 @@ export class CarriedRows {
     // A change that only rewrites a table needs no memory for each row.
     if (this.#uses.some(({ read }) => read.size > 0)) unseen.set(key, text);
     const { from, to } = this.#change;
-    const field = to < from ? lostInPut(this.#database.definition, table, row, text, this.#change) : undefined;
+    if (to >= from) return;
+    const isMoved = this.#uses.some(({ read }) => read.size > 0);
+    const field = lostInPut(this.#database.definition, table, row, text, { from, to, isMoved });
     if (field === undefined) return;
     const problem = () => `versionChanged writes ${rowName(table, row)}, whose ${field} would be lost; ${ACCEPT_LOSS}`;
     this.#findings.add(`dropped ${table.definition.name}`, problem);

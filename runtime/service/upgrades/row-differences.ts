@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { converted } from "../../wire/json/converted-values.ts";
 import type { JsonField, JsonRecordShape } from "../../wire/json/shapes.ts";
 import { isRecord } from "../../wire/values.ts";
-import type { ServiceDefinition, TableDefinition } from "../definition.ts";
+import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import { stateJsonOf } from "../inspection/state-json.ts";
 import type { Row } from "../tables/stored-table.ts";
 
@@ -14,8 +14,8 @@ export interface Difference {
   readonly path: Path;
   readonly given: unknown;
   readonly stored: unknown;
-  /** The field at that place. An item of a list or map has none, and neither has a name that its record lacks. */
-  readonly field: JsonField | undefined;
+  /** The field of each key of the path. An item of a list or map has none, and neither has a name that its record lacks. */
+  readonly fields: readonly (JsonField | undefined)[];
 }
 
 /** Compares two rows at any depth. A missing key, `undefined` and `null` are the same. */
@@ -26,52 +26,60 @@ export function differencesOf(
   storedRow: Row,
 ): readonly Difference[] {
   const { copy, fieldsOf } = withFields(definition, table, row);
-  const compareEntries = (given: object, stored: object, parent: Path): Difference[] =>
+  const compareEntries = (given: object, stored: object, parent: Pick<Difference, "path" | "fields">): Difference[] =>
     [...new Set([...Object.keys(given), ...Object.keys(stored)])].flatMap((key) =>
       compare({
-        path: [...parent, Array.isArray(given) ? Number(key) : key],
+        path: [...parent.path, Array.isArray(given) ? Number(key) : key],
         given: Reflect.get(given, key) ?? undefined,
         stored: Reflect.get(stored, key) ?? undefined,
-        field: fieldsOf.get(given)?.find(({ name }) => name === key),
+        fields: [...parent.fields, fieldsOf.get(given)?.find(({ name }) => name === key)],
       }),
     );
   const compare = (place: Difference): Difference[] => {
-    const { path, given, stored } = place;
+    const { given, stored } = place;
     if (isDeepStrictEqual(given, stored)) return [];
     const areLists = Array.isArray(given) && Array.isArray(stored) && given.length === stored.length;
-    if (areLists || (isRecord(given) && isRecord(stored))) return compareEntries(given as Row, stored as Row, path);
+    if (areLists || (isRecord(given) && isRecord(stored))) return compareEntries(given as Row, stored as Row, place);
     return [place];
   };
-  return compareEntries(copy, storedRow, []);
+  return compareEntries(copy, storedRow, { path: [], fields: [] });
 }
 
-/** The path of the first value in these fields that the stored row lacks. */
+/** The path of the first value in the fields `names` for which `version` has had no place. */
 export function pathLostIn(
-  definition: ServiceDefinition,
-  table: TableDefinition,
-  fields: readonly string[],
-  row: Row,
-  storedRow: Row,
+  version: number,
+  names: readonly string[],
+  differences: readonly Difference[],
 ): string | undefined {
-  const lost = fields.length === 0 ? undefined : lossIn(fields, differencesOf(definition, table, row, storedRow));
-  return lost && pathText(lost);
-}
-
-/** The first lost value in these fields. Other fields may differ without a loss, such as in the case of a UUID. */
-export function lossIn(fields: readonly string[], differences: readonly Difference[]): Difference | undefined {
-  // A part without a name has its fields in the row itself.
-  const isAsked = ({ path }: Difference) => fields.some((name) => name === path[0] || name === "");
-  return differences.find((one) => isAsked(one) && !isLeftOut(one));
-}
-
-/** A field that was left out may be stored as its default. */
-function isLeftOut({ path, given, field }: Difference): boolean {
-  return given === undefined && (path.length === 1 || field !== undefined);
+  for (const difference of differences) {
+    const { path, fields } = difference;
+    // A part without a name has its fields in the row itself.
+    if (!names.some((name) => name === path[0] || name === "")) continue;
+    const lacking = fields.findIndex((field) => !existsIn(version, field?.versions ?? {}));
+    if (isLoss(difference, lacking)) return pathText(lacking === -1 ? path : path.slice(0, lacking + 1));
+  }
+  return undefined;
 }
 
 /** Such as `lines[0].price`. */
-export function pathText({ path: [name, ...inner] }: Difference): string {
+export function pathText([name, ...inner]: Path): string {
   return name + inner.map((key) => (typeof key === "number" ? `[${key}]` : `.${key}`)).join("");
+}
+
+/** `lacking` is the position of the first field on the path that the version lacks, or -1. */
+function isLoss({ fields, given, stored }: Difference, lacking: number): boolean {
+  if (lacking === -1) return given !== undefined && !isEncodedAs(given, stored);
+  if (given !== undefined) return true;
+  // A field that is left out gets its fallback. But a value that is given must not gain parts from that fallback.
+  const last = fields.at(-1);
+  return lacking < fields.length - 1 && (last === undefined || last.isOptional === true);
+}
+
+/** Encoding changes the case of a UUID, the precision of an `f32`, the sign of 0, and the class of bytes. */
+function isEncodedAs(given: unknown, stored: unknown): boolean {
+  if (typeof given === "string") return given.toLowerCase() === stored;
+  if (typeof given === "number") return given === stored || Math.fround(given) === stored;
+  return given instanceof Uint8Array && isDeepStrictEqual(new Uint8Array(given), stored);
 }
 
 /** Copies a row, and notes the fields of each record in the copy, because a map looks like a record. */

@@ -12,7 +12,7 @@ import { bytesOf, type RowText } from "../tables/row-text.ts";
 import { keyPartsOf, type Row, rowIn, type StoredTable } from "../tables/stored-table.ts";
 import { type Findings, shown } from "./findings.ts";
 import { fieldsLost, versionsFrom } from "./lost-fields.ts";
-import { type Difference, differencesOf, lossIn, pathText } from "./row-differences.ts";
+import { type Difference, differencesOf, pathLostIn, pathText } from "./row-differences.ts";
 
 /** The version of the schema that rows are to be written in. */
 export interface RowTarget {
@@ -62,27 +62,32 @@ export function misfitOf(
   return () => `${rowName(table, table.decode(text))} does not fit version ${version} of the schema: ${problem}`;
 }
 
-/** Returns the path of a value that a put lost during a rollback. `text` is what the put has stored. */
+/**
+ * Returns the path of a value that a put lost during a rollback. `text` is what the put has stored. `isMoved` says that the
+ * writer empties a table which the rollback removes, so that no other row keeps what does not fit into this one.
+ */
 export function lostInPut(
   definition: ServiceDefinition,
   table: StoredTable,
   row: Row,
   text: RowText,
-  { from, to }: { readonly from: number; readonly to: number },
+  { from, to, isMoved }: { readonly from: number; readonly to: number; readonly isMoved: boolean },
 ): string | undefined {
   const stored = table.decode(text);
   const compared = (one: Row) => differencesOf(definition, table.definition, one, stored);
   const differences = compared(row);
+  const lacking = fieldsLost(definition, table.definition, to, versionsFrom(definition, from, to));
+  const path = pathLostIn(to, lacking, differences);
+  if (path !== undefined) return path;
+  const mustFit = isMoved && from >= rulesOf(definition).since("returnedRows");
   const lost =
-    lossIn(fieldsLost(definition, table.definition, to, versionsFrom(definition, from, to)), differences) ??
-    (from >= rulesOf(definition).since("returnedRows") ? differences.find(isDropped) : undefined) ??
-    lossSince(from, table, row, differences, compared);
-  return lost && pathText(lost);
+    (mustFit ? differences.find(isDropped) : undefined) ?? lossSince(from, table, row, differences, compared);
+  return lost && pathText(lost.path);
 }
 
-/** Finds the fields of another table's row too. Old fields are no loss, because a step's argument gets them as placeholders. */
-function isDropped({ stored, field }: Difference): boolean {
-  return stored === undefined && field?.versions?.removed === undefined;
+/** A removed field of a nested record is no loss, because a step's argument gets it as a placeholder. */
+function isDropped({ fields, stored }: Difference): boolean {
+  return stored === undefined && (fields.length === 1 || fields.at(-1)?.versions?.removed === undefined);
 }
 
 /** The first value that version `from` would have stored differently. This needs no layouts, which older generated code lacks. */
@@ -102,11 +107,9 @@ function lossSince(
     return undefined;
   }
   const changed = compared(whole);
-  // Inside a value, an absent field counts too, because the fallback of that value may have the field.
-  const counts = ({ path, given, field }: Difference) =>
-    given !== undefined || (path.length > 1 && field?.versions?.removed === undefined);
+  // A field may be left out, but a map must not gain an entry.
   return differences
-    .filter(counts)
+    .filter(({ fields, given }) => given !== undefined || (fields.length > 1 && fields.at(-1) === undefined))
     .find(({ path }) => changed.some((other) => path.every((key, depth) => other.path[depth] === key)));
 }
 
