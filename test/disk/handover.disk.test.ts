@@ -6,7 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { count } from "../support/club.ts";
 import { pretendFreeSpace } from "../support/free-space.ts";
-import { describeWithEtcd } from "../support/real-etcd.ts";
+import { administer, base64, describeWithEtcd } from "../support/real-etcd.ts";
 import { Cluster, flipBit, largestFileIn, problemsOfServer } from "./cluster.ts";
 
 describeWithEtcd("a leader with its state on disk", () => {
@@ -29,6 +29,12 @@ describeWithEtcd("a leader with its state on disk", () => {
     await cluster.startAll();
     await cluster.grow();
     const { leadership } = cluster.server("a");
+    // A member marks its poor storage only some time after its start, and counts as healthy until then.
+    for (const name of ["b", "c"]) {
+      const key = base64(`${cluster.store.prefix}poor-storage/${name}`);
+      const read = () => administer(etcd.endpoints[0] as string, "kv/range", { key });
+      await expect.poll(read).toHaveProperty("kvs");
+    }
     freeMiB.a = 50;
     await expect.poll(() => JSON.stringify(cluster.reports.a)).toContain("b, c is short of space");
     await expect(cluster.run(({ tables }) => tables.counts.put(count(99)))).rejects.toThrow("more disk space");
