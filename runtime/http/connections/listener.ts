@@ -22,6 +22,7 @@ import { limits } from "../limits.ts";
 import { askForBody, awaitsContinue } from "./continuation.ts";
 import { relayAsHttp1 } from "./http1-relay.ts";
 import { Http2Connections, http2StreamOf } from "./http2-connections.ts";
+import { Pipelining } from "./pipelining.ts";
 import { whenOver } from "./response-end.ts";
 
 /** Where an HTTP server listens. */
@@ -47,6 +48,7 @@ export class HttpListener {
    * would be rebuilt again and again, and its old tables would keep every request until a full garbage collection.
    */
   readonly #newest = new Map<Duplex, ServerResponse>();
+  readonly #pipelining = new Pipelining();
   #address: string;
   #webSocketPath: string | undefined;
   #isShedding = false;
@@ -110,6 +112,7 @@ export class HttpListener {
   upgradeAt(path: string, upgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void): void {
     this.#webSocketPath = path;
     this.#http.on("upgrade", (request, socket, head) => {
+      this.#pipelining.release(socket);
       const proceed = (): void => {
         if (socket.destroyed) return;
         if (this.#isForWebSocket(request)) upgrade(request, socket, head);
@@ -190,6 +193,7 @@ export class HttpListener {
     if (socket.destroyed) return;
     if (!this.#newest.has(socket)) socket.once("close", () => this.#newest.delete(socket));
     this.#newest.set(socket, response);
+    if (response.socket === null) this.#pipelining.queued(socket, response);
   }
 }
 

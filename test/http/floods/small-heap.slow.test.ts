@@ -97,7 +97,7 @@ describe("a caller that does not read is limited, and others are served", () => 
     const request = (more: string) =>
       `${head}\r\nContent-Type: application/json\r\nContent-Length: 12${more}\r\n\r\n{"length":1}`;
     socket.write(request("").repeat(29_999) + request("\r\nConnection: close"));
-    expect((await socket.toArray()).join("").match(/HTTP\/1\.1 (200|429) /g)).toHaveLength(30_000);
+    expect((await socket.toArray()).join("").match(/HTTP\/1\.1 200 /g)).toHaveLength(30_000);
   });
 
   /** Sends queries on several connections, through a proxy that then passes no answer on. */
