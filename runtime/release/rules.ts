@@ -187,7 +187,7 @@ export const ruleTable = {
   returnedRows: {
     edition: 2,
     from: "active",
-    text: "A migration must return, put or delete each row that loses a value, even if it writes other rows, and each row for which it uses a removed table or changes its argument. It needs an `up` if its table also gains a field that `fills` does not leave out. A step cannot return a row over its own write, or the result of another table's `patch`. Before its step, a row cannot get a part of a new fallback. A rollback that returns or puts a value for which the older release has no field needs `--accept-loss`.",
+    text: "A migration must return, put or delete each row that loses a value, even if it writes other rows, and each row for which it uses a removed table or changes its argument. It needs an `up` if its table also gains a field that `fills` does not leave out. A step cannot return a row over its own write, or the result of another table's `patch`. If a write before a row's step would store a new field's fallback in place of a part of it, the upgrade is refused. A rollback that returns or puts a value for which the older release has no field needs `--accept-loss`.",
   },
   keptMigrationNames: {
     edition: 2,
