@@ -74,22 +74,6 @@ knownBug("lossy-rollback", "a down returns a row with a new field", async () => 
   return () => expect(String(refusal)).toContain("--accept-loss");
 });
 
-knownBug("changed-in-rollback", "versionChanged writes a row, and changed patches another", async () => {
-  const project = await Project.released(schemaIn("edition: 2"));
-  await project.edit("euros: Euros", "euros: Euros, note: string?").release();
-  const { service } = await project.build();
-  const handlers = {
-    ...handlersWith(ITEM),
-    versionChanged: (_: number, { version, tables }: Untyped) => void (version === 1 && tables.notes.put({ id: 1 })),
-    changed: { notes: (_: Untyped, { tables }: Untyped) => void tables.items.patch(1, { euros: 6 }) },
-  };
-  const rows = { items: [{ ...ITEM, note: "fragile" }] };
-  const machine: Untyped = await testService(() => service(handlers, { upgrade: "manual" }), { version: 2, rows });
-  const refusal = await refusalOf(machine.upgrade(1));
-  if (!(refusal instanceof Error)) expect(machine.tables.items.get(1)).toEqual({ id: 1, euros: 6 });
-  return () => expect(String(refusal)).toContain("--accept-loss");
-});
-
 knownBug("shortened-fallback", "versionChanged empties a new list before the step of its table", async () => {
   const project = await Project.released(schemaIn("edition: 1"));
   const tags = "tags: { type: list<string>, was: null, fallback: [new] }";

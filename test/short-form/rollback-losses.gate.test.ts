@@ -171,6 +171,50 @@ test.each([1, 2])("in edition %i, a patch in versionChanged cannot drop a new fi
   expect(await run({ name: "Bob", note: null })).toEqual([{ id: 1, name: "Bob" }]);
 });
 
+test.each([1, 2])("in edition %i, a handler in changed cannot drop a stored new field", async (edition) => {
+  const schema = "tables:\n  people: { fields: { id: id } }\n  users: { fields: { id: id, name: string } }";
+  const edits = ["name: string", "name: string, note: string?"];
+  const users = [
+    { id: 1, name: "Ann", note: "kept" },
+    { id: 2, name: "Bob" },
+  ];
+  const writing = (write: (users: Untyped) => unknown) => ({
+    changed: { people: (_: Untyped, { tables }: Untyped) => void write(tables.users) },
+  });
+  const versionChanged = (_: number, { version, tables }: Untyped) => {
+    if (version === 1) tables.people.put({ id: 7 });
+  };
+  const rollBack = await releasesOf(schema, edits, edition);
+  const run = (write: (users: Untyped) => unknown) => rollBack({ users }, {}, { versionChanged, ...writing(write) });
+  const rename = (table: Untyped) => table.patch(1, { name: "Eve" });
+  for (const write of [rename, (table: Untyped) => table.put({ ...table.get(1), name: "Eve" })])
+    await expect(run(write)).rejects.toThrow(/a handler in changed writes .* whose note would be lost/);
+  const dropAndCompute = (table: Untyped) => {
+    table.patch(1, { note: null });
+    table.patch(2, { note: "computed" });
+    table.put({ id: 3, name: "Cat", note: "computed" });
+  };
+  expect(await run(dropAndCompute)).toEqual(["Ann", "Bob", "Cat"].map((name, at) => ({ id: at + 1, name })));
+
+  const afterDown = await releasesOf(
+    schema,
+    [...edits, "commands:", "migrations: { change: people }\ncommands:"],
+    edition,
+  );
+  const down = (_: object, { tables }: Untyped) => void tables.people.delete(7);
+  await expect(afterDown({ users, people: [{ id: 7 }] }, changing(down), writing(rename))).rejects.toThrow(
+    "its note would be lost",
+  );
+
+  const withStep = await releasesOf(schema, [...edits, ...MIGRATED], edition);
+  const intoName = changing(({ id, name, note = "" }) => ({ id, name: name + note }));
+  const marking = writing((table) => table.patch(1, { name: `${table.get(1).name}!` }));
+  expect(await withStep({ users }, intoName, { versionChanged, ...marking })).toEqual([
+    { id: 1, name: "Annkept!" },
+    { id: 2, name: "Bob" },
+  ]);
+});
+
 test("a row that stays in its table can also be put into a narrower one", async () => {
   const schema = "tables:\n  people: { fields: { id: id, name: string } }\n  users: { fields: { id: id } }";
   const edits = [

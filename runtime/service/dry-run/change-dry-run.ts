@@ -14,6 +14,7 @@ import { CarriedRows } from "../upgrades/carried-rows.ts";
 import { Findings, lineOfFault } from "../upgrades/findings.ts";
 import { findStranded, type RowTarget } from "../upgrades/row-fit.ts";
 import type { BackgroundChecks } from "./background-checks.ts";
+import { changedGuard } from "./changed-guard.ts";
 import { KeyChecks } from "./key-checks.ts";
 import { fitJudge, RowChecks } from "./row-checks.ts";
 import { queuedJobChecks, storedMessageProblems, type TriedChange } from "./stored-message-checks.ts";
@@ -109,7 +110,10 @@ class ChangeDryRun implements VersionDryRun {
     const change = { from: target.from, to: target.version, isRewriting };
     const carried = new CarriedRows(database, change, migrated, findings);
     try {
-      calls.run(context, (own) => calls.call(code.functions.versionChanged, from, { ...own, tables: carried.tables }));
+      calls.run(context, (own) => {
+        calls.call(code.functions.versionChanged, from, { ...own, tables: carried.tables });
+        if (change.to < change.from) database.guard = changedGuard(database, target, migrated, findings);
+      });
       database.dryRunMemory?.rethrow();
     } catch (cause) {
       const problem = database.dryRunMemory?.handlerProblem() ?? textOfThrown(cause) + lineOfFault(cause);
