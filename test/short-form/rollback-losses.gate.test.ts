@@ -215,6 +215,23 @@ test.each([1, 2])("in edition %i, a handler in changed cannot drop a stored new 
   ]);
 });
 
+test("the dry run of a rollback does not call a handler in changed that the migration skips", async () => {
+  const schema = "tables:\n  people: { fields: { id: id } }\n  users: { fields: { id: id, name: string } }";
+  const migrated = ["commands:", "migrations: { change: people }\ncommands:"];
+  const rollBack = await releasesOf(schema, ["name: string", "name: string, note: string?", ...migrated]);
+  const migrations = { change: { up: same, down: same, changed: { people: "skip" } } };
+  const versionChanged = (_: number, { version, tables }: Untyped) => {
+    if (version === 1) tables.people.put({ id: 7 });
+  };
+  const run = (user: object, patch: object) => {
+    const people = (_: Untyped, { tables }: Untyped) => void tables.users.patch(1, patch);
+    return rollBack({ users: [user] }, migrations, { versionChanged, changed: { people } });
+  };
+  const ann = { id: 1, name: "Ann" };
+  await expect(run({ ...ann, note: "kept" }, { note: null })).rejects.toThrow("its note would be lost");
+  expect(await run(ann, { name: 5 })).toEqual([ann]);
+});
+
 test("a row that stays in its table can also be put into a narrower one", async () => {
   const schema = "tables:\n  people: { fields: { id: id, name: string } }\n  users: { fields: { id: id } }";
   const edits = [

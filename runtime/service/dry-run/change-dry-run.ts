@@ -104,13 +104,14 @@ class ChangeDryRun implements VersionDryRun {
   }
 
   #callHandler(calls: Transactions, { from, context, isRewriting }: DryRunStage): Findings {
-    const { target, migrated } = this.#parts;
+    const { input, target, migrated } = this.#parts;
     const { database, code } = calls;
     const findings = new Findings();
     const change = { from: target.from, to: target.version, isRewriting };
     const carried = new CarriedRows(database, change, migrated, findings);
     try {
       calls.run(context, (own) => {
+        database.skipChangedBetween(from, input.to);
         calls.call(code.functions.versionChanged, from, { ...own, tables: carried.tables });
         if (change.to < change.from) database.guard = changedGuard(database, target, migrated, findings);
       });
