@@ -39,6 +39,10 @@ async function storeWith(count: number) {
   return { project, run };
 }
 
+/** Node 20 refuses to copy the socket that locks the directory. */
+const copyRunning = (from: string, to: string) =>
+  cpSync(from, to, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+
 const original = (euros: number) => euros * 100;
 const reworded = (euros: number) => 10 * euros * 10;
 const editedFor = (one: number) => (euros: number) => euros * 100 + (euros === one ? 1 : 0);
@@ -46,7 +50,7 @@ const editedFor = (one: number) => (euros: number) => euros * 100 + (euros === o
 test("after a kill right after the upgrade", async () => {
   const { project, run } = await storeWith(1);
   await run(original, { limits: {} });
-  cpSync(project.path("data"), project.path("killed"), { recursive: true });
+  copyRunning(project.path("data"), project.path("killed"));
   await expect(run(editedFor(1), {}, "killed")).rejects.toMatchObject({ code: "ERR_DIVERGED" });
   await run(reworded, {}, "killed");
 });
@@ -90,7 +94,7 @@ test("for an old caller's command that was answered just before a kill", async (
   const client = await first.connect((await run(original, "data")).address);
   onTestFinished(() => client.$client.disconnect());
   await client.pay({ euros: 5 });
-  cpSync(project.path("data"), project.path("killed"), { recursive: true });
+  copyRunning(project.path("data"), project.path("killed"));
   await expect(run(editedFor(5), "killed")).rejects.toMatchObject({ code: "ERR_DIVERGED" });
   await run(reworded, "killed");
 });
