@@ -74,6 +74,26 @@ knownBug("lossy-rollback", "a down returns a row with a new field", async () => 
   return () => expect(String(refusal)).toContain("--accept-loss");
 });
 
+knownBug("changed-in-rollback", "versionChanged deletes a row, and changed keeps a copy of it", async () => {
+  const project = await Project.released(schemaIn("edition: 2"));
+  await project.edit("euros: Euros", "euros: Euros, note: string?").release();
+  const { service } = await project.build();
+  const handlers = {
+    ...handlersWith(ITEM),
+    versionChanged: (_: number, { version, tables }: Untyped) => void (version === 1 && tables.items.delete(1)),
+    changed: {
+      items({ before, after }: Untyped, { tables }: Untyped) {
+        if (after === undefined) tables.items.put({ ...before, id: 2 });
+      },
+    },
+  };
+  const rows = { items: [{ ...ITEM, note: "fragile" }] };
+  const machine: Untyped = await testService(() => service(handlers, { upgrade: "manual" }), { version: 2, rows });
+  const refusal = await refusalOf(machine.upgrade(1));
+  if (!(refusal instanceof Error)) expect(machine.tables.items.range()).toEqual([{ ...ITEM, id: 2 }]);
+  return () => expect(String(refusal)).toContain("--accept-loss");
+});
+
 knownBug("shortened-fallback", "versionChanged empties a new list before the step of its table", async () => {
   const project = await Project.released(schemaIn("edition: 1"));
   const tags = "tags: { type: list<string>, was: null, fallback: [new] }";

@@ -187,7 +187,17 @@ test.each([1, 2])("in edition %i, a handler in changed cannot drop a stored new 
   const rollBack = await releasesOf(schema, edits, edition);
   const run = (write: (users: Untyped) => unknown) => rollBack({ users }, {}, { versionChanged, ...writing(write) });
   const rename = (table: Untyped) => table.patch(1, { name: "Eve" });
-  for (const write of [rename, (table: Untyped) => table.put({ ...table.get(1), name: "Eve" })])
+  const replace = (table: Untyped) => table.put({ ...table.get(1), name: "Eve" });
+  const deleteAndPut = (table: Untyped) => {
+    const row = table.get(1);
+    table.delete(1);
+    table.put(row);
+  };
+  const move = (table: Untyped) => {
+    table.put({ ...table.get(1), id: 2 });
+    table.delete(1);
+  };
+  for (const write of [rename, replace, deleteAndPut, move])
     await expect(run(write)).rejects.toThrow(/a handler in changed writes .* whose note would be lost/);
   const dropAndCompute = (table: Untyped) => {
     table.patch(1, { note: null });
@@ -195,6 +205,13 @@ test.each([1, 2])("in edition %i, a handler in changed cannot drop a stored new 
     table.put({ id: 3, name: "Cat", note: "computed" });
   };
   expect(await run(dropAndCompute)).toEqual(["Ann", "Bob", "Cat"].map((name, at) => ({ id: at + 1, name })));
+  expect(await run((table) => table.delete(1))).toEqual([{ id: 2, name: "Bob" }]);
+  const moveAndCompute = (table: Untyped) => {
+    table.patch(1, { note: null });
+    table.delete(2);
+    table.insert({ id: 3, name: "Bob", note: "computed" });
+  };
+  expect(await run(moveAndCompute)).toMatchObject([{ id: 1 }, { id: 3 }]);
 
   const afterDown = await releasesOf(
     schema,

@@ -47,6 +47,7 @@ type KeyCheck = (key: TreeKey, old: RowText | undefined) => void;
 export interface RowGuard {
   read(text: RowText): void;
   put(table: StoredTable, key: TreeKey, old: RowText | undefined, text: RowText, given: Row): void;
+  delete?(table: StoredTable, old: RowText): void;
 }
 
 /** Counts the rows that a handler reads and writes in the service's own tables. It refuses a row by throwing. */
@@ -400,6 +401,7 @@ export class Database {
     const { context } = this.#writing();
     const old = table.rows.get(key);
     if (old === undefined) return false;
+    if (!table.isSystem) this.guard?.delete?.(table, old);
     this.#noteChange(table, key, old);
     table.replace(key, old, undefined, undefined, table.isSystem ? undefined : context);
     return true;
