@@ -3,7 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
 import { freePort } from "../../support/child-server.ts";
 import { newDirectory } from "../../support/directories.ts";
@@ -91,6 +91,11 @@ function isWritingRows(directory: string): boolean {
   return existsSync(state) && readdirSync(state).some((name) => name.startsWith("work-"));
 }
 
+function isUploadingSnapshot(archive: string): boolean {
+  const names = readdirSync(archive, { recursive: true }).map((path) => basename(String(path)));
+  return names.filter((name) => name === "origin").length > names.filter((name) => name.startsWith("snapshot-")).length;
+}
+
 test("one machine restores from a file, from the archive and by itself", async (context) => {
   const { build, data, archive, backup } = await lostShelf(context);
   const filler = `${data}.filler`;
@@ -124,6 +129,8 @@ test("the entries after the archive's snapshot fit the volume too", async (conte
     for (let count = 0; count < 16; count++)
       await eventually(() => client.put({ id: 2, price: 2, label: `${count}`.padEnd(MiB / 4) }));
     await until(() => server.status().continuousBackup?.ageMs === 0);
+    // A writer that outruns the uploads gets the known bug long-log.
+    await until(() => !isUploadingSnapshot(archive));
   }
   await eventually(() => cpSync(archive, atLoss, { recursive: true }));
   await client.$close();
