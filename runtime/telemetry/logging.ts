@@ -594,6 +594,7 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ limit }) => ({ limit }),
     identity: ({ account }) => ({ account }),
     isFrequent: true,
+    source: ({ limit }) => limit,
   },
 };
 

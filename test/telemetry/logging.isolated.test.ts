@@ -171,6 +171,14 @@ describe("a server's log", () => {
       ["protocolViolation", undefined],
     ]);
   });
+
+  test("names each limit that is reached, although another one is reached all the time", () => {
+    const { logger, lines } = keeping();
+    const log = serving(logger, false, () => 0);
+    const reached = ["connectionQueueBytesMax", "backlogBytesMax"];
+    for (const limit of [...reached, ...reached]) log({ type: "overloaded", limit });
+    expect(lines.map(({ limit }) => limit)).toEqual(reached);
+  });
 });
 
 describe("errors without a caller", () => {
