@@ -40,6 +40,8 @@ export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions;
   /** The newest file that is not promised. */
   #next: Promised | undefined;
+  /** The file whose promise etcd has yet to answer. */
+  #promising: Promised | undefined;
   #promised: Promised | undefined;
   /** Index of the newest snapshot that this process has promised, even if it was lost since. */
   #highestIndex = 0;
@@ -67,7 +69,7 @@ export class SnapshotKeeper {
 
   /**
    * Notes a file that was written and flushed. It is promised when entry `dueIndex` is applied. `formerIndex` defaults
-   * to the index of the promised file. The event `snapshotWritten` explains the other facts.
+   * to the index of the file that is promised before it. The event `snapshotWritten` explains the other facts.
    */
   has(file: SnapshotFile, dueIndex: number, { formerIndex, keptIndex, replaces }: FileFacts): void {
     this.#options.files.set(file.digest, file);
@@ -78,8 +80,9 @@ export class SnapshotKeeper {
       return;
     }
     const isLate = file.index < this.#highestIndex || (newest !== undefined && file.index <= newest.file.index);
+    const former = this.#promising ?? this.#promised;
     if (isLate) this.#keep();
-    else this.#next = { file, dueIndex, keptIndex, formerIndex: formerIndex ?? this.#promised?.file.index ?? 0 };
+    else this.#next = { file, dueIndex, keptIndex, formerIndex: formerIndex ?? former?.file.index ?? 0 };
   }
 
   /** Notes a file that another member has promised. This member promises the file too, once it has loaded it. */
@@ -94,6 +97,7 @@ export class SnapshotKeeper {
     this.#isDoubted = true;
     if ((this.#next ?? this.#promised)?.file.digest === digest) output.push({ type: "snapshotWanted" });
     if (this.#next?.file.digest === digest) this.#next = undefined;
+    if (this.#promising?.file.digest === digest) this.#promising = undefined;
     if (this.#promised?.file.digest === digest) this.#promised = undefined;
   }
 
@@ -119,6 +123,7 @@ export class SnapshotKeeper {
       .toSorted((one, other) => other.index - one.index);
     const displaced = newer && { ...newer, isLost: true };
     const { mark, storeId = "" } = known;
+    this.#promising = next;
     this.#ask(transactions.promiseCopy(storeId, memberId, this.#revision, record, displaced), (result) => {
       if (!result.succeeded) {
         this.#read(result, mark);
@@ -157,6 +162,7 @@ export class SnapshotKeeper {
     this.#isWriting = true;
     output.call(transaction, (reply) => {
       this.#isWriting = false;
+      this.#promising = undefined;
       if (reply.type === "answered") then(reply.result);
       else this.#retryAtMs = output.now + limits.etcdCopyRetryMs;
     });
