@@ -87,6 +87,8 @@ describeWithReleasedSources(commit04a4acd8, "a cluster of 0.3.0", (sources) => {
       // From here on, the rows come from the stream that b has got.
       await start("a", "disk", "wiped");
       expect(await upgrade(...urls(), "--log-format", "3")).toMatchObject({ code: 0 });
+      // The command waits only for the leader's snapshot, and that one may be on the disk that is wiped.
+      await truncateLog();
       await start("b", "released", "wiped");
       await start("a", "released", "kept");
       expect(await rowsNow()).toEqual(rows);
