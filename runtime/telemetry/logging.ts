@@ -261,6 +261,7 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ rate, scope, requests }) => ({ rate, scope, requests }),
     identity: ({ client }) => ({ ...client }),
     isFrequent: true,
+    source: ({ rate }) => rate,
   },
   insecure: {
     level: "warn",
@@ -287,6 +288,7 @@ const serverLines: Lines<ServerReport> = {
         ? { call, ...(request && { request }), error: { ...classOf(error), ...(request && placeOf(error)) } }
         : { call, ...(request && { request }), limit, problem: loggedText(messageOf(error)) },
     isFrequent: true,
+    source: ({ limit }) => limit,
   },
   stateMachineError: {
     level: "error",

@@ -177,7 +177,9 @@ describe("a server's log", () => {
     const log = serving(logger, false, () => 0);
     const reached = ["connectionQueueBytesMax", "backlogBytesMax"];
     for (const limit of [...reached, ...reached]) log({ type: "overloaded", limit });
-    expect(lines.map(({ limit }) => limit)).toEqual(reached);
+    for (const limit of [...reached, ...reached])
+      log({ type: "requestRefused", call: "command", limit, error: "full" });
+    expect(lines.map(({ limit }) => limit)).toEqual([...reached, ...reached]);
   });
 });
 
