@@ -1,4 +1,5 @@
 import type { Database, RowGuard } from "../tables/database.ts";
+import type { TreeKey } from "../tables/keys.ts";
 import type { RowText } from "../tables/row-text.ts";
 import type { StoredTable } from "../tables/stored-table.ts";
 import type { Findings } from "../upgrades/findings.ts";
@@ -19,16 +20,20 @@ export function changedGuard(
   // A handler moves a row by a deletion and a put, in either order.
   const deletedFrom = new Set<StoredTable>();
   const lossesIfMoved = new Map<StoredTable, () => void>();
+  // A total can pass through its fallback, when a handler subtracts the old row and then adds the new one.
+  const replaced = new Map<StoredTable, Set<TreeKey>>();
   return {
     read() {},
-    put(table, _, old, text, given) {
+    put(table, key, old, text, given) {
       const { name } = table.definition;
-      const field = migrated.has(name) ? undefined : lostInPut(definition, table, given, text, change);
+      if (migrated.has(name)) return;
+      if (old !== undefined && wouldLose(table, old)) replaced.set(table, (replaced.get(table) ?? new Set()).add(key));
+      const field = lostInPut(definition, table, given, text, change);
       if (field === undefined) return;
       const loss = `a handler in changed writes ${rowName(table, given)}, whose ${field} would be lost`;
       const report = () => findings.add(`dropped ${name}`, () => `${loss}; ${ACCEPT_LOSS}`);
       // These handlers are written for the newer version. A value that they only compute now was never stored.
-      if (deletedFrom.has(table) || (old !== undefined && wouldLose(table, old))) report();
+      if (deletedFrom.has(table) || replaced.get(table)?.has(key)) report();
       else lossesIfMoved.set(table, report);
     },
     delete(table, old) {
