@@ -32,7 +32,8 @@ versions:
     packing: byte
     doc: >-
       Each epoch after the first gives the default keys of its new jobs another prefix. A failed attempt can be a job's
-      last one, although it has more. A schedule waits for its time zone until the leader has answered.
+      last one, although it has more. A schedule waits for its time zone until the leader has answered. A migration
+      calls the handlers of changed rows before each step.
 
 frame:
   version: u8

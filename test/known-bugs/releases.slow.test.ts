@@ -28,8 +28,9 @@ const handlersWith = (item: object) => ({
 });
 
 /** Deploys the first release, and adds the item. `deploy` starts the code of the present schema. */
-async function openShop(schema: string) {
+async function openShop(schema: string, logFormatMax?: 4) {
   const [project, deployment] = [await Project.released(schema), new Deployment()];
+  deployment.logFormatMax = logFormatMax;
   async function deploy(more: object = {}, options?: ShortServiceOptions): Promise<void> {
     const { service, api } = await project.build();
     await deployment.deploy(service({ ...handlersWith(ITEM), ...more }, options), { api });
@@ -92,6 +93,21 @@ knownBug("changed-in-rollback", "versionChanged deletes a row, and changed keeps
   const refusal = await refusalOf(machine.upgrade(1));
   if (!(refusal instanceof Error)) expect(machine.tables.items.range()).toEqual([{ ...ITEM, id: 2 }]);
   return () => expect(String(refusal)).toContain("--accept-loss");
+});
+
+knownBug("late-changed", "a step reads what changed derives from versionChanged", async () => {
+  const { project, deploy, get } = await openShop(schemaIn("edition: 2"), 4);
+  await project.edit("euros: Euros", "euros: Euros, label: string?", ...MIGRATED).release();
+  await deploy({
+    versionChanged: (_: number, { tables }: Untyped) => void tables.notes.put({ id: 1 }),
+    changed: { notes: (_: Untyped, { tables }: Untyped) => void tables.items.patch(1, { euros: 6 }) },
+    migrations: {
+      scale: { up: (row: Untyped) => ({ ...row, label: `${row.euros} euros` }), changed: { notes: "run" } },
+    },
+  });
+  const item = await get(2);
+  expect(item.euros).toBe(6);
+  return () => expect(item.label).toBe("6 euros");
 });
 
 knownBug("shortened-fallback", "versionChanged empties a new list before the step of its table", async () => {

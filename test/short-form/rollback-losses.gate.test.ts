@@ -197,7 +197,12 @@ test.each([1, 2])("in edition %i, a handler in changed cannot drop a stored new 
     table.put({ ...table.get(1), id: 2 });
     table.delete(1);
   };
-  for (const write of [rename, replace, deleteAndPut, move])
+  const clearAndRestore = (table: Untyped) => {
+    const { note } = table.get(1);
+    table.patch(1, { note: null });
+    table.patch(1, { note });
+  };
+  for (const write of [rename, replace, deleteAndPut, move, clearAndRestore])
     await expect(run(write)).rejects.toThrow(/a handler in changed writes .* whose note would be lost/);
   const dropAndCompute = (table: Untyped) => {
     table.patch(1, { note: null });
@@ -227,7 +232,7 @@ test.each([1, 2])("in edition %i, a handler in changed cannot drop a stored new 
   const intoName = changing(({ id, name, note = "" }) => ({ id, name: name + note }));
   const marking = writing((table) => table.patch(1, { name: `${table.get(1).name}!` }));
   expect(await withStep({ users }, intoName, { versionChanged, ...marking })).toEqual([
-    { id: 1, name: "Annkept!" },
+    { id: 1, name: "Ann!kept" },
     { id: 2, name: "Bob" },
   ]);
 });

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Step } from "../../../generated/tables/messages.ts";
+import { hasChangedBetweenSteps } from "../../protocol/replicated/format-features.ts";
 import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
@@ -31,6 +32,13 @@ interface TableStep {
   readonly step: Step;
   readonly table: StoredTable;
   readonly migrationStep?: StepDefinition;
+}
+
+/** The work that is left for the current log entry. */
+interface Progress {
+  rowsLeft: number;
+  /** Whether the last batch has ended before a step, only so that the handlers `changed` run first. */
+  continues: boolean;
 }
 
 /**
@@ -181,14 +189,26 @@ export class Migrations {
   }
 
   #attempt(migration: Migration, context: ApplyContext): void {
+    const progress = { rowsLeft: limitsOf(context).rowsRewrittenPerEntryMax, continues: false };
+    this.#attemptBatch(migration, context, progress);
+    while (progress.continues) {
+      progress.continues = false;
+      // A later batch that throws would otherwise discard the timers and jobs of this one.
+      systemCallsOf(context).commitChanges();
+      this.#attemptBatch(this.present as Migration, context, progress);
+    }
+  }
+
+  #attemptBatch(migration: Migration, context: ApplyContext, progress: Progress): void {
     const where = migration.step.type === "Begin" ? ({ event: "versionChanged" } as const) : TIMER_FIRED;
     const handle = (own: Context) => {
       this.#failures.forgetTimer(REWRITE_TIMER);
-      this.#store(this.#advance(migration, own));
+      this.#store(this.#advance(migration, own, progress));
     };
     const { undoLog } = this;
     undoLog.isRecording = migration.isOrdered === true && HANDLER_PHASES.has(migration.step.type);
     this.#failures.attempt(context, where, handle, (error) => {
+      progress.continues = false;
       this.#store(migration);
       this.#failures.keepTimer(REWRITE_TIMER, context.atUnixMs, error);
     });
@@ -198,13 +218,13 @@ export class Migrations {
   }
 
   /** Returns where the next batch begins; `undefined` at the end. */
-  #advance(migration: Migration, own: Context): Migration | undefined {
+  #advance(migration: Migration, own: Context, progress: Progress): Migration | undefined {
     const { database, code, context } = this.#calls;
     // This code has stored the step itself, or has checked it with `unknown` when it restored the snapshot.
     const steps = this.#stepsLeft(migration) as readonly TableStep[];
     const closed = new Set(migration.closed);
     const close = (table: StoredTable) => void closed.add(table.definition.tag);
-    let count = limitsOf(context).rowsRewrittenPerEntryMax;
+    const endsBeforeSteps = hasChangedBetweenSteps(systemCallsOf(context).logFormat());
     database.opensAll = true;
     database.rowVersions = this.rowVersions(migration);
     database.skipChangedBetween(migration.from, migration.to);
@@ -214,6 +234,11 @@ export class Migrations {
       return { ...migration, closed: [...closed] };
     }
     for (const [at, { step, table, migrationStep }] of steps.entries()) {
+      // A step must see what `changed` derives from earlier ones, as in the dry run, however few their rows are.
+      if (migrationStep !== undefined && endsBeforeSteps && database.hasFollowedChanges) {
+        progress.continues = true;
+        return { ...migration, step, after: undefined, closed: [...closed] };
+      }
       if (migrationStep === undefined && this.#tables.waiting.size > 0) {
         database.rowVersions = undefined;
         this.#followAndClose(own, close);
@@ -227,8 +252,8 @@ export class Migrations {
         if (step.type === "Forget") database.deleteAt(table, pair[0]);
         else if (migrationStep === undefined) this.#rewrite(table, pair[0], pair[1]);
         else runStep(this.#calls, migrationStep, pair[0], own, close);
-        count -= table === this.#tables.undoLog.stored ? ROWS_PER_UNDO_PART : 1;
-        if (count <= 0) return { ...migration, step, after: bytesOf(pair[1]), closed: [...closed] };
+        progress.rowsLeft -= table === this.#tables.undoLog.stored ? ROWS_PER_UNDO_PART : 1;
+        if (progress.rowsLeft <= 0) return { ...migration, step, after: bytesOf(pair[1]), closed: [...closed] };
       }
       if (step.type === "Rewrite") closed.delete(step.table);
     }

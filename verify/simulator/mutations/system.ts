@@ -182,7 +182,7 @@ const bugs: readonly Mutation[] = [
     file: migrations,
     original: "for (let pair = tree.after(last);",
     mutated:
-      "for (let pair = last && count > 1 && migrationStep ? [...tree.walk({ low: last })][0] : tree.after(last);",
+      "for (let pair = last && progress.rowsLeft > 1 && migrationStep ? [...tree.walk({ low: last })][0] : tree.after(last);",
   },
   {
     name: "field-dropped-before-pass",
