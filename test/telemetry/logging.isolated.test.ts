@@ -178,7 +178,7 @@ describe("a server's log", () => {
     const reached = ["connectionQueueBytesMax", "backlogBytesMax"];
     for (const limit of [...reached, ...reached]) log({ type: "overloaded", limit });
     for (const limit of [...reached, ...reached])
-      log({ type: "requestRefused", call: "command", limit, error: "full" });
+      log({ type: "requestRefused", call: "apply", sessionId: "s", limit, error: "full" });
     expect(lines.map(({ limit }) => limit)).toEqual([...reached, ...reached]);
   });
 });
