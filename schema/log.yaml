@@ -32,8 +32,7 @@ versions:
     packing: byte
     doc: >-
       Each epoch after the first gives the default keys of its new jobs another prefix. A failed attempt can be a job's
-      last one, although it has more. A schedule waits for its time zone until the leader has answered. A migration
-      calls the handlers of changed rows before each step.
+      last one, although it has more. A schedule waits for its time zone until the leader has answered.
 
 frame:
   version: u8

@@ -189,6 +189,11 @@ export const ruleTable = {
     from: "active",
     text: "A migration must return, put or delete each row that loses a value, even if it writes other rows, and each row for which it uses a removed table or changes its argument. It needs an `up` if its table also gains a field that `fills` does not leave out. A step cannot return a row over its own write, or the result of another table's `patch`. If a write before a row's step would store a new field's fallback in place of a part of it, the upgrade is refused. A rollback that returns or puts a value for which the older release has no field needs `--accept-loss`.",
   },
+  changedBeforeSteps: {
+    edition: 2,
+    from: "active",
+    text: "A migration calls `changed` before each step, as its dry run does. Before, it calls `changed` only after each 500 rows and after the last step.",
+  },
   keptMigrationNames: {
     edition: 2,
     from: "schema",

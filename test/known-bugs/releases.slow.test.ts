@@ -28,9 +28,8 @@ const handlersWith = (item: object) => ({
 });
 
 /** Deploys the first release, and adds the item. `deploy` starts the code of the present schema. */
-async function openShop(schema: string, logFormatMax?: 4) {
+async function openShop(schema: string) {
   const [project, deployment] = [await Project.released(schema), new Deployment()];
-  deployment.logFormatMax = logFormatMax;
   async function deploy(more: object = {}, options?: ShortServiceOptions): Promise<void> {
     const { service, api } = await project.build();
     await deployment.deploy(service({ ...handlersWith(ITEM), ...more }, options), { api });
@@ -96,7 +95,7 @@ knownBug("changed-in-rollback", "versionChanged deletes a row, and changed keeps
 });
 
 knownBug("late-changed", "a step reads what changed derives from versionChanged", async () => {
-  const { project, deploy, get } = await openShop(schemaIn("edition: 2"), 4);
+  const { project, deploy, get } = await openShop(schemaIn("edition: 1"));
   await project.edit("euros: Euros", "euros: Euros, label: string?", ...MIGRATED).release();
   await deploy({
     versionChanged: (_: number, { tables }: Untyped) => void tables.notes.put({ id: 1 }),

@@ -36,13 +36,21 @@ async function shopIn(edition: string) {
     testService(() => second.service({ commands: { Ping() {} }, ...handlers }, { upgrade: "manual" }), options);
 }
 
-test.each(["", "edition: 2"])("a step sees the total that an earlier step has built (%j)", async (edition) => {
-  const open = await shopIn(edition);
+test("a step sees the total that an earlier step has built", async () => {
+  const open = await shopIn("edition: 2");
   for (const length of [3, 499, 500, 600]) {
     const machine = await open(totalling(), { version: 1, rows: { orders: ordersOf(length), shops: [{ name: "a" }] } });
     await machine.upgrade(2);
     expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: length * 10, note: `has ${length * 10}` }]);
   }
+});
+
+test("before edition 2, a step does not convert what changed derives from a few earlier rows", async () => {
+  const open = await shopIn("edition: 1");
+  const handlers = totalling((shop) => ({ ...shop, revenue: shop.revenue * 100 }));
+  const machine = await open(handlers, { version: 1, rows: { orders: ordersOf(3), shops: [{ name: "a" }] } });
+  await machine.upgrade(2);
+  expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: 30 }]);
 });
 
 test("in a rollback, changed can save a value before the step of its table drops it", async () => {

@@ -232,7 +232,7 @@ test.each([1, 2])("in edition %i, a handler in changed cannot drop a stored new 
   const intoName = changing(({ id, name, note = "" }) => ({ id, name: name + note }));
   const marking = writing((table) => table.patch(1, { name: `${table.get(1).name}!` }));
   expect(await withStep({ users }, intoName, { versionChanged, ...marking })).toEqual([
-    { id: 1, name: "Ann!kept" },
+    { id: 1, name: edition === 1 ? "Annkept!" : "Ann!kept" },
     { id: 2, name: "Bob" },
   ]);
 });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type HttpApi, type HttpApiOptions, httpApi } from "hawser/http";
-import { type Server, type ServerOptions, type ServerReport, type StateMachine, startServer } from "hawser/server";
+import { type Server, type ServerReport, type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { onTestFinished } from "vitest";
 
@@ -10,8 +10,6 @@ import { onTestFinished } from "vitest";
 export class Deployment {
   server!: Server;
   url = "";
-  /** The newest format of the log that the next release may write. */
-  logFormatMax: ServerOptions["logFormatMax"];
   readonly reports: ServerReport[] = [];
   readonly directory: string = mkdtempSync(join(tmpdir(), "hawser-versions-"));
   #http: HttpApi | undefined;
@@ -32,8 +30,7 @@ export class Deployment {
     await this.#stop();
     const engine = lmdbEngine({ directory: this.directory });
     const onReport = (report: ServerReport) => this.reports.push(report);
-    const place = { memberId: "a", address: this.#address };
-    this.server = await startServer({ ...place, engine, stateMachine, onReport, logFormatMax: this.logFormatMax });
+    this.server = await startServer({ memberId: "a", address: this.#address, engine, stateMachine, onReport });
     this.#address = this.server.address;
     this.#http = httpApi({ server: this.server, ...options });
     this.url = await this.#http.listen({ address: "http://127.0.0.1:0" });

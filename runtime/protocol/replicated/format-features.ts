@@ -95,8 +95,3 @@ export function hasZoneWaits(format: number): boolean {
 export function hasFinalFailures(format: number): boolean {
   return format > 4;
 }
-
-/** Whether a migration calls the handlers `changed` before each step. Before, they ran only at the end of a batch of rows. */
-export function hasChangedBetweenSteps(format: number): boolean {
-  return format > 4;
-}

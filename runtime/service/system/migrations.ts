@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Step } from "../../../generated/tables/messages.ts";
-import { hasChangedBetweenSteps } from "../../protocol/replicated/format-features.ts";
 import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
@@ -219,12 +218,11 @@ export class Migrations {
 
   /** Returns where the next batch begins; `undefined` at the end. */
   #advance(migration: Migration, own: Context, progress: Progress): Migration | undefined {
-    const { database, code, context } = this.#calls;
+    const { database, code } = this.#calls;
     // This code has stored the step itself, or has checked it with `unknown` when it restored the snapshot.
     const steps = this.#stepsLeft(migration) as readonly TableStep[];
     const closed = new Set(migration.closed);
     const close = (table: StoredTable) => void closed.add(table.definition.tag);
-    const endsBeforeSteps = hasChangedBetweenSteps(systemCallsOf(context).logFormat());
     database.opensAll = true;
     database.rowVersions = this.rowVersions(migration);
     database.skipChangedBetween(migration.from, migration.to);
@@ -235,7 +233,11 @@ export class Migrations {
     }
     for (const [at, { step, table, migrationStep }] of steps.entries()) {
       // A step must see what `changed` derives from earlier ones, as in the dry run, however few their rows are.
-      if (migrationStep !== undefined && endsBeforeSteps && database.hasFollowedChanges) {
+      if (
+        database.hasFollowedChanges &&
+        migrationStep &&
+        migrationStep.version >= database.rules.since("changedBeforeSteps")
+      ) {
         progress.continues = true;
         return { ...migration, step, after: undefined, closed: [...closed] };
       }
