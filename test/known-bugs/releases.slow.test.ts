@@ -40,7 +40,7 @@ async function openShop(schema: string) {
   const addOnce = (release: number) => itemOf(`/commands/v${release}/Add`, { "idempotency-key": "add" });
   await deploy();
   expect(await addOnce(1)).toEqual(ITEM);
-  return { project, deploy, get, addOnce };
+  return { project, deployment, deploy, get, addOnce };
 }
 
 /** Resolves with the error of a refused start. */
@@ -107,6 +107,23 @@ knownBug("late-changed", "a step reads what changed derives from versionChanged"
   const item = await get(2);
   expect(item.euros).toBe(6);
   return () => expect(item.label).toBe("6 euros");
+});
+
+knownBug("skipped-stall", "a step stalls in a store that has skipped a release", async () => {
+  const { project, deployment, deploy } = await openShop(schemaIn("edition: 2"));
+  await project.edit("euros: Euros", "euros: Euros, note: string?").release();
+  await project.edit("note: string?", "note: string?, label: string?", ...MIGRATED).release();
+  let callCount = 0;
+  const up = (row: object) => {
+    if (++callCount > 1) throw new Error("the dry run is over");
+    return row;
+  };
+  await deploy({ migrations: { scale: up } });
+  await expect.poll(() => callCount).toBeGreaterThan(1);
+  // Like `--roll-back`, this code can also run the previous release.
+  await deploy({ migrations: { scale: up } }, { upgrade: "manual" });
+  const refusal = await refusalOf(deployment.server.upgrade({ version: 1 }).then(() => {}));
+  return () => expect(refusal).toBeUndefined();
 });
 
 knownBug("shortened-fallback", "versionChanged empties a new list before the step of its table", async () => {
