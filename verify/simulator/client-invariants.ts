@@ -2,7 +2,7 @@ import type { ClientEffect, ClientEvent } from "../../runtime/protocol/client/cl
 import type { ClientSession } from "../../runtime/protocol/client/client-session.ts";
 import { check } from "./violation.ts";
 
-/** Runs the steps of one `ClientSession`, and checks invariants 1 to 4 of its head after each. */
+/** Runs the steps of one `ClientSession`, and checks after each invariants 1 to 4 of its head, and that it does not spin. */
 export class ClientInvariants {
   readonly core: ClientSession;
   readonly #name: string;
@@ -24,6 +24,8 @@ export class ClientInvariants {
     this.#check(!lacksConnection || core.nextDeadline !== undefined, "would wait for a connection for ever");
     this.#check(!wasOver || core.state === "over", "goes on after its end");
     this.#check(core.state !== "over" || core.figures.pendingCount === 0, "leaves calls waiting at its end");
+    const isStillDue = event.type === "deadline" && effects.length === 0 && (core.nextDeadline ?? Infinity) <= now;
+    check(!isStillDue, "quiescence", () => `${this.#name} does nothing at its deadline, and keeps it (${core.state})`);
     return effects;
   }
 

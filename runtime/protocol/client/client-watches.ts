@@ -215,6 +215,7 @@ export class ClientWatches {
   #begin(watch: OpenWatch): void {
     const version = this.#version;
     if (version === undefined) return;
+    this.#refused.delete(watch);
     if (!hasServices(version)) {
       this.#refuse(watch, new RequestError("ERR_UNSUPPORTED", "not-applied", tooOldText("watch()", version)));
       return;
@@ -234,7 +235,6 @@ export class ClientWatches {
     watch.credit = credit;
     // Drops the buffered answer, because the restarted watch's first answer will be at least as new.
     watch.newest = undefined;
-    this.#refused.delete(watch);
     this.#output.send({ type: "Watch", watchId, credit, payload, caller });
   }
 

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { ServerMessage } from "../../../generated/protocol/messages.ts";
 import { limits } from "../../../runtime/limits.ts";
 import { Call } from "../../../runtime/protocol/client/call.ts";
 import type { ClientEffect, ClientSessionOptions } from "../../../runtime/protocol/client/client-events.ts";
@@ -130,4 +131,20 @@ test("a client ends if a server in development would send it other server reques
   };
   expect(statusAfter([7])).toMatchObject([{ type: "connected" }]);
   expect(statusAfter([8])).toMatchObject([{ error: { code: "ERR_UNSUPPORTED", outcome: "not-applied" } }]);
+});
+
+test("a postponed subscription whose query no longer fits the server shows the error once", () => {
+  const codec = { query: { version: 1, layouts: { Seats: 7 } } };
+  const session = new ClientSession({ ...options, protocolVersionMax: 4, codec });
+  const receive = (message: ServerMessage) => session.step({ type: "received", version: 4, message }, 0);
+  const schemaWith = (layout: number) => ({ oldest: 1, active: 1, newest: 1, layouts: [layout] });
+  session.step({ type: "connect" }, 0);
+  receive({ type: "SessionCreated", sessionId: "s", nonce: 1n, sessionTimeout: 0, members: [], schema: schemaWith(7) });
+  session.step({ type: "watch", watchId: 1, payload: new Uint8Array(1), name: "Seats", isSubscription: true }, 0);
+  receive({ type: "WatchError", watchId: 1, reason: { type: "Overloaded", retryAfter: 500 } });
+  receive({ type: "ClusterChanged", members: [], schema: schemaWith(8) });
+  expect(session.step({ type: "deadline" }, 500)).toContainEqual(
+    expect.objectContaining({ type: "endWatch", isKept: true, error: expect.objectContaining({ cause: "Outdated" }) }),
+  );
+  expect(session.nextDeadline).toBeGreaterThan(500);
 });
