@@ -63,6 +63,18 @@ for (const [title, step] of Object.entries({
   });
 }
 
+knownBug("old-row", "a step computes the new row, and returns the old one", async () => {
+  const { project, deploy, get } = await openShop(schemaIn("edition: 2"));
+  await project.edit(...REPLACED).release();
+  const step = (row: object) => {
+    scale(row);
+    return row;
+  };
+  if (await refusalOf(deploy({ migrations: { scale: step } }))) return () => {};
+  const item = await get(2);
+  return () => expect(item).toEqual({ id: 1, cents: 500 });
+});
+
 knownBug("lossy-rollback", "a down returns a row with a new field", async () => {
   const project = await Project.released(schemaIn("edition: 1"));
   await project.edit("euros: Euros", "euros: Euros, note: string?", ...MIGRATED).release();
@@ -92,6 +104,61 @@ knownBug("changed-in-rollback", "versionChanged deletes a row, and changed keeps
   const refusal = await refusalOf(machine.upgrade(1));
   if (!(refusal instanceof Error)) expect(machine.tables.items.range()).toEqual([{ ...ITEM, id: 2 }]);
   return () => expect(String(refusal)).toContain("--accept-loss");
+});
+
+knownBug("changed-in-rollback", "versionChanged clears a value, and changed restores it", async () => {
+  const project = await Project.released(schemaIn("edition: 2"));
+  await project.edit("euros: Euros", "euros: Euros, note: string?").release();
+  const { service } = await project.build();
+  const handlers = {
+    ...handlersWith(ITEM),
+    versionChanged: (_: number, { version, tables }: Untyped) => void (version === 1 && tables.items.put(ITEM)),
+    changed: {
+      items({ before, after }: Untyped, { tables }: Untyped) {
+        if (before.note !== undefined && after.note === undefined) tables.items.put(before);
+      },
+    },
+  };
+  const rows = { items: [{ ...ITEM, note: "fragile" }] };
+  const machine: Untyped = await testService(() => service(handlers, { upgrade: "manual" }), { version: 2, rows });
+  const refusal = await refusalOf(machine.upgrade(1));
+  if (!(refusal instanceof Error)) expect(machine.tables.items.range()).toEqual([ITEM]);
+  return () => expect(String(refusal)).toContain("--accept-loss");
+});
+
+knownBug("changed-in-rollback", "changed moves a new table's row into an old table", async () => {
+  const project = await Project.released(schemaIn("edition: 2"));
+  await project.edit("  notes:", "  offers: { fields: { id: id, euros: Euros, note: string } }\n  notes:").release();
+  const { service } = await project.build();
+  const handlers = {
+    ...handlersWith(ITEM),
+    versionChanged: (_: number, { version, tables }: Untyped) => void (version === 1 && tables.offers.delete(1)),
+    changed: { offers: ({ before }: Untyped, { tables }: Untyped) => void tables.items.put(before) },
+  };
+  const rows = { offers: [{ ...ITEM, note: "fragile" }] };
+  const machine: Untyped = await testService(() => service(handlers, { upgrade: "manual" }), { version: 2, rows });
+  const refusal = await refusalOf(machine.upgrade(1));
+  if (!(refusal instanceof Error)) expect(machine.tables.items.range()).toEqual([ITEM]);
+  return () => expect(String(refusal)).toContain("--accept-loss");
+});
+
+knownBug("own-total", "a step reads the total that changed derives from the same step", async () => {
+  const project = await Project.released(schemaIn("edition: 2"));
+  project.edit("euros: Euros", "euros: Euros, rank: int?", "{ id: id } }", "{ id: id, count: int? } }", ...MIGRATED);
+  await project.release();
+  const { service } = await project.build();
+  const countIn = (tables: Untyped) => tables.notes.get(1)?.count ?? 0;
+  const up = (row: object, { tables }: Untyped) => ({ ...row, rank: countIn(tables) });
+  const handlers = {
+    ...handlersWith(ITEM),
+    migrations: { scale: { up, changed: { items: "run" } } },
+    changed: { items: (_: Untyped, { tables }: Untyped) => tables.notes.put({ id: 1, count: countIn(tables) + 1 }) },
+  };
+  const rows = { items: Array.from({ length: 600 }, (_, at) => ({ ...ITEM, id: at + 1 })) };
+  const machine: Untyped = await testService(() => service(handlers, { upgrade: "manual" }), { version: 1, rows });
+  if ((await refusalOf(machine.upgrade(2))) instanceof Error) return () => {};
+  // The last row should count either none of the earlier rows, or all of them.
+  return () => expect([0, 599]).toContain(machine.tables.items.get(600).rank);
 });
 
 knownBug("late-changed", "a step reads what changed derives from versionChanged", async () => {
