@@ -9,12 +9,14 @@ tables:
   orders: { fields: { id: id, cents: int } }
   shops: { fields: { name: string }, key: name }
 commands: { Ping: {} }
+jobs: { Report: {} }
 `;
 const EDITS = [
   ...["name: string", "name: string, revenue: { type: int, fallback: 0 }, note: string?"],
   ...["cents: int", "cents: int, isCounted: { type: bool, fallback: false }"],
   ...["commands:", "migrations: { count: orders, describe: shops }\ncommands:"],
 ];
+const ALWAYS = { commands: { Ping() {} }, jobs: { Report: {} } };
 const ordersOf = (length: number) => Array.from({ length }, (_, at) => ({ id: at + 1, cents: 10 }));
 const counted = (order?: Untyped) => (order?.isCounted ? order.cents : 0);
 const describe = (shop: Untyped) => ({ ...shop, note: `has ${shop.revenue}` });
@@ -33,7 +35,7 @@ const totalling = (step = describe) => ({
 async function shopIn(edition: string) {
   const { second } = await twoReleases(schemaIn(edition), ...EDITS);
   return (handlers: object, options: object): Promise<Untyped> =>
-    testService(() => second.service({ commands: { Ping() {} }, ...handlers }, { upgrade: "manual" }), options);
+    testService(() => second.service({ ...ALWAYS, ...handlers }, { upgrade: "manual" }), options);
 }
 
 test("a step sees the total that an earlier step has built", async () => {
@@ -43,6 +45,35 @@ test("a step sees the total that an earlier step has built", async () => {
     await machine.upgrade(2);
     expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: length * 10, note: `has ${length * 10}` }]);
   }
+});
+
+test("the steps of a small migration share one log entry", async () => {
+  const open = await shopIn("edition: 2");
+  const machine = await open(totalling(), { version: 1, rows: { orders: ordersOf(3), shops: [{ name: "a" }] } });
+  await machine.upgrade(2, { wait: false });
+  expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: 30, note: "has 30" }]);
+});
+
+test("a step that fails keeps the jobs of the step before it", async () => {
+  const open = await shopIn("edition: 2");
+  let callCount = 0;
+  let isFixed = false;
+  const handlers = totalling((shop) => {
+    if (++callCount > 1 && !isFixed) throw new Error("the dry run is over");
+    return describe(shop);
+  });
+  const up = (order: object, { jobs }: Untyped) => {
+    jobs.add({ type: "Report" });
+    return { ...order, isCounted: true };
+  };
+  const migrations = { ...handlers.migrations, count: { ...handlers.migrations.count, up } };
+  const rows = { orders: ordersOf(3), shops: [{ name: "a" }] };
+  const machine = await open({ ...handlers, migrations }, { version: 1, rows, expectedErrors: /dry run is over/ });
+  await expect(machine.upgrade(2)).rejects.toThrow("the dry run is over");
+  isFixed = true;
+  await machine.advance(60_000);
+  expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: 30, note: "has 30" }]);
+  expect(machine.jobs()).toHaveLength(3);
 });
 
 test("before edition 2, a step does not convert what changed derives from a few earlier rows", async () => {

@@ -181,6 +181,16 @@ describe("a server's log", () => {
       log({ type: "requestRefused", call: "apply", sessionId: "s", limit, error: "full" });
     expect(lines.map(({ limit }) => limit)).toEqual([...reached, ...reached]);
   });
+
+  test("names each rate that is exceeded, although another one is exceeded all the time", () => {
+    const { logger, lines } = keeping();
+    const log = serving(logger, false, () => 0);
+    const exceeded = ["requestsPerSecond", "bytesPerSecond"] as const;
+    const client = { address: undefined, publicKey: undefined };
+    for (const rate of [...exceeded, ...exceeded])
+      log({ type: "rateLimited", rate, scope: "total", client, requests: 1 });
+    expect(lines.map(({ rate }) => rate)).toEqual(exceeded);
+  });
 });
 
 describe("errors without a caller", () => {
