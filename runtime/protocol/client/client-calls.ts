@@ -70,7 +70,15 @@ export class ClientCalls {
   /** When a call or the reservation of request ids needs attention; `undefined` if neither does. */
   get nextDeadline(): number | undefined {
     const resumeAt = this.#isConnected ? this.#order.resumeAt : undefined;
-    return earliest(this.#pending.nextDeadline, this.#reserve.nextDeadline, resumeAt);
+    return earliest(this.#pending.nextDeadline, this.#needsIds ? this.#reserve.nextDeadline : undefined, resumeAt);
+  }
+
+  /**
+   * Whether to reserve more request ids. A closed client does so only for a worker's reports that lack theirs, because
+   * the application is about to delete the token.
+   */
+  get #needsIds(): boolean {
+    return this.#end === undefined || (this.size > 0 && !this.#reserve.allows(this.#pending.nextRequestId - 1));
   }
 
   /** Like `nextDeadline`, for the calls alone. */
@@ -191,6 +199,7 @@ export class ClientCalls {
     seen: Position | undefined,
     now: number,
   ): void {
+    if (!this.#needsIds) return;
     const nextRequestId = this.#reserve.take(this.#pending.nextRequestId, now);
     if (nextRequestId === undefined) return;
     this.#output.save({ sessionId, protocolVersionMax, sessionTimeoutMs, nextRequestId, ...(seen && { seen }) });

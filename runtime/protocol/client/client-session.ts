@@ -166,10 +166,7 @@ export class ClientSession {
   /** When the next `deadline` event is due, in monotonic milliseconds; `undefined` if none is. */
   get nextDeadline(): number | undefined {
     if (this.#state.name === "over") return undefined;
-    if (this.#state.name === "closing") {
-      // After its reports the client needs no more request ids, so a failed save is not repeated.
-      return earliest(this.#state.at, this.#state.isReporting ? this.#calls.nextDeadline : undefined, undefined);
-    }
+    if (this.#state.name === "closing") return earliest(this.#state.at, this.#calls.nextDeadline, undefined);
     // A disconnected client keeps its process alive only for calls that wait, and for jobs.
     const ofWork = this.#work?.nextDeadline;
     if (this.#state.name === "idle") return earliest(this.#calls.nextCallDeadline, ofWork, undefined);
@@ -808,7 +805,7 @@ export class ClientSession {
     this.#calls.deadline(this.#now);
     const state = this.#state;
     if (state.name === "closing" && state.at <= this.#now) this.#finishClosing();
-    else if (state.name === "closing" && state.isReporting) this.#save();
+    else if (state.name === "closing") this.#save();
     if (state.name === "closing" || state.name === "over") return;
     this.#inbox.deadline(this.#now);
     this.#watches.deadline(this.#now);

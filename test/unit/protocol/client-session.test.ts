@@ -148,3 +148,28 @@ test("a postponed subscription whose query no longer fits the server shows the e
   );
   expect(session.nextDeadline).toBeGreaterThan(500);
 });
+
+test("a closing worker does not repeat a failed save while its reports have their request ids", () => {
+  const lowered = { ...limits, requestIdsReserved: 4 };
+  const session = new ClientSession({
+    ...options,
+    protocolVersionMax: 3,
+    workMax: 1,
+    savesSession: true,
+    limits: lowered,
+  });
+  const receive = (message: ServerMessage) => session.step({ type: "received", version: 3, message }, 0);
+  session.step({ type: "connect" }, 0);
+  receive({ type: "SessionCreated", sessionId: "s", nonce: 1n, sessionTimeout: 0, members: [] });
+  session.step({ type: "saved" }, 0);
+  const effects = [1, 2, 3].flatMap((callId) => submit(session, callId));
+  expect(effects).toContainEqual(expect.objectContaining({ type: "save" }));
+  session.step({ type: "saveFailed", reason: "the disk is full" }, 0);
+  const payload = new Uint8Array(0);
+  receive({ type: "WorkRequest", workId: 1, attempt: 1, capability: "a", payload, timeout: 9_000, logIndex: 1 });
+  expect(session.step({ type: "close" }, 0)).toContainEqual(
+    expect.objectContaining({ message: expect.objectContaining({ type: "FinishWork" }) }),
+  );
+  expect(session.step({ type: "deadline" }, limits.saveRetryMs)).toEqual([]);
+  expect(session.nextDeadline).toBeGreaterThan(limits.saveRetryMs);
+});
