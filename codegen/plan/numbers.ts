@@ -1,4 +1,5 @@
-import type { NumberStep, Scale } from "../model/model.ts";
+import { baseOf } from "../model/measure.ts";
+import type { NumberStep, Scale, Step, VersionModel } from "../model/model.ts";
 
 /** Whether a number has a variable length. */
 export function isVarint({ coding, longer }: NumberStep): boolean {
@@ -11,6 +12,13 @@ export function isVarint({ coding, longer }: NumberStep): boolean {
  */
 export function reservedSizeOf({ coding, bits }: NumberStep): number {
   return coding === "fixed" ? Math.ceil(bits / 8) : 1;
+}
+
+/** The bytes that are left free for the lengths around a value, before its content begins. */
+export function lengthsBefore(step: Step, version: VersionModel): number {
+  const base = baseOf(step, version);
+  if (base.kind !== "scope") return 0;
+  return (base.extent.kind === "prefix" ? reservedSizeOf(base.extent.number) : 0) + lengthsBefore(base.step, version);
 }
 
 /** The maximum size of a number in bytes. */

@@ -12,13 +12,12 @@ import type {
   Presence,
   ScopeStep,
   Step,
-  VersionModel,
 } from "../../model/model.ts";
 import { paddedMessages } from "../../model/nested-padding.ts";
 import { isCheck, type Surroundings, type ValueOperation } from "../../plan/encoder-operations.ts";
 import { scalarSize, type WireValue } from "../../plan/fields.ts";
 import { deciderName, inheritedBy } from "../../plan/inherited.ts";
-import { flagAsInteger, isVarint, reservedSizeOf } from "../../plan/numbers.ts";
+import { flagAsInteger, isVarint, lengthsBefore, reservedSizeOf } from "../../plan/numbers.ts";
 import { planValue, withOnly } from "../../plan/plan-encoder.ts";
 import { planScale } from "../../plan/scales.ts";
 import { enumNameOf } from "../../plan/type-names.ts";
@@ -466,11 +465,4 @@ export function trimmedText(whole: string, step: ScopeStep): string {
 /** A literal for bytes of the schema. */
 export function constantChunk(bytes: Uint8Array): Chunk {
   return { text: bytesLiteral(bytes), code: `${bytes.length}s`, size: bytes.length };
-}
-
-/** The bytes that are left free for the lengths around a value, before its content begins. */
-function lengthsBefore(step: Step, version: VersionModel): number {
-  const base = baseOf(step, version);
-  if (base.kind !== "scope") return 0;
-  return (base.extent.kind === "prefix" ? reservedSizeOf(base.extent.number) : 0) + lengthsBefore(base.step, version);
 }

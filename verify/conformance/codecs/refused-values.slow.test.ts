@@ -3,22 +3,17 @@ import { rightBytes } from "../../../test/support/right-bytes.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { completed } from "../../../test/support/short-schema.ts";
 import { Examined } from "../random-schemas/examined.ts";
-import { lacks } from "./language.ts";
 import { runCodecs } from "./run-codecs.ts";
 import { checkedSchema } from "./schemas.ts";
 
-test.skipIf(lacks("python3", "--version"))(
-  "Python refuses the value of another case at the byte that TypeScript names",
-  async () => {
-    const schema = {
-      ...checkedSchema("verify/conformance/codecs/chosen-null.yaml", 30),
-      messages: [0, 64, 128].map((kind) => ({ type: "Wrapped", kind, one: 7 })),
-    };
-    const outcomes = await runCodecs((name) => name === "Python", [schema], anySeed());
-    expect(outcomes.map(({ name }) => name)).toContain("Python");
-    expect(outcomes.flatMap(({ failures }) => failures)).toEqual([]);
-  },
-);
+test("all languages refuse the value of another case at the byte that TypeScript names", async () => {
+  const valid = ["Several", "Wrapped"].map((type) => ({ type, kind: 255, one: 7 }));
+  const messages = [...valid, ...[0, 64, 128].map((kind) => ({ type: "Wrapped", kind, one: 7 }))];
+  const schema = { ...checkedSchema("verify/conformance/codecs/chosen-null.yaml", 0), messages };
+  const outcomes = await runCodecs(() => true, [schema], anySeed());
+  for (const { name, failures, unwritable } of outcomes.filter(({ isSkipped }) => !isSkipped))
+    expect.soft({ failures, unwritable }, name).toEqual({ failures: [], unwritable: { passed: 3, all: 3 } });
+});
 
 test("all languages take only the codes of CoAP that their decoders give", async () => {
   const message = { type: "Message", messageType: "Reset", messageId: 1, token: new Uint8Array(), options: [] };

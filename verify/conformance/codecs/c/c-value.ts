@@ -9,6 +9,7 @@ import { messagesOf } from "../../../../codegen/plan/frame-parts.ts";
 import { framedMessage } from "../../../../codegen/plan/framed-messages.ts";
 import type { Shape } from "../../../../codegen/plan/shapes.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
+import { caseHolding } from "../misplaced.ts";
 import { type OwnType, ownType } from "./own-types.ts";
 
 /**
@@ -108,8 +109,9 @@ export class CValues {
       );
     }
     if (base.kind === "choice" && base.by.kind === "part") {
-      const chosen = chosenBy(base, deciding(base.by, known.get(base.by.part), this.#all));
-      if (chosen === undefined) throw new Error("no case fits");
+      const wanted = chosenBy(base, deciding(base.by, known.get(base.by.part), this.#all));
+      if (wanted === undefined) throw new Error("no case fits");
+      const chosen = caseHolding(value, base, wanted, this.#all);
       const own = shapes.of(chosen, this.#family);
       if (shape.kind !== "chosen" || this.#types.key(own) === this.#types.key(shape))
         return this.#value(value, shape, chosen, known);

@@ -12,6 +12,7 @@ import { framedMessage } from "../../../../codegen/plan/framed-messages.ts";
 import { shapesOf } from "../../../../codegen/plan/shapes.ts";
 import { tagOf } from "../../../../codegen/plan/tags.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
+import { caseHolding } from "../misplaced.ts";
 
 /** A value as check.go reads it. Numbers are texts, bytes hexadecimal, and a value of an interface says its type. */
 export type GoValue = null | boolean | string | readonly GoValue[] | { readonly [name: string]: GoValue };
@@ -95,7 +96,9 @@ export class GoValues {
       // A spoiled message can have a number where its case wants a text or a slice. As a text it could be valid, so it keeps its type.
       const isMisplaced = typeof value === "number" && ["bytes", "list"].includes(contentOf(chosen, all).kind);
       const steps = [...base.cases.map((one) => one.step), base.otherwise ?? chosen];
-      const own = (isMisplaced && steps.find((one) => baseOf(one, all).kind === "number")) || chosen;
+      const own =
+        (isMisplaced && steps.find((one) => baseOf(one, all).kind === "number")) ||
+        caseHolding(value, base, chosen, all);
       const inner = this.#value(value, own, known);
       return typeOf(step, family) === "any" ? this.#typed(typeOf(own, family), inner) : inner;
     }

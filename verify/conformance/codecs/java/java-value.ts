@@ -21,6 +21,7 @@ import { messagesOf } from "../../../../codegen/plan/frame-parts.ts";
 import { framedMessage } from "../../../../codegen/plan/framed-messages.ts";
 import { integerShape, nullOf, shapesOf } from "../../../../codegen/plan/shapes.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
+import { caseHolding } from "../misplaced.ts";
 
 /** A value as ValueBuilder.java reads it: an object whose key says its kind. `typed` has the class of a value in an interface. */
 type JavaValue = Readonly<Record<string, unknown>>;
@@ -89,8 +90,9 @@ export class JavaValues {
   #chosen(value: Value, choice: ChoiceStep, by: Decider, outer: Outer): JavaValue {
     const chosen = chosenBy(choice, deciding(by, outer.get(by.part), this.#all));
     if (chosen === undefined) throw new Error("no case fits");
-    const typed = this.#types.boxed(this.#types.shapes.of(chosen, this.#family));
-    return { typed, value: this.#value(value, chosen, outer) };
+    const own = caseHolding(value, choice, chosen, this.#all);
+    const typed = this.#types.boxed(this.#types.shapes.of(own, this.#family));
+    return { typed, value: this.#value(value, own, outer) };
   }
 }
 

@@ -9,6 +9,7 @@ import { messagesOf } from "../../../../codegen/plan/frame-parts.ts";
 import { framedMessage } from "../../../../codegen/plan/framed-messages.ts";
 import { nullOf } from "../../../../codegen/plan/shapes.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
+import { caseHolding } from "../misplaced.ts";
 
 /** A value as values.rs reads it. `Some` is a list of one, and a variant is an object with its name as the only key. */
 type RustValue = null | boolean | string | readonly RustValue[] | { readonly [name: string]: RustValue };
@@ -114,7 +115,9 @@ export class RustValues {
       (kind === "number"
         ? base.kind === "bytes"
         : typeof value === "string" && base.kind === "number" && base.names === undefined);
-    const own = isMisplaced ? steps.find((one) => baseOf(one, all).kind === kind) : chosen;
+    const own = isMisplaced
+      ? steps.find((one) => baseOf(one, all).kind === kind)
+      : chosen && caseHolding(value, choice, chosen, all);
     if (own === undefined) throw new Error("no case fits");
     const [type, key] = [this.#typeOf(choice), keyOf(this.#typeOf(own))];
     const inner = this.#value(value, own, outer);
