@@ -56,9 +56,17 @@ export class Searches {
 /** The files of tests that follow `HAWSER_SEED`. */
 function randomTests(): readonly string[] {
   const root = join(import.meta.dirname, "../..");
-  return readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" })
-    .map((name) => `test/${name}`)
-    .filter((file) => file.endsWith(".test.ts") && !isDiskTest(file) && !file.includes("/tmp-"))
+  return testFilesIn(root, "test")
+    .filter((file) => !isDiskTest(file))
     .filter((file) => /\banySeed\(|"fast-check"/.test(readFileSync(join(root, file), "utf8")))
     .sort();
+}
+
+/** Does not enter the scratch folders of tests, which can vanish at any moment. */
+function testFilesIn(root: string, folder: string): readonly string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isDirectory()) return entry.name.startsWith("tmp-") ? [] : testFilesIn(root, path);
+    return path.endsWith(".test.ts") ? [path] : [];
+  });
 }
