@@ -166,14 +166,14 @@ export class ClientSession {
   /** When the next `deadline` event is due, in monotonic milliseconds; `undefined` if none is. */
   get nextDeadline(): number | undefined {
     if (this.#state.name === "over") return undefined;
-    if (this.#state.name === "closing") return earliest(this.#state.at, this.#calls.nextDeadline, undefined);
+    if (this.#state.name === "closing") return earliest(this.#state.at, this.#calls.nextDeadline);
     // A disconnected client keeps its process alive only for calls that wait, and for jobs.
     const ofWork = this.#work?.nextDeadline;
-    if (this.#state.name === "idle") return earliest(this.#calls.nextCallDeadline, ofWork, undefined);
+    if (this.#state.name === "idle") return earliest(this.#calls.nextCallDeadline, ofWork);
     const ofConnection = earliest(stateDeadline(this.#state), this.#search.nextDeadline, this.#watches.nextDeadline);
     // The client saves no token before its session is granted, so until then only the calls' own deadlines count.
     const ofCalls = this.#isGranted ? this.#calls.nextDeadline : this.#calls.nextCallDeadline;
-    return earliest(earliest(ofCalls, ofConnection, ofWork), this.#inbox.nextDeadline, undefined);
+    return earliest(earliest(ofCalls, ofConnection, ofWork), this.#inbox.nextDeadline);
   }
 
   /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
@@ -182,6 +182,7 @@ export class ClientSession {
     this.#now = now;
     this.#handle(event);
     if (this.#work !== undefined) this.#proceed(this.#work);
+    this.#save();
     // The event may have unblocked waiting commands.
     this.#calls.sendCommands(now);
     const state = this.#state;
@@ -289,7 +290,6 @@ export class ClientSession {
   #submit(calls: readonly Call[]): void {
     for (const call of calls) this.#calls.add(call, this.#now);
     this.#shortenBackoff();
-    this.#save();
   }
 
   #ping(settle: (roundTripMs?: number) => void): void {
@@ -298,12 +298,10 @@ export class ClientSession {
     else this.#output.send({ type: "KeepAlive", timestamp: state.keepAlives.ping(this.#now, settle) });
   }
 
-  /** Lets a worker start jobs and report outcomes. Its reports need request ids, like commands. */
+  /** Lets a worker start jobs and report outcomes. */
   #proceed(work: ClientJobs): void {
-    const { size } = this.#calls;
     const state = this.#state;
     work.proceed(this.#now, state.name === "connected" || (state.name === "closing" && state.isReporting));
-    if (this.#calls.size > size) this.#save();
     if (work.isDrained) this.#close();
   }
 
@@ -320,7 +318,7 @@ export class ClientSession {
    */
   #save(): void {
     const sessionId = this.#sessionId;
-    if (sessionId === undefined || !this.#isGranted || this.#state.name === "over") return;
+    if (sessionId === undefined || !this.#isGranted) return;
     const { protocolVersionMax } = this.#resumed ?? this.#options;
     this.#calls.save(sessionId, protocolVersionMax, this.#sessionTimeoutMs, this.#seen, this.#now);
   }
@@ -329,7 +327,6 @@ export class ClientSession {
     if (this.#state.name === "over") return;
     if (event.type === "saved") this.#calls.saved(this.#now);
     else this.#calls.notSaved(event.reason, this.#now);
-    this.#save();
   }
 
   /** `reason`: why the client gives up by itself. */
@@ -615,7 +612,6 @@ export class ClientSession {
     this.#inbox.connected();
     this.#calls.sendAll(this.#now);
     this.#watches.connected(version);
-    this.#save();
   }
 
   /** Compares a granted session with what this client needs, and notes the server's schema. Returns why it cannot be used. */
@@ -805,12 +801,10 @@ export class ClientSession {
     this.#calls.deadline(this.#now);
     const state = this.#state;
     if (state.name === "closing" && state.at <= this.#now) this.#finishClosing();
-    else if (state.name === "closing") this.#save();
     if (state.name === "closing" || state.name === "over") return;
     this.#inbox.deadline(this.#now);
     this.#watches.deadline(this.#now);
     this.#work?.deadline(this.#now);
-    this.#save();
     // A keep-alive tells a slow leader, which answers it, from a dead one.
     const wantsProbe = this.#search.deadline(this.#now, this.#calls.payloadBytes);
     if (wantsProbe && state.name === "connected") {

@@ -59,11 +59,7 @@ export function stateDeadline(state: ClientState): number | undefined {
  * The earliest of up to three instants; `undefined` if there is none. The parameters are fixed in number because every
  * step calls this function.
  */
-export function earliest(
-  one: number | undefined,
-  two: number | undefined,
-  three: number | undefined,
-): number | undefined {
+export function earliest(one: number | undefined, two: number | undefined, three?: number): number | undefined {
   let first = one;
   if (first === undefined || (two !== undefined && two < first)) first = two;
   if (first === undefined || (three !== undefined && three < first)) first = three;

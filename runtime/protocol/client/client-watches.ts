@@ -88,7 +88,7 @@ export class ClientWatches {
 
   /** When refused watches are sent again, or a held result times out. */
   get nextDeadline(): number | undefined {
-    return earliest(this.#refused.size === 0 ? undefined : this.#retryAt, this.results.nextDeadline, undefined);
+    return earliest(this.#refused.size === 0 ? undefined : this.#retryAt, this.results.nextDeadline);
   }
 
   /** Handles an event from the application about a watch. */
