@@ -182,7 +182,7 @@ export class ClientSession {
     this.#now = now;
     this.#handle(event);
     if (this.#work !== undefined) this.#proceed(this.#work);
-    this.#save();
+    if (this.#options.savesSession) this.#save();
     // The event may have unblocked waiting commands.
     this.#calls.sendCommands(now);
     const state = this.#state;
