@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { limits } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
@@ -7,7 +7,15 @@ import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-
 import { readNotes } from "../../runtime/protocol/member/member-notes.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
-import { Cluster, checkpointsIn, flipBit, largestFileIn, NAMES, problemsOfServer } from "./cluster.ts";
+import {
+  Cluster,
+  checkpointsIn,
+  flipBit,
+  largestFileIn,
+  NAMES,
+  problemsOfServer,
+  removeLargestFile,
+} from "./cluster.ts";
 
 describeWithEtcd("a cluster with its state on disk", () => {
   const normal = { ...limits };
@@ -232,10 +240,9 @@ describeWithEtcd("a cluster with its state on disk", () => {
   test("a member that lacks a file at its start fetches its state at once", async () => {
     const cluster = await grownCluster();
     await cluster.stop("c");
-    const path = largestFileIn(cluster.directoryOf("c"));
-    rmSync(path);
+    const paths = removeLargestFile(cluster.directoryOf("c"));
     await cluster.start("c");
-    expect(JSON.stringify(cluster.reports.c)).toContain(`${path} is missing`);
+    expect(JSON.stringify(cluster.reports.c)).toMatch(new RegExp(`(${paths.join("|")}) is missing`));
     await cluster.expectRows();
   });
 

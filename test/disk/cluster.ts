@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { connect } from "hawser/client";
 import { type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
@@ -9,6 +9,7 @@ import { expect, onTestFinished } from "vitest";
 import { freePorts } from "../../examples/free-ports.ts";
 import { openEtcdSource } from "../../runtime/engine/inspection/etcd-source.ts";
 import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
+import { indexOfCheckpoint } from "../../runtime/state/files/checkpoint-files.ts";
 import { build, type Club, clubOf, count, runner, schemaOf } from "../support/club.ts";
 import { newPrefix } from "../support/real-etcd.ts";
 import { until } from "../support/until.ts";
@@ -165,6 +166,19 @@ export function largestFileIn(directory: string): string {
     .filter((name) => name.endsWith(".sst"))
     .map((name) => join(checkpoint, name));
   return paths.sort((first, second) => statSync(second).size - statSync(first).size)[0] as string;
+}
+
+/**
+ * Deletes `largestFileIn` from each checkpoint of the newest entry, and returns the paths. A member that stops may leave
+ * two of them, and either may be loaded.
+ */
+export function removeLargestFile(directory: string): readonly string[] {
+  const largest = largestFileIn(directory);
+  const indexOf = (checkpoint: string) => indexOfCheckpoint(basename(checkpoint));
+  const newest = checkpointsIn(directory).filter((checkpoint) => indexOf(checkpoint) === indexOf(dirname(largest)));
+  const paths = newest.map((checkpoint) => join(checkpoint, basename(largest)));
+  for (const path of paths) rmSync(path);
+  return paths;
 }
 
 /** Flips a bit within the rows of a file. A second call repairs the file. */

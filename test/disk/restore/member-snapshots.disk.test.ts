@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -6,7 +6,7 @@ import { type EtcdCluster, startEtcdCluster } from "../../../examples/cluster/et
 import { newDirectory } from "../../support/directories.ts";
 import { describeWithEtcd, newPrefix } from "../../support/real-etcd.ts";
 import { runHawser } from "../../support/run-hawser.ts";
-import { Cluster, checkpointsIn, flipBit, largestFileIn, NAMES } from "../cluster.ts";
+import { Cluster, checkpointsIn, flipBit, NAMES, removeLargestFile } from "../cluster.ts";
 import { contentOf } from "./files.ts";
 
 /** A busy machine prints progress. */
@@ -75,7 +75,7 @@ describeWithEtcd("a member's snapshots", () => {
     expect(await runHawser(["restore", chosen, "--check"])).toMatchObject(succeeded);
 
     const parts = readdirSync(saved).filter((name) => name.endsWith(".parts"));
-    if (stateStorage === "disk") rmSync(largestFileIn(saved));
+    if (stateStorage === "disk") removeLargestFile(saved);
     else for (const name of parts) flipBit(join(saved, name));
     expect(await runHawser(["restore", saved, "--check"])).toMatchObject({
       exitCode: 1,
