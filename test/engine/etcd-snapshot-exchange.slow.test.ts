@@ -1,9 +1,19 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
@@ -136,6 +146,31 @@ test("a broken transfer continues where it stopped, from another holder as well"
   expect(await fetchSnapshot(copy, other, never)).toEqual(file);
   expect(await other.check(file.digest, true)).toBe(true);
 });
+
+// Node 24's `pipeline` throws for a closed response, and then neither closes its source nor listens to its errors.
+test.skipIf(!existsSync("/proc/self/fd"))(
+  "a holder closes the file if the member has left before the answer",
+  async () => {
+    const files = await openFiles();
+    const file = await files.write(storeId, 7, each(someChunks(9)));
+    const { copy, exchange } = await holding(files, file);
+    const lend = files.lend.bind(files);
+    let answered: Promise<unknown> | undefined;
+    files.lend = (digest, use) => {
+      const lent = exchange
+        .close()
+        .then(() => delay(20))
+        .then(() => lend(digest, use));
+      answered = rejectionOf(lent);
+      return lent;
+    };
+    await rejectionOf(fetchSnapshot(copy, await openFiles(), never));
+    expect(await answered).toBeInstanceOf(Error);
+    // A stream opens its file in a later turn.
+    await delay(50);
+    expect(openPaths()).not.toContain(files.partsPath(file.digest));
+  },
+);
 
 describe("a disk that fails", () => {
   /** The parts and the manifest are opened, written and flushed; then the directory is opened and flushed. */
@@ -347,6 +382,11 @@ function newIdentity(): { readonly cert: Buffer; readonly key: Buffer } {
 function replace(path: string, content: Uint8Array): void {
   writeFileSync(`${path}~`, content);
   renameSync(`${path}~`, path);
+}
+
+function openPaths(): readonly string[] {
+  const links = readdirSync("/proc/self/fd").map((descriptor) => `/proc/self/fd/${descriptor}`);
+  return links.filter((link) => existsSync(link)).map((link) => readlinkSync(link));
 }
 
 function namesIn(directory: string): readonly string[] {

@@ -1,6 +1,5 @@
 import { randomBytes, timingSafeEqual, X509Certificate } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { readFile, stat } from "node:fs/promises";
+import { open, readFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
@@ -140,13 +139,16 @@ async function sendRows(
 }
 
 async function sendFile(response: ServerResponse, path: string, start: number): Promise<void> {
-  const { size } = await stat(path);
+  // `pipeline` throws if the response is closed, and abandons its source. A stream that opens the file itself would then
+  // keep it open, or end the process if the file was just deleted.
+  await using file = await open(path);
+  const { size } = await file.stat();
   if (start >= size) {
     response.writeHead(416).end();
     return;
   }
   response.writeHead(206, { "content-range": `bytes ${start}-${size - 1}/${size}`, "content-length": size - start });
-  await pipeline(createReadStream(path, { start }), response);
+  await pipeline(file.createReadStream({ start }), response);
 }
 
 /** Keeps a request alive as long as the check of a file makes progress, and ends the check when nobody waits for it. */
