@@ -421,7 +421,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
 
   /**
    * Ends the session and releases every resource. Calls that still wait fail with `ERR_CLOSED`. Resolves when the
-   * cluster has confirmed the end, or after `limits.closeTimeoutMs`. You may call it twice.
+   * cluster has confirmed the end or `limits.closeTimeoutMs` has passed, and the connection is closed. You may call it twice.
    */
   close(): Promise<void> {
     this.#options.closing?.();
