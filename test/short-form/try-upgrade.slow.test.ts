@@ -1,10 +1,10 @@
 /** `--try-upgrade` as a team runs it: on the service's own program, with the settings of production. */
 import { execFile } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { createReadStream, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { connect } from "hawser/client";
-import { startServer } from "hawser/server";
+import { startServer, verifyBackup } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { service } from "hawser/service";
 import { expect, onTestFinished, test } from "vitest";
@@ -167,6 +167,7 @@ test("a bad split shows among many good rows, and nothing but the copy is touche
 
 test("a failure has the words of the real start", { timeout: TIMEOUT_MS }, async () => {
   const project = await served();
+  const backup = await verifyBackup(createReadStream(project.path("club.backup")));
   await releaseSplit(project);
   const throwing = `(row) => { if (row.id === 41) throw new Error("three words"); return (${SPLIT})(row); }`;
   const badUp = splitting().replace("Math.round(euros * 100)", "euros * 100");
@@ -180,8 +181,9 @@ test("a failure has the words of the real start", { timeout: TIMEOUT_MS }, async
     const real = await runServer(project, []);
     expect(real).toMatchObject(ending(2, reason));
     expect(tried).toMatchObject({ status: 1 });
-    // The store has the end of a session after the backup.
-    expect(tried.lastLine.replace("entry 43", "entry 44")).toBe(`The upgrade fails: ${real.lastLine}`);
+    // The store has entries after the backup, and their number depends on timing.
+    const asOfBackup = real.lastLine.replace(/(?<=snapshot of entry )\d+/, String(backup.index));
+    expect(tried.lastLine).toBe(`The upgrade fails: ${asOfBackup}`);
     await writeServer(project, handlers, '{ upgrade: "manual" }');
     expect(await attempt(project)).toMatchObject(ending(1, reason));
   }
