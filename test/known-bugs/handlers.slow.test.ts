@@ -1,5 +1,5 @@
 /** Mistakes in handlers, on a server in its own process. */
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
@@ -10,9 +10,8 @@ import { Project } from "../support/short-project.ts";
 import { until } from "../support/until.ts";
 import { knownBug } from "./known-bug.ts";
 
-async function newTill(edition = "edition: 2") {
+async function newTill() {
   const project = await Project.released(`service: till
-${edition}
 caller: { role: string }
 tables: { payments: { fields: { id: id } } }
 commands: { Pay: {}, Leave: { args: { what: string } } }
@@ -30,7 +29,6 @@ queries: { Count: { returns: { count: int } } }
   return {
     launch: (more = {}) => new ServiceProcess(args, { ...settings, ...more }),
     slowDown: () => writeFileSync(slowFile, ""),
-    speedUp: () => rmSync(slowFile),
   };
 }
 
@@ -60,27 +58,9 @@ knownBug("skipped-answer", "the replay of an answered command is slow", async ()
   return () => expect([1, undefined]).toContainEqual(answer?.body?.["count"]);
 });
 
-knownBug("skipped-slow-command", "the server is killed before the command's time is over", async () => {
-  const { launch, slowDown, speedUp } = await newTill();
-  const first = launch();
-  slowDown();
-  const unanswered = call(first, "/commands/Pay");
-  // On a busy machine an earlier line names the call as waiting.
-  await until(() => first.log.some(({ event, cpuMs }) => event === "handlerStuck" && Number(cpuMs) >= 2_000));
-  await first.end("SIGKILL");
-  await unanswered;
-  speedUp();
-  const retry = await call(launch(), "/commands/Pay");
-  return () => expect(retry?.status).toBe(200);
-});
-
-for (const [what, edition] of [
-  ["a timer", "edition: 2"],
-  ["a second promise", "edition: 2"],
-  ["a promise", ""],
-]) {
-  knownBug("late-failure", `${what} fails ${edition ? "with" : "without"} strict`, async () => {
-    const server = (await newTill(edition)).launch();
+for (const what of ["a timer", "a second promise"]) {
+  knownBug("late-failure", `${what} fails`, async () => {
+    const server = (await newTill()).launch();
     await call(server, "/commands/Leave", { what });
     const crash = await crashOf(server);
     return () => expect(crash).toBeUndefined();

@@ -10,15 +10,15 @@ export type QueryVerdict = "run" | "trial" | "postpone" | "refuse";
  *
  * - A query that a note calls `stuck` is refused. Its member may still finish it and withdraw the note, so at first the query
  *   is only postponed.
- * - A query that was `slow` or `waiting` may just have been in flight at a kill. It gets a trial. Without `strict`, and for
- *   a query that waits, `slow` is all that a first run leaves.
+ * - A query that was `slow` or `waiting` may just have been in flight at a kill. It gets a trial. Below
+ *   the limit of processor time, `slow` is all that a first run leaves.
  * - A query that crashes its process at once leaves no note. So a new leader notes the queries that are `waiting` for it.
  *
  * So the sooner a query stops its process, the more stops it takes to blame it:
  *
  * | When the process stopped, the query                                        | It is refused after |
  * | -------------------------------------------------------------------------- | ------------------- |
- * | was strict, and had used 2 s of processor time or a quarter of the heap    | one stop            |
+ * | had used its limit of processor time, or a quarter of the heap             | one stop            |
  * | had run for 0.2 s                                                          | two stops           |
  * | had only just begun, and reaches each new leader within `RESENDS_MS`       | three stops         |
  *

@@ -17,6 +17,7 @@ export interface CallFacts {
   /** The part of the free heap that the call has taken, from 0 to 1. */
   readonly heapShare: number;
   readonly isNamed: boolean;
+  readonly isSuspected: boolean;
   readonly isBlamed: boolean;
   readonly isInterruptible: boolean;
   /** Whether the process may exit because of this call. */
@@ -26,9 +27,12 @@ export interface CallFacts {
   readonly electionTimeoutMs: number | undefined;
 }
 
-/** `name` logs the call. `blame` also leaves evidence against it, for the next process and the other members. */
+/**
+ * `name` logs the call. `suspect` also records that a call of the log was never answered, so that the next process may blame
+ * it. Only `blame` makes later processes skip or refuse the call, because below its limit a call may just be slow.
+ */
 export type Verdict =
-  | { readonly type: "wait" | "name" | "blame" | "exit" }
+  | { readonly type: "wait" | "name" | "suspect" | "blame" | "exit" }
   | { readonly type: "interrupt"; readonly problem: string };
 
 export function verdictOn(facts: CallFacts): Verdict {
@@ -38,7 +42,8 @@ export function verdictOn(facts: CallFacts): Verdict {
   // An exit follows only after the blame, so that the evidence for the next process is stored first.
   if (facts.isBlamed) return { type: facts.mayExit && cpuMs >= cpuMsMax ? "exit" : "wait" };
   // A loop that allocates would abort the process before its time is up.
-  if (cpuMs >= Math.min(BLAMED_AFTER_CPU_MS, cpuMsMax) || heapShare >= BLAMED_HEAP_SHARE) return { type: "blame" };
+  if (cpuMs >= cpuMsMax || heapShare >= BLAMED_HEAP_SHARE) return { type: "blame" };
+  if (cpuMs >= SUSPECTED_AFTER_CPU_MS && !facts.isSuspected) return { type: "suspect" };
   return { type: !facts.isNamed && awakeMs >= NAMED_AFTER_MS ? "name" : "wait" };
 }
 
@@ -52,7 +57,7 @@ function reasonToInterrupt({ cpuMs, cpuMsMax, heapShare, electionTimeoutMs }: Ca
 }
 
 /**
- * Under `strict`, chooses the calls outside of the log that can be interrupted. That costs about as much as a short query, so a busy
+ * Chooses the calls outside of the log that can be interrupted. That costs about as much as a short query, so a busy
  * handler is left out until there is a reason to suspect it.
  */
 export class InterruptionPolicy {
@@ -78,7 +83,7 @@ export class InterruptionPolicy {
 
 /** When a call is named although it hardly uses the processor. */
 export const NAMED_AFTER_MS = 5_000;
-const BLAMED_AFTER_CPU_MS = 2_000;
+const SUSPECTED_AFTER_CPU_MS = 2_000;
 const BLAMED_HEAP_SHARE = 0.25;
 /** Garbage does not reach this, because V8 collects it before half of the free heap is taken. */
 const INTERRUPTED_HEAP_SHARE = 0.6;

@@ -7,7 +7,7 @@ import { newWatchedMember } from "../../support/watched-member.ts";
 function call(cpuMsMax: number, run: () => unknown, onInterruption = () => {}): unknown {
   const thread = watchdogThread();
   const place = { member: newWatchedMember({ cpuMsMax }), handler: 0, index: 0, id: 0, epoch: 0 };
-  const flags = { isStrict: true, isDryRun: false, isReplaying: false, isInterruptible: true, isInQuery: false };
+  const flags = { isDryRun: false, isReplaying: false, isInterruptible: true, isInQuery: false };
   const owner = {
     interrupted({ problem }: { readonly problem?: string }) {
       onInterruption();

@@ -20,7 +20,7 @@ const inputs: Readonly<Record<string, object>> = {
 test.each(kinds.filter(({ isLogged }) => isLogged))("$path is named, and the next start skips it", async (kind) => {
   const { path } = kind;
   const stage = new Stage();
-  const member = await stage.startSingle({ isStrict: true });
+  const member = await stage.startSingle();
   const host = await stage.host();
   await member.snapshot();
   stage.setFault({ path, isLogged: true });
@@ -49,7 +49,7 @@ test.each(kinds.filter(({ path, isLogged }) => !isLogged || runsOutsideToo.inclu
   "outside of the log, $path fails alone",
   async ({ path, cause }) => {
     const stage = new Stage();
-    const member = await stage.startSingle({ isStrict: true });
+    const member = await stage.startSingle();
     const host = await stage.host();
     stage.setFault({ path, isLogged: false });
     const answer = await cause(host).catch(String);
@@ -63,7 +63,7 @@ test.each(kinds.filter(({ path, isLogged }) => !isLogged || runsOutsideToo.inclu
 
 test("before a request is admitted, caller fails alone", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle({ isStrict: true });
+  const member = await stage.startSingle();
   stage.setFault({ path: "caller", isLogged: false });
   expect(await member.run("first")).not.toMatchObject({ status: 200 });
   stage.setFault(undefined);

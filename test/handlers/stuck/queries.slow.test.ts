@@ -12,18 +12,17 @@ const REFUSAL = "queries.Ask did not end with these arguments";
 const options = { heapMiB: 256, settings: { handlerCpuMsMax: 5_000 } };
 
 describe("one server", () => {
-  const start = async (isStrict = false) => {
+  const start = async () => {
     const stage = new Stage();
-    return { stage, member: await stage.startSingle({ ...options, isStrict }) };
+    return { stage, member: await stage.startSingle(options) };
   };
 
   test.each([
-    { behaviour: "fillsOneArray", call: "query", isStrict: true, stops: 1 },
-    { behaviour: "fillsOneArray", call: "watch", isStrict: true, stops: 1 },
-    { behaviour: "fillsOneArray", call: "watch", isStrict: false, stops: 2 },
-    { behaviour: "crashes", call: "query", isStrict: false, stops: 3 },
+    { behaviour: "fillsOneArray", call: "query", stops: 1 },
+    { behaviour: "fillsOneArray", call: "watch", stops: 1 },
+    { behaviour: "crashes", call: "query", stops: 3 },
   ] as const)("a $call that $behaviour is refused after $stops stops, until a clean restart", async (given) => {
-    const { stage, member } = await start(given.isStrict);
+    const { stage, member } = await start();
     const client = await stage.connect();
     stage.setFault({ ...QUERY, behaviour: given.behaviour });
     const asked = given.call === "query" ? client.query(ASK) : client.watch(ASK)[Symbol.asyncIterator]().next();
@@ -38,49 +37,39 @@ describe("one server", () => {
   });
 
   test("a watch whose rule aborts the process is refused", async () => {
-    const { stage } = await start(true);
+    const { stage } = await start();
     const client = await stage.connect();
     stage.setFault({ path: "allow.Ask", isLogged: false, behaviour: "fillsOneArray" });
     expect(await restartsUntilRefused(stage, client.watch(ASK)[Symbol.asyncIterator]().next())).toBe(1);
   });
 
-  test("a query that ran at a kill is answered, however long it takes, and leaves no blame", async () => {
+  test("a query that ran at a kill is answered within its limit, and leaves no blame", async () => {
     const { stage, member } = await start();
     const client = await stage.connect();
     stage.setFault({ ...QUERY, behaviour: "lasts" });
     const answer = client.query(ASK);
     await until(() => existsSync(stage.path("data/query-note")));
-    await member.launch({ handlerCpuMsMax: 300 });
+    await member.launch({ handlerCpuMsMax: 600_000 });
     await member.logged("handlerStuck");
     stage.setFault(undefined);
     expect(await answer).toMatchObject({ text: "done" });
     await member.start();
     expect(await client.query(ASK)).toMatchObject({ type: "AskResult" });
   });
-
-  test("without strict, a rule that has stopped the last process outside of a query is interrupted", async () => {
-    const stage = new Stage();
-    const member = await stage.startSingle();
-    stage.setFault({ path: "caller", isLogged: false });
-    void member.run("first");
-    await until(() => existsSync(stage.path("data/query-note")));
-    await member.start();
-    expect((await member.run("first"))?.status).toBeGreaterThan(399);
-  });
 });
 
 describeWithEtcd("three members", () => {
-  const start = async (isStrict = false) => {
+  const start = async () => {
     const stage = new Stage();
-    await stage.startCluster(await startLoneEtcd(undefined), { ...options, isStrict });
+    await stage.startCluster(await startLoneEtcd(undefined), options);
     return { stage, client: await stage.connect({ sessionTimeoutMs: 30_000 }) };
   };
 
   test.each([
-    { behaviour: "fillsOneArray", isStrict: true, stops: 1 },
-    { behaviour: "waitsNatively", isStrict: false, stops: 2 },
-  ] as const)("a query that $behaviour stops $stops leaders", async ({ behaviour, isStrict, stops }) => {
-    const { stage, client } = await start(isStrict);
+    { behaviour: "fillsOneArray", stops: 1 },
+    { behaviour: "waitsNatively", stops: 2 },
+  ] as const)("a query that $behaviour stops $stops leaders", async ({ behaviour, stops }) => {
+    const { stage, client } = await start();
     stage.setFault({ ...QUERY, behaviour });
     await expect(client.query(ASK)).rejects.toThrow(REFUSAL);
     await expect(client.watch(ASK)[Symbol.asyncIterator]().next()).rejects.toThrow(REFUSAL);
@@ -90,7 +79,7 @@ describeWithEtcd("three members", () => {
   });
 
   test("a caller who tries each member over HTTP stops one of them", async () => {
-    const { stage } = await start(true);
+    const { stage } = await start();
     for (const member of stage.members) expect(await askOverHttp(member)).toContain("AskResult");
     stage.setFault({ ...QUERY, behaviour: "fillsOneArray" });
     const [follower, ...others] = stage.members.toReversed() as [Member, ...Member[]];

@@ -10,7 +10,7 @@ import { built, Probe, type ProbeContext } from "../probe.ts";
 import type { ChildOptions, Fault } from "./stage.ts";
 
 const options: ChildOptions = JSON.parse(process.argv[2] as string);
-const { faultFile, isStrict, isEmbedded, isDebugged, hasBusyThread, lacksProc, settings } = options;
+const { faultFile, isEmbedded, isDebugged, hasBusyThread, lacksProc, settings } = options;
 const readFault = (): Partial<Fault> => JSON.parse(readFileSync(faultFile, "utf8"));
 
 const behaviours = {
@@ -43,7 +43,7 @@ const behaviours = {
   waitsNatively: () => spawnSync("cat", { stdio: ["inherit", "ignore", "ignore"] }).status,
 };
 
-const probe = new Probe(isStrict ? 1 : undefined);
+const probe = new Probe();
 const stateMachine = probe.service();
 migratorOf(stateMachine)?.watchCalls({
   began(_, context) {

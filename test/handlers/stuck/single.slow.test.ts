@@ -8,9 +8,9 @@ import { COMMAND, HANDLER_LINE, QUERY, refusalIn, Stage } from "./stage.ts";
 const fill = (from: number) => ({ type: "Fill", from, count: 1, text: "" });
 const marksIn = (stage: Stage) => readdirSync(stage.path("data")).filter((name) => name.startsWith("call-"));
 
-test("in format 3, a key stays refused over restarts and restores, until the operator clears it", async () => {
+test("a key stays refused over restarts and restores, until the operator clears it", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle({ settings: { logFormatMax: 3, backupTo: stage.path("archive") } });
+  const member = await stage.startSingle({ isEmbedded: true, settings: { backupTo: stage.path("archive") } });
   const first = await member.run("first");
   // The next process starts from a snapshot, and so does its archive. In a replay the fault would hit this call too.
   await member.stop();
@@ -20,8 +20,6 @@ test("in format 3, a key stays refused over restarts and restores, until the ope
   );
   stage.setFault(COMMAND);
   void member.run("endless");
-  expect((await member.logged("handlerStuck")).msg).toContain("kill -9. The next start runs this call again");
-  await member.launch();
   const { index, msg } = await member.logged("handlerStuck");
   expect(msg).toContain("end the process with kill -9. The next start skips this call");
   for (let starts = 0; starts < 3; starts++) {
@@ -57,7 +55,7 @@ test("in format 3, a key stays refused over restarts and restores, until the ope
 
 test("of several commands in a batch, only the endless ones are skipped", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle({ isStrict: true });
+  const member = await stage.startSingle();
   const client = await stage.connect();
   stage.setFault(COMMAND);
   const commands = [fill(1), { type: "Run" }, fill(2), { type: "Run" }, fill(3)];
@@ -71,25 +69,22 @@ test("of several commands in a batch, only the endless ones are skipped", async 
   expect(await stage.list("skipped")).toHaveLength(2);
 });
 
-test.each([{ isStrict: false }, { isStrict: true, isEmbedded: true }])(
-  "with %o, a slow call is named but not ended, and is not skipped once it was answered",
-  async (options) => {
-    const stage = new Stage();
-    const member = await stage.startSingle(options);
-    stage.setFault({ ...COMMAND, behaviour: "lasts" });
-    const answer = member.run("slow");
-    await member.logged("handlerStuck");
-    expect(marksIn(stage)).toHaveLength(1);
-    await delay(1_000);
-    stage.setFault(undefined);
-    expect(await answer).toMatchObject({ status: 200, body: { text: "done" } });
-    expect(marksIn(stage)).toEqual([]);
-  },
-);
+test("in an own program, a call beyond its limit is not ended, and is not skipped once it was answered", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ isEmbedded: true });
+  stage.setFault({ ...COMMAND, behaviour: "lasts" });
+  const answer = member.run("slow");
+  await member.logged("handlerStuck");
+  expect(marksIn(stage)).toHaveLength(1);
+  await delay(1_000);
+  stage.setFault(undefined);
+  expect(await answer).toMatchObject({ status: 200, body: { text: "done" } });
+  expect(marksIn(stage)).toEqual([]);
+});
 
 test("new code that loops in an answered command cannot skip it", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle({ isStrict: true });
+  const member = await stage.startSingle();
   const answer = await member.run("answered");
   await stage.connect();
   stage.setFault(COMMAND);
@@ -105,7 +100,7 @@ test("new code that loops in an answered command cannot skip it", async () => {
 
 test("a copy of the store does not trust the mark, and starts with the printed setting", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle({ isStrict: true });
+  const member = await stage.startSingle();
   stage.setFault(COMMAND);
   await member.run("endless");
   const data = stage.path("copy");
@@ -118,29 +113,22 @@ test("a copy of the store does not trust the mark, and starts with the printed s
   expect(await member.run("endless")).toMatchObject(refusalIn(index));
 });
 
-test.each([true, false])(
-  "with strict %s, a loop that fills the heap is named before the process aborts",
-  async (isStrict) => {
-    const stage = new Stage();
-    const member = await stage.startSingle({ isStrict, heapMiB: 256, settings: { handlerCpuMsMax: 60_000 } });
-    stage.setFault({ ...COMMAND, behaviour: "allocates" });
-    void member.run("endless");
-    await member.child.ended();
-    const [{ index }] = member.events("handlerStuck");
-    if (!isStrict) {
-      await member.launch();
-      await member.child.ended();
-    }
-    await member.start();
-    expect(await member.run("endless")).toMatchObject(refusalIn(index));
-  },
-);
+test("a loop that fills the heap is named before the process aborts", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ heapMiB: 256, settings: { handlerCpuMsMax: 60_000 } });
+  stage.setFault({ ...COMMAND, behaviour: "allocates" });
+  void member.run("endless");
+  await member.child.ended();
+  const [{ index }] = member.events("handlerStuck");
+  await member.start();
+  expect(await member.run("endless")).toMatchObject(refusalIn(index));
+});
 
 test.each(["pause", "debugger"])("a %s is not taken for a loop", async (cause) => {
   const stage = new Stage();
   const isDebugged = cause === "debugger";
   const settings = { handlerCpuMsMax: isDebugged ? 300 : 2_000 };
-  const member = await stage.startSingle({ isStrict: true, isDebugged, settings });
+  const member = await stage.startSingle({ isDebugged, settings });
   stage.setFault({ ...COMMAND, behaviour: "lasts" });
   const answer = member.run("slow");
   await member.child.said("began");
@@ -157,7 +145,7 @@ test.each(["pause", "debugger"])("a %s is not taken for a loop", async (cause) =
 
 test.each(["sleeps", "waitsNatively"] as const)("a handler that %s is named", async (behaviour) => {
   const stage = new Stage();
-  const member = await stage.startSingle({ isStrict: true });
+  const member = await stage.startSingle();
   stage.setFault({ ...COMMAND, behaviour });
   void member.run("blocked");
   const { child } = member;
@@ -169,7 +157,7 @@ test.each(["sleeps", "waitsNatively"] as const)("a handler that %s is named", as
 test.each(["loops", "backtracks", "allocates"] as const)("a query or watch that %s fails alone", async (behaviour) => {
   const stage = new Stage();
   const handlerCpuMsMax = behaviour === "allocates" ? 60_000 : 300;
-  const member = await stage.startSingle({ isStrict: true, heapMiB: 256, settings: { handlerCpuMsMax } });
+  const member = await stage.startSingle({ heapMiB: 256, settings: { handlerCpuMsMax } });
   const client = await stage.connect();
   stage.setFault({ ...QUERY, behaviour });
   await expect(client.query({ type: "Ask" })).rejects.toThrow("queries.Ask did not end");
@@ -183,7 +171,7 @@ test.each(["loops", "backtracks", "allocates"] as const)("a query or watch that 
 
 test("no interruption is lost while the heap is so small that the probe measures it", async () => {
   const stage = new Stage();
-  await stage.startSingle({ isStrict: true, heapMiB: 192, settings: { handlerCpuMsMax: 10 } });
+  await stage.startSingle({ heapMiB: 192, settings: { handlerCpuMsMax: 10 } });
   const client = await stage.connect();
   stage.setFault({ ...QUERY, behaviour: "loops" });
   for (let count = 0; count < 200; count++)
@@ -192,7 +180,7 @@ test("no interruption is lost while the heap is so small that the probe measures
 
 test("a query that fills a heap which is hardly larger than its young generation fails alone", async () => {
   const stage = new Stage();
-  await stage.startSingle({ isStrict: true, heapMiB: 192, settings: { handlerCpuMsMax: 60_000 } });
+  await stage.startSingle({ heapMiB: 192, settings: { handlerCpuMsMax: 60_000 } });
   const client = await stage.connect();
   stage.setFault({ ...QUERY, behaviour: "allocates" });
   await expect(client.query({ type: "Ask" })).rejects.toThrow("most of the free heap");
@@ -200,23 +188,10 @@ test("a query that fills a heap which is hardly larger than its young generation
 
 test("the garbage of an interrupted query does not hide the growth of the next one", async () => {
   const stage = new Stage();
-  await stage.startSingle({ isStrict: true, heapMiB: 256, settings: { handlerCpuMsMax: 60_000 } });
+  await stage.startSingle({ heapMiB: 256, settings: { handlerCpuMsMax: 60_000 } });
   const client = await stage.connect();
   for (const behaviour of ["allocates", "growsOneArray"] as const) {
     stage.setFault({ ...QUERY, behaviour });
     await expect(client.query({ type: "Ask" })).rejects.toThrow("most of the free heap");
   }
-});
-
-test("without strict, a query that its client resends stops only one more process", async () => {
-  const stage = new Stage();
-  const member = await stage.startSingle();
-  const client = await stage.connect();
-  stage.setFault(QUERY);
-  const outcome = client.query({ type: "Ask" }).catch(String);
-  expect(await member.logged("handlerStuck")).toMatchObject({ handler: "queries.Ask" });
-  await member.launch();
-  await member.logged("handlerStuck");
-  await member.start();
-  expect(await outcome).toContain("queries.Ask did not end");
 });

@@ -6,9 +6,11 @@ import { describeWithEtcd } from "../../support/real-etcd.ts";
 import { until } from "../../support/until.ts";
 import { COMMAND, QUERY, Stage } from "./stage.ts";
 
-test("a strict command that waits beside a busy thread is only named, and runs again after a kill", async () => {
+const PATIENT = { settings: { handlerCpuMsMax: 600_000 } };
+
+test("a command that waits beside a busy thread is only named, and runs again after a kill", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle({ isStrict: true, hasBusyThread: true });
+  const member = await stage.startSingle({ hasBusyThread: true });
   stage.setFault({ ...COMMAND, behaviour: "waitsInSteps" });
   void member.run("slow");
   const { msg, cpuMs } = await member.logged("handlerStuck");
@@ -24,9 +26,9 @@ test("a strict command that waits beside a busy thread is only named, and runs a
   expect(await member.run("slow")).toMatchObject({ status: 200, body: { text: "done" } });
 });
 
-test("a strict query that waits beside a busy thread is not interrupted, nor refused after a kill", async () => {
+test("a query that waits beside a busy thread is not interrupted, nor refused after a kill", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle({ isStrict: true, hasBusyThread: true });
+  const member = await stage.startSingle({ hasBusyThread: true });
   const client = await stage.connect();
   stage.setFault({ ...QUERY, behaviour: "waitsInSteps" });
   const answer = client.query({ type: "Ask" });
@@ -37,9 +39,9 @@ test("a strict query that waits beside a busy thread is not interrupted, nor ref
   expect(await answer).toMatchObject({ type: "AskResult" });
 });
 
-test("without strict, a command that has computed for long runs again after a kill", async () => {
+test("a command that is killed before its limit runs again", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle();
+  const member = await stage.startSingle(PATIENT);
   stage.setFault({ ...COMMAND, behaviour: "lasts" });
   void member.run("slow");
   await member.logged("handlerStuck");
@@ -51,9 +53,21 @@ test("without strict, a command that has computed for long runs again after a ki
   expect(await stage.hawser("status")).toMatchObject({ exitCode: 0 });
 });
 
-test("without strict, the printed setting skips a command after one stop", async () => {
+test("a command that is killed before its limit is skipped once it reaches that limit in the replay", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle();
+  const member = await stage.startSingle(PATIENT);
+  stage.setFault(COMMAND);
+  void member.run("endless");
+  await member.logged("handlerStuck");
+  await member.launch({ handlerCpuMsMax: 300 });
+  expect(await member.child.ended()).toMatchObject({ signal: "SIGKILL" });
+  await member.start();
+  expect(await member.run("endless")).toMatchObject({ status: 500 });
+});
+
+test("the printed setting skips a command after one stop", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle(PATIENT);
   stage.setFault(COMMAND);
   void member.run("endless");
   const { skipCalls } = await member.logged("handlerStuck");
@@ -61,9 +75,9 @@ test("without strict, the printed setting skips a command after one stop", async
   expect(await member.run("endless")).toMatchObject({ status: 500 });
 });
 
-test("without strict, a query that has computed for long is answered after a kill", async () => {
+test("a query that is killed before its limit is answered", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle();
+  const member = await stage.startSingle(PATIENT);
   const client = await stage.connect();
   stage.setFault({ ...QUERY, behaviour: "lasts" });
   const answer = client.query({ type: "Ask" });
@@ -76,7 +90,7 @@ test("without strict, a query that has computed for long is answered after a kil
 
 test("without /proc, a loop is stopped only if Node tells the time of a thread", async () => {
   const stage = new Stage();
-  const member = await stage.startSingle({ isStrict: true, lacksProc: true });
+  const member = await stage.startSingle({ lacksProc: true });
   stage.setFault(COMMAND);
   void member.run("endless");
   const { msg } = await member.logged("handlerStuck");
@@ -85,10 +99,9 @@ test("without /proc, a loop is stopped only if Node tells the time of a thread",
 });
 
 describeWithEtcd("in a cluster", () => {
-  test("a strict query that waits for most of the election timeout is answered", async () => {
+  test("a query that waits for most of the election timeout is answered", async () => {
     const stage = new Stage();
     await stage.startCluster(await startLoneEtcd(undefined), {
-      isStrict: true,
       settings: { electionTimeoutMs: 3_000 },
     });
     const client = await stage.connect();

@@ -29,7 +29,6 @@ export interface Fault {
 
 export interface ChildOptions {
   readonly faultFile: string;
-  readonly isStrict?: boolean;
   readonly isEmbedded?: boolean;
   readonly isDebugged?: boolean;
   readonly hasBusyThread?: boolean;
