@@ -32,7 +32,10 @@ export interface TableStorage {
   /** Leaves the state machine's own tables as they are. */
   readonly loadTables: LoadTables;
   /** The state machine's snapshot without its rows, and their summary. */
-  withoutRows(version: number): { readonly chunks: readonly Uint8Array[]; readonly summary: TablesSummary };
+  withoutRows(
+    version: number,
+    logFormat: number,
+  ): { readonly chunks: readonly Uint8Array[]; readonly summary: TablesSummary };
 }
 
 /** `undefined` unless `service()` has made the state machine. */

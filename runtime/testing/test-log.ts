@@ -232,7 +232,7 @@ export class TestLog {
     while (this.#jobs?.hasChoice) await this.#commit([]);
   }
 
-  /** Runs the batches of a migration until it ends or stalls. Without system tables the clock stays, and `advance` runs them. */
+  /** Runs the batches of a migration until it ends or stalls. */
   async #migrate(): Promise<Outcome> {
     const { replicated, stateMachine } = this.member;
     const system = migratorOf(stateMachine)?.system;

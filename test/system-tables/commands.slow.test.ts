@@ -107,17 +107,12 @@ describe("hawser rows", () => {
     expect(await hawser("rows", cut, "users")).toMatchObject({ exitCode: 2, stdout: "" });
   });
 
-  test("reads a running service without system tables, and says what the rest needs", async () => {
-    const plain = await build(schemaOf(1, 0));
-    const own = { work: { Mail: { done() {}, failed() {} } } };
-    const club = await serve(plain, own);
+  test("reads and changes a service whose schema lacks systemTables, and reads its backup", async () => {
+    const club = await serve(await build(schemaOf(1, 0)));
     await club.run(({ tables }) => tables.users.put({ id: 1, mail: "a" }));
-    expect(await listed("rows", club.url, "users")).toEqual([{ id: 1, mail: "a" }]);
-    expect((await hawser("rows", club.url, "users", "1", "--delete")).stderr).toContain("has systemTables");
-    expect((await hawser("rows", await backupOf(club))).stderr).toContain("has no catalog");
-    const { catalog: _, ...definition } = plain.definition;
-    const old = await serve({ ...plain, definition }, own);
-    expect((await hawser("rows", old.url, "users")).stderr).toContain("run hawser generate");
+    expect(await listed("rows", await backupOf(club), "users")).toEqual([{ id: 1, mail: "a" }]);
+    expect(await hawser("rows", club.url, "users", "1", "--delete")).toMatchObject({ exitCode: 0 });
+    expect(await listed("rows", club.url, "users")).toEqual([]);
   });
 
   test("exports and imports each type without a change", async () => {

@@ -1,4 +1,4 @@
-import { DuplicateError, type Edits } from "hawser/service";
+import { DuplicateError } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import type { AdminCommand, Inspection, RowOrder } from "../../runtime/protocol/replicated/system-port.ts";
@@ -81,7 +81,7 @@ test("a unique index refuses a second row, and finds the first", async () => {
 test("insert adds a row, and never replaces one", async () => {
   const { run, rows } = await begin(built);
   await run(({ tables: { counts } }) => {
-    const { insert } = counts as typeof counts & Edits<object, [number]>;
+    const { insert } = counts;
     insert(count(1));
     for (const paid of [0, 5])
       expect(() => insert(count(1, { paid }))).toThrow(new DuplicateError("counts", "", ["id"]));

@@ -48,6 +48,6 @@ test("a catalog.ts that somebody wrote stays, and the definition still has its c
   expect(read("catalog.ts")).toBe("// mine\n");
   const { definition } = await import(join(folder, "service.ts"));
   expect(definition.catalog).toEqual((await buildService(schema)).definition.catalog);
-  expect(read("service.ts")).toMatch(/unique: \{\s+byBadge: \[badge: [^\n]+\];\s+\};.+systemTables: true;/s);
+  expect(read("service.ts")).toMatch(/unique: \{\s+byBadge: \[badge: [^\n]+\];\s+\};/s);
   expect(read("REFERENCE.md")).toMatch(/`byBadge`: `badge` \(unique\).+From its version 4 on/s);
 });

@@ -1,4 +1,4 @@
-import type { ShortContext, ShortHandlers } from "hawser/service";
+import type { ServiceContext, ShortHandlers } from "hawser/service";
 import type { Event } from "./events.ts";
 import type { Example } from "./example.ts";
 import type { Notice } from "./generated/notices/messages.ts";
@@ -51,7 +51,7 @@ type Types = Omit<FirstTypes, "migrations" | "serverRequest"> & {
 };
 type Migration<Row> = { before: Row; after: Row; removedTables: Record<never, never> };
 
-export type Context = ShortContext<Types> & {
+export type Context = ServiceContext<Types> & {
   readonly session?: { readonly user?: string | undefined } | undefined;
   readonly caller?: { readonly role: string };
 };

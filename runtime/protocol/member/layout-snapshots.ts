@@ -1,4 +1,4 @@
-import { hasSystemTables, migratorOf } from "../replicated/migrator.ts";
+import { migratorOf } from "../replicated/migrator.ts";
 import type { CommandLayouts } from "../replicated/system-port.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
@@ -35,7 +35,7 @@ export class LayoutSnapshots {
   applied(isFirst: boolean): void {
     const { isLeader, options, procedures, replicated } = this.#member;
     if (this.#isDone || !(isLeader || options.engine.savesOnEveryMember)) return;
-    if (!hasSystemTables(options.stateMachine, replicated.service.version)) return;
+    if (!replicated.hasSystemTables) return;
     const layouts = this.#layouts();
     this.#isDone = true;
     if (layouts === "stored") return;

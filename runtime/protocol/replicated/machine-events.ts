@@ -10,7 +10,7 @@ import { isHook } from "./machine-versions.ts";
 import { hasSystemTables } from "./migrator.ts";
 import type { ApplyContext, SessionEndReason, SessionInfo, StateMachine, WorkContext } from "./state-machine.ts";
 import { entryRefusedError, isProgrammingError } from "./state-machine-report.ts";
-import type { ErrorPlace } from "./system-calls.ts";
+import { type ErrorPlace, systemCallsOf } from "./system-calls.ts";
 
 /**
  * Calls the state machine's event hooks, which is everything except commands. An error that a hook throws is reported and
@@ -101,8 +101,9 @@ export class MachineEvents {
     this.#calls.commit();
   }
 
-  #isHidden({ version }: ApplyContext): boolean {
-    return this.#calls.skipped.isEntryRefused && !hasSystemTables(this.#machine, version);
+  #isHidden(context: ApplyContext): boolean {
+    if (!this.#calls.skipped.isEntryRefused) return false;
+    return !hasSystemTables(this.#machine, context.version, systemCallsOf(context).logFormat());
   }
 
   #storeSkipped(input: SkippedInput): void {

@@ -229,7 +229,7 @@ export class NumberedRequests {
     const { machine, service, attempts } = this.#parts;
     const extension = extensionIn(report);
     // Without system tables there may be members that do not support extensions.
-    if (extension === undefined || !hasSystemTables(machine, service.version)) return false;
+    if (extension === undefined || !hasSystemTables(machine, service.version, service.format)) return false;
     const answer = encodeExtensionMessage(attempts.extend(report, extension), 1);
     this.#digest.result(answer);
     answers.applied(report.requestId, answer);

@@ -64,7 +64,7 @@ export type ErrorPlace = Pick<
   "call" | "event" | "timer" | "workId" | "capability" | "isKept"
 >;
 
-/** The part of a context that only a service with system tables reads. */
+/** The part of a context that only a service reads. */
 export interface WithSystemCalls {
   readonly system: SystemCalls;
   /** Only in `timerFired`. */
@@ -79,7 +79,7 @@ export interface WithSystemCalls {
 
 export function systemCallsOf(context: ApplyContext & Partial<WithSystemCalls>): SystemCalls {
   if (context.system !== undefined) return context.system;
-  throw ownError(new TypeError("a service with systemTables needs the context of a server, or that of hawser/testing"));
+  throw ownError(new TypeError("a service needs the context of a server, or that of hawser/testing"));
 }
 
 /** See `SkippedCalls.isEntryRefused`. A test's own context belongs to no entry. */

@@ -4,7 +4,8 @@ import type { DryRunInput, DryRunStage, VersionDryRun } from "../../protocol/rep
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { existsIn } from "../definition.ts";
-import { changeProblems, rowsLeftIn } from "../system/change-checks.ts";
+import { rowsLeftIn } from "../old-formats/without-system-tables.ts";
+import { changeProblems } from "../system/change-checks.ts";
 import { migrationStepsOf } from "../system/migration-steps.ts";
 import { StepDryRun } from "../system/step-dry-run.ts";
 import type { Database } from "../tables/database.ts";
@@ -94,7 +95,7 @@ class ChangeDryRun implements VersionDryRun {
       return [
         ...ofSteps,
         ...this.#rowProblems(copy, findings, growth, stage),
-        ...(after.system && input.to < after.system.since ? rowsLeftIn(after.system) : []),
+        ...rowsLeftIn(after, context, input.to),
         ...storedMessageProblems(calls.code, kept, stored, queued, { ...change, context }),
         ...keys.problems(kept.nowUnixMs),
       ];

@@ -16,7 +16,7 @@ import { RowChecks } from "./row-checks.ts";
 
 /** What the service itself stores besides its rows. */
 export interface StoredByService {
-  readonly system: SystemTables | undefined;
+  readonly system: SystemTables;
   readonly storedCatalog: StoredCatalog | undefined;
   /** Whether this code is known to read all failed jobs. */
   readonly readsFailedJobs?: boolean;
@@ -49,7 +49,7 @@ export interface StoredMessagesDryRun extends TriedChange {
 /** Checks the jobs of ordered queues, which can be as many as the rows. */
 export function queuedJobChecks(code: ServiceCode, database: Database, change?: TriedChange): RowChecks {
   const { system, storedCatalog } = database;
-  return new RowChecks(database, system ? [system.queued.stored] : [], (table, text) => {
+  return new RowChecks(database, [system.queued.stored], (table, text) => {
     const { workId, piece } = table.decode(text) as SystemRow<"Queued">;
     const finding = jobFinding(code, storedCatalog, change, { family: "work", workId, frame: piece });
     if (finding !== undefined || !change?.isUpgrade || !code.definition.unhandledJobs?.size)
@@ -86,15 +86,15 @@ export function storedMessageProblems(
   }
   queued.report(findings);
   // An operator can only act on the combined job.
-  for (const { line, workId, piece } of system?.jobParts.all() ?? [])
-    check("work", system?.heads.get(line)?.workId ?? workId, piece);
-  const waiting = [...(system?.waiting.all() ?? [])];
+  for (const { line, workId, piece } of system.jobParts.all())
+    check("work", system.heads.get(line)?.workId ?? workId, piece);
+  const waiting = [...system.waiting.all()];
   const checkEnded = ({ workId, piece, end }: Pick<EventJob, "workId" | "piece" | "end">, isReported: boolean) => {
     check("work", workId, piece, isReported);
     if (end.type === "Done") check("workResult", workId, end.result, isReported);
     if (end.type === "Done" && end.claims !== undefined) check("callerClaims", workId, end.claims, isReported);
   };
-  if (!readsFailedJobs) for (const job of system?.failedJobs.all() ?? []) checkEnded(job, false);
+  if (!readsFailedJobs) for (const job of system.failedJobs.all()) checkEnded(job, false);
   for (const { event } of waiting) if (event.type === "Job") checkEnded(event, true);
   // A removed kind of timer need not have a handler.
   const handled = definition.timers.filter(({ name }) => handlers.timers?.[name]);
@@ -102,7 +102,7 @@ export function storedMessageProblems(
   const waitingNames = new Set(waiting.map(({ name }) => name));
   for (const name of concat(kept.timerNames(), waitingNames)) {
     // The names of the schema's timers begin with `["kind",`. The others are hawser's own, or those of a wrapper.
-    if (!name.startsWith('["') || (dryRun?.rollback?.isUndo && system?.undoTimers.get(name))) continue;
+    if (!name.startsWith('["') || (dryRun?.rollback?.isUndo && system.undoTimers.get(name))) continue;
     const kind = name.slice(2, name.indexOf('"', 2));
     const problem =
       timerProblem(timers.get(kind), name, dryRun?.rollback) ?? misread(storedCatalog?.problemOfTimer(kind, name));

@@ -1,5 +1,5 @@
 import type { Context } from "../service-code.ts";
-import type { Edits } from "../tables/table-types.ts";
+import type { Table } from "../tables/table-types.ts";
 
 /** Records which tables one call of a step uses, and the rows that its patches return. */
 export class TableUses {
@@ -18,7 +18,7 @@ export class TableUses {
     return this.#patched.get(row);
   }
 
-  #use(name: string, table: Edits<object, unknown[]> | undefined): object | undefined {
+  #use(name: string, table: Table<object, unknown[]> | undefined): object | undefined {
     this.names.add(name);
     // A released schema may have an index named `patch`.
     if (typeof table?.patch !== "function") return table;

@@ -27,7 +27,7 @@ export class ServiceIndexes implements IndexPort {
     const { code, database, system } = this.#current.calls;
     const runsHandlers =
       code.handlers.versionChanged !== undefined ||
-      system?.migrations.isPassing === true ||
+      system.migrations.isPassing ||
       migrationStepsOf(code, from, to).length > 0;
     const unique = database.stored.flatMap(({ uniques, indexes }) => uniques.map(({ name }) => indexes.get(name)));
     return this.unbuilt.filter(({ order }) => runsHandlers || unique.includes(order));

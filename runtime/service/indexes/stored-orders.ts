@@ -134,5 +134,5 @@ function pairsOf(database: Database, { tables }: TablesSummary): (readonly [Stor
 }
 
 function isMigrating({ system }: Database): boolean {
-  return system !== undefined && system.migration.size > 0;
+  return system.migration.size > 0;
 }

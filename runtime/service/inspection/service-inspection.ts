@@ -105,7 +105,7 @@ export class ServiceInspection implements Inspection {
 
   /** Whether some rows of a table may lack their values in the active version. */
   protected isMixed({ definition }: StoredTable): boolean {
-    return this.#database.system?.migration.first()?.closed.includes(definition.tag) === true;
+    return this.#database.system.migration.first()?.closed.includes(definition.tag) === true;
   }
 
   /** An operator must also see the value that a conversion refuses. */
@@ -113,27 +113,27 @@ export class ServiceInspection implements Inspection {
     return (this.#messages.tryDecode(family, frame) ?? this.#messages.asWritten(family, frame))?.message;
   }
 
-  *#jobs(tables: SystemTables | undefined, records: Iterable<SnapshotRecord> | undefined): Generator<JobSummary> {
+  *#jobs(tables: SystemTables, records: Iterable<SnapshotRecord> | undefined): Generator<JobSummary> {
     const pieceOf = (frame: Uint8Array) => this.#messageIn("work", frame);
-    const lineOf = (workId: number) => tables?.heads.firstInIndex(workId)?.line;
+    const lineOf = (workId: number) => tables.heads.firstInIndex(workId)?.line;
     const outcomeOf = (end: JobEnd) =>
       end.type === "Done" ? { result: this.#messageIn("workResult", end.result) } : { problem: end.problem };
-    for (const { workId, piece, attempts, end, failedAt, throws } of tables?.failedJobs.all() ?? []) {
+    for (const { workId, piece, attempts, end, failedAt, throws } of tables.failedJobs.all()) {
       const job = { workId, state: "failed", piece: pieceOf(piece), line: lineOf(workId), attempts } as const;
       const name = jobTimer(workId);
       const thrown = throws > 0 && {
         throws,
-        error: tables?.problems.get(name)?.text,
+        error: tables.problems.get(name)?.text,
         untilUnixMs: this.#nextTry(name),
       };
       const summary = { ...job, failedAtUnixMs: failedAt, ...outcomeOf(end), ...thrown };
       if (!isRetriedForMigration(tables, name)) yield summary;
       else if (records !== undefined) yield { ...summary, state: "running", waitsForMigration: true };
     }
-    for (const { workId, piece, attempts, problem, failedAt } of tables?.handledJobs.all() ?? [])
+    for (const { workId, piece, attempts, problem, failedAt } of tables.handledJobs.all())
       yield { workId, state: "handled", piece: pieceOf(piece), attempts, failedAtUnixMs: failedAt, problem };
     if (records === undefined) return;
-    for (const { event } of tables?.waiting.all() ?? []) {
+    for (const { event } of tables.waiting.all()) {
       if (event.type !== "Job") continue;
       const { workId, piece, attempts, end } = event;
       const job = { workId, state: "running", piece: pieceOf(piece), line: lineOf(workId), attempts } as const;
@@ -151,16 +151,16 @@ export class ServiceInspection implements Inspection {
         untilUnixMs: until,
       };
     }
-    for (const { workId, piece, line } of tables?.queued.all() ?? [])
+    for (const { workId, piece, line } of tables.queued.all())
       yield { workId, state: "queued", piece: pieceOf(piece), line, attempts: 0 };
   }
 
-  *#timers(tables: SystemTables | undefined, records: Iterable<SnapshotRecord> | undefined): Generator<TimerSummary> {
-    for (const { name, failedAt, dueAt, events } of tables?.failedTimers.all() ?? []) {
+  *#timers(tables: SystemTables, records: Iterable<SnapshotRecord> | undefined): Generator<TimerSummary> {
+    for (const { name, failedAt, dueAt, events } of tables.failedTimers.all()) {
       const tries = {
         failedAtUnixMs: failedAt,
         retryAtUnixMs: this.#nextTry(name),
-        error: tables?.problems.get(name)?.text,
+        error: tables.problems.get(name)?.text,
       };
       const subject = this.#subjectOf(name, events);
       const summary = { name, ...subject, state: "failed", ...timerStateOf(tables, name, dueAt), ...tries } as const;
@@ -168,7 +168,7 @@ export class ServiceInspection implements Inspection {
       else if (records !== undefined) yield { ...summary, ...WAITS };
     }
     if (records === undefined) return;
-    for (const { name, event } of tables?.waiting.all() ?? []) {
+    for (const { name, event } of tables.waiting.all()) {
       if (event.type === "Session") {
         const subject = this.#subjectOf(name, { ...event, isNew: event.endReason === undefined });
         yield { name, ...subject, ...WAITS, dueAtUnixMs: undefined };
@@ -186,7 +186,7 @@ export class ServiceInspection implements Inspection {
 
   #subjectOf(name: string, events?: SessionEvents): Pick<TimerSummary, "kind" | "key"> {
     if (events) return { kind: events.isNew ? "sessionCreated" : "sessionEnded", key: events.session.sessionId };
-    if (name === REWRITE_TIMER) return { kind: "migration", key: this.#database.system?.migration.first()?.to };
+    if (name === REWRITE_TIMER) return { kind: "migration", key: this.#database.system.migration.first()?.to };
     try {
       return timerNamed(name, this.#database.definition.timers);
     } catch {
@@ -204,9 +204,9 @@ export class ServiceInspection implements Inspection {
  * Whether a failure is only an event that waits for a migration. The rules of 0.2.0 store an event that hits a locked table
  * like a failure, and only its error text tells it from a real failure.
  */
-function isRetriedForMigration(tables: SystemTables | undefined, name: string): boolean {
-  const migration = tables?.migration.first();
-  return migration !== undefined && !migration.isOrdered && saysLockedTable(tables?.problems.get(name)?.text ?? "");
+function isRetriedForMigration(tables: SystemTables, name: string): boolean {
+  const migration = tables.migration.first();
+  return migration !== undefined && !migration.isOrdered && saysLockedTable(tables.problems.get(name)?.text ?? "");
 }
 
 function selected({ definition, rows, indexes }: StoredTable, { index, ...range }: RowSelection): Iterable<RowText> {

@@ -14,6 +14,7 @@ import { ConversionError } from "../conversions/conversion-error.ts";
 import { digestOfUnconverted } from "../conversions/unconverted-rows.ts";
 import { existsIn, type FamilyCodec, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import { openOrders, resumeOrders } from "../indexes/stored-orders.ts";
+import { changedKeyProblem, omitsCatalog } from "../old-formats/without-system-tables.ts";
 import type { StoredHistory } from "../short-form/stored-history.ts";
 import { catalogChunk, StoredCatalog } from "../system/stored-catalog.ts";
 import { systemCodec } from "../system/system-tables.ts";
@@ -28,28 +29,42 @@ import { resumeTables } from "./table-summaries.ts";
  * nodes until one of them changes, so this call takes the same time for any number of rows, unless some await a conversion.
  */
 export function viewOf(database: Database, version: ActiveVersion, hasRows = true): Iterable<Uint8Array> {
-  const { definition, stored, system, rewrittenUpTo, views } = database;
-  const { catalog, systemTablesSince = Number.POSITIVE_INFINITY } = definition;
-  const rowsOf = (tables: readonly StoredTable[]) => (hasRows ? tables.map(({ rows }) => rows.walk({})) : []);
-  // Earlier releases must be able to read the snapshots of the versions that they run.
-  const hasCatalog = catalog !== undefined && (version.service >= systemTablesSince || system?.isEmpty === false);
+  const { definition } = database;
   // A new store is in version 1 until its first entry, and `schemaVersionOf` need not know that version.
   const schemaVersion = definition.versions.includes(version.schema) ? version.schema : undefined;
-  const digest = digestOfUnconverted(database, version.schema);
-  const head = hasCatalog ? catalogChunk(catalog, schemaVersion) : undefined;
+  const catalog = omitsCatalog(database, version)
+    ? undefined
+    : definition.catalog && catalogChunk(definition.catalog, schemaVersion);
+  return viewWith(database, { catalog, unconverted: digestOfUnconverted(database, version.schema) }, hasRows);
+}
+
+/** What a snapshot records about the code that has written it. */
+export interface WriterRecord {
+  /** The chunk with the catalog. */
+  readonly catalog: Uint8Array | undefined;
+  /** The digest of what its conversions have returned for the rows that await them. */
+  readonly unconverted: Uint8Array | undefined;
+}
+
+/** Like `viewOf`, with the record of any code. */
+export function viewWith(database: Database, writer: WriterRecord, hasRows = true): Iterable<Uint8Array> {
+  const { stored, system, rewrittenUpTo, views } = database;
+  const { catalog, unconverted: digest } = writer;
+  const rowsOf = (tables: readonly StoredTable[]) => (hasRows ? tables.map(({ rows }) => rows.walk({})) : []);
   const progress = [
     ...(rewrittenUpTo === undefined
       ? []
       : [encodeTablesMessage({ type: "Rewriting", after: bytesOf(rewrittenUpTo) }, 1)]),
     ...(digest === undefined ? [] : [encodeTablesMessage({ type: "Unconverted", digest }, 4)]),
   ];
-  return views.open(chunksOf(head, rowsOf(stored), progress, rowsOf(system?.stored ?? []), system?.format));
+  return views.open(chunksOf(catalog, rowsOf(stored), progress, rowsOf(system.stored), system.format));
 }
 
 /** The version that was active at a snapshot. */
 export interface ActiveVersion {
   readonly service: number;
   readonly schema: number;
+  readonly logFormat?: number | undefined;
 }
 
 /** Reads the chunks of a view. Rows keep their bytes, so the digest does not depend on when a member restarted. */
@@ -68,9 +83,9 @@ export async function restored(
   // counted.
   const waiting: Uint8Array[] = [];
   let waitingBytes = 0;
-  const whole = database.system && new ChunkAssembler();
+  const whole = new ChunkAssembler();
   for await (const part of chunks) {
-    const chunk = whole === undefined ? part : whole.add(part);
+    const chunk = whole.add(part);
     if (chunk === undefined) continue;
     const takenBytes = LEAST_PROCESS_BYTES + database.heapBytes;
     // Rows on disk do not fill the heap, so they never have to wait.
@@ -100,25 +115,19 @@ export async function restored(
       `two stored rows of ${table.rows.name} have the same key: give the table its former key again`,
     );
   }
-  if (version !== undefined && !reader.isOwn) await checkOtherCode(database, version, reader.hasCatalog);
-  if (version !== undefined && reader.unconverted !== undefined)
-    checkConversions(database, version, reader.unconverted);
+  const { catalog, unconverted } = reader;
+  database.lastWriter = { catalog, unconverted };
+  if (version !== undefined && !reader.isOwn) await checkOtherCode(database, version, catalog !== undefined);
+  if (version !== undefined && unconverted !== undefined) checkConversions(database, version, unconverted);
   if (stored?.tables !== undefined) stopAtUnreadableRows(database, stored);
   return database;
 }
 
 /** Refuses code with rules that the active version did not have when the rows were written. */
 async function checkOtherCode(database: Database, version: ActiveVersion, hasCatalog: boolean): Promise<void> {
-  const { systemTablesSince: since = Number.POSITIVE_INFINITY } = database.definition;
-  const isMigrating = database.system?.migration.first() !== undefined;
-  if (hasCatalog ? version.service < since && database.system?.isEmpty : version.service >= since) {
-    const [how, advice] = hasCatalog
-      ? ["with", "give since its former value again"]
-      : ["without", `add version ${version.service + 1}, and set since to it`];
-    throw new UnreadableTablesError(
-      `systemTables.since is ${since}, but this store has run version ${version.service} ${how} system tables: ${advice}`,
-    );
-  }
+  const problem = changedKeyProblem(database, version, hasCatalog);
+  if (problem !== undefined) throw new UnreadableTablesError(problem);
+  const isMigrating = database.system.migration.first() !== undefined;
   // Rows that a migration has not reached yet may still break an index that its version makes unique.
   for (const table of isMigrating ? [] : database.stored) {
     const uniques = table.uniques.filter((unique) => unique.holdsIn(version.schema) && !unique.isVerified);
@@ -170,11 +179,10 @@ function checkHistory(history: StoredHistory, { schema }: ActiveVersion): void {
 }
 
 /** Decodes chunks, and refuses rows that this code would misread. */
-class ChunkReader {
-  hasCatalog = false;
+class ChunkReader implements WriterRecord {
+  catalog: Uint8Array | undefined;
   /** Whether code with the same schema has written the snapshot. */
   isOwn = false;
-  /** The digest of what the writer's conversions have returned for the rows that await them. */
   unconverted: Uint8Array | undefined;
   readonly #database: Database;
   readonly #version: ActiveVersion | undefined;
@@ -198,12 +206,8 @@ class ChunkReader {
         const [table, row, version] = this.ownRow(bytes);
         take(table, row, textOf(bytes), version);
       }
-    } else if (system === undefined || definition.catalog === undefined)
-      throw new UnreadableTablesError(
-        "the store has system tables: keep systemTables in the schema, and generate again",
-      );
-    else if (message.type === "Catalog") {
-      this.hasCatalog = true;
+    } else if (message.type === "Catalog" && definition.catalog !== undefined) {
+      this.catalog = new Uint8Array(chunk);
       if (this.#version !== undefined) checkSchemaVersion(definition, this.#version, message.schemaVersion);
       this.isOwn = Buffer.compare(chunk, catalogChunk(definition.catalog, message.schemaVersion)) === 0;
       if (!this.isOwn) database.storedCatalog = new StoredCatalog(message, definition.catalog);
@@ -246,7 +250,7 @@ function* chunksOf(
   tables: readonly Iterable<RowText>[],
   progress: readonly Uint8Array[],
   systemTables: readonly Iterable<RowText>[],
-  systemFormat: 2 | 3 = 2,
+  systemFormat: 2 | 3,
 ): Generator<Uint8Array> {
   if (catalog !== undefined) yield* partsOf(catalog);
   yield* ownRowChunks(tables);

@@ -27,7 +27,7 @@ export function summaryOf(database: Database, schemaVersion: number): TablesSumm
       const versions = Array.from(table.versions.counts, ([version, count]) => ({ version, count }));
       return { isSystem, tag: definition.tag, bytes, ...orders, groups: groups?.summary ?? {}, versions };
     });
-  return { sums: sumsOf(database).map(({ summary }) => summary), tables, systemFormat: database.system?.format ?? 2 };
+  return { sums: sumsOf(database).map(({ summary }) => summary), tables, systemFormat: database.system.format };
 }
 
 /** Takes the sums of a checkpoint, and refuses rows that this code would misread. */
@@ -75,7 +75,7 @@ async function resumeGroups(table: StoredTable, rows: Tree, stored: TableSummary
 }
 
 function sumsOf({ sums, system }: Database): readonly RowSums[] {
-  return system === undefined ? [sums] : [sums, system.unlimitedSums, system.problemSums];
+  return [sums, system.unlimitedSums, system.problemSums];
 }
 
 const ROWS_PER_TURN = 1_000;

@@ -2,11 +2,10 @@ import { existsIn } from "../definition.ts";
 import type { ServiceCode } from "../service-code.ts";
 import type { Transactions } from "../transactions/transactions.ts";
 import { migrationStepsOf, versionsBetween } from "./migration-steps.ts";
-import type { SystemRules } from "./system-rules.ts";
 
 /** The problems that block a version change, whatever the rows contain. */
 export function changeProblems({ code, database, system }: Transactions, from: number, to: number): readonly string[] {
-  if (system?.migrations.isPassing || database.keepsOrder)
+  if (system.migrations.isPassing || database.keepsOrder)
     return [
       `the migration to version ${from} has not ended: let code that supports that version (oldestVersion, or upgrade: "manual") run until it has, or repeat --roll-back if that has begun it`,
     ];
@@ -22,12 +21,12 @@ export function changeProblems({ code, database, system }: Transactions, from: n
       !existsIn(code.schemaVersionOf(from), definition) &&
       versions.some((one) => existsIn(one, definition)),
   );
-  if (outdated !== undefined && system?.migrations.present !== undefined) {
+  if (outdated !== undefined && system.migrations.present !== undefined) {
     const { name } = outdated.definition;
     return [`the change to version ${from} has not yet deleted the old rows of ${name}: wait for versionComplete`];
   }
   // The change would delete the rest of that log in one entry.
-  if (database.isOnDisk && (system?.tables.undoLog.stored.bytes ?? 0) > UNDO_BYTES_MAX)
+  if (database.isOnDisk && system.tables.undoLog.stored.bytes > UNDO_BYTES_MAX)
     return [`the change to version ${from} has not yet deleted its undo log: run its code until versionComplete`];
   return to > from ? [] : versionsBetween(code.handlers.migrations, from, to).flatMap((one) => missingDowns(code, one));
 }
@@ -45,23 +44,6 @@ function missingDowns({ handlers, definition }: ServiceCode, version: number): r
       : "write it as { up, down }, with an empty down() {} if it has no rows to change";
     return `migrations.${name} cannot be rolled back: ${advice}`;
   });
-}
-
-/** Lists the system rows that a version without system tables cannot store. */
-export function rowsLeftIn({ tables, since, isStalled }: SystemRules): readonly string[] {
-  const { failedJobs, failedTimers, lines, repeatingTimers } = tables.figures;
-  const counts = {
-    "failed jobs": failedJobs,
-    // A stalled migration ends with the rollback that cancels it.
-    "failed timers": failedTimers - (isStalled ? 1 : 0),
-    "ordered queues of jobs": lines,
-    "custom keys of jobs": lines === 0 ? tables.jobDetails.size : 0,
-    "repeating timers": repeatingTimers,
-  };
-  const left = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? [`${what} (${count})`] : []));
-  if (left.length === 0) return [];
-  const advice = "wait for their end, or cancel them with hawser jobs and hawser timers";
-  return [`only versions from ${since} on can hold ${left.join(", ")}: ${advice}`];
 }
 
 const UNDO_BYTES_MAX = 4 * 2 ** 20;

@@ -36,7 +36,7 @@ export class RowImport {
   /** `version`: the active version of the service. */
   constructor(calls: Transactions, table: StoredTable, version: number) {
     this.#calls = calls;
-    this.#system = calls.system as SystemRules;
+    this.#system = calls.system;
     this.#table = table;
     this.#version = version;
     this.#releaseRows = new ReleaseRows(calls.code.definition, table.definition);

@@ -10,6 +10,7 @@ import type {
   SystemMeasurements,
   SystemPort,
 } from "../../protocol/replicated/system-port.ts";
+import { systemTablesSince } from "../old-formats/without-system-tables.ts";
 import type { Transactions } from "../transactions/transactions.ts";
 import { applyAdminCommand, checkRows, encodeAdminCommand } from "./admin-commands.ts";
 import { migrationStepsOf } from "./migration-steps.ts";
@@ -17,12 +18,14 @@ import type { SystemRules } from "./system-rules.ts";
 
 /** Gives a member access to a service's system tables, even after a snapshot has replaced the database. */
 export class ServiceSystem implements SystemPort {
-  readonly since: number;
   readonly #calls: () => Transactions;
 
   constructor(calls: () => Transactions) {
     this.#calls = calls;
-    this.since = this.#rules().since;
+  }
+
+  get since(): number {
+    return systemTablesSince(this.#calls().database);
   }
 
   get figures(): SystemMeasurements {
@@ -50,8 +53,7 @@ export class ServiceSystem implements SystemPort {
   }
 
   get commandLayouts(): CommandLayouts {
-    const { code, database } = this.#calls();
-    return code.definition.catalog?.commands === undefined ? "stored" : database.commandLayouts;
+    return this.#calls().database.commandLayouts;
   }
 
   misreading(command: Uint8Array, version: number): string | undefined {
@@ -89,6 +91,6 @@ export class ServiceSystem implements SystemPort {
   }
 
   #rules(): SystemRules {
-    return this.#calls().system as SystemRules;
+    return this.#calls().system;
   }
 }

@@ -10,6 +10,7 @@ import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/s
 import { refusalOf } from "../../protocol/shared/refusal.ts";
 import { checkKeys } from "../../shell/check-options.ts";
 import type { Message } from "../definition.ts";
+import { predatesSystemTables } from "../old-formats/without-system-tables.ts";
 import { type Context, ownOption } from "../service-code.ts";
 import { Forbidden, textOfClaims } from "../service-guard.ts";
 import type { JobState } from "../transactions/job-state.ts";
@@ -267,7 +268,7 @@ export class SystemJobs {
     this.#calls.call(code.functions.failed.get(piece.type), piece, problem, context);
     if (!this.#forget(workId)) return;
     this.#queues.release(workId, this.#isLeaving(job));
-    if (own.version < (code.definition.systemTablesSince ?? 0)) return;
+    if (predatesSystemTables(this.#calls.database, this.#calls.context)) return;
     this.#tables.handledJobs.put({ workId, piece: kept.piece, attempts, problem, failedAt });
     this.#trimHandled();
   }

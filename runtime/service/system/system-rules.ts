@@ -1,7 +1,15 @@
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
-import type { ApplyContext, SessionEndReason } from "../../protocol/replicated/state-machine.ts";
+import type {
+  ApplyContext,
+  SessionEndReason,
+  SessionInfo,
+  WorkContext,
+  WorkDoneContext,
+} from "../../protocol/replicated/state-machine.ts";
+import { frameOfClaims } from "../service-guard.ts";
+import type { JobResult, ServiceEvents } from "../transactions/service-events.ts";
 import type { Transactor } from "../transactions/transactor.ts";
-import { Failures, sessionInfoOf } from "./failures.ts";
+import { Failures, sessionInfoOf, storedSession } from "./failures.ts";
 import { Migrations } from "./migrations.ts";
 import { SystemJobs } from "./system-jobs.ts";
 import type { SystemTables } from "./system-tables.ts";
@@ -9,22 +17,21 @@ import { SystemTimers } from "./system-timers.ts";
 import { type Waiting, WaitingEvents } from "./waiting-events.ts";
 
 /**
- * The rules that a service follows from `systemTables.since` on.
+ * The rules by which a service loses no timer, job or other event.
  *
  * Theory of operation. The replicated state forgets a timer when it fires, and a job when its last attempt ends. So these
  * rules catch what the handler throws, undo its transaction, and store the event in a second transaction, with a timer for
  * the retry. Ordered queues, timer schedules and migrations are rows as well, and only their next step is a job or a timer
  * of the replicated state.
  *
- * Invariants: (1) before `since` no system row is written and no digest changes, unless a rollback has left rows; (2)
+ * Invariants: (1) an entry without system tables writes no system row, unless a rollback has left some; (2)
  * recording a failure hits no limit, and no digest has the text of an error; (3) a timer ends only by a handler that
  * returns, a cancel or a drop, and a job only as done, handled, cancelled or dropped; (4) each failed timer and each
  * schedule has a timer or a waiting event with its name; (5) an ordered queue with jobs has one head, which is a job of
  * the replicated state or a failed one; (6) a removed table loses no row before all steps of its migration have ended;
  * (7) no locked table is unlocked while an event waits.
  */
-export class SystemRules {
-  readonly since: number;
+export class SystemRules implements ServiceEvents {
   readonly tables: SystemTables;
   readonly timers: SystemTimers;
   readonly jobs: SystemJobs;
@@ -34,7 +41,6 @@ export class SystemRules {
   constructor(calls: Transactor, tables: SystemTables) {
     this.waiting = new WaitingEvents(calls, tables);
     const failures = new Failures(calls, tables, this.waiting);
-    this.since = calls.code.definition.systemTablesSince as number;
     this.tables = tables;
     this.timers = new SystemTimers(calls, tables, failures);
     this.jobs = new SystemJobs(calls, tables, failures);
@@ -48,19 +54,29 @@ export class SystemRules {
     return this.tables.failedTimers.get(REWRITE_TIMER) !== undefined;
   }
 
-  /**
-   * Whether these rules apply in this version. They also apply after a rollback below `since`, while system rows
-   * remain.
-   */
-  holdIn(version: number): boolean {
-    return version >= this.since || !this.tables.isEmpty;
-  }
-
-  /** Returns false if the timer continues a rewriting of rows that began without these rules. */
   timerFired(name: string, context: ApplyContext): boolean {
     if (name === REWRITE_TIMER) return this.migrations.goOn(context);
     if (!this.jobs.timerFired(name, context)) this.timers.fired(name, context);
     return true;
+  }
+
+  jobDone({ jobBytes, resultBytes }: JobResult, context: WorkDoneContext): void {
+    const { session } = context;
+    const claims = session.claims === undefined ? undefined : frameOfClaims(session.claims);
+    this.jobs.ended(jobBytes, { type: "Done", result: resultBytes, worker: storedSession(session), claims }, context);
+  }
+
+  jobFailed(payload: Uint8Array, problem: string, context: WorkContext): void {
+    this.jobs.ended(payload, { type: "Failed", problem }, context);
+  }
+
+  sessionChanged(session: SessionInfo, endReason: SessionEndReason | undefined, context: ApplyContext): void {
+    this.timers.sessionChanged(session, endReason, context);
+  }
+
+  versionChanged(from: number, context: ApplyContext, unconverted: Uint8Array | undefined): void {
+    this.migrations.begin(from, context);
+    if (unconverted !== undefined) context.addToDigest(unconverted);
   }
 
   #resume({ name, event }: Waiting, context: ApplyContext): void {

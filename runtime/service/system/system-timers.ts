@@ -217,8 +217,8 @@ export class SystemTimers {
 }
 
 /** `atUnixMs`: the time of the timer in the replicated state. */
-export function timerStateOf(tables: SystemTables | undefined, name: string, atUnixMs: number): TimerState {
-  const [failed, schedule] = [tables?.failedTimers.get(name), tables?.schedules.get(name)];
+export function timerStateOf(tables: SystemTables, name: string, atUnixMs: number): TimerState {
+  const [failed, schedule] = [tables.failedTimers.get(name), tables.schedules.get(name)];
   const plannedAt = schedule === undefined ? (failed?.dueAt ?? atUnixMs) : Math.min(schedule.at, atUnixMs);
   const dueAtUnixMs = schedule?.awaitsZone ? undefined : plannedAt;
   return { dueAtUnixMs, repeats: schedule && repetitionOf(schedule.rule), throws: failed?.throws ?? 0 };

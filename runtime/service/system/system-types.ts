@@ -1,20 +1,4 @@
 import type { WorkId } from "../../protocol/replicated/state-machine.ts";
-import type { ServiceTypes } from "../definition.ts";
-
-/**
- * Adds `Extra` only if the service's schema has `systemTables`. Other services may build contexts of their own, which lack
- * `Extra`. The condition selects a key, because in a function that is generic in `Types` the compiler allows no assignment
- * to a conditional type.
- */
-export type WithSystemTables<Types extends ServiceTypes, Extra, Otherwise = unknown> = {
-  readonly with: Extra;
-  readonly without: Otherwise;
-}[SystemTablesOf<Types>];
-
-/** Whether a service is with or without system tables. */
-export type SystemTablesOf<Types extends ServiceTypes> = Types extends { readonly systemTables: true }
-  ? "with"
-  : "without";
 
 /** The schedule of a repeating timer. If several times were missed, as during downtime, the timer fires only once. */
 export type Repetition =
@@ -52,7 +36,7 @@ export interface WithDueTime {
 export interface JobKeyOption {
   /**
    * The job's idempotency key, which workers get as `workKey`: up to 255 printable ASCII characters. Derive it from your own
-   * data, so that it stays the same if a timer adds the job again after a restore. This option needs format 3 of the log.
+   * data, so that it stays the same if a timer adds the job again after a restore.
    */
   readonly key?: string | undefined;
 }

@@ -6,11 +6,10 @@ import { type BackgroundChecks, runInBackground } from "../dry-run/background-ch
 import { KeyChecks } from "../dry-run/key-checks.ts";
 import { fitJudge, RowChecks } from "../dry-run/row-checks.ts";
 import { queuedJobChecks, storedMessageProblems } from "../dry-run/stored-message-checks.ts";
+import { rowsLeftIn } from "../old-formats/without-system-tables.ts";
 import { Transactions } from "../transactions/transactions.ts";
 import { Findings } from "../upgrades/findings.ts";
 import { ACCEPT_LOSS, type RowTarget } from "../upgrades/row-fit.ts";
-import { rowsLeftIn } from "./change-checks.ts";
-import type { SystemRules } from "./system-rules.ts";
 
 /**
  * The dry run for cancelling a migration. The undo log restores the locked tables, but commands have kept changing the
@@ -22,9 +21,8 @@ export async function tryUndo(
   target: RowTarget,
   checks: BackgroundChecks,
 ): Promise<VersionDryRun> {
-  const { code, database } = calls;
+  const { code, database, system } = calls;
   const { to, acceptsLoss } = input;
-  const system = calls.system as SystemRules;
   const { newestBatch } = system.migrations.undoLog;
   // The added tables have been locked all the time, so only `changed` can have left rows in them.
   const former = database.stored.filter(({ definition }) => existsIn(target.version, definition));
@@ -55,7 +53,7 @@ export async function tryUndo(
           ? [`the migration has cancelled jobs (${cancelledJobs}), which would stay lost; ${ACCEPT_LOSS}`]
           : []),
         ...findings.texts,
-        ...(to < system.since ? rowsLeftIn(system) : []),
+        ...rowsLeftIn(calls, context, to),
         ...storedMessageProblems(code, kept, database, queued, { context, rollback }),
         ...keys.problems(kept.nowUnixMs),
       ];
@@ -66,7 +64,7 @@ export async function tryUndo(
 /** Applies the undo log to a copy, and returns the problem if that fails. */
 async function undoAll(calls: Transactions, { from, to, context }: DryRunInput): Promise<string | undefined> {
   const { database } = calls;
-  const { undoLog } = (calls.system as SystemRules).migrations;
+  const { undoLog } = calls.system.migrations;
   database.dryRunMemory?.allowBatches();
   try {
     const pauses = new BatchPauses();

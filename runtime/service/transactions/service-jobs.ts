@@ -23,13 +23,12 @@ export class ServiceJobs implements JobPort {
   }
 
   get hasCustomKeys(): boolean {
-    for (const { key } of this.#current.calls.system?.tables.jobDetails.all() ?? []) if (key !== undefined) return true;
+    for (const { key } of this.#current.calls.system.tables.jobDetails.all()) if (key !== undefined) return true;
     return false;
   }
 
   jobsWithPartKeys(): readonly WorkId[] {
-    const tables = this.#current.calls.system?.tables;
-    if (tables === undefined) return [];
+    const tables = this.#current.calls.system.tables;
     const combined = Array.from(tables.jobParts.all(), ({ line }) => tables.heads.get(line)?.workId ?? []).flat();
     const split = Array.from(tables.jobDetails.all(), ({ workId, isSplit }) => (isSplit ? workId : [])).flat();
     return [...combined, ...split];
@@ -37,15 +36,14 @@ export class ServiceJobs implements JobPort {
 
   combinableJobs(): readonly WorkId[] {
     const { system, code } = this.#current.calls;
-    return Array.from(system?.tables.queued.all() ?? [], ({ workId, piece }) => {
+    return Array.from(system.tables.queued.all(), ({ workId, piece }) => {
       const type = code.messages.tryDecode("work", piece)?.message.type ?? "";
       return code.handlers.work?.[type]?.combine === undefined ? [] : workId;
     }).flat();
   }
 
   *startedJobs(isUncertain: (workId: WorkId) => boolean): Generator<WorkId> {
-    const tables = this.#current.calls.system?.tables;
-    if (tables === undefined) return;
+    const tables = this.#current.calls.system.tables;
     for (const { workId } of tables.failedJobs.all()) yield workId;
     for (const { event } of tables.waiting.all()) if (event.type === "Job") yield event.workId;
     for (const { workId, isSplit } of tables.jobDetails.all()) if (isSplit) yield workId;
@@ -71,12 +69,12 @@ export class ServiceJobs implements JobPort {
   }
 
   keysOf(workId: WorkId): JobKeys | undefined {
-    return this.#current.calls.system?.jobs.keysOf(workId);
+    return this.#current.calls.system.jobs.keysOf(workId);
   }
 
   leaveFormat3(context: ApplyContext): void {
     const { calls } = this.#current;
-    if (calls.system?.tables.format === 3) calls.run(context, () => calls.system?.jobs.leaveFormat3());
+    if (calls.system.tables.format === 3) calls.run(context, () => calls.system.jobs.leaveFormat3());
   }
 }
 

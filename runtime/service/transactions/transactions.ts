@@ -20,8 +20,7 @@ export class Transactions implements Transactor {
   readonly database: Database;
   readonly runner: HandlerRunner;
   readonly actions: ServiceActions;
-  /** `undefined` unless the schema has `systemTables`. */
-  readonly system: SystemRules | undefined;
+  readonly system: SystemRules;
   schemaVersion = 1;
   #context: ApplyContext | undefined;
 
@@ -29,10 +28,10 @@ export class Transactions implements Transactor {
     this.code = code;
     this.database = database;
     this.runner = new HandlerRunner(code.functions, database, code.version);
-    this.system = database.system && new SystemRules(this, database.system);
+    this.system = new SystemRules(this, database.system);
     this.actions = new ServiceActions(this, this.system);
     for (const table of database.stored)
-      table.isFollowed = this.system !== undefined && code.handlers.changed?.[table.definition.name] !== undefined;
+      table.isFollowed = code.handlers.changed?.[table.definition.name] !== undefined;
   }
 
   get context(): ApplyContext {
@@ -55,7 +54,7 @@ export class Transactions implements Transactor {
     try {
       const own = { id, newId, index, version, atUnixMs, tables, timers, work, jobs: work, send, random };
       body(own);
-      if (this.database.opensAll && this.system) this.system.migrations.endTransaction(() => this.followChanges(own));
+      if (this.database.opensAll) this.system.migrations.endTransaction(() => this.followChanges(own));
       else this.followChanges(own);
       this.database.rethrowClosed();
       isKept = true;

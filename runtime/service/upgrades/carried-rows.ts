@@ -4,7 +4,7 @@ import type { TreeKey } from "../tables/keys.ts";
 import { patched } from "../tables/patch-row.ts";
 import type { RowText } from "../tables/row-text.ts";
 import type { Row, StoredTable } from "../tables/stored-table.ts";
-import type { Edits, Index, Pages } from "../tables/table-types.ts";
+import type { Index, Table } from "../tables/table-types.ts";
 import type { Findings } from "./findings.ts";
 import { ACCEPT_LOSS, lostInPut, rowName } from "./row-fit.ts";
 
@@ -132,7 +132,7 @@ export class CarriedRows {
     const { table, isOld, read, unseen } = use;
     const plain = this.#database.tables[table.definition.name] as Database["tables"][string] &
       AnyIndex &
-      Edits<Row, unknown[]>;
+      Table<Row, unknown[]>;
     const see = (row: Row) => {
       this.#lastRead = { table, row };
       if (isOld) read.set(table.keyOf(row), this.#writes);
@@ -199,8 +199,7 @@ export class CarriedRows {
   }
 }
 
-type AnyIndex = Index<Row, unknown[]> &
-  Pages<Row, unknown[]> & { get?(...fields: unknown[]): Row | undefined; iterate(range?: object): Iterable<Row> };
+type AnyIndex = Omit<Index<Row, unknown[]>, "count"> & { get?(...fields: unknown[]): Row | undefined };
 
 /**
  * Wraps an index to track reads. A row of a range counts as read when the handler first takes it from the array, so an

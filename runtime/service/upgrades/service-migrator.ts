@@ -28,7 +28,6 @@ import type { ServiceCode } from "../service-code.ts";
 import { tableLoader } from "../snapshots/load-tables.ts";
 import { viewOf } from "../snapshots/table-snapshots.ts";
 import { summaryOf } from "../snapshots/table-summaries.ts";
-import { rowsLeftIn } from "../system/change-checks.ts";
 import { ServiceSystem } from "../system/service-system.ts";
 import { tryUndo } from "../system/undo-dry-run.ts";
 import { Database } from "../tables/database.ts";
@@ -47,10 +46,8 @@ export interface CurrentState {
  * Does the dry runs of a service's version changes, and transcodes its stored jobs and the results of idempotency keys.
  */
 export class ServiceMigrator implements Migrator {
-  readonly system: SystemPort | undefined;
+  readonly system: SystemPort;
   readonly guard: Migrator["guard"];
-  readonly strictSince: Migrator["strictSince"];
-  readonly editionsSince: Migrator["editionsSince"];
   readonly ahead: Migrator["ahead"];
   readonly hasConversions: boolean;
   readonly convertedCalls: { readonly count: number };
@@ -66,8 +63,8 @@ export class ServiceMigrator implements Migrator {
       this.#current.nextStore = stored;
     },
     loadTables: (chunks, stored) => tableLoader(this.#code.definition)(chunks, stored),
-    withoutRows: (service) => {
-      const version = { service, schema: this.#code.schemaVersionOf(service) };
+    withoutRows: (service, logFormat) => {
+      const version = { service, schema: this.#code.schemaVersionOf(service), logFormat };
       return {
         chunks: [...viewOf(this.#database, version, false)],
         summary: summaryOf(this.#database, version.schema),
@@ -85,11 +82,9 @@ export class ServiceMigrator implements Migrator {
     { restore, snapshotView }: Required<Pick<StateMachine, "restore" | "snapshotView">>,
   ) {
     this.#own = { restore, snapshotView };
-    const { code, system } = present.calls;
+    const { code } = present.calls;
     this.#code = code;
     this.guard = code.guard;
-    this.strictSince = code.definition.strictSince;
-    this.editionsSince = code.definition.editionsSince;
     this.ahead = code.definition.migrationPlans?.ahead;
     this.hasConversions = Boolean(code.definition.conversionPlan?.converted.length);
     this.convertedCalls = code.messages.converted;
@@ -97,7 +92,15 @@ export class ServiceMigrator implements Migrator {
     this.indexes = new ServiceIndexes(present);
     this.#messages = code.messages;
     this.#current = present;
-    this.system = system && new ServiceSystem(() => present.calls);
+    this.system = new ServiceSystem(() => present.calls);
+  }
+
+  get strictSince(): Migrator["strictSince"] {
+    return this.#database.formerKeys.strictSince;
+  }
+
+  get editionsSince(): Migrator["editionsSince"] {
+    return this.#database.formerKeys.editionsSince;
   }
 
   get rowBytes(): number {
@@ -143,11 +146,9 @@ export class ServiceMigrator implements Migrator {
 
   async remainingProblems(serviceVersion: number): Promise<readonly string[]> {
     const version = this.#code.schemaVersionOf(serviceVersion);
-    const { system } = this.#current.calls;
-    const kept = system && serviceVersion < system.since ? rowsLeftIn(system) : [];
-    if (this.#code.definition.versions.at(-1) === 1) return kept;
+    if (this.#code.definition.versions.at(-1) === 1) return [];
     const advice = `let versionChanged of a later version fix, copy or delete it. If version ${serviceVersion} of the service has run with that version of the schema, schemaVersionOf must still say so`;
-    return [...kept, ...this.#database.stored.flatMap((table) => outdatedRows(table, version, advice) ?? [])];
+    return this.#database.stored.flatMap((table) => outdatedRows(table, version, advice) ?? []);
   }
 
   refuseUnreleasedRemovals(): void {
@@ -250,7 +251,7 @@ export class ServiceMigrator implements Migrator {
   get #mayMisreadJobs(): boolean {
     const { storedCatalog, activeVersion, system, definition } = this.#database;
     if (storedCatalog?.hasSameJobs === false) return true;
-    const hasOlderJobs = activeVersion < this.#code.version || system?.migration.first() !== undefined;
+    const hasOlderJobs = activeVersion < this.#code.version || system.migration.first() !== undefined;
     return hasOlderJobs && definition.codecs.work?.unconverted !== undefined;
   }
 

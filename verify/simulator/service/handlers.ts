@@ -1,11 +1,11 @@
-import type { Handlers, ServiceCommandContext, WorkHandler } from "../../../runtime/service/index.ts";
+import type { Handlers, JobHandler, ServiceCommandContext } from "../../../runtime/service/index.ts";
 import type { JobDone, Step, WorkMessage } from "./generated/messages.ts";
 import type { Types } from "./generated/service.ts";
 
-type JobHandler = WorkHandler<Types, { readonly ask: WorkMessage; readonly answer: JobDone }>;
+type Ending = JobHandler<Types, { readonly ask: WorkMessage; readonly answer: JobDone }>;
 
 /** How the jobs of both types end. */
-export const ending: JobHandler = {
+export const ending: Required<Pick<Ending, "done" | "failed">> = {
   done({ slot, behaviour }, _, { tables, attempt, session }) {
     tables.items.put({ slot, colour: attempt % COLOURS, owner: session.owner ?? "" });
     if (behaviour === "Rejected" && attempt === 1) throw new Error("the result is rejected");
