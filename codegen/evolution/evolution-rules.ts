@@ -29,11 +29,9 @@ export type EvolutionRuleId =
   | "C071"
   | "C072"
   | "C073"
-  | "C074"
   | "C075"
   | "C076"
-  | "C077"
-  | "C078";
+  | "C077";
 
 export interface EvolutionRule {
   /** The subject of the rule in one or two words. Every diagnostic shows it. */
@@ -177,12 +175,6 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
     verdict: "refuses, unless allowed",
     allowedBy: "--allow",
   },
-  C074: {
-    topic: "system tables",
-    summary: "`systemTables` is added in a version that is not frozen yet, and is never removed.",
-    verdict: "refuses, unless allowed",
-    allowedBy: "--allow",
-  },
   C075: {
     topic: "caller",
     summary: "`caller` is added in a version that is not frozen yet, and is never removed.",
@@ -194,12 +186,6 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
     topic: "substitute",
     summary: "A value of a frozen version keeps its `olderAs`, if the results of commands can have it.",
     verdict: "warns",
-    allowedBy: "--allow",
-  },
-  C078: {
-    topic: "strict",
-    summary: "`strict` or an edition is added in a version that is not frozen yet, and is never moved or removed.",
-    verdict: "refuses, unless allowed",
     allowedBy: "--allow",
   },
 };

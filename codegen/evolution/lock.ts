@@ -8,7 +8,9 @@ import { type Baseline, versionState } from "./baseline.ts";
 import type { EvolutionRuleId } from "./evolution-rules.ts";
 import type { FirstTags } from "./first-members.ts";
 import { keyOrders } from "./key-orders.ts";
-import { wasMisread } from "./misread-versions.ts";
+import { type ChangeTexts, recordsOfTexts } from "./old-formats/change-texts.ts";
+import { withoutFormerKeys } from "./old-formats/former-keys.ts";
+import { wasMisread } from "./old-formats/misread-versions.ts";
 import { type ProjectedVersion, resolveProjection } from "./projected-version.ts";
 import type { TagProjection, VersionProjection } from "./projection.ts";
 import { isSameTag, joinTaken, type Taken, takenIn } from "./taken.ts";
@@ -20,16 +22,18 @@ import { digestsOf, type VersionDigests } from "./views.ts";
  * `X.yaml` is `X.lock.json`.
  */
 export interface Lock {
-  /** Format of the file. It is 1 where that suffices, so that earlier releases can read it. */
-  readonly lock: 1 | 2 | 3 | 4;
   readonly protocol: string;
   readonly versions: Readonly<Record<string, LockedVersion>>;
   /** Used tags and names. They stay even if their versions and definitions are removed. */
   readonly taken: Taken;
-  /** Format 3, for the short form: the kinds and names of the changes of each release but the first. */
-  readonly changes?: Readonly<Record<string, readonly string[]>>;
-  /** Format 4 has the releases' records instead, without the layouts, because `versions` has their bytes. */
+  /** For the short form: the record of each release but the first. It has no layouts, because `versions` has their bytes. */
   readonly records?: Readonly<Record<string, Pick<ReleaseRecord, "changes">>>;
+}
+
+/** A lock as its file has it, in any format. */
+interface LockFile extends Lock {
+  readonly lock: number;
+  readonly changes?: ChangeTexts;
 }
 
 /** The digests show whether a version has changed. The projection explains how. */
@@ -38,7 +42,7 @@ export interface LockedVersion extends VersionDigests {
   readonly allowed: readonly Allowance[];
   /** Digests of the examples, which are the version's test vectors. */
   readonly examples: Readonly<Record<string, string>>;
-  /** Format 2 has these two, unless they are empty. */
+  /** These two are left out if they are empty. */
   readonly units?: Units;
   readonly firstTags?: FirstTags;
   readonly projection: VersionProjection;
@@ -62,22 +66,29 @@ export function lockPathOf(schema: string): string {
 }
 
 /**
- * Parses the lock of a protocol, and checks its shape, its digests and its references to types. Throws LockError. The schema
+ * Parses the lock of a protocol in any format, and checks its shape, its digests and its references to types. Throws LockError. The schema
  * helps to read a lock whose keys a formatter has sorted.
  */
 export function parseLock(text: string, protocol: string, document?: SchemaDocument): Lock {
-  const lock = parseShape(text);
+  const { lock: format, changes, ...lock } = parseShape(text);
   if (lock.protocol !== protocol) {
     throw new LockError(
       `it belongs to the protocol ${lock.protocol}, but the schema is ${protocol}; do not rename the protocol in either`,
     );
   }
   const versions = Object.entries(lock.versions).map(([number, locked]) => {
-    const version = checkedVersion(number, locked, lock.lock, document);
+    const version = upToDate(number, checkedVersion(number, locked, format, document));
     checkTakenHas(lock.taken, number, version.projection);
     return [number, version] as const;
   });
-  return { ...lock, versions: Object.fromEntries(versions) };
+  const records = changes && { records: { ...recordsOfTexts(changes), ...lock.records } };
+  return { ...lock, ...records, versions: Object.fromEntries(versions) };
+}
+
+function upToDate(number: string, locked: LockedVersion): LockedVersion {
+  const projection = withoutFormerKeys(locked.projection);
+  if (Object.keys(projection).length === Object.keys(locked.projection).length) return locked;
+  return { ...locked, ...readProjection(number, projection).digests, projection };
 }
 
 /** A locked version, with the keys of its projection in the order that gives its digests. */
@@ -102,12 +113,13 @@ function checkedVersion(
 }
 
 /** The text of the lock file. Equal locks give the same text. */
-export function lockText({ lock, protocol, versions, taken, changes, records }: Lock): string {
+export function lockText({ protocol, versions, taken, records }: Lock): string {
   const entries = Object.entries(versions).map(([number, locked]) => {
     const { wire, accept, source, allowed, examples, units, firstTags, projection } = locked;
     return [number, withoutUndefined({ wire, accept, source, allowed, examples, units, firstTags, projection })];
   });
-  return `${jsonLines({ lock, protocol, versions: Object.fromEntries(entries), taken, ...withoutUndefined({ changes, records }) }, 160)}\n`;
+  const file = withoutUndefined({ lock: FORMAT, protocol, versions: Object.fromEntries(entries), taken, records });
+  return `${jsonLines(file, 160)}\n`;
 }
 
 /** Adds a version of the schema to the lock, or replaces its entry. */
@@ -119,19 +131,16 @@ export function withVersion(
 ): Lock {
   const { units, firstTags, ...state } = versionState(document, number);
   const resolved = resolveProjection(state.projection);
-  const ofFormat2 = Object.entries({ units, firstTags }).filter(([, entries]) => Object.keys(entries).length > 0);
+  const optional = Object.entries({ units, firstTags }).filter(([, entries]) => Object.keys(entries).length > 0);
   const version: LockedVersion = {
     ...digestsOf(resolved),
     allowed: [...(lock?.versions[String(number)]?.allowed ?? []), ...allowed],
     ...state,
-    ...Object.fromEntries(ofFormat2),
+    ...Object.fromEntries(optional),
   };
   const nothing: Taken = { messages: {}, types: {} };
-  const needsFormat2 = ofFormat2.length > 0 || state.projection.otherTags !== undefined || wasMisread(resolved);
-  const format = lock?.lock ?? 1;
   return {
     ...lock,
-    lock: format === 1 && needsFormat2 ? 2 : format,
     protocol: document.protocol,
     versions: { ...lock?.versions, [String(number)]: version },
     taken: joinTaken(lock?.taken ?? nothing, takenIn(document, [number])),
@@ -165,7 +174,7 @@ export function withRetiredVersionsOf(lock: Lock | undefined, baseline: Baseline
   };
 }
 
-function parseShape(text: string): Lock {
+function parseShape(text: string): LockFile {
   let data: unknown;
   try {
     data = JSON.parse(text.replace(/^\ufeff/, ""));
@@ -176,14 +185,14 @@ function parseShape(text: string): Lock {
     throw new LockError(`it is not valid JSON (${reason}); ${recoveryHint("N")}`, { cause: error });
   }
   const format: unknown = Object(data).lock;
-  if (Number.isInteger(format) && Number(format) > 4)
+  if (Number.isInteger(format) && Number(format) > FORMAT)
     throw new LockError(`it has format ${format}, which a later hawser wrote; upgrade hawser`);
   const [error] = shapeErrorsOf("lock", data);
   if (error !== undefined) {
     const place = error.instancePath === "" ? "it" : error.instancePath;
     throw new LockError(`${place} ${error.message}; ${recoveryHint("N")}`);
   }
-  return data as Lock;
+  return data as LockFile;
 }
 
 function readProjection(
@@ -218,6 +227,9 @@ function checkTakenHas(taken: Taken, number: string, { messages, types }: Versio
     }
   }
 }
+
+/** The format that is written. Earlier ones are converted when they are read. */
+const FORMAT = 4;
 
 /** Explains how to merge two locks. Without the lock, removed names and tags could be used again. */
 const mergeHint =

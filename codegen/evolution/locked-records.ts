@@ -5,19 +5,19 @@ import { type History, oldestServed } from "../../runtime/release/history.ts";
 import { type Change, readRecords } from "../../runtime/release/record.ts";
 import type { Lock } from "./lock.ts";
 
-/** The first release has no changes, so its lock keeps its format. */
+/** The first release has no changes, so it has no record. */
 export function withRecords(lock: Lock, history: History): Lock {
   const records = Object.keys(history.versions)
     .slice(1)
     .map((release) => [release, { changes: changesIn(history, Number(release)) }]);
-  return records.length === 0 ? lock : { ...lock, lock: 4, records: Object.fromEntries(records) };
+  return records.length === 0 ? lock : { ...lock, records: Object.fromEntries(records) };
 }
 
 export function recordDifferences(lock: Lock, history: History): readonly string[] {
   const oldest = oldestServed(history);
   const texts = Object.keys(history.versions).flatMap((number) => {
     const release = Number(number);
-    const changes = lock.records?.[release]?.changes ?? lock.changes?.[release]?.map(changeOfFormat3);
+    const changes = lock.records?.[release]?.changes;
     if (changes === undefined) return [];
     // A merge can add a change to the history without adding it to the record, so both are compared.
     const differences = [
@@ -39,10 +39,4 @@ function losesDroppedField(difference: Difference): boolean {
 function changesIn(history: History, release: number): readonly Change[] {
   const recorded = readRecords(history.shortForm?.records).get(release);
   return recorded?.changes ?? lastingChanges(history, release, oldestServed(history));
-}
-
-/** Format 3 has texts such as `migration lowerMails`. */
-function changeOfFormat3(text: string): Change {
-  const at = text.lastIndexOf(" ");
-  return { kind: text.slice(0, at) as Change["kind"], name: text.slice(at + 1) };
 }

@@ -6,7 +6,7 @@ import type { VersionProjection } from "./projection.ts";
 import { sorted, type TableProjection } from "./service-projection.ts";
 
 /**
- * C070 to C074, and C078. The rules for messages report tables that are added or removed, or that get another name, tag or row.
+ * C070 to C073. The rules for messages report tables that are added or removed, or that get another name, tag or row.
  */
 export function compareServices(comparison: Comparison): void {
   const { before, after } = comparison;
@@ -21,9 +21,6 @@ export function compareServices(comparison: Comparison): void {
     const [from, to] = [timersBefore?.get(name), timersAfter?.get(name)];
     if (from !== to) reportTimer(comparison, name, from, to);
   }
-  compareSwitch(comparison, "systemTables");
-  compareSwitch(comparison, "strict");
-  compareEdition(comparison);
 }
 
 /** C077. Cluster members with different `olderAs` would give an old client's command different outcomes. */
@@ -50,35 +47,6 @@ export function compareSubstitutes(before: VersionProjection, after: VersionProj
 function namesIn(part: object | undefined): readonly string[] {
   const types = JSON.stringify(part ?? {}).match(/"(?:type|cases)":(?:"[^"]*"|\{(?:"[^"]*":"[^"]*",?)*\})/g) ?? [];
   return types.join().match(/\b[A-Z]\w*/g) ?? [];
-}
-
-function compareSwitch(comparison: Comparison, key: keyof typeof SWITCHES): void {
-  const { rule, ifAdded, ifRemoved } = SWITCHES[key];
-  const [was, is] = [comparison.before, comparison.after].map(({ projection }) => projection[`${key}Since`]);
-  if (was === is) return;
-  const place = { label: key, pointer: `/${key}` };
-  if (was === undefined) {
-    const hint = phrase`${ifAdded}; ${inNewVersion(comparison, "since")}`;
-    comparison.findings.report(rule, "refused", place, `is new, with since: ${is}`, hint);
-  } else {
-    const now =
-      is !== undefined
-        ? `has since: ${is}`
-        : comparison.isDeclared(place.pointer)
-          ? phrase`now starts in a later ${terms.version}`
-          : "is deleted";
-    const hint = phrase`${ifRemoved}; write ${key}: { since: ${was} }`;
-    comparison.findings.report(rule, "refused", place, phrase`had since: ${was} and ${now}`, hint);
-  }
-}
-
-function compareEdition(comparison: Comparison): void {
-  const [was = 1, is = 1] = [comparison.before, comparison.after].map(({ projection }) => projection.edition);
-  if (was === is) return;
-  const cure = was < is ? inNewVersion(comparison, "since") : "put it back";
-  const hint = phrase`a replay would give calls other outcomes; ${cure}`;
-  const place = { label: "the edition", pointer: comparison.isDeclared("/editions") ? "/editions" : "" };
-  comparison.findings.report("C078", "refused", place, `was ${was} and is ${is}`, hint);
 }
 
 /** Only the set of fields determines which rows collide, so a unique index may be renamed or reordered. */
@@ -184,17 +152,3 @@ function positions({ types }: VersionProjection, row: string, fields: readonly s
 function listText(names: readonly string[]): string {
   return `[${names.join(", ")}]`;
 }
-
-/** The keys that change the outcomes of a service from one of its versions on. */
-const SWITCHES = {
-  systemTables: {
-    rule: "C074",
-    ifAdded: phrase`stores have run this ${terms.version} without them`,
-    ifRemoved: phrase`stores have kept system tables from that ${terms.version} on`,
-  },
-  strict: {
-    rule: "C078",
-    ifAdded: "a replay would fail calls that succeeded",
-    ifRemoved: "a replay would give calls other outcomes",
-  },
-} as const;

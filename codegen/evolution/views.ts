@@ -6,6 +6,7 @@ import { isRecursive } from "../model/recursion.ts";
 import { shapesOf } from "../plan/shapes.ts";
 import { acceptedBySide } from "./accepted-by-side.ts";
 import { digestOf, type JsonValue } from "./canonical-json.ts";
+import { formerKeysOf } from "./old-formats/former-keys.ts";
 import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
 import { depthOf } from "./type-meaning.ts";
 import { sorted, wireOf, wireOfParts } from "./wire-view.ts";
@@ -163,9 +164,7 @@ function sourceView(from: ProjectedVersion): JsonValue {
       tables: record(Object.entries(projection.tables).map(([name, one]) => [name, { ...one }])),
     }),
     ...(projection.timers && { timers: projection.timers }),
-    ...(projection.systemTablesSince && { systemTablesSince: projection.systemTablesSince }),
-    ...(projection.strictSince && { strictSince: projection.strictSince }),
-    ...(projection.edition && { edition: projection.edition }),
+    ...formerKeysOf(projection),
     ...(projection.hasCaller && { hasCaller: true }),
     ...(projection.statuses && { statuses: projection.statuses }),
   };

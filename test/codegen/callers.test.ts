@@ -211,7 +211,7 @@ describe("the lock of an open service", () => {
       saved("later.yaml", text.replace("frame:", '  2: { status: frozen, packing: byte, doc: "Closed." }\nframe:'));
     const path = second(closed.replace("Claims: { doc", "Claims: { since: 2, doc"));
     expect(await runHawser(["freeze", "2", path])).toMatchObject({ exitCode: 0, stderr: "" });
-    expect(JSON.parse(lock())).toMatchObject({ lock: 1, versions: { 2: { projection: { hasCaller: true } } } });
+    expect(JSON.parse(lock())).toMatchObject({ lock: 4, versions: { 2: { projection: { hasCaller: true } } } });
     expect(JSON.parse(lock()).versions[1]).toEqual(before);
     expect(await runHawser(["check", second(open)])).toMatchObject({
       exitCode: 1,

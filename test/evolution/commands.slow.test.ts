@@ -62,7 +62,7 @@ describe("hawser freeze", () => {
     });
     expect(readFileSync("shop.lock.json", "utf8")).toBe(text);
     expect(text.endsWith("}\n")).toBe(true);
-    expect(text).toContain('\n  "lock": 1,\n');
+    expect(text).toContain('\n  "lock": 4,\n');
   });
 
   test("what is written does not depend on the order and the prose of the schema", async () => {
@@ -287,7 +287,7 @@ describe("hawser check", () => {
     [["shop.yaml", "--allow", "C002"], "--allow needs --because TEXT: the lock must contain the reason"],
     [
       ["shop.yaml", "--allow", "C001", "--because", "x"],
-      '--allow takes one of C002, C003, C013, C043, C045, C052, C060, C072, C073, C074, C075, C076, C077, C078, not "C001"',
+      '--allow takes one of C002, C003, C013, C043, C045, C052, C060, C072, C073, C075, C076, C077, not "C001"',
     ],
     [
       ["shop.yaml", "--because", "x"],
@@ -343,7 +343,7 @@ describe("a lock that is not as it was written", () => {
     ],
     [
       "has a new format",
-      (text) => text.replace('"lock": 1', '"lock": 5'),
+      (text) => text.replace('"lock": 4', '"lock": 5'),
       "it has format 5, which a later hawser wrote",
     ],
     ["lacks a part", (text) => text.replace('"packing": "byte",', ""), "must have required property 'packing'"],

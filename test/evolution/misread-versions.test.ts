@@ -10,7 +10,8 @@ function lockOf(name: string) {
   if (!loaded.ok) throw new Error(`${name} is no schema`);
   const lock = withVersion(undefined, loaded.document, 1, []);
   const other = { ...lock.versions["1"]!, wire: `sha256:${"0".repeat(64)}` };
-  const read = (format: 1 | 2) => parseLock(lockText({ ...lock, lock: format, versions: { 1: other } }), lock.protocol);
+  const read = (format: 1 | 2) =>
+    parseLock(JSON.stringify({ ...lock, lock: format, versions: { 1: other } }), lock.protocol);
   return { lock, read };
 }
 
@@ -18,14 +19,13 @@ test.each(["digits in a text decide", "commas and spaces in a text decide", "the
   "a lock of an earlier release opens with corrected digests if %s",
   (name) => {
     const { lock, read } = lockOf(name);
-    expect(lock.lock).toBe(2);
+    expect(parseLock(lockText(read(1)), lock.protocol)).toEqual(lock);
     expect(read(1).versions).toEqual(lock.versions);
     expect(() => read(2)).toThrow("it was edited");
   },
 );
 
-test("other locks keep format 1, and their digests are verified", () => {
-  const { lock, read } = lockOf("four bits choose the other signals of a frame of CAN");
-  expect(lock.lock).toBe(1);
+test("the digests of other locks in format 1 are verified", () => {
+  const { read } = lockOf("four bits choose the other signals of a frame of CAN");
   expect(() => read(1)).toThrow("it was edited");
 });

@@ -39,14 +39,13 @@ test.each(uses)("the lock has the tag of the later name in %s", (field, rule) =>
   const lock = lockOf(schema(field));
   expect(rules(lock, schema(field))).toEqual([]);
   expect(rules(lock, schema(field, 6))).toEqual([rule]);
-  expect(lock.lock).toBe(2);
 });
 
 test.each(uses)("a lock without that tag stays valid with %s", (field) => {
   const now = schema(field);
   const [lock, projection] = [lockOf(now), projectVersion(now.document, 2, { hasOtherTags: false })];
   const version = { ...lock.versions[2]!, ...digestsOf(resolveProjection(projection)), projection };
-  const old: Lock = { ...lock, lock: 1, versions: { 2: version } };
+  const old: Lock = { ...lock, versions: { 2: version } };
   expect(rules(old, now)).toEqual([]);
   expect(rules(old, schema(field, 7, "reject"))).toContain("C002");
 });
@@ -65,7 +64,7 @@ test.each([
   ["type: u8, when: e=B", "reject"],
 ])("a later tag may change with %s and unknown: %s", (field, unknown) => {
   const lock = lockOf(schema(field, 7, unknown));
-  expect([lock.lock, rules(lock, schema(field, 6, unknown))]).toEqual([1, []]);
+  expect(rules(lock, schema(field, 6, unknown))).toEqual([]);
 });
 
 test("a constant needs a value that its versions have", () => {

@@ -1,7 +1,7 @@
-import { conditionOf, type FieldPath, fieldPathOf, type Listed, valuesOfCases } from "../model/conditions.ts";
-import { bodyOf, frameOf } from "../model/frame.ts";
-import type { ProjectedVersion } from "./projected-version.ts";
-import type { FieldProjection, VersionProjection } from "./projection.ts";
+import { conditionOf, type FieldPath, fieldPathOf, type Listed, valuesOfCases } from "../../model/conditions.ts";
+import { bodyOf, frameOf } from "../../model/frame.ts";
+import type { ProjectedVersion } from "../projected-version.ts";
+import type { FieldProjection, VersionProjection } from "../projection.ts";
 
 /**
  * Whether releases before 0.3.0 may have computed other digests for a version, because they misread it. They split the
