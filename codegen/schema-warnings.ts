@@ -1,23 +1,14 @@
 import { exampleWarnings } from "./example-warnings.ts";
 import { lowerSchema } from "./model/lower.ts";
-import { describesService } from "./model/service-model.ts";
 import { conflictingLengths } from "./model/shared-lengths.ts";
 import { type Diagnostic, DiagnosticSink } from "./schema/diagnostics.ts";
 import { lintSchema } from "./schema/lint/lint-schema.ts";
 import { loadSchema } from "./schema/load.ts";
 import { child } from "./schema/schema-source.ts";
 
-/**
- * The warnings of `check` for a valid schema: the serious lints, a service without system tables, conflicting lengths,
- * and messages without vectors.
- */
+/** The warnings of `check` for a valid schema: the serious lints, conflicting lengths, and messages without vectors. */
 export function schemaWarnings(schema: Parameters<typeof exampleWarnings>[0]): readonly Diagnostic[] {
-  return [
-    ...seriousLints(schema),
-    ...systemTablesWarnings(schema),
-    ...lengthWarnings(schema),
-    ...exampleWarnings(schema),
-  ];
+  return [...seriousLints(schema), ...lengthWarnings(schema), ...exampleWarnings(schema)];
 }
 
 /** P015. It is not an error, because such schemas were always valid, and work while the lengths agree. */
@@ -36,18 +27,6 @@ function lengthWarnings({ document, text, file }: Parameters<typeof exampleWarni
     const hint = "give that value a length of its own, or remove trailingZeros";
     sink.report("P015", loaded.source.key(child("/messages", family)), message, hint, "warning");
   }
-  return sink.diagnostics;
-}
-
-/** D011. It is not a lint, because `hawser lint` would then fail for schemas that it used to pass. */
-function systemTablesWarnings({ document, text, file }: Parameters<typeof exampleWarnings>[0]): readonly Diagnostic[] {
-  const loaded = describesService(document) && document.systemTables === undefined ? loadSchema(text, file) : undefined;
-  if (loaded?.ok !== true) return [];
-  const sink = new DiagnosticSink(text, file);
-  const message = "this service has no systemTables, so it loses timers and jobs that fail, and has no migrations";
-  const hint =
-    "in a new service write systemTables: { since: 1 }; if the service already has a store, write its next version there";
-  sink.report("D011", loaded.source.key("/protocol"), message, hint, "warning");
   return sink.diagnostics;
 }
 

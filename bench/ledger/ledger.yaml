@@ -3,7 +3,6 @@
 ## A ledger that only grows: the workload of the benchmark `ledger`.
 service: ledger
 release: 1
-strict: true
 
 tables:
   accounts:

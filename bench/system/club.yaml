@@ -7,7 +7,6 @@ versions:
   2: { status: draft, packing: byte, doc: "Their addresses are their keys." }
 
 frame: { version: u8, tag: u8, maxSize: 1MiB }
-systemTables: { since: 1 }
 
 types:
   Id: { type: u53, example: 1, doc: "A number." }

@@ -27,7 +27,7 @@ async function takeCatalog(chunks: AsyncIterator<Uint8Array>): Promise<Catalog> 
     if (message?.type !== "Part") break;
   }
   throw new CommandError(
-    "--on-disk needs the backup's schema, which it has only if systemTables were active: " +
+    "--on-disk needs the backup's schema, which a backup of 0.5.0 or before may lack: " +
       "repeat the restore without that flag, or let the server restore its archive by AUTO_RESTORE",
   );
 }

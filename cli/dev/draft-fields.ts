@@ -66,7 +66,6 @@ export class DraftFields {
       const undone = conversionsAt(this.#undone, record, frame.storedVersion);
       for (const { name, versions } of fieldsOf(this.#from, record)) {
         if (versions?.removed !== frame.storedVersion) continue;
-        // This also replaces the stand-in that the code of hawser 0.3.0 reads for a removed field.
         copy[name] = isSame ? earlier[name] : undefined;
         if (copy[name] === undefined) continue;
         if (this.#isNeeded(record, name, frame) && !undone.some(({ site }) => site.from.includes(name)))

@@ -52,8 +52,7 @@ Outputs:
 ${outputList}
 
 The command only writes files that differ, each atomically. In DIR it only replaces files that hawser has generated, and
-only removes files that hawser has generated from a schema of this name. It warns if the schema's lock refuses a change,
-and from edition 2 on it then generates nothing.
+only removes files that hawser has generated from a schema of this name. It generates nothing if the schema's lock refuses a change.
 
 Example:
   hawser generate schema/orders.yaml --out src/generated

@@ -94,7 +94,7 @@ function catalogIn(chunks: readonly Uint8Array[], path: string) {
     if (first?.type !== "Part") break;
   }
   if (first?.type !== "Catalog") {
-    const why = "a snapshot has one only if the schema's systemTables were active";
+    const why = "only a service() writes one, and in 0.5.0 or before only with systemTables";
     const cure = "give the URL of the service's admin endpoint, or use hawser log --snapshot --schema FILE";
     throw new CommandError(`${path} has no catalog that describes its rows; ${why}: ${cure}`);
   }

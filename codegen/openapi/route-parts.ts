@@ -23,7 +23,7 @@ export const versionsParameter: Node = {
 export const workIdSchema: Node = { type: "integer", format: "int64", minimum: 1, maximum: Number.MAX_SAFE_INTEGER };
 export const invalidResultSchema: Node = {
   type: "boolean",
-  description: "True if the job has run, but its result is invalid. In edition 2 the job then gets no further attempt.",
+  description: "True if the job has run, but its result is invalid. The job then gets no further attempt.",
 };
 
 export const receiptSchema: Node = {

@@ -89,14 +89,11 @@ export type RuleId =
   | "D008"
   | "D009"
   | "D010"
-  | "D011"
   | "D012"
-  | "D013"
   | "H001"
   | "H002"
   | "H003"
   | "H004"
-  | "H005"
   | "N001"
   | "N002"
   | "N003"
@@ -368,14 +365,9 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   D008: { topic: "caller", summary: "Only a service has `caller`, which names a struct." },
   D009: { topic: "caller", summary: "A schema with `caller` has no family `callerClaims`, no header and no trailer." },
   D010: { topic: "status", summary: "`statuses` names refusals of commands and queries." },
-  D011: { topic: "system tables", summary: "A service has `systemTables`. Otherwise `check` warns." },
   D012: {
     topic: "old clients",
     summary: "Each frozen version can represent the answers that are built from stored rows. Otherwise `check` warns.",
-  },
-  D013: {
-    topic: "strict",
-    summary: "`strict` needs `systemTables`, and `editions` need `strict`. None starts before what it needs.",
   },
 
   H001: {
@@ -390,10 +382,6 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   H004: {
     topic: "released",
     summary: "A short file changes released definitions only in ways that stay compatible with old rows and clients.",
-  },
-  H005: {
-    topic: "released",
-    summary: "Warns of a likely slip in a release, which a newer edition asks about or prevents.",
   },
 
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },

@@ -1,5 +1,4 @@
 service: seats
-edition: 2
 tables:
   holds: { fields: { seat: string, user: string }, key: seat }
 timers: { holdEnds: string }

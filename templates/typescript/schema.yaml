@@ -6,9 +6,6 @@
 ## A small warehouse.
 service: stock
 
-# The rules that catch mistakes. For example, a handler that reads too much fails only its own call.
-edition: 2
-
 # Each caller has these claims, and src/warehouse.ts has a rule for each call.
 caller: { role: Role }
 

@@ -26,8 +26,8 @@ describe("bad schemas", () => {
         .flatMap((name) => diagnosticsOf(readFileSync(new URL(name, directory), "utf8"), name))
         .map(({ rule }) => rule),
     );
-    // D011, D012, E007 and P015 are warnings about valid schemas: see *-warnings.test.ts and old-clients.test.ts.
-    // H001 to H005 are about the short form: see test/short-form.
+    // D012, E007 and P015 are warnings about valid schemas: see *-warnings.test.ts and old-clients.test.ts.
+    // H001 to H004 are about the short form: see test/short-form.
     // I002 to I004 need several files: see imports.test.ts.
     // V010, G001 and G002 come from running the codec: see proof.test.ts.
     expect(Object.keys(rules).filter((rule) => !broken.has(rule as keyof typeof rules))).toEqual([
@@ -37,13 +37,11 @@ describe("bad schemas", () => {
       "V010",
       "P015",
       "E007",
-      "D011",
       "D012",
       "H001",
       "H002",
       "H003",
       "H004",
-      "H005",
       "G001",
       "G002",
     ]);

@@ -21,19 +21,19 @@ test.each([
   expect(findingsOf(frame)).toEqual(rules);
 });
 
-test.each([
-  ["", ["D011 warning"]],
-  ["systemTables: { since: 1 }", []],
-])("a service should have system tables: %j", (more, expected) => {
-  const types = "types: { Id: { type: u8, example: 1, doc: Any. }, Row: { doc: Any., struct: { id: Id } } }";
-  const tables = "tables: { rows: { tag: 1, row: Row, key: [id] } }";
-  const messages = "messages: { command: { Do: { tag: 1, doc: Any. } }, result: { Did: { tag: 1, doc: Any. } } }";
-  const flows = "flows: { do: { ask: Do, answer: [Did] } }";
-  const text = ["protocol: p", "doc: Any.", "frame: { tag: u8 }", types, tables, messages, flows, more].join("\n");
-  const loaded = loadSchema(text, "p.yaml");
-  const found = loaded.ok ? schemaWarnings({ document: loaded.document, text, file: "p.yaml" }) : loaded.diagnostics;
-  expect(found.map(({ rule, severity }) => `${rule} ${severity}`)).toEqual(expected);
-});
+test.each(["", "systemTables: { since: 1 }", "strict: { since: 1 }", "editions: { 2: { since: 1 } }"])(
+  "a service needs no key of an earlier release, and may have one: %j",
+  (more) => {
+    const types = "types: { Id: { type: u8, example: 1, doc: Any. }, Row: { doc: Any., struct: { id: Id } } }";
+    const tables = "tables: { rows: { tag: 1, row: Row, key: [id] } }";
+    const messages = "messages: { command: { Do: { tag: 1, doc: Any. } }, result: { Did: { tag: 1, doc: Any. } } }";
+    const flows = "flows: { do: { ask: Do, answer: [Did] } }";
+    const text = ["protocol: p", "doc: Any.", "frame: { tag: u8 }", types, tables, messages, flows, more].join("\n");
+    const loaded = loadSchema(text, "p.yaml");
+    const found = loaded.ok ? schemaWarnings({ document: loaded.document, text, file: "p.yaml" }) : loaded.diagnostics;
+    expect(found.map(({ rule, severity }) => `${rule} ${severity}`)).toEqual([]);
+  },
+);
 
 const trimmed = '{ type: "sized<n, u32>", trailingZeros: omit, example: 2 }';
 

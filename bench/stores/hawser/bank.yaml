@@ -6,7 +6,6 @@ versions:
   1: { status: draft, packing: byte, doc: "The only version." }
 
 frame: { version: u8, tag: u8, maxSize: 64KiB }
-systemTables: { since: 1 }
 
 types:
   AccountId: { type: u32, example: 7, doc: "Identifies an account." }

@@ -3,7 +3,6 @@
 ## The accounts of several tenants: the main workload of the benchmark `stores`.
 service: accounts
 release: 3
-strict: true
 caller: { role: Role, tenant: Tenant }
 
 types:

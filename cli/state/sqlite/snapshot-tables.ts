@@ -156,7 +156,7 @@ async function readHead(
   const catalog = (await messages.next()).value;
   if (start?.type === "Start" && service?.type === "Service" && catalog?.type === "Catalog")
     return { entry: start.appliedIndex, version: service.version, atUnixMs: service.newestAt, catalog };
-  const why = "it has one only if the schema's systemTables are active";
+  const why = "only a service() writes one, and in 0.5.0 or before only with systemTables";
   throw new CommandError(`the state has no catalog that describes its rows; ${why}`);
 }
 

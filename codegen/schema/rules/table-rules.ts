@@ -12,7 +12,7 @@ import type { Field, RuleContext } from "./rule-context.ts";
 import { isScaled, scaledProblem } from "./scale-rules.ts";
 import { isFlag, propertiesOf } from "./value-fields.ts";
 
-/** D001 to D007, and D013. The rules for messages check the tags and versions of tables, because each row is a message. */
+/** D001 to D007. The rules for messages check the tags and versions of tables, because each row is a message. */
 export function checkTables(context: RuleContext): void {
   const { tables = {}, timers = {} } = context.document;
   if (Object.keys(tables).length > 0) checkRowFamily(context);
@@ -24,8 +24,6 @@ export function checkTables(context: RuleContext): void {
     else checkTimerKey(context, timer, `${pointer}/key`);
   }
   checkSystemTables(context);
-  checkStrict(context);
-  checkEditions(context);
 }
 
 /** The names of the types that timers have as keys. */
@@ -52,28 +50,6 @@ function checkSystemTables(context: RuleContext): void {
   if (callKinds.some((kind) => Object.hasOwn(messages, kind))) return;
   const message = "systemTables is for services, and this schema has no commands, queries, jobs, tables or timers";
   context.reportKey("D007", "/systemTables", message, "remove it");
-}
-
-/** A strict timer or job handler can fail for its budget, and only the system tables retain such a failure. */
-function checkStrict(context: RuleContext): void {
-  const { strict, systemTables } = context.document;
-  if (strict === undefined) return;
-  if (systemTables === undefined) {
-    context.reportKey("D013", "/strict", "strict needs systemTables", `add systemTables: { since: ${strict.since} }`);
-  } else if (strict.since < systemTables.since) {
-    const message = `strict starts in version ${strict.since}, before the system tables`;
-    context.reportKey("D013", "/strict", message, `write strict: { since: ${systemTables.since} }`);
-  }
-}
-
-/** An edition has the rules of all earlier ones. */
-function checkEditions(context: RuleContext): void {
-  const { strict, editions = {} } = context.document;
-  for (const [edition, { since }] of Object.entries(editions)) {
-    if (strict !== undefined && strict.since <= since) continue;
-    const message = `edition ${edition} starts in version ${since}, which is not strict`;
-    context.reportKey("D013", child("/editions", edition), message, `write strict: { since: ${since} }`);
-  }
 }
 
 function checkTable(context: RuleContext, name: string, table: TableDefinition): void {

@@ -17,7 +17,6 @@ versions:
   1: { status: draft, packing: byte, doc: "The only version." }
 
 frame: { version: u8, tag: u8, maxSize: 64KiB }
-systemTables: { since: 1 }
 caller: Claims
 
 types:
