@@ -70,10 +70,8 @@ async function writerOf(columns: readonly Column[], csv: CsvOptions, version: st
 
 /** In the short form, rows have the fields and names of their release. */
 async function exportedShape(source: OpenSource, table: string, version: Version | undefined): Promise<TableShape> {
-  const schema = await source.schema();
-  const shape = await tableShapeOf(schema, table);
-  // A server that reports no shapes runs hawser 0.3.0, whose rows have the fields and names of its newest release.
-  if (!shape.isShortForm || schema?.shapes === undefined || typeof version !== "number") return shape;
+  const shape = await tableShapeOf(await source.schema(), table);
+  if (!shape.isShortForm || typeof version !== "number") return shape;
   return shapeInVersion(shape, version).shape;
 }
 

@@ -44,9 +44,9 @@ export async function importRows(
   const schema = await service.schema();
   const summary = (await service.tables()).find(({ name }) => name === options.table);
   const needsShape = (options.csv ?? options.fills) !== undefined || Object.values(options.times).some(Boolean);
-  const shape = needsShape || (schema && summary) ? await tableShapeOf(schema, options.table) : undefined;
+  const shape = needsShape || summary ? await tableShapeOf(schema, options.table) : undefined;
   const file = inputFile(options.path);
-  const rowImport = new Import(orders, options, { canCheck: schema !== undefined, summary }, file.name, output);
+  const rowImport = new Import(orders, options, summary, file.name, output);
   const rowsVersion = options.version ?? orders.leader.version ?? 1;
   try {
     const context = { version: rowsVersion, warn: (text: string) => rowImport.note(`warning: ${text}`) };
@@ -96,14 +96,6 @@ function storedRowIn(was: string, shape: TableShape | undefined): AdminCommandLi
   }
 }
 
-/** What the leader reported before the import. */
-interface Target {
-  /** False if the leader runs a release that can neither check rows nor move ids. */
-  readonly canCheck: boolean;
-  /** `undefined` if there is no such table, which the first request will say. */
-  readonly summary: TableSummary | undefined;
-}
-
 /** Each row is read, then checked, then put. All rows of a file finish one step before the next step starts. */
 class Import {
   readCount = 0;
@@ -116,8 +108,6 @@ class Import {
   #absent: readonly string[] = [];
   readonly #orders: AdminCommands;
   readonly #options: ImportOptions;
-  readonly #canCheck: boolean;
-  readonly #key: readonly string[];
   /**
    * The version assumed for rows that name none, even if an upgrade happens during the import. It is `undefined` during a
    * migration.
@@ -133,19 +123,14 @@ class Import {
   constructor(
     orders: AdminCommands,
     options: ImportOptions,
-    { canCheck, summary }: Target,
+    /** `undefined` if there is no such table, which the first request will say. */
+    summary: TableSummary | undefined,
     fileName: string,
     output: CommandOutput,
   ) {
     const { leader } = orders;
-    if (!canCheck && options.lastId)
-      throw new CommandError(`${leader.memberId} runs an earlier hawser, which cannot move context.id`);
-    if (!canCheck && options.version !== undefined && options.version !== leader.version)
-      throw new CommandError(`the rows have version ${options.version}, but the service has ${leader.version}`);
     this.#orders = orders;
     this.#options = options;
-    this.#canCheck = canCheck;
-    this.#key = summary?.key ?? [];
     this.#activeVersion = summary?.isClosed ? undefined : leader.version;
     this.#output = output;
     this.#fileName = fileName;
@@ -208,7 +193,7 @@ class Import {
   }
 
   async #checkAndPut(isLast: boolean): Promise<void> {
-    const lastId = this.#canCheck ? await this.#planChecked() : await this.#planUnchecked();
+    const lastId = await this.#planChecked();
     this.#unchecked.clear();
     // A row that waits for another one may be freed by a later line, so the blocked rows are sent only at the end.
     const groups = isLast ? this.#plan.blockedGroups() : [];
@@ -237,34 +222,11 @@ class Import {
       this.#schedule(batch, rows);
       for (const facts of rows) ids.push(...facts.ids);
     });
-    if (steps.length > 0 && this.assumedVersion !== undefined) this.#doubt(steps);
+    if (steps.length > 0 && this.assumedVersion !== undefined) throw unknownVersion(steps, this.assumedVersion);
     if (this.#options.lastId !== undefined) return this.#options.lastId;
     const lastId = lastIdAbove(presentId, ids);
     for (const id of ids) if (id > lastId) this.#farId = Math.max(this.#farId, id);
     return lastId;
-  }
-
-  /**
-   * Handles a file that names no version. CSV is refused. JSON lines only get a warning, because programs for earlier
-   * releases import them without a version.
-   */
-  #doubt(steps: readonly string[]): void {
-    const version = this.assumedVersion;
-    const problem = `the file does not say which version its rows have, and rows from before ${steps.join(" and ")} would be wrong`;
-    if (this.#options.csv === undefined)
-      this.note(`warning: ${problem}. They count as version ${version}; --rows-version has this checked`);
-    else
-      throw new RefusedLine(`${problem}. If they have the current version, give --rows-version ${version}`, undefined);
-  }
-
-  /** Finds at least the keys that are written in the same way twice. */
-  async #planUnchecked(): Promise<undefined> {
-    const { leader } = this.#orders;
-    this.note(
-      `warning: ${leader.memberId} runs an earlier hawser, which does not validate the file first and does not move context.id`,
-    );
-    const factsOf = (line: RowLine) => ({ key: keyIn(line, this.#key), isStored: false, ids: [], uniques: [] });
-    await inBatches<RowLine>(this.#unchecked, async (batch) => this.#schedule(batch, batch.map(factsOf)));
   }
 
   /** Refuses a cycle that is too large for one entry, before anything has changed. Small cycles are not worth the request. */
@@ -289,12 +251,15 @@ class Import {
   #path(action: "put" | "check", lastId: number | undefined): string {
     const { table, onlyNew, was, isInOrder } = this.#options;
     const version = this.#options.version ?? (was === undefined ? this.assumedVersion : undefined);
-    const newer = this.#canCheck && {
+    const parameters = parametersOf({
+      table,
+      new: onlyNew,
+      was: was !== undefined,
       version: version?.toString(),
       "last-id": lastId?.toString(),
       "in-order": isInOrder && action === "put",
-    };
-    return `api/rows/${action}?${parametersOf({ table, new: onlyNew, was: was !== undefined, ...newer })}`;
+    });
+    return `api/rows/${action}?${parameters}`;
   }
 }
 
@@ -311,11 +276,12 @@ function saysVersion(text: string): boolean {
   return /\$|\\u0024/.test(text) && parsed(text)[VERSION_PROPERTY] !== undefined;
 }
 
-/** A line without a complete key gets a unique placeholder. */
-function keyIn({ text, number }: RowLine, fields: readonly string[]): string {
-  const row = parsed(text);
-  const parts = fields.map((name) => row[name]);
-  return parts.length === 0 || parts.includes(undefined) ? String(number) : JSON.stringify(parts);
+function unknownVersion(steps: readonly string[], activeVersion: number): RefusedLine {
+  const problem = `the file does not say which version its rows have, and rows from before ${steps.join(" and ")} would be wrong`;
+  return new RefusedLine(
+    `${problem}. If they have the current version, give --rows-version ${activeVersion}`,
+    undefined,
+  );
 }
 
 /** The server says what is wrong with a line that is not JSON. */

@@ -1,7 +1,7 @@
 import { json as readJson } from "node:stream/consumers";
 import type { ListName } from "../../runtime/admin/state-lists.ts";
 import type { TableSummary } from "../../runtime/protocol/replicated/system-port.ts";
-import { findLeader, type Leader, UnknownPath } from "../cluster/admin-client.ts";
+import { findLeader, type Leader } from "../cluster/admin-client.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { asCommandError } from "../describe.ts";
 import { escaped } from "../store/log-lines.ts";
@@ -19,10 +19,9 @@ export interface ListRequest {
 /** A running service, a directory or a backup. */
 export interface OpenSource {
   tables(): Promise<readonly TableSummary[]>;
-  /** The active version of the service; `undefined` if its release does not report it. */
+  /** The active version of the service; `undefined` if the member does not know it. */
   version(): Promise<number | undefined>;
-  /** `undefined` if the service's release does not report it. */
-  schema(): Promise<ReportedSchema | undefined>;
+  schema(): Promise<ReportedSchema>;
   /** The list shows the state at some moment before this resolves. */
   lines(name: ListName, parameters: URLSearchParams): Promise<AsyncIterable<string[]> | Iterable<string[]>>;
 }
@@ -76,14 +75,7 @@ export function served(member: Leader): OpenSource {
   return {
     tables: async () => (await get<{ tables: TableSummary[] }>("api/tables")).tables,
     version: async () => (await get<{ version?: number | null }>("api/leader")).version ?? undefined,
-    async schema() {
-      try {
-        return await get<ReportedSchema>("api/schema");
-      } catch (error) {
-        if (error instanceof UnknownPath) return undefined;
-        throw error;
-      }
-    },
+    schema: () => get<ReportedSchema>("api/schema"),
     lines: async (name, parameters) => linesIn(await member.read(`api/${name}.jsonl?${parameters}`), member),
   };
 }
