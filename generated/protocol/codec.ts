@@ -72,6 +72,8 @@ import type {
   WorkRequest,
 } from "./messages.ts";
 
+wire.requireCodeFormat(1);
+
 /** Versions of the protocol that this codec supports. */
 export type ProtocolVersion = 1 | 2 | 3 | 4 | 5 | 6;
 

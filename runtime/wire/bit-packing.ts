@@ -1,7 +1,7 @@
 import { readU16 } from "./integers.ts";
 import { readBytes, readString } from "./strings.ts";
 import type { Target } from "./target.ts";
-import { trailingBytes, truncatedValue, WireError } from "./wire-error.ts";
+import { truncatedValue, WireError } from "./wire-error.ts";
 
 /**
  * Reads and writes the last part of a message in a bit-packed version. From the first presence flag or bool on, flags
@@ -11,12 +11,6 @@ import { trailingBytes, truncatedValue, WireError } from "./wire-error.ts";
  * and `used`, the number of its bits that are already used, from 0 to 7. All values other than flags take whole bytes.
  * So `used` depends only on the schema, and is a constant in generated code.
  */
-
-/** Reads a presence flag or bool. Only codecs of earlier releases call it, like `requirePackedEnd`, `setBit` and `pack`. */
-export function readBit(bytes: Uint8Array, offset: number, used: number, end: number, path: string): boolean {
-  if (offset >= end) throw truncatedValue(path, offset, end, 1);
-  return (((bytes[offset] as number) << used) & 0x80) !== 0;
-}
 
 /**
  * Returns the next `size` bytes in aligned form, at most 16. The next call overwrites their memory, so convert them to
@@ -95,35 +89,6 @@ export function readPackedBytes(
   const whole = new Uint8Array(length);
   shiftInto(whole, bytes, offset, used, length);
   return whole;
-}
-
-/** Throws if the remaining bits of the last byte are not zero, or if other bytes follow. */
-export function requirePackedEnd(bytes: Uint8Array, offset: number, used: number, end: number, path: string): void {
-  if (used !== 0 && ((bytes[offset] as number) & (0xff >> used)) !== 0) throw trailingBytes(path, offset, end);
-  const next = used === 0 ? offset : offset + 1;
-  if (next !== end) throw trailingBytes(path, next, end);
-}
-
-/** Writes a flag, and sets the rest of its byte to zero. */
-export function setBit({ bytes }: Target, offset: number, used: number, value: boolean): void {
-  const before = used === 0 ? 0 : (bytes[offset] as number);
-  bytes[offset] = value ? before | (0x80 >> used) : before;
-}
-
-/**
- * Moves bytes that were written in aligned form, from the byte after `offset` up to `end`, so that they directly follow
- * the bits before them. At least one bit must precede them. Returns the offset of the byte that holds the next bit. The
- * buffer needs one byte more than the message.
- */
-export function pack({ bytes }: Target, offset: number, used: number, end: number): number {
-  let before = bytes[offset] as number;
-  for (let index = offset + 1; index < end; index++) {
-    const byte = bytes[index] as number;
-    bytes[index - 1] = before | (byte >> used);
-    before = byte << (8 - used);
-  }
-  bytes[end - 1] = before;
-  return end - 1;
 }
 
 /**

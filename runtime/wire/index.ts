@@ -9,6 +9,13 @@ export * from "./crc32.ts";
 export type { EncodedFrame } from "./encoded-frame.ts";
 export * from "./encodings.ts";
 export * from "./ends.ts";
+export {
+  refuseCodec as pack,
+  refuseCodec as readBit,
+  refuseCodec as requirePackedEnd,
+  refuseCodec as setBit,
+  requireCodeFormat,
+} from "./generated-code.ts";
 export * from "./integers.ts";
 export type { Removals } from "./json/converted-values.ts";
 export { type JsonCheck, type JsonCodec, type JsonOptions, jsonCodec, type ToJsonOptions } from "./json/json-codec.ts";
