@@ -10,6 +10,7 @@ import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { createServer, type Server } from "../server/server.ts";
+import { installFunctionTraps } from "../shell/traps.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import { type LoadTables, tableStorageOf } from "../state/stored-state.ts";
 import { type Logger, safeLogger } from "../telemetry/logging.ts";
@@ -28,6 +29,9 @@ import { membershipOn } from "./own-engine.ts";
 import type { SettingName } from "./setting-table.ts";
 import { Settings } from "./settings.ts";
 import { WebFront } from "./web-front.ts";
+
+// The program may load a library that keeps a random function between this module and its service.
+installFunctionTraps();
 
 /** A server that `runService` has started. */
 export interface RunningService {

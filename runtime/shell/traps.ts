@@ -4,11 +4,13 @@
  * bytes unfilled.
  *
  * The functions are wrapped when this module loads, because libraries such as uuid keep the function that they find, and a
- * program may load them before its generated code. Only a strict service also replaces `Date` and `fetch`.
+ * program may load them before its generated code. So only the entry points that make or run a service may import this
+ * module. The generated code of a service also replaces `Date` and `fetch`.
  */
 import nodeCrypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import { observedTime, platformState, unobserved, type Wrapper } from "./platform.ts";
+import { replaceProperty } from "./replace-property.ts";
 
 /**
  * `functions` leaves `fetch` and the constructor `Date` alone, so `new Date()` is not seen. Code that has stored the constructor would
@@ -16,9 +18,14 @@ import { observedTime, platformState, unobserved, type Wrapper } from "./platfor
  */
 export type Traps = "functions" | "all";
 
+/** Wraps the clocks and the random functions for good. */
+export function installFunctionTraps(): void {
+  if (setTraps("functions") !== undefined) syncBuiltinESMExports();
+}
+
 /**
- * For generated code. Replaces the global `Date` and `fetch`, so that the rules of `strict` apply
- * within handlers. Outside of them they behave as before.
+ * For generated code. Replaces the global `Date` and `fetch`, so that handlers get the time of
+ * their entry, and cannot fetch. Outside of handlers both behave as before.
  */
 export function installStrictDate(): void {
   if (setTraps("all") !== undefined) syncBuiltinESMExports();
@@ -54,15 +61,6 @@ export function replaceDate(replace: () => (() => void) | undefined): () => void
     restoreConstructor?.();
     restoreDate?.();
   };
-}
-
-/** Returns a function that puts the property back. */
-export function replaceProperty(owner: object, name: string, descriptor: PropertyDescriptor): () => void {
-  const before = Reflect.getOwnPropertyDescriptor(owner, name);
-  const writable = "value" in descriptor ? { writable: true } : {};
-  Reflect.defineProperty(owner, name, { ...descriptor, ...writable, configurable: true });
-  return () =>
-    before === undefined ? Reflect.deleteProperty(owner, name) : Reflect.defineProperty(owner, name, before);
 }
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
@@ -190,4 +188,4 @@ const dateTrap = new Trap(() => globalThis, "Date", observedDate);
 const fetchTrap = new Trap(() => globalThis, "fetch", observedFetch);
 const functionTraps = newFunctionTraps();
 
-if (setTraps("functions") !== undefined) syncBuiltinESMExports();
+installFunctionTraps();

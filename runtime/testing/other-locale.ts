@@ -1,5 +1,6 @@
 import { runInNewContext } from "node:vm";
-import { replaceDate, replaceProperty, setTraps } from "../shell/traps.ts";
+import { replaceProperty } from "../shell/replace-property.ts";
+import { replaceDate, setTraps } from "../shell/traps.ts";
 
 /**
  * Runs a function with an imitation of `Date`, which shows `new Date()` to the platform's observer. With `isAbroad`, it also has

@@ -5,7 +5,8 @@ import {
   QUERY_CLOCK_PROBLEM,
   type Wrapper,
 } from "../shell/platform.ts";
-import { replaceProperty, setTraps } from "../shell/traps.ts";
+import { replaceProperty } from "../shell/replace-property.ts";
+import { setTraps } from "../shell/traps.ts";
 import { StateMachineFault } from "./fault.ts";
 
 /**

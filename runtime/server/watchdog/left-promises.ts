@@ -1,6 +1,6 @@
 import v8 from "node:v8";
 import { callSafely } from "../../shell/call-safely.ts";
-import { replaceProperty } from "../../shell/traps.ts";
+import { replaceProperty } from "../../shell/replace-property.ts";
 
 /**
  * Gives each promise that is made during a call a `catch`. A handler cannot await, so nothing else may handle the promise, and
