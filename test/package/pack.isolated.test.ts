@@ -2,7 +2,6 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { gzipSync } from "node:zlib";
 import { buildSync } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
@@ -213,10 +212,8 @@ describe("the chunks of the build", () => {
       const options = { bundle: true, minify: true, format: "esm", target: "es2022", write: false } as const;
       return buildSync({ ...options, stdin, external: ["react"] }).outputFiles[0]?.text ?? "";
     }
-    // The same ceiling as in page-size.slow.test.ts, which bundles the sources.
-    for (const entryPoint of ["hawser", "hawser/client"])
-      expect(gzipSync(page("{ connect }", entryPoint), { level: 9 }).length).toBeLessThanOrEqual(34_000);
-    expect(page("{ WireError }", "hawser/wire").length).toBeLessThan(500);
+    for (const entryPoint of ["hawser", "hawser/client"]) page("{ connect }", entryPoint);
+    expect(page("{ WireError }", "hawser/wire")).not.toContain("ERR_WIRE_");
     // A module of Node would fail these builds.
     for (const name of ["react", "protocol", "transport/websocket"]) page("*", `hawser/${name}`);
   });

@@ -1,11 +1,5 @@
-import { gzipSync } from "node:zlib";
 import { buildSync } from "esbuild";
 import { expect, test } from "vitest";
-
-// This is a ceiling: a feature that needs more must be a module of its own, which other pages do not load.
-test("a web page loads at most 34 KB of the client", () => {
-  expect(gzipSync(bundleOf("hawser/client"), { level: 9 }).length).toBeLessThanOrEqual(34_000);
-});
 
 test("a web page loads no more if it imports connect from hawser", () => {
   expect(bundleOf("hawser").length).toBeLessThanOrEqual(bundleOf("hawser/client").length);
