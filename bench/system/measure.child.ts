@@ -39,7 +39,7 @@ async function keep(what: keyof typeof KINDS): Promise<RetainedMeasurements> {
   const [kind, metric] = KINDS[what];
   const server = await start();
   const work = { Mail: () => Promise.reject(new Error("the provider is down")) };
-  const worker = kind === "Job" ? await connect({ ...clientOptions, work, workConcurrency: BATCH }) : undefined;
+  const worker = kind === "Job" ? await connect({ ...clientOptions, jobs: work, jobConcurrency: BATCH }) : undefined;
   const emptyBytes = heapBytes();
   // The first job of an ordered queue is not in the table of queued jobs, so one row may be missing.
   const addMs = await cpuMsOf(() =>

@@ -188,7 +188,7 @@ test("a worker that returns after the time was set back gets its running attempt
   const served = await start();
   let finish: ((result: Uint8Array) => void) | undefined;
   const job = () => new Promise<Uint8Array>((resolve) => (finish = resolve));
-  await using worker = await connect({ members: { a: served.server.address }, work: { job } });
+  await using worker = await connect({ members: { a: served.server.address }, jobs: { job } });
   await submit(worker, "job a");
   await until(() => finish !== undefined);
   setClock(0);

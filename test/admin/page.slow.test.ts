@@ -60,7 +60,7 @@ describeWithBrowser("the page", () => {
     await page.getByRole("row", { name: "job 0 1 0" }).waitFor();
     const worker = await connect({
       members: { a: served.server.address },
-      work: { job: () => Promise.reject<Uint8Array>(new Error("<b>down</b>")) },
+      jobs: { job: () => Promise.reject<Uint8Array>(new Error("<b>down</b>")) },
     });
     cleanup(() => worker.close());
     await page.getByText("The last attempt at a job has failed.").waitFor();

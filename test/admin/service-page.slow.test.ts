@@ -28,7 +28,7 @@ async function troubled() {
     world.sent.push(to);
     return { type: "Sent" };
   };
-  const client = await connect({ members: { a: served.server.address }, codec: built.clientCodec(1), work: { Mail } });
+  const client = await connect({ members: { a: served.server.address }, codec: built.clientCodec(1), jobs: { Mail } });
   cleanup(() => client.close());
   const run = runner((command) => client.submit(command));
   await run(({ tables, timers, work, atUnixMs }) => {

@@ -18,7 +18,7 @@ async function startClub(options = {}) {
   const built = await build(schemaOf(1));
   const served = await serve({ token, operatorToken }, { stateMachine: clubOf(built), onReport() {}, ...options });
   const work = { Mail: () => Promise.reject(new Error("down")) };
-  const client = await connect({ members: { a: served.server.address }, codec: built.clientCodec(1), work });
+  const client = await connect({ members: { a: served.server.address }, codec: built.clientCodec(1), jobs: work });
   cleanup(() => client.close());
   return { ...served, url: served.admin.address, run: runner((command) => client.submit(command)) };
 }

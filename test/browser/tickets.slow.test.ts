@@ -125,7 +125,7 @@ describeWithBrowser("the ticket shop", () => {
       members: { "node-1": `${site.replace("http", "ws")}/hawser` },
       transport: webSocket({ token: "eve" }),
       codec: clientCodec(1),
-      work: { Charge: () => ({ type: "Charged", receipt: "none" }) },
+      jobs: { Charge: () => ({ type: "Charged", receipt: "none" }) },
     });
     await expect(connecting).rejects.toMatchObject({ code: "ERR_UNAUTHORIZED" });
   });

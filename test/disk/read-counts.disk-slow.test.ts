@@ -155,7 +155,7 @@ test("a start with the same schema reads no failed job", async () => {
   await first.run(({ work }) => Array.from({ length: 100 }, (_, id) => work.add(mail(id), { attemptsMax: 1 })));
   const fail = () => Promise.reject(new Error("no such address"));
   const members = { a: first.server.address };
-  const worker = await connect({ members, codec: built.clientCodec(1), work: { Mail: fail } });
+  const worker = await connect({ members, codec: built.clientCodec(1), jobs: { Mail: fail } });
   await until(() => first.server.serviceStatus().workFailed === 100);
   await worker.close();
   await first.stop();

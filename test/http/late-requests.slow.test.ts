@@ -146,7 +146,7 @@ describe("a worker whose token has ended", () => {
     eve.lifeMs = 300;
     const transport = webSocket({ token: () => "token-of-eve" });
     const members = { a: server.addresses[1] ?? "" };
-    const worker = await connect({ members, transport, codec: clientCodec(2), work: { Letter } });
+    const worker = await connect({ members, transport, codec: clientCodec(2), jobs: { Letter } });
     onTestFinished(() => worker.close());
     eve.lifeMs = 0;
     const refusedCount = () => reports.filter(({ type }) => type === "connectionRefused").length;

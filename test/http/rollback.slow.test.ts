@@ -132,7 +132,7 @@ test("a rollback that overtakes a client's command and a worker's result applies
   };
   const members = { a: a.server.address };
   const client = await connect({ members, codec: built.clientCodec(1) });
-  const worker = await connect({ members, codec: built.clientCodec(2), work: { Mail } });
+  const worker = await connect({ members, codec: built.clientCodec(2), jobs: { Mail } });
   onTestFinished(async () => void (await Promise.all([client.close(), worker.close()])));
   await client.submit({ type: "Add", kind: "Mail" });
   await begun.promise;
@@ -174,7 +174,7 @@ test("a rollback that overtakes the result of a worker that closes does not give
     await finish.promise;
     return SENT;
   };
-  const work = () => connect({ members: { a: a.server.address }, codec: built.clientCodec(1), work: { Mail } });
+  const work = () => connect({ members: { a: a.server.address }, codec: built.clientCodec(1), jobs: { Mail } });
   const first = await work();
   await first.submit({ type: "Add", kind: "Mail" });
   await until(() => attempts.length > 0);

@@ -65,7 +65,7 @@ async function startWorker(address: string, others: Readonly<Record<string, stri
     ...own,
     members: { a: address, ...others },
     codec: clientCodec(1),
-    work: { Charge } as never,
+    jobs: { Charge } as never,
   });
   onTestFinished(() => worker.disconnect());
   return () => until(() => started.length > 0).then(() => started.shift() as (typeof started)[number]);

@@ -18,7 +18,7 @@ async function orderOf(Mail: Options, Sms: Options, mailCount: number, smsCount:
     return SENT;
   };
   const members = { a: office.server.address };
-  const worker = await connect({ members, codec: built.clientCodec(1), work: { Mail: handler, Sms: handler } });
+  const worker = await connect({ members, codec: built.clientCodec(1), jobs: { Mail: handler, Sms: handler } });
   onTestFinished(() => worker.close());
   await expect.poll(office.jobs).toEqual([]);
   return order;
@@ -54,7 +54,7 @@ test("workers that take only a few jobs each starve no type either", async () =>
       return order.length % 3 === 0 ? new Promise<never>(() => {}) : SENT;
     };
     const members = { a: office.server.address };
-    await using _ = await connect({ members, codec: built.clientCodec(1), work: { Mail: handler, Sms: handler } });
+    await using _ = await connect({ members, codec: built.clientCodec(1), jobs: { Mail: handler, Sms: handler } });
     await expect.poll(() => order.length).toBe(3 * count);
   }
   expect(order).toBe("MMMMMMMMMSMM");
@@ -74,7 +74,7 @@ test.each(["close", "drain"] as const)("workers that %s during their first job s
       return SENT;
     };
     const members = { a: office.server.address };
-    const worker = await connect({ members, codec: built.clientCodec(1), work: { Mail: handler, Sms: handler } });
+    const worker = await connect({ members, codec: built.clientCodec(1), jobs: { Mail: handler, Sms: handler } });
     await expect.poll(() => order.length).toBe(count);
     const stopped = worker[stop]();
     released.resolve();
@@ -102,7 +102,7 @@ test("a priority that throws is reported, and its job runs with the priority 0",
   const worker = await connect({
     members: { a: office.server.address },
     codec: built.clientCodec(1),
-    work: { Mail } as never,
+    jobs: { Mail } as never,
   });
   onTestFinished(() => worker.close());
   await expect.poll(() => order).toEqual(["0", "1", "2"]);

@@ -42,7 +42,7 @@ function Mail(): never {
   throw new Error("down");
 }
 const codec: AnyCodec = clientCodec(1);
-const client = await connect({ members: { a: server.address }, codec, work: { Mail }, workConcurrency: 100 });
+const client = await connect({ members: { a: server.address }, codec, jobs: { Mail }, jobConcurrency: 100 });
 let added = 0;
 try {
   for (;;) {

@@ -33,8 +33,8 @@ export const workerKinds: Readonly<Record<"native" | "poll" | "reservation", Sta
         const ends = { done: () => resolve(SENT), fail: (problem: string) => reject(new Error(problem)) };
         started.push({ ...attempt, to, ...ends, extend: (ms) => extendAttempt(attempt, ms) });
       });
-    const options = { members: { a: server.address }, codec: built.clientCodec(1), workConcurrency: slots };
-    const client = await connect({ ...options, work: { [type]: handler } });
+    const options = { members: { a: server.address }, codec: built.clientCodec(1), jobConcurrency: slots };
+    const client = await connect({ ...options, jobs: { [type]: handler } });
     onTestFinished(() => client.close());
     return workerOf(started);
   },

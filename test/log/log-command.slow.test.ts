@@ -65,7 +65,7 @@ describe("of a data directory", () => {
         () => {},
         () => Buffer.from("paid"),
       );
-    await using client = await connect({ members: { a: server.address }, work: { job } });
+    await using client = await connect({ members: { a: server.address }, jobs: { job } });
     await client.submit(Buffer.from("buy"), { idempotencyKey: "order 7" });
     await expect.poll(() => isDone).toBe(true);
     expect((await log(directory)).lines).toEqual(

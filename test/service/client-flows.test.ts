@@ -91,7 +91,7 @@ test("each handler of work has the types of its job and its result", () => {
     await connect({
       members,
       codec,
-      work: {
+      jobs: {
         async Charge(job, { signal }) {
           expectTypeOf(job).toEqualTypeOf<Charge>();
           expectTypeOf(signal).toEqualTypeOf<AbortSignal>();
@@ -100,7 +100,7 @@ test("each handler of work has the types of its job and its result", () => {
         Mail: () => ({ type: "Mailed" }),
       },
     });
-    await connect({ members, codec, work: { Charge: async () => ({ type: "Charged", by: [{ means: "card" }] }) } });
+    await connect({ members, codec, jobs: { Charge: async () => ({ type: "Charged", by: [{ means: "card" }] }) } });
     // @ts-expect-error -- without a codec the result is bytes
     await connect({ members, work: { Charge: async () => ({ type: "Charged" }) } });
     // @ts-expect-error -- this is the answer of another flow
@@ -109,7 +109,7 @@ test("each handler of work has the types of its job and its result", () => {
     await connect({ members, codec, work: { Refund: async () => ({ type: "Charged" }) } });
     // @ts-expect-error -- the result is missing
     await connect({ members, codec, work: { Charge: async () => {} } });
-    await connect({ members, work: { resize: async (job) => job.slice(1), mail: async () => {} } });
-    await connect({ members, work: { mail: () => Promise.reject(new Error("down")) } });
+    await connect({ members, jobs: { resize: async (job) => job.slice(1), mail: async () => {} } });
+    await connect({ members, jobs: { mail: () => Promise.reject(new Error("down")) } });
   }).toBeFunction();
 });

@@ -44,7 +44,7 @@ test.each([
   const members = { a: old.address };
   const finishers: (() => void)[] = [];
   const work = { job: () => new Promise<void>((resolve) => finishers.push(resolve)) };
-  await using worker = await connect({ members, work });
+  await using worker = await connect({ members, jobs: work });
   const first = await worker.submit(Buffer.from("buy"), { idempotencyKey: "k" });
   await expect.poll(() => finishers.length).toBe(1);
   await old.retire();
@@ -59,7 +59,7 @@ test.each([
   await serve(directory, members.a, events);
   await expect.poll(() => events).toEqual(["fired near"]);
 
-  await using other = await connect({ members, work: { job: () => {} } });
+  await using other = await connect({ members, jobs: { job: () => {} } });
   expect(await other.submit(Buffer.from("buy"), { idempotencyKey: "k" })).toEqual(first);
   // After a move the first worker still holds the job. After a restore the other one gets it.
   if (keepSessions) {

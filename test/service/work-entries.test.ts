@@ -12,7 +12,7 @@ const HOUR_MS = 3_600_000;
 
 test("a lone job for a worker with handlers takes two entries", async () => {
   const { server, machine, members } = await start();
-  const [producer, worker] = [await connect({ members }), await connect({ members, work: { job() {} } })];
+  const [producer, worker] = [await connect({ members }), await connect({ members, jobs: { job() {} } })];
   for (const client of [producer, worker]) onTestFinished(() => client.close());
   const before = server.appliedIndex;
   for (let count = 1; count <= JOBS; count++) {

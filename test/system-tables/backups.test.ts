@@ -13,7 +13,7 @@ const start = (engine: ConsensusEngine, own: Own = {}) =>
   startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine: clubOf(built, own), onReport() {} });
 
 const clientOf = ({ address }: Server, Mail: (piece: AnyMessage) => AnyMessage) =>
-  connect({ members: { a: address }, codec: built.clientCodec(1), work: { Mail } as never });
+  connect({ members: { a: address }, codec: built.clientCodec(1), jobs: { Mail } as never });
 
 const keptBy = (server: Server) => ({
   jobs: [...(server.inspect()?.jobs() ?? [])],

@@ -260,7 +260,7 @@ describe("a service with failures", () => {
     const worker = await connect({
       members: { a: club.server.address },
       codec: built.clientCodec(1),
-      work: { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) },
+      jobs: { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) },
     });
     await expect.poll(() => listed("work", club.url, "--failed"), patiently).toHaveLength(2);
     await expect.poll(() => listed("timers", club.url, "--failed"), patiently).toHaveLength(2);
@@ -273,7 +273,7 @@ describe("a service with failures", () => {
     const { url, run, server } = await serve(built, { work: { Mail: { attemptsMax: 1, combine } } });
     await run(({ work }) => work.cancel(["ann", "bob", "cleo"].map((to) => work.inOrder("x", mail(to)))[0] ?? 0));
     const work = { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) };
-    const worker = await connect({ members: { a: server.address }, codec: built.clientCodec(1), work });
+    const worker = await connect({ members: { a: server.address }, codec: built.clientCodec(1), jobs: work });
     await expect.poll(() => listed("work", url, "--failed"), patiently).toMatchObject([{ piece: mail("both") }]);
     await worker.close();
     expect((await hawser("work", url, "--split", "--failed")).printed).toBe("1 job split\n");
@@ -304,7 +304,7 @@ describe("a service with failures", () => {
       await using _worker = await connect({
         members: { a: server.address },
         codec: built.clientCodec(1),
-        work: { Mail },
+        jobs: { Mail },
       });
       await expect.poll(() => listed("work", url), patiently).toEqual([]);
       return keys;
@@ -386,7 +386,7 @@ test("hawser jobs --retry --failed says that it leaves handled jobs alone", asyn
   const club = await serve(built, { work: { Mail: { attemptsMax: 1, failed() {} } } });
   await club.run(({ work }) => work.add(mail("ann")));
   const work = { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) };
-  await using _ = await connect({ members: { a: club.server.address }, codec: built.clientCodec(1), work });
+  await using _ = await connect({ members: { a: club.server.address }, codec: built.clientCodec(1), jobs: work });
   await expect.poll(() => listed("work", club.url), patiently).toMatchObject([{ state: "handled" }]);
   const stderr = expect.stringContaining("1 job not retried: a job in the state handled has finished");
   expect(await hawser("work", club.url, "--retry", "--failed")).toMatchObject({ exitCode: 0, stderr });

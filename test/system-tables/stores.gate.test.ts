@@ -169,7 +169,7 @@ test("a replay of the log has the same failures, orders and zones", async () => 
 test("the report of a last attempt says that its job is kept", async () => {
   const { server, run, reports } = await newStore()(first, { work: { Mail: { attemptsMax: 2, retryAfterMs: 0 } } });
   const work = { Mail: () => Promise.reject(new Error("down")) };
-  const worker = await connect({ members: { a: server.address }, codec: first.clientCodec(1), work });
+  const worker = await connect({ members: { a: server.address }, codec: first.clientCodec(1), jobs: work });
   onTestFinished(() => worker.close());
   await run(({ work }) => work.add(mail(1)));
   const kept = () => reports.flatMap((one) => (one.type === "attemptFailed" ? [one.isKept] : []));

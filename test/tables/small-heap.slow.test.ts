@@ -133,7 +133,7 @@ test("a queue that fills the heap drains, though each job adds a next step or a 
     attempts += 1;
     return { type: "Finished" };
   };
-  const worker = await connect({ members, codec, work: { First: finish, Next: finish }, workConcurrency: 256 });
+  const worker = await connect({ members, codec, jobs: { First: finish, Next: finish }, jobConcurrency: 256 });
   onTestFinished(() => worker.close());
   await until(() => attempts >= 2 * count);
   await eventually(async () =>

@@ -96,7 +96,7 @@ test("a log names each timer and job that has failed, and counts what it has lef
     logger,
   });
   const job = () => Promise.reject(new Error("the hook answered 500"));
-  const client = await connect({ members: { a: server.address }, work: { job } });
+  const client = await connect({ members: { a: server.address }, jobs: { job } });
   await Promise.all(["timer a 1", "timer b 1", "job c"].map((command) => client.submit(Buffer.from(command))));
   const of = (event: string) => lines.filter((line) => line["event"] === event);
   await until(() => of("stateMachineError").length === 3);

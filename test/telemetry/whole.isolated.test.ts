@@ -164,7 +164,7 @@ describe("what servers and clients do is seen", () => {
 
     // The pause after the first attempt ends while the engine takes no entry.
     const job = () => Promise.reject(new Error("down"));
-    const worker = await connect({ members: { a: server.address }, work: { job } });
+    const worker = await connect({ members: { a: server.address }, jobs: { job } });
     cleanups.push(() => worker.close());
     await watch.see("hawser.server.work", { state: "delayed" });
     isHeld = true;
@@ -530,7 +530,7 @@ test("the tables, failures and handlers of a service", async () => {
   expect(watch.of("hawser.server.tables.size", { table: "counts" })).toBeGreaterThan(2 * 64);
 
   const work = { Mail: () => Promise.reject(new Error("down")) };
-  const worker = await connect({ members: { a: server.address }, codec, work });
+  const worker = await connect({ members: { a: server.address }, codec, jobs: work });
   cleanups.push(() => worker.close());
   await watch.see("hawser.server.memory.size", { part: "failed_jobs" });
   expect(watch.of("hawser.server.memory.limit", { part: "failed_jobs" })).toBe(limits.workPendingBytesMax);

@@ -49,8 +49,8 @@ async function workNatively(world: World, runs: Run[]): Promise<void> {
     return { type: "Ok", run: number } as const;
   };
   const worker = await world.connect({
-    workConcurrency: 6,
-    work: { Task: work, Export: work },
+    jobConcurrency: 6,
+    jobs: { Task: work, Export: work },
     sessionTimeoutMs: 60_000,
   });
   await delay(world.random.wholeBetween(5_000, 30_000), undefined, { signal: world.signal }).catch(() => {});

@@ -48,8 +48,8 @@ export async function hawserQueue(place: Place, { handle, completed }: JobHandle
   await connect({
     members: membersAt(place.ports),
     codec,
-    workConcurrency: WORKER_CONCURRENCY,
-    work: {
+    jobConcurrency: WORKER_CONCURRENCY,
+    jobs: {
       Job({ key, text }) {
         handle(key, text);
         handled.push(key);

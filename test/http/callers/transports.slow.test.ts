@@ -155,7 +155,7 @@ async function start() {
       },
       async work({ type }: Ask): Promise<unknown> {
         if (door === "http") return call(`work/${type}?waitMs=0`);
-        return (await open({ work: { [type]: () => ({ type: "Accepted" }) } })).close();
+        return (await open({ jobs: { [type]: () => ({ type: "Accepted" }) } })).close();
       },
     };
   }
@@ -288,7 +288,7 @@ test("statuses, wrong tokens, reports of another kind, and old versions of the p
   expect(await status(`work/Export/${attempt}/done`, {}, exporter)).toBe(403);
   expect(await status(`work/Export/${attempt}/failed`, { problem: "none" }, exporter)).toBe(403);
   expect(await status(`work/Charge/${attempt}/done`, { type: "Accepted" }, worker)).toBe(204);
-  await enter("zmtp", "worker", "").open({ work: { Ship: () => ({ type: "Accepted" }) } });
+  await enter("zmtp", "worker", "").open({ jobs: { Ship: () => ({ type: "Accepted" }) } });
   const buyer = enter("http", "ann", await jwt("ann"));
   await expect
     .poll(() => buyer.query({ type: "GetOrder", tenant, order }))
