@@ -30,7 +30,3 @@ export function sizeOf(bytes: number): string {
 export function timeOf(unixMs: number): string {
   return new Date(unixMs).toJSON();
 }
-
-/** A store cannot know the format of the history that a restore has abandoned. */
-export const PART_KEYS_WARNING =
-  "warning: this state has format 2 of the log, in which combined jobs have no partKeys. If workers have used such keys since, run hawser upgrade --log-format 3 before any worker starts, or they repeat those parts under another key";

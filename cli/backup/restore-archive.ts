@@ -10,7 +10,7 @@ import { type TakeOver, takingOver } from "../../runtime/server/archive/take-ove
 import { type StateChoice, wantedBy } from "../../runtime/server/archive/wanted-state.ts";
 import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
-import { PART_KEYS_WARNING, sizeOf, timeOf } from "../describe.ts";
+import { sizeOf, timeOf } from "../describe.ts";
 import { withProgress } from "../progress.ts";
 import { secretOfServer } from "../store/store-options.ts";
 import { listArchive } from "./list-archive.ts";
@@ -53,8 +53,6 @@ export async function restoreArchive(
       output.print(`${problem}, so nothing is restored.`);
       return 0;
     }
-    if (target !== undefined && (choices.at ?? choices.chain) !== undefined && !reached.hasPartKeys)
-      output.print(PART_KEYS_WARNING);
     const state = `the state after entry ${reached.index} of ${timeOf(reached.atUnixMs)}`;
     if (target === undefined && reached.damagedCount > 0) {
       output.print(`The archive has damaged files, but others lead to ${state}.`);

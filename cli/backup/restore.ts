@@ -7,7 +7,7 @@ import { cleaned } from "../../runtime/run/variables.ts";
 import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
 import type { LoadTables } from "../../runtime/state/stored-state.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
-import { asCommandError, describeBackup, PART_KEYS_WARNING, sizeOf } from "../describe.ts";
+import { asCommandError, describeBackup, sizeOf } from "../describe.ts";
 import { withByteProgress } from "../progress.ts";
 import { fileOf, type SelectedStore, selectedStore, storeOptions, storeUsage } from "../store/store-options.ts";
 
@@ -182,10 +182,9 @@ async function restoreFile(
     if (engine !== undefined) checkSize(info, engine);
   }
   if (engine === undefined) return 0;
-  const { timeRepair, lacksPartKeys } = await read("restoring", (bytes) =>
+  const { timeRepair } = await read("restoring", (bytes) =>
     fillFromBackup(engine, bytes, move ? "move" : "restore", loadTables),
   );
-  if (lacksPartKeys && !move) output.print(PART_KEYS_WARNING);
   if (timeRepair !== undefined) {
     const kept = timeRepair.movesDeadlines ? "their remaining time" : "their dates";
     output.print(

@@ -1,6 +1,7 @@
 import { type IncomingMessage, request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
+import type { LeaderAnswer } from "../../runtime/admin/answers.ts";
 import { CommandError, usageError } from "../command.ts";
 import { describeStore } from "../describe.ts";
 import { escaped } from "../store/log-lines.ts";
@@ -23,7 +24,7 @@ export interface Leader {
   readonly isRetired: boolean;
   /** The newest version of the state machine that the code of any member has; 0 if no member has reported one. */
   readonly newestVersion: number;
-  /** The version of the state machine that was active when the member was found. Earlier releases do not report it. */
+  /** The version of the state machine that was active when the member was found. */
   readonly version: number | undefined;
   /** Why some endpoints have not said to which store they belong. */
   readonly problems: readonly string[];
@@ -51,21 +52,6 @@ export class Refusal extends CommandError {
     this.reason = reason;
     this.position = typeof position === "number" ? position : undefined;
   }
-}
-
-/** What an endpoint of any release says at `/api/leader`. */
-interface LeaderAnswer {
-  readonly memberId: string;
-  readonly phase: string;
-  readonly isLeader: boolean;
-  readonly leader: string | null;
-  readonly isRetired: boolean;
-  /** Earlier releases leave these out. */
-  readonly service?: string | null;
-  readonly storeId?: string | null;
-  readonly logId?: string | null;
-  readonly newestVersion?: number | null;
-  readonly version?: number | null;
 }
 
 /** An endpoint, and what it has said. */
@@ -96,7 +82,6 @@ export async function findLeader(
     assertOneStore(members);
     const [leader, ...others] = members.filter(leads);
     // A former leader soon learns who replaced it. A server of another cluster never does, so waiting would not help.
-    // Endpoints of an earlier release name no store.
     const rival = others.find(
       ({ logId, memberId }) => !logId || logId !== leader?.logId || memberId !== leader.memberId,
     );
@@ -287,6 +272,4 @@ const ANSWER_BYTES_MAX = 1024 * 1024;
 
 const HINTS: Readonly<Record<number, string>> = {
   401: ". This command takes it from HAWSER_OPERATOR_TOKEN or --token-file",
-  // Commands use the right methods, so this server has an older form of the path that does less.
-  405: ". That server runs an earlier hawser, which cannot do this",
 };

@@ -1,15 +1,14 @@
 import type { AdminStatus } from "../../runtime/admin/answers.ts";
-import { type Problem, problemsOf } from "../../runtime/server/monitoring/problems.ts";
+import type { Problem } from "../../runtime/server/monitoring/problems.ts";
 import { runbookLink } from "../../runtime/server/monitoring/runbook.ts";
 import type { ServerStatus } from "../../runtime/server/monitoring/server-status.ts";
 import { areOtherStores } from "./admin-client.ts";
 
-/** The answer of an endpoint at `/api/status`. Earlier releases leave parts out. */
+/** The answer of an endpoint at `/api/status`. */
 export interface StatusAnswer extends Pick<AdminStatus, "hawserVersion" | "nowUnixMs" | "readiness"> {
   readonly member: AdminStatus["member"] & Partial<Omit<ServerStatus, keyof AdminStatus["member"]>>;
-  readonly problems?: readonly Problem[];
-  readonly warnings?: readonly string[];
-  readonly service?: AdminStatus["service"];
+  readonly problems: readonly Problem[];
+  readonly service: AdminStatus["service"];
 }
 
 /** An endpoint with its answer, or with the reason why there is none. */
@@ -68,8 +67,7 @@ export function reportOf(asked: readonly Asked[], isStrict = false): ServiceRepo
     storeId: member?.identity?.storeId ?? null,
     leader: member?.leader ?? null,
     version: member?.version ?? null,
-    // Releases that do not name their newest version do not compare the time either.
-    timeAheadMs: member?.timeAheadMs ?? (member?.newestVersion === undefined ? null : 0),
+    timeAheadMs: member ? (member.timeAheadMs ?? 0) : null,
     failedJobs: service?.systemTables?.failedJobs ?? null,
     failedTimers: service?.systemTables?.failedTimers ?? null,
     hasBackup: member?.hasContinuousBackup === true,
@@ -113,22 +111,7 @@ function problemsOfMember(asked: Asked): readonly Finding[] {
 }
 
 function reportedBy(answer: StatusAnswer, wanted: Problem["scope"]): readonly Finding[] {
-  const problems = answer.problems ?? problemsOfOlderMember(answer);
-  return problems.filter(({ scope }) => scope === wanted).map(({ scope, ...finding }) => finding);
-}
-
-/** Members of 0.3.0 and earlier send only the facts. */
-function problemsOfOlderMember({ member, service, nowUnixMs, warnings }: StatusAnswer): readonly Problem[] {
-  const { term, leader } = member;
-  return problemsOf({
-    ...member,
-    ...service?.systemTables,
-    leadership: term === null ? { role: "follower", ...(leader !== null && { leader }) } : { role: "leader", term },
-    committedIndex: member.committedIndex ?? undefined,
-    isMigrationStalled: service?.isMigrationStalled ?? false,
-    certificateWarnings: warnings,
-    nowUnixMs,
-  });
+  return answer.problems.filter(({ scope }) => scope === wanted).map(({ scope, ...finding }) => finding);
 }
 
 function* problemsOfService(speaker: StatusAnswer, answers: readonly StatusAnswer[]): Generator<Finding> {
@@ -145,7 +128,7 @@ function* problemsOfService(speaker: StatusAnswer, answers: readonly StatusAnswe
   if (lacking.length > 0 && lacking.length < answers.length)
     yield {
       code: "backup",
-      text: `nothing is backed up while ${lacking.join(" or ")} leads: set BACKUP_TO there too, with hawser 0.2.0 or later`,
+      text: `nothing is backed up while ${lacking.join(" or ")} leads: set BACKUP_TO there too`,
     };
 }
 

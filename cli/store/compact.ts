@@ -10,7 +10,8 @@ export const compactCommand: Command = {
   summary: "remove the bytes of deleted rows from a stopped server's directory",
   usage: `Rewrites the store of a stopped server, with only its snapshot and the log after it. This removes free pages,
 write-ahead files and the remains of older snapshots, which can all contain deleted rows, and frees their space. The
-disk needs space for a second copy. After a kill or a failure the store is intact, and you can repeat the command.
+disk needs space for a second copy. It also deletes the backups in kept/, which are the way back to an older hawser.
+After a kill or a failure the store is intact, and you can repeat the command.
 
 Stop the server cleanly first, because that replaces the log by a snapshot. Stored answers, idempotency keys, jobs and
 timers belong to the state, and stay. docs/operating/erasing.md names every place that can hold a deleted row.
@@ -84,6 +85,8 @@ function lineOf(finding: Finding, isMemberNamed: boolean): string {
       return `Deleted rows may remain in ${quoted(finding.path)}, which was not rewritten. In a cluster, give --etcd and --member. If it belongs to another store, delete it when that store no longer needs it.`;
     case "inKeys":
       return `Found in ${countText(finding.count, "key")} of the state on disk: each is removed with its row or idempotency key.`;
+    case "keptState":
+      return `${quoted(finding.path)} is deleted, because that backup had every row of its time.`;
     case "foreignFile":
       return `${quoted(finding.path)} does not belong to hawser, and stays as it is.`;
     case "notSearched":

@@ -43,7 +43,6 @@ export class AdminAnswers {
   status(afterSample: number, readiness: Readiness): AdminStatus {
     const intervalMs = limits.adminSampleIntervalMs;
     const facts = this.#server.problemFacts();
-    const warnings = facts.certificateWarnings ?? [];
     return {
       instanceId: this.#instanceId,
       hawserVersion: this.#hawserVersion,
@@ -52,7 +51,6 @@ export class AdminAnswers {
       member: this.#memberStatus(),
       readiness,
       problems: problemsOf(facts),
-      ...(warnings.length > 0 && { warnings }),
       service: serviceAnswer(this.#server.serviceStatus()),
       samples: this.#telemetry ? { intervalMs, series: seriesIds, samples: this.#sampler.after(afterSample) } : null,
     };

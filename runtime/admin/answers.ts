@@ -19,8 +19,6 @@ export interface AdminStatus {
   readonly readiness: Readiness;
   /** @internal Most severe first. */
   readonly problems?: readonly { readonly name: string; readonly severity: string; readonly text: string }[];
-  /** @internal The certificates that expire soon, for `hawser status` of 0.3.0 and earlier. */
-  readonly warnings?: readonly string[];
   readonly service: ServiceAnswer;
   /** The data of the charts; `null` if the endpoint has no telemetry. */
   readonly samples: SamplesAnswer | null;

@@ -1,6 +1,7 @@
 import type { ServerResponse } from "node:http";
 import { EngineError, NotLeaderError, UnavailableError } from "../engine/consensus.ts";
-import { targetLogFormats } from "../protocol/replicated/log-formats.ts";
+import { NO_WAY_BACK } from "../protocol/member/format-adoption.ts";
+import { newestLogFormat } from "../protocol/replicated/log-formats.ts";
 import { AdminCommandError } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError, messageOf } from "../protocol/shared/errors.ts";
 import { failureFrame } from "../server/backup/backup-file.ts";
@@ -35,13 +36,7 @@ export function operatorRoutes(server: Server): Readonly<Record<string, Operator
     "/api/leader": route("GET", async () => json(200, leaderOf(server))),
     "/api/backup": route("GET", backup),
     "/api/snapshot": route("POST", async () => json(200, await server.snapshot())),
-    "/api/upgrade": route("POST", async (parameters) => {
-      const before = server.status().logFormat;
-      const upgraded = await server.upgrade(upgradeOf(parameters));
-      const { logFormat } = server.status();
-      return json(200, { ...upgraded, ...(logFormat !== before && { newLogFormat: logFormat }) });
-    }),
-    // A separate path, so that no earlier release can mistake a dry run for an upgrade.
+    "/api/upgrade": route("POST", async (parameters) => json(200, await server.upgrade(upgradeOf(parameters)))),
     "/api/try-upgrade": route("POST", async (parameters) =>
       json(200, await server.upgrade({ ...upgradeOf(parameters), onlyTry: true })),
     ),
@@ -108,13 +103,13 @@ function leaderOf(server: Server): LeaderAnswer {
 function upgradeOf(parameters: URLSearchParams): UpgradeOptions {
   checkParameters(parameters, ["version", "log-format"], ["accept-loss"]);
   const version = parameters.get("version");
-  const logFormat = targetLogFormats.find((format) => String(format) === parameters.get("log-format"));
+  const logFormat = parameters.get("log-format");
   if (version !== null && !/^\d{1,10}$/.test(version)) throw new InvalidArgumentError("version must be a whole number");
-  if (parameters.has("log-format") && logFormat === undefined)
-    throw new InvalidArgumentError(`log-format must be ${targetLogFormats.join(" or ")}`);
+  if (logFormat !== null && logFormat !== String(newestLogFormat))
+    throw new InvalidArgumentError(`log-format must be ${newestLogFormat}. ${NO_WAY_BACK}`);
   return {
     ...(version !== null && { version: Number(version) }),
-    ...(logFormat !== undefined && { logFormat }),
+    ...(logFormat !== null && { logFormat: newestLogFormat }),
     acceptLoss: parameters.has("accept-loss"),
   };
 }

@@ -118,15 +118,23 @@ export interface ConsensusEngine {
   readonly home?: StoreHome | undefined;
   /** @internal Where a service can keep its rows and keys on disk. */
   readonly stateHome?: StateHome | undefined;
+  /** @internal Without it, only an operator can switch the log to a newer format. */
+  readonly keptStates?: KeptStates | undefined;
   /**
    * One short note of each member, outside the log. The leader learns from them what the other members can run, so a
-   * strict service without notes refuses upgrades. An engine of one member leaves the property out.
+   * cluster without notes refuses upgrades. An engine of one member leaves the property out.
    */
   readonly notes?: MemberNotes | undefined;
   /** @internal Lets the members of a cluster warn each other of a query that has stopped one of them. */
   readonly queryNotes?: QueryNoteStore | undefined;
   /** Settles outstanding proposals, resigns, and releases every resource. You may call it twice. */
   stop(): Promise<void>;
+}
+
+/** @internal A place for the backups that a leader takes by itself, before a change that cannot be undone. */
+export interface KeptStates {
+  /** Stores the frames of a backup durably, in place of an earlier one of that name. Resolves with where an operator finds it. */
+  keep(name: string, frames: AsyncIterable<Uint8Array>): Promise<string>;
 }
 
 /** @internal A place for the state on disk. */

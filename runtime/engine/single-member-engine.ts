@@ -18,6 +18,7 @@ import {
 } from "./consensus.ts";
 import { checkSnapshot, payloadProblem } from "./engine-arguments.ts";
 import { EntryDelivery } from "./entry-delivery.ts";
+import { keptFiles } from "./kept-files.ts";
 import { limits } from "./limits.ts";
 import { type LogStore, type StoreListener, StoreWriteError } from "./log-store.ts";
 import { SnapshotReserve } from "./snapshot-reserve.ts";
@@ -44,6 +45,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   readonly isSingleMember = true;
   readonly home: OwnHome | undefined;
   readonly stateHome: ConsensusEngine["stateHome"];
+  readonly keptStates: ConsensusEngine["keptStates"];
   readonly proposeFromReserve?: (payload: Uint8Array) => Promise<LogPosition>;
   readonly #store: LogStore;
   readonly #delivery: EntryDelivery = new EntryDelivery(
@@ -73,12 +75,14 @@ export class SingleMemberEngine implements ConsensusEngine {
   constructor(store: LogStore, home?: OwnHome) {
     this.#store = store;
     this.home = home;
-    if (home?.directory !== undefined)
+    if (home?.directory !== undefined) {
+      this.keptStates = keptFiles(home.directory);
       this.stateHome = {
         directory: join(home.directory, STATE_FOLDER),
         takesCheckpoints: true,
         unusedBytes: () => this.figures().unusedBytes,
       };
+    }
     if (store.hasReserve) this.proposeFromReserve = (payload) => this.#propose(payload, true);
   }
 

@@ -33,7 +33,7 @@ export type { SavedSession } from "./client/request-id-reserve.ts";
 export type { EntryChanges } from "./replicated/entry-changes.ts";
 export type { WorkCounts } from "./replicated/jobs/job-queue.ts";
 export type { ReplicatedLimits as SessionTableLimits } from "./replicated/limits.ts";
-export type { LogFormat, OlderLogFormat, TargetLogFormat } from "./replicated/log-formats.ts";
+export type { LogFormat } from "./replicated/log-formats.ts";
 export type { OutcomeChecks } from "./replicated/outcome-checks.ts";
 export type { Crc32 } from "./replicated/outcome-digest.ts";
 export {

@@ -4,7 +4,6 @@ import type { AdminOptions } from "../admin/options.ts";
 import { Probes } from "../admin/probes.ts";
 import { App } from "../app/app.ts";
 import { type AppOptions, checkApp, hasApp } from "../app/options.ts";
-import type { OlderLogFormat } from "../protocol/replicated/log-formats.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
@@ -264,7 +263,7 @@ export function optionsFrom(settings: Settings, program: ProgramOptions): Partia
     stateStorage: (settings.text("stateStorage") as ServerOptions["stateStorage"]) ?? program.stateStorage,
     continuousBackup: continuousBackupOf(settings),
     // `createServer` refuses any other number.
-    logFormatMax: settings.number("logFormatMax") as OlderLogFormat | undefined,
+    logFormatMax: settings.number("logFormatMax") as ServerOptions["logFormatMax"],
     acceptDivergence: settings.number("acceptDivergence"),
     refuseEntries: settings.numbers("refuseEntries"),
     skipCalls: settings.list("skipCalls") ?? program.skipCalls,

@@ -1,4 +1,4 @@
-import type { TargetLogFormat } from "../protocol/replicated/log-formats.ts";
+import type { newestLogFormat } from "../protocol/replicated/log-formats.ts";
 import type { MigrationStep } from "../protocol/replicated/system-port.ts";
 
 /** Options of `Server.upgrade`. */
@@ -17,10 +17,10 @@ export interface UpgradeOptions {
    */
   readonly acceptLoss?: boolean | undefined;
   /**
-   * The format of the log. With 2, hawser 0.2.0 can use the store again. Without `version` the active version stays. Default: the
-   * newest that all members can use, unless the version is a lower one.
+   * Switches the log to the newest format now, or rejects with the reason why the leader has not done so by itself. With
+   * `acceptLoss` it keeps no backup for the previous hawser. Without `version` the active version stays.
    */
-  readonly logFormat?: TargetLogFormat | undefined;
+  readonly logFormat?: typeof newestLogFormat | undefined;
   /**
    * Only does a dry run on a copy of the service's state, and rejects as the real change would. No other member is
    * asked.

@@ -336,16 +336,10 @@ const serverLines: Lines<ServerReport> = {
     message: "the last leader ended without a check of its last entries",
     fields: ({ from, to }) => ({ from, to }),
   },
-  logUnchecked: { level: "warn", message: "the log is in format 1, whose outcomes are not checked" },
   jsonVersionGuessed: { level: "warn", message: ({ problem }) => problem },
   tokenInClearText: {
     level: "warn",
     message: "a token has arrived from another machine without TLS, so anybody on the way can use it",
-  },
-  tenantsNotLogged: {
-    level: "warn",
-    message: "new idempotency keys have no tenant until all members run this release, without LOG_FORMAT_MAX",
-    fields: ({ memberIds }) => ({ members: memberIds.join(", ") }),
   },
   attemptFailed: {
     level: ({ isLast }) => (isLast ? "error" : "warn"),
@@ -413,6 +407,16 @@ const serverLines: Lines<ServerReport> = {
     message: "the log has changed its format",
     fields: ({ index, logFormat }) => ({ index, logFormat }),
   },
+  logFormatHeld: {
+    level: "warn",
+    message: "the log stays in an older format, whose rules are less safe",
+    fields: ({ logFormat, problem }) => ({ logFormat, problem: loggedText(problem) }),
+  },
+  stateKept: {
+    level: "info",
+    message: "a backup is kept as the way back to an older hawser",
+    fields: ({ index, place }) => ({ index, place }),
+  },
   snapshotSkipped: {
     level: ({ timeoutMs }) => (timeoutMs === undefined ? "info" : "warn"),
     message: ({ timeoutMs }) =>
@@ -440,12 +444,9 @@ const serverLines: Lines<ServerReport> = {
   },
   backupBegan: { level: "info", message: "the continuous backup has a new chain", fields: ({ chain }) => ({ chain }) },
   storeCopied: {
-    level: ({ problem }) => (problem === undefined ? "warn" : "error"),
-    message: ({ problem }) =>
-      problem === undefined
-        ? "the store is a copy, so the ids that its original may have used are skipped"
-        : "the store is a copy, and may repeat ids of its original: back it up, and restore that",
-    fields: ({ idGap, problem }) => ({ idGap, ...(problem !== undefined && { problem }) }),
+    level: "warn",
+    message: "the store is a copy, so the ids that its original may have used are skipped",
+    fields: ({ idGap }) => ({ idGap }),
   },
   backupResumed: { level: "info", message: "the continuous backup works again" },
   retired: { level: "warn", message: "the service has moved, and this store serves no client" },

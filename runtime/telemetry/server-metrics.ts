@@ -217,7 +217,7 @@ export const serverMetrics = {
   "hawser.server.log.format": {
     kind: "gauge",
     unit: "{format}",
-    description: "The format of the log. Outcomes are checked from format 2 on.",
+    description: "The format of the log.",
     attributes: {},
   },
   "hawser.server.state_machine.version": {

@@ -1,4 +1,5 @@
 import { types } from "node:util";
+import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogRecord } from "../../generated/log/messages.ts";
 import type { SessionId } from "../../generated/protocol/messages.ts";
 import { readLogEntry } from "../engine/log-reading.ts";
@@ -6,7 +7,6 @@ import { limits } from "../protocol/member/limits.ts";
 import { MemberCore } from "../protocol/member/member-core.ts";
 import type { MemberCall, MemberEvent, MemberRequest } from "../protocol/member/member-events.ts";
 import type { Outcome } from "../protocol/member/procedures.ts";
-import { encodeEntry } from "../protocol/replicated/entry-format.ts";
 import { hasLeaderScheduling } from "../protocol/replicated/format-features.ts";
 import { newestLogFormat } from "../protocol/replicated/log-formats.ts";
 import { migratorOf, REWRITE_TIMER, type VersionChange } from "../protocol/replicated/migrator.ts";
@@ -289,7 +289,7 @@ export class TestLog {
     if (request.type === "remainingProblems") return migrator?.remainingProblems(request.version);
     // Every entry is applied before the next request, so a read barrier has nothing to wait for.
     if (request.type !== "append") return undefined;
-    const bytes = encodeEntry(request.entry, request.format);
+    const bytes = encodeLogMessage(request.entry, request.format);
     const index = this.member.replicated.appliedIndex + 1;
     const read = () => readLogEntry({ index, term: 1, payload: new Uint8Array(bytes) });
     const apply = (entry: AppliedEntry) => this.#tell({ type: "entry", entry, byteLength: bytes.length });

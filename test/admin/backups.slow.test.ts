@@ -83,7 +83,7 @@ describe("the operator's routes", () => {
   });
 });
 
-describe.each([1, 2] as const)("a backup of a log in format %i", (logFormatMax) => {
+describe.each([5, 6] as const)("a backup of a log in format %i", (logFormatMax) => {
   test("has what was answered; each restore ends the sessions, frees their work, and repeats no id", async () => {
     const { at, backup, restore } = operator();
     const reports: ServerReport[] = [];
@@ -98,7 +98,7 @@ describe.each([1, 2] as const)("a backup of a log in format %i", (logFormatMax) 
     for (const name of ["first", "second"]) {
       expect(await restore(at("b"), "--data", at(name))).toEqual(saying(0, "all sessions then end"));
       const served = await startIn(at(name));
-      expect(served.server.status()).toMatchObject({ sessionCount: 0, logFormat: 2 });
+      expect(served.server.status()).toMatchObject({ sessionCount: 0, logFormat: 6 });
       const worker = await open(served, { capabilities: { print: "1" } });
       expect(text(await worker.query(bytes("")))).toBe("work");
       const { value } = await worker.serverRequests[Symbol.asyncIterator]().next();

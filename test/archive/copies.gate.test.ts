@@ -90,13 +90,6 @@ test("a renamed directory is no copy", async () => {
   expect(await addJob("moved")).toMatchObject({ workId: workId + 1, copied: [] });
 });
 
-test("a copy that must stay readable for an older hawser says that it cannot skip ids", async () => {
-  await addJob("data");
-  copy("data", "copy");
-  const { copied } = await addJob("copy", { logFormatMax: 2 });
-  expect(copied).toEqual([{ type: "storeCopied", idGap: 0, problem: expect.stringContaining("logFormatMax") }]);
-});
-
 test("the backup of a directory that was moved to another disk goes on, and its restore skips the ids too", async () => {
   const before = await start("data");
   await before.ship("a");

@@ -348,19 +348,6 @@ test("the old key restores a time whose entries a chain with a new key repeats",
   expect(await restore(at("archive"), "--check")).toEqual(saying(2, "another key"));
 });
 
-test("a restore to an entry before the change to format 3 warns of the keys of parts", async () => {
-  const old = await start("data", { logFormatMax: 2 });
-  const before = await old.ship("a");
-  await old.stop();
-  const next = await start("data");
-  await next.server.upgrade();
-  const after = await next.ship("b");
-  await next.stop();
-  const to = ({ index }: { index: number }) => restore(at("archive"), "--data", at(`${index}`), "--at", `${index}`);
-  expect(await to(before)).toEqual(saying(0, "--log-format 3"));
-  expect((await to(after)).printed).not.toContain("--log-format 3");
-});
-
 test("a restore stops at its time if several files replace a damaged one", async () => {
   const old = await start("data", { snapshotAtStop: false });
   await old.ship("a");

@@ -7,29 +7,26 @@ import { Counter } from "../../examples/counter/counter.ts";
 import { clientCodec, serverCodec } from "../../examples/counter/generated/codec.ts";
 import { limits } from "../../runtime/limits.ts";
 
-// Counts in format 1 of the log, changes to format 2, counts on, and stops, which takes the first snapshot in format 2. After each
-// answer it writes a byte to the file "marks", at the position of the total. With "start" the change happens at a start with a
-// version, and with "upgrade" in the running server.
+// Counts in format 5 of the log, starts again and so changes to format 6, counts on, and stops, which takes the first snapshot in
+// format 6. After each answer it writes a byte to the file "marks", at the position of the total.
 
-const [directory = "", way = ""] = process.argv.slice(2);
+const [directory = ""] = process.argv.slice(2);
 Object.assign(limits, { aheadFileBytes: 65_536 });
-const start = (logFormatMax: 1 | 2, version?: number) =>
+const start = (logFormatMax: 5 | 6) =>
   startServer({
     memberId: "a",
     address: "tcp://127.0.0.1:0",
     engine: lmdbEngine({ directory }),
-    stateMachine: typed(serverCodec, Object.assign(new Counter(), { version })),
+    stateMachine: typed(serverCodec, new Counter()),
     logFormatMax,
     onReport() {},
   });
 
-const first = await start(1);
+const first = await start(5);
 const marks = openSync(join(directory, "marks"), "w");
 await countTwice(first);
 await first.stop();
-const second = await start(2, way === "start" ? 1 : undefined);
-await countTwice(second);
-if (way === "upgrade") await second.upgrade();
+const second = await start(6);
 await countTwice(second);
 await second.stop();
 

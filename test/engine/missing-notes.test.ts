@@ -3,7 +3,6 @@ import { connect } from "hawser/client";
 import type { ServerOptions, ServerReport } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test, vi } from "vitest";
-import { format3Problem } from "../../runtime/protocol/member/roll-call.ts";
 import { open, serve } from "../support/admin-stage.ts";
 import { altered } from "../support/altered-engine.ts";
 import { build, clubOf, runner, schemaOf } from "../support/club.ts";
@@ -34,8 +33,7 @@ async function startPair(ofA: Partial<ServerOptions>, ofB: Partial<ServerOptions
   const reports: ServerReport[] = [];
   const common = () => ({ stateMachine: desk(), snapshotAtStop: false });
   const first = await serve({}, { ...common(), engine: engineOf(log, "a"), onReport() {}, ...ofA });
-  if (ofA.logFormatMax === 1) await (await open(first)).close();
-  else await first.server.upgrade();
+  await first.server.upgrade();
   const onReport = (report: ServerReport) => reports.push(report);
   const second = await serve({}, { ...common(), memberId: "b", engine: engineOf(log, "b"), onReport, ...ofB });
   const members = { a: first.server.address, b: second.server.address };
@@ -79,23 +77,12 @@ test("a strict leader whose code lacks the active version stops, and the old mem
   expect(a.status()).toMatchObject({ phase: "serving", version: 1 });
 });
 
-test.each([1, 2] as const)("without strict, a log leaves format %i", async (logFormatMax) => {
-  const { log, a, b } = await startPair({ logFormatMax }, { stateMachine: desk({ version: 1 }) });
-  await a.stop();
+test("the log stays in its format, because nothing says that all members can read the next one", async () => {
+  const { log, reports, b } = await startPair({ logFormatMax: 5 }, {});
   await log.lead("b");
-  await b.upgrade({ logFormat: 3 });
-  expect(b.status().logFormat).toBe(3);
-});
-
-test("the log of a strict service stays in its format", async () => {
-  const { log, b } = await startPair(
-    { stateMachine: clubOf(await build(schemaOf(1))), logFormatMax: 2 },
-    { stateMachine: clubOf(await build(`${schemaOf(2)}strict: { since: 2 }`), {}, { oldestVersion: 1 }) },
-  );
-  await log.lead("b");
-  await expect(b.upgrade({ version: 1 })).rejects.toMatchObject(REFUSAL);
-  await expect(b.upgrade({ logFormat: 3 })).rejects.toMatchObject(REFUSAL);
-  expect(b.status().logFormat).toBe(2);
+  await expect(b.upgrade({ logFormat: 6 })).rejects.toMatchObject(REFUSAL);
+  expect(reports).toContainEqual({ type: "logFormatHeld", logFormat: 5, problem: REFUSAL.message });
+  expect(b.status().logFormat).toBe(5);
 });
 
 test("an upgrade that changes nothing succeeds, and so does one of a leader that names only itself", async () => {
@@ -135,12 +122,6 @@ test("hawser's engines of one member upgrade, even if the server names other ser
   server.setMembers({ a: server.address, b: (await serve()).server.address });
   for (const version of [1, 2]) expect(await server.upgrade({ version })).toMatchObject({ version });
   expect(onReport).not.toHaveBeenCalledWith(WARNING);
-});
-
-test("a record of format 3 is not written into an older log", () => {
-  const notes = { abilities: { formatMax: 3 }, blocksUpgrades: true };
-  const member = { replicated: { service: { format: 2 } } };
-  expect(format3Problem({ member, notes } as never).next().value).toEqual(REFUSAL.message);
 });
 
 test("a member that has diverged does not lead", async () => {

@@ -27,7 +27,7 @@ function probeOf(action: Probe["action"], ...settings: ConstructorParameters<typ
 
 test("a store in format 3 becomes strict by a release, and replays its values", async () => {
   const run = newStore();
-  await run(new Probe(undefined).service(1), "old", { logFormatMax: 3, snapshotAtStop: true });
+  await run(new Probe(undefined).service(1), "old", { logFormatMax: 5, snapshotAtStop: true });
   const strict = probeOf(({ random }) => [random.uuid(), Date.now()], 2);
   const first = await run(strict.service(2, 2), "new");
   expect(first).toMatch(/^[0-9a-f-]{36},\d+$/);

@@ -48,7 +48,7 @@ async function bankOnFullDisk(context: TestContext, freeBytes: number, settings:
   return { startBank, deposit, freeSpace: () => rmSync(at("disk/filler")) };
 }
 
-test.for([2, 3, undefined] as const)(
+test.for([5, undefined] as const)(
   "after a restart on a full disk, new clients query and watch (format %s)",
   async (logFormatMax, context) => {
     const { startBank, deposit, freeSpace } = await bankOnFullDisk(context, 3 * 2 ** 20, { logFormatMax });

@@ -61,25 +61,22 @@ test("full tables are a problem until the limit is raised, and callers can tell 
   await expectProblems();
 });
 
-test.each([2, undefined] as const)(
-  "jobs without a worker are a warning, and a full queue is a problem, until a worker comes (format %s)",
-  async (logFormatMax) => {
-    const { server, url, expectProblems, members } = await start({ logFormatMax, limits: { workPendingMax: 2 } });
-    const addJob = () => post(`${url}/commands/Post`, { account: "a" });
-    await addJob();
-    expect(await expectProblems("jobs_lack_worker")).toContain("the type Letter wait, and no worker");
-    await addJob();
-    await expectProblems("jobs_full", "jobs_lack_worker");
-    expect(await addJob()).toMatchObject({ status: 409, body: { limit: "workPendingMax" } });
-    await using _worker = await connect({
-      members,
-      codec: clientCodec(2),
-      work: { Letter: () => ({ type: "Sent", postage: 1 }) },
-    });
-    await expect.poll(() => server.serviceStatus().work).toEqual([]);
-    await expectProblems();
-  },
-);
+test("jobs without a worker are a warning, and a full queue is a problem, until a worker comes", async () => {
+  const { server, url, expectProblems, members } = await start({ limits: { workPendingMax: 2 } });
+  const addJob = () => post(`${url}/commands/Post`, { account: "a" });
+  await addJob();
+  expect(await expectProblems("jobs_lack_worker")).toContain("the type Letter wait, and no worker");
+  await addJob();
+  await expectProblems("jobs_full", "jobs_lack_worker");
+  expect(await addJob()).toMatchObject({ status: 409, body: { limit: "workPendingMax" } });
+  await using _worker = await connect({
+    members,
+    codec: clientCodec(2),
+    work: { Letter: () => ({ type: "Sent", postage: 1 }) },
+  });
+  await expect.poll(() => server.serviceStatus().work).toEqual([]);
+  await expectProblems();
+});
 
 test("an HTTP worker counts between two of its requests", async () => {
   const { server, url, expectProblems } = await start();

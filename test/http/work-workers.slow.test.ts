@@ -13,8 +13,6 @@ import { outcomes, post } from "./stage.ts";
 import { type AnyMessage, type Release, release } from "./work-releases.ts";
 
 const [first, second] = [await release(1), await release(2)];
-/** `work-workers-format-2.slow.test.ts` loads this file for the leader of old formats. */
-const logFormatMax = import.meta.url.endsWith("?format=2") ? 2 : undefined;
 
 /** Starts a release of the shop, in which each job has one attempt. `ends` says how the jobs have ended. */
 async function startShop({ api }: Release, { directory = "", address = "tcp://127.0.0.1:0" } = {}) {
@@ -38,7 +36,6 @@ async function startShop({ api }: Release, { directory = "", address = "tcp://12
     address,
     engine: directory === "" ? memoryEngine() : lmdbEngine({ directory }),
     stateMachine: service(api.definition, handlers as never, { oldestVersion: 1 }),
-    logFormatMax,
     onReport: (report) => reports.push(report),
   });
   const http = httpApi({ server, api });

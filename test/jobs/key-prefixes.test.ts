@@ -65,18 +65,6 @@ test("a machine that is resumed with its memory takes a new prefix, and its sess
   expect([resumed === storeId, await nextPrefix()]).toEqual([false, resumed]);
 });
 
-test("a job of format 4 keeps its key after the upgrade", async () => {
-  const old = await startPostOffice(jobs, { logFormatMax: 4 });
-  await add(old);
-  const office = await restarted(old);
-  await add(office);
-  await office.server.upgrade();
-  await add(office);
-  const storeId = storeIdOf(office);
-  expect([await poll(office), await poll(office)]).toEqual([`${storeId}-1`, `${storeId}-2`]);
-  expect(await poll(office)).not.toContain(storeId);
-});
-
 describe("the parts of a combined job", () => {
   const queue = ({ run }: PostOffice, length: number) =>
     run(({ work }) => Array.from({ length }, () => work.inOrder("x", mail(""))).length);
@@ -99,18 +87,4 @@ describe("the parts of a combined job", () => {
     const { status, headers } = await post(`${office.url}/work/Mail`);
     expect([status, headers.get("work-part-keys")]).toEqual([200, null]);
   });
-});
-
-test("the log goes back to format 4 only when no key that a worker knows would change", async () => {
-  const office = await startPostOffice(jobs, { directory: await twoEpochs() });
-  const goBack = () => office.server.upgrade({ logFormat: 4 });
-  const worker = await workerKinds.native(office, { slots: 2 });
-  const [, second] = [await worker.next(), await worker.next()];
-  await expect(goBack()).rejects.toThrow("the workKey of job 2, which would change");
-  second.fail("no answer");
-  await expect.poll(office.jobs).toContain("2 failed");
-  await expect(goBack()).rejects.toThrow("the workKey of job 2, which would change");
-  await office.run(({ work }) => [work.cancel(2), work.add(mail("later"), { delayMs: 60_000 })]);
-  await goBack();
-  expect((await restarted(office)).server.status().logFormat).toBe(4);
 });

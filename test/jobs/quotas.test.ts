@@ -2,8 +2,7 @@
 import { expect, test } from "vitest";
 import { Database } from "../../runtime/service/tables/database.ts";
 import { begin, build, type Club, type Context, count, mail, schemaOf } from "../support/club.ts";
-import { built, sms, startPostOffice, withJobs, withSms } from "./post-office.ts";
-import { workerKinds } from "./worker-kinds.ts";
+import { built, sms, withJobs, withSms } from "./post-office.ts";
 
 /** Strict from version 2 on. */
 const strict = await build(`${withSms(schemaOf(2))}strict: { since: 2 }`);
@@ -29,16 +28,6 @@ test("failed jobs far beyond their limit leave another type its reserve", async 
   await expect(club.run(({ work }) => work.add(mail("a")))).rejects.toThrow(/have failed.*Mail has no reserve/);
   await club.run(({ work }) => [work.add(sms(LONG)), work.inOrder("x", sms("a"))]);
   await expect(club.run(({ work }) => work.add(sms(LONG)))).rejects.toThrow("Sms has no reserve");
-});
-
-test("in format 3 failed jobs refuse all types, with the released words", async () => {
-  const office = await startPostOffice(withJobs(), { limits: { workPendingBytesMax: 450 }, logFormatMax: 3 });
-  await office.run(({ work }) => work.add(mail(LONG)));
-  (await (await workerKinds.native(office)).next()).fail("down");
-  await expect.poll(office.jobs).toEqual(["1 failed"]);
-  await expect(office.run(({ work }) => work.add(sms("a")))).rejects.toThrow(
-    /too many jobs have failed: retry or drop them with hawser work, or raise limits.workPendingBytesMax \(450\)$/,
-  );
 });
 
 test("under strict, a type's failed jobs follow the free memory", async () => {

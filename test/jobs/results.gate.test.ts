@@ -80,15 +80,12 @@ test("an invalid result fails its job at once, and the log replays that", async 
   expect(await ends()).toEqual(before);
 });
 
-test("edition 1, an older worker and format 4 retry an invalid result, as a provider's passing error may need", async () => {
+test("an older worker retries an invalid result, because it cannot say that its failure is final", async () => {
   const retried = { runs: 3, end: expect.stringContaining("cannot be encoded") };
-  expect(await (await office(1)).run("Scan", () => ({}))).toEqual(retried);
-  const { run, deployment, deploy, ends } = await office(2);
+  const { run, deploy, ends } = await office(2);
   expect(await run("Scan", () => ({}), { protocolVersionMax: 5 })).toEqual(retried);
-  await deployment.server.upgrade({ logFormat: 4 });
-  expect(await run("Scan", () => ({}))).toEqual(retried);
   await deploy();
-  expect(await ends()).toHaveLength(2);
+  expect(await ends()).toHaveLength(1);
 });
 
 test.each([

@@ -43,12 +43,6 @@ describe("the reserve of a job type", () => {
       expect(jobs()).toHaveLength(55);
     },
   );
-
-  test("does not exist in format 3, whose refusals keep their words", async () => {
-    const { run } = await startPostOffice(withJobs(), { limits: { workPendingMax: 50 }, logFormatMax: 3 });
-    await run(adding(50, mail("a")));
-    await expect(run(adding(1, sms("a")))).rejects.toThrow(/long jobs need workPendingBytesMax too$/);
-  });
 });
 
 describe("a pause", () => {
@@ -71,7 +65,7 @@ describe("a pause", () => {
     expect(await mails.next()).toMatchObject({ to: "held", attempt: 1 });
   });
 
-  test("outlasts a restart and a restore, and prevents a rollback that would forget it", async () => {
+  test("outlasts a restart and a restore", async () => {
     const first = await startPostOffice(withJobs());
     await (await operatorOf(first))("--pause --type Mail");
     const restored = newDirectory();
@@ -81,11 +75,6 @@ describe("a pause", () => {
       const office = await startPostOffice(withJobs(), { directory });
       const hawserJobs = await operatorOf(office);
       expect((await hawserJobs("--pause --type Mail")).stdout).toBe("Mail was already paused\n");
-      await expect(office.server.upgrade({ logFormat: 3 })).rejects.toThrow("paused (Mail)");
-      await hawserJobs("--resume --type Mail");
-      await office.server.upgrade({ logFormat: 3 });
-      const refusal = { exitCode: 1, stderr: expect.stringContaining("--log-format 4") };
-      expect(await hawserJobs("--pause --type Mail")).toMatchObject(refusal);
     }
   });
 });

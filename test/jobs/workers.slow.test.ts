@@ -1,3 +1,5 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { jobState } from "hawser/service";
 import { describe, expect, test } from "vitest";
@@ -168,22 +170,23 @@ const cases: readonly Case[] = [
     },
   },
   {
-    name: "running jobs go on while the log changes to format 3 and back",
+    name: "waiting and running jobs go on while the log changes to format 6",
     async run(startWorker) {
-      const first = await startPostOffice(withJobs(), { logFormatMax: 2 });
-      await first.run(({ work }) => ["a", "b", "c", "d"].map((to) => work.add(mail(to))));
+      const first = await startPostOffice(withJobs(), { logFormatMax: 5 });
+      await first.run(({ work }) => ["a", "b"].map((to) => work.add(mail(to))));
       await first.stop();
+      // A file in the place of the folder makes the backup fail, and so puts off the change.
+      writeFileSync(join(first.directory, "kept"), "");
       const office = await startPostOffice(withJobs(), { directory: first.directory });
       const worker = await startWorker(office);
-      for (const logFormat of [3, 2, 3] as const) {
-        const attempt = await worker.next();
-        await office.server.upgrade({ logFormat });
-        expect(office.server.status().logFormat).toBe(logFormat);
-        attempt.done();
-      }
+      const attempt = await worker.next();
+      expect(office.server.status().logFormat).toBe(5);
+      await office.server.upgrade({ logFormat: 6, acceptLoss: true });
+      expect(office.server.status().logFormat).toBe(6);
+      attempt.done();
       (await worker.next()).done();
       await allEnded(office);
-      expect(worker.started.map(({ to, attempt }) => `${to}${attempt}`).sort()).toEqual(["a1", "b1", "c1", "d1"]);
+      expect(worker.started.map(({ to, attempt }) => `${to}${attempt}`).sort()).toEqual(["a1", "b1"]);
     },
   },
 ];

@@ -7,7 +7,6 @@ import { sourceFlags } from "../support/node-flags.ts";
 import { post } from "../support/post.ts";
 import { ServiceProcess } from "../support/running-service.ts";
 import { Project } from "../support/short-project.ts";
-import { until } from "../support/until.ts";
 import { knownBug } from "./known-bug.ts";
 
 async function newTill() {

@@ -1,23 +1,16 @@
-/** Takes stores in the given folder between the two newest formats of the log, and prints the format after each step. */
+/** Takes stores in the given folder from the second newest format to the newest one, and prints the format after each step. */
 import { join } from "node:path";
-import { buffer } from "node:stream/consumers";
 import { connect } from "hawser/client";
 import { restoreBackup, type Server, type ServerOptions, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { olderLogFormats, targetLogFormats } from "../../runtime/protocol/replicated/log-formats.ts";
+import { writtenLogFormats } from "../../runtime/protocol/replicated/log-formats.ts";
 
 const formats: Record<string, number | undefined> = {};
-const limited = { logFormatMax: olderLogFormats.at(-1) };
+const limited = { logFormatMax: writtenLogFormats.at(-2) } as Partial<ServerOptions>;
 
 await step("limited", "first", limited);
-await step("restarted", "first");
-await step("upgraded", "first", {}, async (server) => {
-  await server.upgrade();
-  await restoreBackup(engineOf("second"), [await buffer(server.backup())]);
-});
-await step("rolledBack", "first", {}, (server) => server.upgrade({ logFormat: targetLogFormats.at(-2) }));
+await step("restarted", "first", {}, (server) => restoreBackup(engineOf("second"), server.backup()));
 await step("restored", "second");
-await step("limitedAgain", "second", limited);
 await step("created", "third");
 console.log(JSON.stringify(formats));
 

@@ -62,17 +62,14 @@ test("a page's bundle gets the new answer, with the small codec", async () => {
   expect(node("test/protocol-change/page.child.ts", join(folder, "page.js"))).toEqual({ status: 0, printed: "1\n" });
 });
 
-test("stores use the new format of the log only after an upgrade, and can go back", () => {
+test("stores use the new format of the log unless they are told to keep the former one", () => {
   const { status, printed } = node("test/protocol-change/formats.child.ts", join(folder, "data"));
   expect(status, printed).toBe(0);
   const next = newestLogFormat + 1;
   expect(JSON.parse(printed)).toEqual({
     limited: newestLogFormat,
-    restarted: newestLogFormat,
-    upgraded: next,
-    rolledBack: newestLogFormat,
+    restarted: next,
     restored: next,
-    limitedAgain: newestLogFormat,
     created: next,
   });
 });

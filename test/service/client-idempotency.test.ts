@@ -72,7 +72,6 @@ test("a cluster without room for keys says so, and still repeats answers", async
 test.each([
   [{ protocolVersionMax: 1 }, "needs version 3 of the protocol, and the connection has version 1"],
   [{ protocolVersionMax: 2 }, "needs version 3 of the protocol, and the connection has version 2"],
-  [{ logFormatMax: 1 }, "upgrade"],
 ] as const)("a server with %j refuses a key, and applies the commands around it", async (options, reason) => {
   const client = await (await openWorkshop(options)).open();
   const calls = [client.submit(add), client.submit(add, { idempotencyKey: "k" }), client.submit(add)];

@@ -78,15 +78,6 @@ test("a client whose session the copy lacks learns why it has ended", async () =
   await expect(submit(client, "add two")).rejects.toMatchObject(restored);
 });
 
-test("in format 1 of the log the index tells", async () => {
-  const { open, copy, putBack } = await service({ logFormatMax: 1 });
-  const client = await open();
-  await copy();
-  for (const word of ["one", "two", "three"]) await submit(client, `add ${word}`);
-  await putBack();
-  await expect(submit(client, "add four")).rejects.toMatchObject(restored);
-});
-
 test("a token knows what its client had seen, and renewSession goes on in the restored store", async () => {
   const { open, copy, putBack } = await service();
   let session: Uint8Array | undefined;

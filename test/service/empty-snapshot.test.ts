@@ -37,12 +37,10 @@ test.each<[string, Partial<StateMachine>]>([
   ["an empty asynchronous generator", { async *snapshot() {} }],
   ["an empty view", { snapshotView: () => [] }],
 ])("a stop keeps the log of a state machine whose snapshot is %s", async (_what, own) => {
-  for (const logFormatMax of [1, 2] as const) {
-    const { count, reports } = await countAfterStop(own, { logFormatMax });
-    expect(count).toBe(7);
-    expect(reports).toContain("snapshotSkipped");
-    expect(reports).not.toContain("snapshotFailed");
-  }
+  const { count, reports } = await countAfterStop(own);
+  expect(count).toBe(7);
+  expect(reports).toContain("snapshotSkipped");
+  expect(reports).not.toContain("snapshotFailed");
 });
 
 test("a stop stores an empty state if the program has a version or a hook, or asks for that", async () => {

@@ -10,10 +10,6 @@ test("the only member cannot move its leadership", async () => {
   await expect((await serve()).moveLeadership()).rejects.toMatchObject(invalid("only member"));
 });
 
-test("a store cannot be retired in log format 1", async () => {
-  await expect((await serve({ logFormatMax: 1 })).retire()).rejects.toMatchObject(invalid("logFormatMax"));
-});
-
 test("a state machine that is no service has no dry run", async () => {
   await expect((await serve()).upgrade({ onlyTry: true })).rejects.toMatchObject(invalid("service"));
 });

@@ -231,7 +231,7 @@ test("a snapshot on demand has what was answered, and is not repeated", async ()
   expect(await buy(await start(shop(() => 1)))).toBe("0 A7,A8");
 });
 
-test.each([1, 2] as const)("a refused entry stays refused without the option, in format %d", async (logFormatMax) => {
+test.each([5, 6] as const)("a refused entry stays refused without the option, in format %d", async (logFormatMax) => {
   const options = { logFormatMax, ...replayed };
   const first = await start(
     shop(() => 0),
@@ -255,26 +255,6 @@ test.each([1, 2] as const)("a refused entry stays refused without the option, in
   ).toBe("100 ");
 });
 
-describe("a log in format 1", () => {
-  beforeEach(() => sellTwo({}, { logFormatMax: 1 }));
-
-  test("stays so and is reported, until it is upgraded", async () => {
-    expect(reported("logUnchecked")).toEqual([]);
-    const server = await start(shop(() => 0));
-    expect(await buy(server)).toBe("0 A7,A8");
-    expect(server.status().logFormat).toBe(1);
-    expect(reported("logUnchecked")).toHaveLength(1);
-    await server.upgrade();
-    expect(server.status().logFormat).toBe(newestLogFormat);
-  });
-
-  test("changes when the state machine declares a version", async () => {
-    const server = await start(shop(() => 0, { version: 1 }));
-    expect(await buy(server)).toBe("0 A7,A8");
-    expect(server.status().logFormat).toBe(2);
-  });
-});
-
 test.each([0, "1.2", 1.5])("a state machine's own property version, %j, declares none", async (version) => {
   await sellTwo({ version: version as number }, replayed);
   expect(await buy(await start(shop(() => 1, { version: version as number })))).toBe("49 A7");
@@ -283,8 +263,7 @@ test.each([0, "1.2", 1.5])("a state machine's own property version, %j, declares
 test.each([
   [{ version: 1, oldestVersion: 2 }, {}, "oldestVersion must not be the greater one"],
   [{ oldestVersion: 1 }, {}, "both must be whole numbers"],
-  [{ version: 2 }, { logFormatMax: 1 }, "that format has only version 1"],
-  [{}, { logFormatMax: newestLogFormat }, ` or ${newestLogFormat - 1}`],
+  [{}, { logFormatMax: 4 }, "logFormatMax is 4"],
 ])("%j with %j is refused", async (machine, options, problem) => {
   await expect(
     start(

@@ -1,14 +1,11 @@
 import { type Client, connect } from "hawser/client";
 import { type ApplyContext, type CommandContext, limits, UnavailableError } from "hawser/server";
-import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { changed } from "../support/admin-stage.ts";
-import { freePort } from "../support/child-server.ts";
 import { newDirectory } from "../support/directories.ts";
 import { Pinboard } from "../support/pinboard.ts";
-import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { SharedLog } from "../support/shared-log.ts";
 import { until } from "../support/until.ts";
 import { open, serve, submit } from "./scenarios/stage.ts";
@@ -159,34 +156,4 @@ test("a key gives its first answer in other sessions, for as long as the server'
 
 test.each([0, -1, 1.5, "1d"])("idempotencyKeptMs: %s is refused", async (value) => {
   await expect(serve({ idempotencyKeptMs: value as number })).rejects.toThrow(/^idempotencyKeptMs is /);
-});
-
-test("a store in format 1 says how to get keys, and applies the commands around the refused one", async () => {
-  const server = await serve({ stateMachine: new Pinboard(), logFormatMax: 1 });
-  const client = await open(server.address);
-  const answers = [submit(client, "set a 1"), keyed(client, "set a 2", "k"), submit(client, "set a 3")];
-  expect(await Promise.allSettled(answers)).toMatchObject([
-    { value: "1" },
-    { reason: { code: "ERR_UNSUPPORTED", outcome: "not-applied", message: expect.stringMatching(/hawser upgrade/) } },
-    { value: "2" },
-  ]);
-});
-
-describeWithEtcd("with etcd", () => {
-  test("a key waits while the members of a new cluster start, and is not refused for the format", async () => {
-    const usual = limits.newStoreFormatWaitMs;
-    Object.assign(limits, { newStoreFormatWaitMs: HOUR_MS });
-    onTestFinished(() => void Object.assign(limits, { newStoreFormatWaitMs: usual }));
-    const { endpoints } = await startEtcd(1);
-    const members = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
-    const start = (memberId: "a" | "b") =>
-      serve({ memberId, members, address: members[memberId], engine: etcdEngine({ endpoints, memberId }) });
-    const first = await start("a");
-    const client = await open(first.address, { requestTimeoutMs: HOUR_MS });
-    const answer = keyed(client, "add one", "k");
-    await client.query(Buffer.from("count"));
-    expect(first.status().logFormat).toBe(1);
-    await start("b");
-    expect(await answer).toBe("1");
-  });
 });

@@ -1,4 +1,4 @@
-/** In edition 2, a copy that nothing detects repeats no id of a call or a job. */
+/** A copy that nothing detects repeats no id of a call or a job. */
 
 import { Readable } from "node:stream";
 import { restoreBackup, type ServerOptions, startServer } from "hawser/server";
@@ -8,8 +8,7 @@ import { newDirectory } from "../support/directories.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 import { moveWallClock, undetectableCopy } from "../support/undetectable-copy.ts";
 
-const schemaOf = (edition: number) => `service: till
-edition: ${edition}
+const SCHEMA = `service: till
 tables: { sales: { fields: { id: id } } }
 commands: { Sell: { returns: { id: id, workId: id } } }
 jobs: { Print: {} }
@@ -43,61 +42,57 @@ function expectRising(sales: readonly Sale[]): void {
     expect(ids).toEqual([...new Set(ids)].sort((first, second) => first - second));
 }
 
-const secondEdition = async () => (await Project.released(schemaOf(2))).build();
+const buildTill = async () => (await Project.released(SCHEMA)).build();
 
 test("ids rise through restarts, a restore, and the same copy started twice", async () => {
-  const [build, directory, restored] = [await secondEdition(), newDirectory(), newDirectory()];
+  const [build, directory, restored] = [await buildTill(), newDirectory(), newDirectory()];
   const first = await start(build, directory);
   const sales = [await first.sell()];
   await restoreBackup(lmdbEngine({ directory: restored }), Readable.from(first.server.backup()));
   await first.stop();
   for (const next of [directory, directory, restored, undetectableCopy(directory), undetectableCopy(directory)])
     sales.push(await sellOnce(build, next));
-  expect(sales[0]?.workId).toBe(1);
+  for (const id of Object.values(sales[0] ?? {})) expect(id).toBeGreaterThan(2 ** 41);
   expectRising(sales);
 });
 
-test("edition 1 keeps small ids, and its copy repeats none after the release of edition 2, also in format 4", async () => {
-  const [project, directory] = [await Project.released(schemaOf(1)), newDirectory()];
-  const old = await project.build();
-  const sales = [await sellOnce(old, directory, { logFormatMax: 4 }), await sellOnce(old, directory)];
+test("a log in format 5 keeps small ids, and its copy repeats none after the change to format 6", async () => {
+  const [build, directory] = [await buildTill(), newDirectory()];
+  const sales = [await sellOnce(build, directory, { logFormatMax: 5 })];
+  sales.push(await sellOnce(build, directory, { logFormatMax: 5 }));
   expect(sales.map(({ workId }) => workId)).toEqual([1, 2]);
-  await project.edit("edition: 1", "edition: 2").release();
-  const build = await project.build();
-  for (const next of [directory, undetectableCopy(directory)]) sales.push(await sellOnce(build, next));
+  const copies = [undetectableCopy(directory), undetectableCopy(directory)];
+  for (const next of [directory, ...copies, undetectableCopy(directory)]) sales.push(await sellOnce(build, next));
   expectRising(sales);
 });
 
 test.each([-DAY_MS, -20_000 * DAY_MS, 200_000 * DAY_MS])(
   "with a clock that is off by %i ms, ids differ and stay safe",
   async (offMs) => {
-    const [build, directory] = [await secondEdition(), newDirectory()];
+    const [build, directory] = [await buildTill(), newDirectory()];
     const before = await sellOnce(build, directory);
     moveWallClock(offMs);
     const ids = new Set<number>();
     for (let count = 0; count < 3; count++) ids.add((await sellOnce(build, undetectableCopy(directory))).id);
-    expect([...ids].map((id) => id > before.id && id < 2 ** 33)).toEqual([true, true, true]);
+    expect([...ids].map((id) => id > before.id && Number.isSafeInteger(2 * id))).toEqual([true, true, true]);
   },
 );
 
-test.each([undefined, 4] as const)(
-  "a machine that is resumed skips the ids of its pause, and that log replays (logFormatMax %s)",
-  async (logFormatMax) => {
-    const [build, directory] = [await secondEdition(), newDirectory()];
-    await sellOnce(build, directory, { logFormatMax });
-    const { server, sell } = await start(build, directory, { logFormatMax });
-    const before = await sell();
-    server.status();
-    moveWallClock(DAY_MS);
-    const [resumed, next] = [await sell(), await sell()];
-    expect(resumed.id - before.id).toBeGreaterThan(DAY_MS * 999);
-    expect(next.id).toBe(resumed.id + 1);
-    expectRising([next, await sellOnce(build, undetectableCopy(directory), { logFormatMax })]);
-  },
-);
+test("a machine that is resumed skips the ids of its pause, and that log replays", async () => {
+  const [build, directory] = [await buildTill(), newDirectory()];
+  await sellOnce(build, directory);
+  const { server, sell } = await start(build, directory);
+  const before = await sell();
+  server.status();
+  moveWallClock(DAY_MS);
+  const [resumed, next] = [await sell(), await sell()];
+  expect(resumed.id - before.id).toBeGreaterThan(DAY_MS * 999);
+  expect(next.id).toBe(resumed.id + 1);
+  expectRising([next, await sellOnce(build, undetectableCopy(directory))]);
+});
 
 test("an import of a slightly larger key leaves the ids with the clock", async () => {
-  const [build, directory] = [await secondEdition(), newDirectory()];
+  const [build, directory] = [await buildTill(), newDirectory()];
   await sellOnce(build, directory);
   const copy = undetectableCopy(directory);
   const { server, sell } = await start(build, directory);

@@ -1,8 +1,8 @@
 /** Draws the life of a service, and writes its archive with the real decisions of leaders and the real files, in memory. */
 
 import type { Cause } from "../../generated/chain-origin/messages.ts";
+import { encodeLogMessage } from "../../generated/log/codec.ts";
 import { readLogEntry } from "../../runtime/engine/log-reading.ts";
-import { encodeEntry } from "../../runtime/protocol/replicated/entry-format.ts";
 import { EPOCHS_MAX } from "../../runtime/protocol/shared/history.ts";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { objectionTo } from "../../runtime/server/archive/history/ownership.ts";
@@ -167,7 +167,7 @@ export class ArchiveModel {
       const path = logPath({ ...(entries.at(-1) as Entry), ...start, chain });
       const payloads = entries.map(({ atUnixMs, record }) => {
         const service = record && [{ type: record, idGap: 1 }];
-        return encodeEntry({ type: "LogEntry", proposedAt: atUnixMs, records: [], epoch, service }, 3);
+        return encodeLogMessage({ type: "LogEntry", proposedAt: atUnixMs, records: [], epoch, service }, 3);
       });
       await this.archive(this.key).write(path, { type: "Entries", payloads });
       this.uploads.push({ paths: [path], entries, isSnapshot: false, key: this.key });

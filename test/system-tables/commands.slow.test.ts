@@ -268,7 +268,7 @@ describe("a service with failures", () => {
     return { ...club, state };
   }
 
-  test("hawser jobs --split replaces a combined job by its parts, and hawser upgrade changes the format", async () => {
+  test("hawser jobs --split replaces a combined job by its parts", async () => {
     const combine = () => mail("both");
     const { url, run, server } = await serve(built, { work: { Mail: { attemptsMax: 1, combine } } });
     await run(({ work }) => work.cancel(["ann", "bob", "cleo"].map((to) => work.inOrder("x", mail(to)))[0] ?? 0));
@@ -278,45 +278,6 @@ describe("a service with failures", () => {
     await worker.close();
     expect((await hawser("work", url, "--split", "--failed")).printed).toBe("1 job split\n");
     expect(await listed("work", url)).toMatchObject([{ piece: mail("bob") }, { piece: mail("cleo") }]);
-
-    expect((await hawser("upgrade", url, "--log-format", "2")).stderr).toContain("may have used the partKeys");
-    await hawser("work", url, "--cancel", ...(await listed("work", url)).map(({ workId }) => String(workId)));
-    expect((await hawser("upgrade", url, "--log-format", "2")).stderr).toContain("the log has format 2");
-    expect(server.status().logFormat).toBe(2);
-    expect((await hawser("upgrade", url)).stderr).toContain(
-      "hawser 0.3.0, use --log-format 3. Before a rollback to hawser 0.2.0, use --log-format 2",
-    );
-    expect(await hawser("upgrade", url, "--log-format", "1")).toMatchObject({ exitCode: 2 });
-  });
-
-  test("a restore warns of queued jobs in format 2, and its advice gives their parts the same keys", async () => {
-    const own = { work: { Mail: { combine: () => mail("both") } } };
-    const keysAfterUpgrade = async ({ url, server }: ServedClub) => {
-      await hawser("upgrade", url, "--log-format", "3");
-      const keys: unknown[] = [];
-      const Mail = (
-        _: unknown,
-        { workKey, partKeys }: { workKey?: unknown; partKeys?: readonly string[] | undefined },
-      ) => {
-        keys.push(...(partKeys ?? [workKey]));
-        return { type: "Sent" };
-      };
-      await using _worker = await connect({
-        members: { a: server.address },
-        codec: built.clientCodec(1),
-        jobs: { Mail },
-      });
-      await expect.poll(() => listed("work", url), patiently).toEqual([]);
-      return keys;
-    };
-    const [club, directory] = [await serve(built, own), newDirectory()];
-    await club.run(({ work }) => ["ann", "bob", "cleo"].map((to) => work.inOrder("x", mail(to))));
-    expect((await hawser("restore", await backupOf(club), "--data", newDirectory())).stdout).not.toContain("partKeys");
-    await hawser("upgrade", club.url, "--log-format", "2");
-    expect((await hawser("restore", await backupOf(club), "--data", directory)).stdout).toContain("--log-format 3");
-    const used = await keysAfterUpgrade(club);
-    expect(used).toHaveLength(3);
-    expect(await keysAfterUpgrade(await serve(built, own, {}, directory))).toEqual(used);
   });
 
   test("hawser jobs lists, retries, cancels and drops", async () => {

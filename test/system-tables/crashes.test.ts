@@ -119,15 +119,4 @@ describe("a stalled migration", async () => {
     await club.run(({ tables }) => tables.counts.put(count(1)));
     await expect.poll(() => startsFixed().catch(String), { timeout: 30_000 }).toBe(3);
   });
-
-  test("in format 2 cannot be called off, and what waits for it is not listed as failed", async () => {
-    const { server, run } = await stalled({ logFormatMax: 2 });
-    await run(({ timers, atUnixMs }) => timers.tick.set(1, atUnixMs + 1));
-    const ticks = (onlyFailed: boolean) =>
-      [...(server.inspect()?.timers({ onlyFailed }) ?? [])].filter(({ key }) => key === 1);
-    await expect.poll(() => ticks(false)).toMatchObject([{ state: "waiting", waitsForMigration: true }]);
-    expect(ticks(true)).toEqual([]);
-    await expect(run(({ tables }) => tables.people.size)).rejects.toHaveProperty("cause", "Migrating");
-    await expect(server.upgrade({ version: 1 })).rejects.toThrow("the change to version 2 is not complete");
-  });
 });

@@ -246,15 +246,6 @@ describe("context.id", () => {
       expect(await nextId(club)).toSatisfy((next: number) => next > last && next < last + 10);
     }
   });
-
-  test("that cannot move refuses the import", async () => {
-    const club = await serve(first, {}, {}, undefined, { logFormatMax: 2 });
-    expect(await put(club, [count(500)])).toMatchObject(refused(/past the key 500, but logFormatMax is 2.*\nNo row/));
-    expect(await put(club, [count(500)], "--last-id", "0")).toMatchObject({ exitCode: 0 });
-    expect(await put(club, [count(500, { paid: 1 })], "--was", JSON.stringify(count(500)))).toMatchObject({
-      exitCode: 0,
-    });
-  });
 });
 
 describe("the version of rows", () => {

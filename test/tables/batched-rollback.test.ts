@@ -12,26 +12,20 @@ function fill(size: number, note?: string) {
   return ({ tables }: Context) => Array.from({ length: size }, (_, id) => tables.counts.put(count(id, { note })));
 }
 
-test.each([
-  [undefined, true],
-  [3, false],
-] as const)(
-  "older code starts after a rollback with logFormatMax %s; it runs in batches: %s",
-  async (logFormatMax, isInBatches) => {
-    const club = new CountedClub({ limits, logFormatMax });
-    const newer = await club.start(second);
-    await newer.run(fill(200));
-    await newer.useKeys(200);
-    club.stepReadsMax = 0;
-    await newer.server.upgrade({ version: 1 });
-    expect(club.stepReadsMax < 400).toBe(isInBatches);
-    await newer.stop();
-    const older = await club.start(first);
-    await older.useKeys(200);
-    expect(older.server.serviceStatus().keys).toBe(200);
-    expect(await older.run(({ tables }) => tables.counts.range().length)).toBe(200);
-  },
-);
+test("older code starts after a rollback, which runs in batches", async () => {
+  const club = new CountedClub({ limits });
+  const newer = await club.start(second);
+  await newer.run(fill(200));
+  await newer.useKeys(200);
+  club.stepReadsMax = 0;
+  await newer.server.upgrade({ version: 1 });
+  expect(club.stepReadsMax).toBeLessThan(400);
+  await newer.stop();
+  const older = await club.start(first);
+  await older.useKeys(200);
+  expect(older.server.serviceStatus().keys).toBe(200);
+  expect(await older.run(({ tables }) => tables.counts.range().length)).toBe(200);
+});
 
 test("a rollback stores the snapshot for older code before it reports its end", async () => {
   const club = new CountedClub({ limits, snapshotAtStop: false });

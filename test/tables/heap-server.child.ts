@@ -31,7 +31,6 @@ for await (const line of process.stdin) {
   order = String(line).trim();
   if (order.startsWith("back"))
     await server.upgrade({ version: 1 }).catch((error: Error) => console.log(`refused ${error.message}`));
-  if (order === "format 3") await server.upgrade({ logFormat: 3 });
   if (order === "problems") for (const { text } of problemsOf(server.problemFacts())) console.log(text);
   if (order === "view") view = stateMachine.snapshotView?.({ version: 2 });
   if (order === "hash") {

@@ -172,17 +172,12 @@ test("watches are refused before they fill the heap", async () => {
   expect(Number((await child.said("heap")).split(" ")[1])).toBeLessThan(0.8 * 36 * MiB);
 }, 180_000);
 
-test.each(["in batches", "in one entry"])(
-  "full tables can go back a version %s",
-  async (how) => {
-    const { child, fill, order } = await start(newStore(), 64);
-    if (how === "in one entry") await order("format 3");
-    await fill("orders", 1_000);
-    expect(await order("back")).toContain("report versionComplete");
-    expect(child.lines).toContain("report versionChanged");
-  },
-  180_000,
-);
+test("full tables can go back a version", async () => {
+  const { child, fill, order } = await start(newStore(), 64);
+  await fill("orders", 1_000);
+  expect(await order("back")).toContain("report versionComplete");
+  expect(child.lines).toContain("report versionChanged");
+}, 180_000);
 
 test.each([
   ["blobs", "otherBlobs"],

@@ -6,7 +6,7 @@ test("one entry ends at most 4,096 attempts, and the next one ends the others", 
   const say = serverConversation();
   const jobCount = 4_100;
   const commit = (decision: string) => say("commit").filter((line) => line.includes(decision)).length;
-  say("pinboard 3");
+  say("pinboard 4");
   say("lead 1");
   say("1 ->4 CreateSession capabilities=zraft-versions:1..4,job:1,zraft-work-max:9999 nonce=1");
   say("commit");

@@ -32,8 +32,8 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  * waits until it is committed. The application is the notebook, this member is node-1, and the cluster has node-2 too.
  *
  *     with OPTION=NUMBER      comes first: an option or limit that is not the usual one, such as protocolVersionMax=1
- *     pinboard [FORMAT]       comes first: the application is the pinboard, in version 3 of the protocol and this format of
- *                             the log (2); with format 3 in version 4. A client with the capability `gateway` is one
+ *     pinboard [VERSION]      comes first: the application is the pinboard, in this version of the protocol (3).
+ *                             A client with the capability `gateway` is one
  *     tenants                 comes next: the service declares its caller. Claims are the name of a tenant, who has one share
  *     rules throw|deny|pass   from now on the rules of such a service have a bug, admit no worker, or allow everything
  *     keys BYTES              comes next: the room for idempotency keys
@@ -82,7 +82,8 @@ export function serverConversation(): (command: string) => readonly string[] {
   let lastReadId = 0;
   const proposals: LogRecord[] = [];
   const sending = new Set<number>();
-  let format: 1 | 2 | 3 = 1;
+  // The endpoint has the same rules in later formats, whose long ids would be hard to read.
+  const format = 5;
   let wantsWake = false;
   let storeId: string | undefined;
   let clockErrorMs = 0;
@@ -129,15 +130,12 @@ export function serverConversation(): (command: string) => readonly string[] {
     index += 1;
     const service: ServiceRecord[] = wantsWake && records.length === 0 ? [{ type: "Wake" }] : [];
     wantsWake = false;
-    const isHeld = endpoint.holdsDeadlines(now);
-    if (format > 1 && (isHeld || replicated.service.limits !== undefined || storeId !== undefined)) {
-      const identity = storeId === undefined ? {} : identityValues({ storeId, service: undefined });
-      service.unshift({ type: "Limits", values: { ...identity, ...(isHeld && { deadlinesPerEntryMax: 0 }) } });
-    }
-    if (format === 3 && index === 1) service.unshift({ type: "Format", format });
+    if (storeId !== undefined)
+      service.unshift({ type: "Limits", values: identityValues({ storeId, service: undefined }) });
+    if (index === 1) service.unshift({ type: "Format", format });
     const decisions = endpoint.decide(records, now);
     const effects = replicated.applyEntry({ index, proposedAt: entryUnixMs(), records, format, service, decisions });
-    const notes = [...(isHeld ? ["no deadline passes"] : []), ...formatDecisions(decisions)];
+    const notes = formatDecisions(decisions);
     return [...notes.map((note) => `${formatInstant(now)} ${note}`), ...step({ type: "applied", effects })];
   }
 
@@ -212,7 +210,6 @@ export function serverConversation(): (command: string) => readonly string[] {
         return [];
       }
       case "pinboard":
-        format = Number(argument ?? 2) as typeof format;
         machine = new Pinboard();
         replicated = new ReplicatedState(machine);
         clock = newClock();
@@ -220,7 +217,7 @@ export function serverConversation(): (command: string) => readonly string[] {
           ...options,
           table: replicated,
           members: [],
-          protocolVersionMax: format === 3 ? 4 : 3,
+          protocolVersionMax: Number(argument ?? 3) as ProtocolVersion,
           isGateway: (_, { gateway }) => !!gateway,
         };
         endpoint = new ServerEndpoint(options);

@@ -1,7 +1,7 @@
-import type { LogEntry, ServiceRecord } from "../../generated/log/messages.ts";
+import { encodeLogMessage } from "../../generated/log/codec.ts";
+import type { LogEntry } from "../../generated/log/messages.ts";
 import { AmbiguousCommitError, NotLeaderError, UnavailableError } from "../../runtime/engine/consensus.ts";
 import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
-import { encodeEntry } from "../../runtime/protocol/replicated/entry-format.ts";
 import type { LogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import type { SimulatedProcess } from "./process.ts";
 import type { SessionOracle, Simulation } from "./simulation.ts";
@@ -88,9 +88,14 @@ export class Consensus<Member extends Voter> {
     return this.leader === member && this.term === term;
   }
 
-  /** Writes the first entry, before any member has started. */
-  begin(service: readonly ServiceRecord[]): void {
-    const bytes = encodeEntry({ type: "LogEntry", proposedAt: 0, records: [], service }, 2);
+  /** Writes the first entry, as code does that has only version 1. In an older format, a leader adopts the newest later. */
+  begin(): void {
+    const format = this.#world.random.oneOf(5, this.#world.profile.logFormatMax);
+    const service = [
+      { type: "Format", format },
+      { type: "Version", version: 1 },
+    ] as const;
+    const bytes = encodeLogMessage({ type: "LogEntry", proposedAt: 0, records: [], service }, format);
     this.log.push({ index: 1, proposedAfter: 0, bytes });
     this.#world.oracle.committed(1, 0, []);
   }
@@ -228,7 +233,7 @@ export class Consensus<Member extends Voter> {
     this.newestUnixMs = proposedAt;
     this.#addEmptyEntries();
     const index = this.log.length + 1;
-    this.log.push({ index, proposedAfter, bytes: encodeEntry(entry, format) });
+    this.log.push({ index, proposedAfter, bytes: encodeLogMessage(entry, format) });
     this.#world.committed(index, proposal);
     for (const each of this.#world.members) {
       const delayMs = each === member ? 0 : this.#world.random.around(this.#world.profile.followerDelayMs);

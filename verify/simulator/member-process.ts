@@ -252,6 +252,7 @@ export class MemberProcess extends SimulatedProcess {
         handsOver: true,
         expectsPauses: true,
         invites: true,
+        keepsStates: true,
         hasFollowerBarrier: true,
       },
       clocks: () => [this.wallClock.unixMs, this.nowMs],
@@ -472,9 +473,7 @@ export class MemberProcess extends SimulatedProcess {
       }
       completeCheckpoint?.();
       const sessions = encodeChunk(records, format);
-      // A snapshot in format 1 lacks the time, so an engine loads it only if an entry follows it.
-      if (format > 1 || this.world.consensus.committedIndex > index)
-        this.stored = { index, sessions, application: [...application] };
+      this.stored = { index, sessions, application: [...application] };
       this.step({ type: "stateRead", byteLength: sessions.length });
       settle(DONE);
     };
@@ -542,8 +541,8 @@ export class MemberProcess extends SimulatedProcess {
         });
         return;
       case "wake":
-        // In format 3 the leader also asks for entries for its decisions about jobs.
-        if (this.replicated.service.format < 3)
+        // The leader also asks for entries for its decisions about jobs.
+        if (this.replicated.work.counts.size === 0)
           this.#wakeUnixMs = this.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY;
         return;
       case "awaitTurn":
@@ -644,6 +643,7 @@ export class MemberProcess extends SimulatedProcess {
     else if (request.type === "followerBarrier") this.#readAsFollower(settle);
     else if (request.type === "invite") this.#invite(request, settle);
     else if (request.type === "saveSnapshot") this.#save(settle);
+    else if (request.type === "keepState") later(() => request.name, isCalm ? 1 : random.oneOf(1, 2_000));
     else if (request.type === "readNotes") later(() => new Map(consensus.notes));
     else if (request.type === "postNote")
       later(() => consensus.notes.set(this.memberId, request.note), isCalm ? 1 : random.oneOf(1, 1, 2_000));

@@ -34,10 +34,7 @@ export type FaultKind =
 /** The properties of a world: its participants, speeds and faults. All durations are in milliseconds. */
 export interface Profile {
   readonly logFormatMax: LogFormat;
-  /**
-   * Whether members can publish notes to each other. A new cluster then starts in format 1, until all members have said
-   * that they support format 2.
-   */
+  /** Whether members can publish notes to each other. */
   readonly hasNotes: boolean;
   /** The entry after which an operator asks for version 2 of the application. Default: never. */
   readonly version2From?: number;
@@ -110,7 +107,7 @@ export function drawProfile(random: Random, accessRandom: Random, deployedRandom
   const newest = ageRandom.oneOf(0, 0.5, 1);
   const renewed = (version: ProtocolVersion) => (version === 2 && ageRandom.happens(newest) ? 3 : version);
   return {
-    logFormatMax: ageRandom.oneOf(1, 2, 2, 2),
+    logFormatMax: ageRandom.oneOf(5, 6, 6, 6),
     hasNotes: ageRandom.happens(0.5),
     memberVersions: Array.from({ length: members }, () => random.oneOf<ProtocolVersion>(1, 2, 2, 2)).map((version) =>
       hasDeployedMembers ? 1 : renewed(version),

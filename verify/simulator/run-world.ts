@@ -33,7 +33,7 @@ type Trace = (line: string) => void;
 
 /**
  * Runs the worlds of a seed: that of registers, two short ones of releases and of a copied store, and that of a
- * service, which for even seeds is the world of jobs in format 3. Five seeds in ten each add one more kind: system
+ * service, which for even seeds is the world of jobs. Five seeds in ten each add one more kind: system
  * tables, callers, a cluster, consistent watches, or disks. `trace` gets every event as a line, and does not change the
  * worlds.
  */
@@ -95,7 +95,7 @@ function runClusterWorlds(seed: number, trace?: Trace): Promise<WorldResult> {
 function runJobWorlds(seed: number, trace?: Trace): Promise<WorldResult> {
   const world = new JobWorld(seed, trace);
   return run(seed, world, trace, () =>
-    new ReleaseWorld(new Random(seed ^ RELEASES), observerOf(world), "format 3").run(),
+    new ReleaseWorld(new Random(seed ^ RELEASES), observerOf(world), "new format").run(),
   );
 }
 

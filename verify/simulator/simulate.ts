@@ -19,7 +19,7 @@ const usage = `npm run verify -- simulate [options]
   --seconds S      ends after so many seconds
   --trace          prints everything that happens in the first world, and runs no other
   --service        runs only the worlds of a service
-  --jobs           runs only the worlds of jobs in formats 3 to 5
+  --jobs           runs only the worlds of jobs
   --system         runs only the worlds of system tables, and one for every seed
   --callers        does the same for the worlds of callers
   --cluster        does the same for the worlds with moves of the leadership and queries on followers

@@ -23,6 +23,8 @@ export type Finding =
   | { readonly type: "oldCheckpoint"; readonly path: string }
   /** The keys under which a state on disk is sorted contain a search text. */
   | { readonly type: "inKeys"; readonly count: number }
+  /** A backup that a leader had kept, with every row of its time. It is deleted now. */
+  | { readonly type: "keptState"; readonly path: string }
   /** A file or folder that is not hawser's. */
   | { readonly type: "foreignFile"; readonly path: string }
   | { readonly type: "notSearched"; readonly path: string; readonly reason: string }

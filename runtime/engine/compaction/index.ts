@@ -1,6 +1,6 @@
 /** Removes the bytes of deleted data from a directory that no server uses, for `hawser compact`. */
 
-import { readdir, realpath } from "node:fs/promises";
+import { readdir, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
 import { isCallMark } from "../call-marks.ts";
@@ -9,6 +9,7 @@ import { errorCodeOf, unusableDirectory } from "../data-directory.ts";
 import { isFlag } from "../directory-lock.ts";
 import type { EtcdEngineOptions } from "../etcd/options.ts";
 import { isSnapshotFile } from "../etcd/snapshots/snapshot-files.ts";
+import { isKeptFile, KEPT_FOLDER } from "../kept-files.ts";
 import { isHomeMark } from "../lmdb/home-mark.ts";
 import { compactStore } from "../lmdb/lmdb-compaction.ts";
 import { dataFile } from "../lmdb/lmdb-data-file.ts";
@@ -53,12 +54,15 @@ export async function* compactDirectory(path: string, { texts, member }: Compact
       yield* surveyStore(directory, search);
     }
     if (hasSnapshots) yield* compactSnapshots(directory, member, search, state);
+    // The compaction has shown that no server uses the directory.
+    if (names.includes(KEPT_FOLDER)) yield* deleteKeptStates(join(directory, KEPT_FOLDER));
     yield* state.survey(search);
     for (const name of (await readdir(directory)).sort()) {
       const isOwn =
         name === dataFile ||
         name === lockFile ||
         name === STATE_FOLDER ||
+        name === KEPT_FOLDER ||
         isSnapshotFile(name) ||
         isFlag(name) ||
         isHomeMark(name) ||
@@ -73,5 +77,13 @@ export async function* compactDirectory(path: string, { texts, member }: Compact
     throw isMissing
       ? new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${path} does not exist`)
       : unusableDirectory(path, error);
+  }
+}
+
+async function* deleteKeptStates(folder: string): AsyncIterable<Finding> {
+  for (const name of (await readdir(folder)).sort()) {
+    const path = join(folder, name);
+    if (isKeptFile(name)) await rm(path);
+    yield { type: isKeptFile(name) ? "keptState" : "foreignFile", path };
   }
 }

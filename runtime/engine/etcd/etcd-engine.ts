@@ -24,6 +24,7 @@ import {
 } from "../consensus.ts";
 import { checkSnapshot, payloadProblem } from "../engine-arguments.ts";
 import { EntryDelivery } from "../entry-delivery.ts";
+import { keptFiles } from "../kept-files.ts";
 import type { QueryNoteStore } from "../query-notes.ts";
 import type { ClusterSnapshot } from "../stored-records.ts";
 import { EtcdClient } from "./client/etcd-client.ts";
@@ -33,6 +34,7 @@ import { EtcdCore } from "./core/etcd-core.ts";
 import type { EtcdEffect, EtcdEvent } from "./core/etcd-events.ts";
 import { usableCopies } from "./core/snapshot-search.ts";
 import { EndpointSurvey } from "./endpoint-survey.ts";
+import { keptKeys } from "./kept-keys.ts";
 import { limits } from "./limits.ts";
 import type { CheckedEtcdEngineOptions, CheckedSnapshotOptions } from "./options.ts";
 import { PendingAnswers } from "./pending-answers.ts";
@@ -66,6 +68,8 @@ export class EtcdEngine implements ConsensusEngine {
   readonly queryNotes: QueryNoteStore;
   /** @internal */
   readonly stateHome: StateHome | undefined;
+  /** @internal */
+  readonly keptStates: ConsensusEngine["keptStates"];
   readonly #logWindow: LogWindow;
   readonly #options: CheckedEtcdEngineOptions;
   readonly #client: EtcdClient;
@@ -126,6 +130,13 @@ export class EtcdEngine implements ConsensusEngine {
     const onReport = (report: EngineReport) => this.#report(report);
     this.#isInEtcd = snapshots?.inEtcd !== false;
     this.stateHome = snapshots && this.#newStateHome(snapshots, storedMarks(noting));
+    this.keptStates = snapshots
+      ? keptFiles(snapshots.directory)
+      : keptKeys({
+          ...noting,
+          authority: () => this.#core?.authority,
+          freeBytes: () => storageQuotaBytes - (this.#storageMonitor.storageBytes ?? 0),
+        });
     this.#logWindow = new LogWindow(storageQuotaBytes * limits.etcdLagQuotaFraction);
     const client = this.#client;
     const compaction = new HistoryCompaction(client, onReport);

@@ -64,6 +64,19 @@ export function replacePromise(
   });
 }
 
+/** Passes the frames of a backup that a leader has kept in etcd to `use`. Throws like `openEtcdSource`. */
+export function withKeptFrames<Result>(
+  options: Omit<EtcdEngineOptions, "memberId">,
+  name: string,
+  use: (frames: AsyncIterable<Uint8Array>) => Promise<Result>,
+): Promise<Result> {
+  return withReader(options, async (reader) => {
+    const result = await use(reader.keptFrames(name));
+    reader.close();
+    return result;
+  });
+}
+
 /** Connects to etcd. The connection is closed if `use` fails. */
 async function withReader<Result>(
   options: Omit<EtcdEngineOptions, "memberId">,
@@ -131,6 +144,18 @@ class Reader {
     if (own?.record.type !== "copy" || own.record.digest !== former.digest) return false;
     const write = this.#transactions.writeCopy(storeId, memberId, own.revision, { ...own.record, ...fresh });
     return (await this.#ask(write)).succeeded;
+  }
+
+  async *keptFrames(name: string): AsyncIterable<Uint8Array> {
+    for (let position = 0; ; position++) {
+      const [stored] = pageOf(await this.#ask(this.#transactions.readKept(name, position)));
+      if (stored !== undefined) yield stored.value;
+      else if (position > 0) return;
+      else {
+        const advice = "check the name and the prefix. A member with SNAPSHOTS keeps it in that directory, under kept/";
+        throw new EngineError("ERR_STORE_FAILED", `etcd has no backup ${name} under ${this.#prefix}: ${advice}`);
+      }
+    }
   }
 
   close(): void {

@@ -10,7 +10,7 @@ import type { OwnHome } from "../single-member-engine.ts";
  * if it was written over the original. The name ends with the term of that start, which reveals an older data file that
  * was put back alone.
  *
- * A snapshot of a whole disk keeps both numbers, and is not noticed. So only `mayHaveRun`, the ids before edition 2
+ * A snapshot of a whole disk keeps both numbers, and is not noticed. So only `mayHaveRun`, the ids before log format 6
  * and the keys of jobs before format 5 of the log rely on this mark.
  */
 export class HomeMark implements OwnHome {

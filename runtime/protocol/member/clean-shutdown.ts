@@ -62,9 +62,7 @@ function* leave(parts: StoppingParts): Procedure {
   yield* outcomeOf(closed);
 }
 
-/**
- * Whether all other members have stopped. Members without a note run an older release of hawser, and may be running.
- */
+/** Whether all other members have stopped. A member without a note may be running. */
 function* isLastMember({ member, notes: board }: StoppingParts): Procedure<boolean> {
   const { limits, endpoint } = member.options;
   const notes = yield* valueBy(member.procedures.start(board.read()), member.now + limits.handOverSnapshotTimeoutMs);

@@ -10,7 +10,7 @@ export function* clearSkipped({ member, commits, snapshots }: ChangingParts, upT
   if (service.isRetired) throw new AdminCommandError("the service has moved to another store");
   const count = skipped.stored.filter(({ call }) => call.index <= upToIndex).length;
   if (count === 0) return 0;
-  // Only format 4 has this record. After the snapshot, an older hawser can read a log of an earlier format again.
+  // The snapshot replaces the entries with those calls, which no start must run again.
   yield* snapshots.saveAnswered(yield* commits.commit({ type: "ClearSkipped", upToIndex }));
   return count;
 }

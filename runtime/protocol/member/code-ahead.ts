@@ -4,7 +4,6 @@
  */
 
 import type { CodeAhead } from "../../../generated/log/messages.ts";
-import { hasCodeAhead } from "../replicated/format-features.ts";
 import { type AheadCode, FOR_ROLLBACK, migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry } from "../replicated/replicated-state.ts";
 import { ROLL_BACK_COMMAND } from "../shared/snapshot-advice.ts";
@@ -21,25 +20,20 @@ export function aheadCodeOf({ options }: MemberContext): AheadCode | undefined {
 /** The field `ahead` of a leader's next entry. */
 export function aheadOfEntry(
   member: MemberContext,
-  { mode, onlyAdds }: AheadCode,
+  { mode }: AheadCode,
   entry: Pick<AppliedEntry, "records" | "service" | "decisions">,
   { isCluster, lastRead: notes }: MemberNotes,
 ): CodeAhead | undefined {
-  const { replicated, versions, logFormatMax } = member.options;
+  const { replicated, versions } = member.options;
   const { version } = versions;
   if ((calledVersion(replicated, entry) ?? version) >= version) return undefined;
   if (mode !== "Shared") return { version, mode };
-  if (!hasCodeAhead(logFormatMax)) return undefined;
   if (!isCluster) return { version, mode };
   if (notes === undefined) return undefined;
-  // Such a release can be taken back one member at a time, and the previous build may have a hawser without format 4.
-  if (onlyAdds && !hasCodeAhead(replicated.service.format)) return undefined;
   const memberIds = member.memberIds.length > 0 ? member.memberIds : [...notes.keys()];
   const known = memberIds.flatMap((id) => (id === member.options.endpoint?.memberId ? [] : (notes.get(id) ?? [])));
   // Other code would apply a command that this code refuses.
-  return known.every((note) => hasCodeAhead(note.formatMax) && note.version === version)
-    ? { version, mode }
-    : undefined;
+  return known.every((note) => note.version === version) ? { version, mode } : undefined;
 }
 
 /** The error for an entry that this member could apply differently than its leader has. */

@@ -1,18 +1,13 @@
-import { hasServiceState } from "../replicated/format-features.ts";
 import { idGapSince } from "../shared/id-gap.ts";
 import { outcomeOf, type Procedure } from "./procedures.ts";
-import { format3Problem } from "./roll-call.ts";
-import type { ServiceTime } from "./service-time.ts";
-
-export type CopyParts = Parameters<typeof format3Problem>[0] & { readonly time: ServiceTime };
+import type { ChangingParts } from "./version-changes.ts";
 
 /**
- * Handles a store that is a copy: marks its jobs as `mayHaveRun`, and before edition 2 skips the ids that the original may
- * have used since. Sessions continue, because clients that have seen newer entries are refused anyway. The entry does not
+ * Handles a store that is a copy: marks its jobs as `mayHaveRun`, and skips the ids that the original may have
+ * used since, unless they follow the clock. Sessions continue, because clients that have seen newer entries are refused anyway. The entry does not
  * count as a restore, so an old copy still does not become the newest state of an archive.
  */
-export function* adoptCopy(parts: CopyParts): Procedure {
-  const { member, commits, time } = parts;
+export function* adoptCopy({ member, commits, time }: ChangingParts): Procedure {
   const { replicated } = member;
   // Another member may have done this already.
   if (!(yield* member.ask({ type: "isCopy" }))) return;
@@ -20,15 +15,8 @@ export function* adoptCopy(parts: CopyParts): Procedure {
   if (replicated.appliedIndex > 0 && replicated.service.owedGap === undefined) {
     const { lastId } = replicated.service;
     const idGap = idGapSince(replicated.newestUnixMs, time.read());
-    const problem = hasServiceState(replicated.service.format)
-      ? yield* format3Problem(parts)
-      : "its log is in format 1";
-    if (problem === undefined) yield* commits.commit({ type: "SkipUsedIds", idGap });
-    member.report({
-      type: "storeCopied",
-      idGap: problem === undefined ? replicated.service.lastId - lastId : 0,
-      problem,
-    });
+    yield* commits.commit({ type: "SkipUsedIds", idGap });
+    member.report({ type: "storeCopied", idGap: replicated.service.lastId - lastId });
   }
   // After a failure the next leader skips ids again, which does no harm.
   yield* outcomeOf(member.ask({ type: "adoptLocation" }));

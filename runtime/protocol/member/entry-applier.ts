@@ -1,4 +1,3 @@
-import { hasRollCalls, hasServiceState } from "../replicated/format-features.ts";
 import { type Migrator, migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
 import type { ServerReport } from "../server/server-events.ts";
@@ -38,22 +37,19 @@ export class EntryApplier {
     time.clock.applied(...clocks());
     member.tell({ type: "applied", effects: isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects });
     this.#parts.commits.applied(effects);
-    if (hasServiceState(formatBefore) && formatBefore !== replicated.service.format && !isPast) {
-      member.report({ type: "logFormatChanged", index: entry.index, logFormat: replicated.service.format });
-      this.#leadership.formatChanged();
-    }
-    if (formatBefore !== replicated.service.format) this.#changedFormat();
+    if (formatBefore !== replicated.service.format && !isFirst && !isPast) this.#changedFormat(entry.index);
     changes.applied(entry, effects, isPast);
     if (entry.isRefused) this.#refused(entry.index, effects);
     if (entry.skips !== undefined) this.#skipped(entry.index);
-    if (entry.service?.some(({ type }) => type === "ClearSkipped")) this.#cleared();
+    // A member's note lists the skipped calls.
+    if (entry.service?.some(({ type }) => type === "ClearSkipped") && member.phase === "serving") notes.post();
     // An entry that only fires deadlines leaves its outcome check to the next entry, so that a deadline costs one entry
     // and not two.
     if (!isWake(entry)) this.#leadership.applied();
     if (this.#leadership.isReady) this.#parts.adminCommands.applied();
     if (entry.service !== undefined) this.#noteRetirement();
     if (isChange(entry)) snapshots.changed(byteLength);
-    else if (!isStarting && isRollCall(entry)) notes.post(member.phase !== "serving");
+    else if (!isStarting && entry.service !== undefined) notes.post(member.phase !== "serving");
     if (!isStarting) this.#parts.layouts.applied(isFirst);
     snapshots.takeIfDue();
   }
@@ -68,11 +64,12 @@ export class EntryApplier {
     this.#noteRetirement();
   }
 
-  /** On a cluster's member with its state on disk, the format decides the note, and whether snapshots are checkpoints. */
-  #changedFormat(): void {
-    const { member, notes, snapshots } = this.#parts;
-    if (member.options.isStateOnDisk !== true || !notes.isShared) return;
-    if (member.phase === "serving") notes.post();
+  #changedFormat(index: number): void {
+    const { member, entries, snapshots } = this.#parts;
+    member.report({ type: "logFormatChanged", index, logFormat: member.replicated.service.format });
+    // Jobs get their key prefix from an epoch, and the present one may have begun in a format without prefixes.
+    entries.renewEpoch();
+    // No later start then needs the former rules.
     snapshots.request();
   }
 
@@ -100,13 +97,6 @@ export class EntryApplier {
     this.#replaceBySnapshot(index);
   }
 
-  /** Removes the skipped calls from this member's note and own snapshot, which an older hawser cannot read with them. */
-  #cleared(): void {
-    const { member, notes, snapshots } = this.#parts;
-    if (member.phase === "serving") notes.post();
-    if (member.options.engine.savesOnEveryMember === true) snapshots.request();
-  }
-
   #replaceBySnapshot(index: number): void {
     const { member, snapshots } = this.#parts;
     this.#leadership.refusedIndex = index;
@@ -121,14 +111,6 @@ function isChange({ records, service }: AppliedEntry): boolean {
 
 function isWake({ service }: AppliedEntry): boolean {
   return service?.at(-1)?.type === "Wake";
-}
-
-/**
- * Whether an entry without changes asks members to post their notes. Format 1 has no `RollCall` record, so there every
- * such entry does.
- */
-function isRollCall({ format, service }: AppliedEntry): boolean {
-  return (format !== undefined && !hasRollCalls(format)) || service !== undefined;
 }
 
 /** Reports of errors that the state machine threw for earlier commands. */

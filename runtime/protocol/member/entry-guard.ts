@@ -136,8 +136,7 @@ export class EntryGuard {
     }
     const own = oldestVersion === version ? `version ${version}` : `the versions ${oldestVersion} to ${version}`;
     const keep = `keep the former behaviour and set oldestVersion: ${objection.version} (in the short form, upgrade: "manual", unless the release needs a stop)`;
-    // A release of hawser that has only format 1 stores no snapshot at a stop, and its programs may have a `version` of
-    // their own.
+    // The hawser that wrote format 1 stored no snapshot at a stop, and its programs may have a `version` of their own.
     const remedy =
       entry.format !== undefined && !hasMachineVersions(entry.format)
         ? `rename the property version if it is your own data, or ${keep}, or start the former code once with this hawser and stop it cleanly`
@@ -162,7 +161,7 @@ function divergedError(index: number, handlers: readonly string[]): EngineError 
       "without a new version, or it uses a clock, randomness, a variable of a module, or the machine's settings or time " +
       "zone. In a cluster with a leader, start this member again, and it gets the leader's state. Otherwise, if the code " +
       "has changed, start the code that answered, and stop it cleanly. Do the same with the former hawser after an upgrade, " +
-      "and import a strict service's generated code before libraries that store a clock or a random function. " +
+      "and import a service's generated code before libraries that store a clock or a random function. " +
       "If no single code can replay a store that was restored from the archive, run the former code with --repair-archive, " +
       "and restore again into an empty store. To continue with this code's decisions and end all " +
       `sessions, set ACCEPT_DIVERGENCE=${index}, or the option acceptDivergence: ${index}`,

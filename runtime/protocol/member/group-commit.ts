@@ -255,15 +255,14 @@ export class GroupCommit {
       this.#wantsWake = false;
       this.#loneSessionId = records.length === 1 && first && isOneCommand(first) ? first.sessionId : undefined;
       const roles = this.#roles;
-      const isHeld = this.#entries.holdsDeadlines();
-      this.#unsent = [...this.#entries.divide(records, isHeld)];
+      this.#unsent = [...this.#entries.divide(records)];
       let entry: readonly LogRecord[] = NO_RECORDS;
       try {
         while (this.#unsent.length > 0) {
-          // Only a state that has applied the earlier entries shows whether a timer is due, or a command was postponed.
+          // Only a state that has applied the earlier entries shows whether a command was postponed.
           const isBehind = this.#postponed.isActive && member.replicated.appliedIndex < this.#lastIndex;
           // The next decisions about jobs build on the last ones.
-          if (isHeld || isBehind || this.#entries.awaitsDecisions) yield* member.ask({ type: "readBarrier" });
+          if (isBehind || this.#entries.awaitsDecisions) yield* member.ask({ type: "readBarrier" });
           if (roles !== this.#roles) break;
           // The entries that were applied during the barrier may have given jobs to a session that expires in this one.
           entry = (this.#unsent.shift() as readonly LogRecord[]).map((record) =>

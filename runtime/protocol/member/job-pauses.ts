@@ -1,11 +1,10 @@
-import { hasJobPauses } from "../replicated/format-features.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import { type AdminCommandDone, AdminCommandError, type JobTypesCommand } from "../replicated/system-port.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Procedure } from "./procedures.ts";
 
-/** Pauses or resumes job types. No other entry may be in flight, because it could change the format of the log. */
+/** Pauses or resumes job types. No other entry may be in flight, because it could change the pauses too. */
 export function* changePauses(
   member: MemberContext,
   commits: GroupCommit,
@@ -13,8 +12,6 @@ export function* changePauses(
   operator: string,
 ): Procedure<AdminCommandDone> {
   member.assertLeader();
-  // A new store gets its format with its first entry.
-  if (member.replicated.appliedIndex === 0) yield* commits.commit();
   yield* member.ask({ type: "readBarrier" });
   member.assertLeader();
   const { service, work, scheduled, jobPort } = member.replicated;
@@ -29,10 +26,6 @@ export function* changePauses(
     throw new AdminCommandError(`the service has no such job type. It has ${known.join(", ") || "none"}`, position);
   const changed = [...new Set(capabilities)].filter((name) => work.paused.has(name) === (type === "ResumeJobs"));
   if (changed.length === 0) return { index: member.replicated.appliedIndex, changed: 0 };
-  if (!hasJobPauses(service.format))
-    throw new AdminCommandError(
-      "only format 4 of the log stores a pause: hawser upgrade URL --log-format 4 enables it",
-    );
   const index = yield* commits.commit({ type, capabilities: changed, operator });
   return { index, changed: changed.length };
 }

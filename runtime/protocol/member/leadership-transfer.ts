@@ -6,7 +6,7 @@ import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberCall } from "./member-events.ts";
 import { type Procedure, until } from "./procedures.ts";
-import { askForNotes, READ_EVERY_MS, READS_PER_CALL } from "./roll-call.ts";
+import { READ_EVERY_MS, READS_PER_CALL } from "./roll-call.ts";
 
 type Move = MemberCall & { readonly type: "moveLeadership" };
 
@@ -33,7 +33,7 @@ export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<Mem
   };
   yield* until(() => !leadership.isPreparing || isOver(), endsAt);
   assertLeading();
-  const index = yield* askForNotes(parts);
+  const index = yield* parts.commits.commit({ type: "RollCall" });
   const problems = new Map<MemberId, string>();
   for (let round = 1; ; round++) {
     const notes = yield* parts.notes.read();
@@ -59,7 +59,7 @@ export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<Mem
     yield* until(isOver, member.now + READ_EVERY_MS);
     assertLeading();
     // Repeats the roll call, because an answer can be lost.
-    if (round % READS_PER_CALL === 0) yield* askForNotes(parts);
+    if (round % READS_PER_CALL === 0) yield* parts.commits.commit({ type: "RollCall" });
   }
 }
 

@@ -48,11 +48,6 @@ export class MemberLimits {
   /** How often the leader of a cluster checks whether another member has diverged. */
   readonly readNotesEveryMs: number = 1_000;
   /**
-   * How long the leader of a new cluster holds requests that need log format 2, which starts once all members are
-   * running. After this time it refuses such requests.
-   */
-  readonly newStoreFormatWaitMs: number = 10_000;
-  /**
    * @internal How long one client's commands wait, in order, for a migration. After that, those that use a locked table
    * fail with the cause `"Migrating"`, and the others proceed. This is below the default timeout of a call.
    */
@@ -72,7 +67,7 @@ export class MemberLimits {
   readonly stopSnapshotTimeoutMs: number = 20_000;
   /** How long a stopping leader waits for its last snapshot if that delays the handover to another running member. */
   readonly handOverSnapshotTimeoutMs: number = 200;
-  /** @internal The processor time after which a call of a handler counts as endless. Under `strict` the server then ends it. */
+  /** @internal The processor time after which a call of a handler counts as endless. The server then ends it. */
   readonly handlerCpuMsMax: number = 5_000;
   /** How long a stopping server waits until all proposed commands are applied and answered. */
   readonly drainTimeoutMs: number = 5_000;

@@ -1,4 +1,4 @@
-import { hasServiceState } from "../replicated/format-features.ts";
+import { activeVersionOf } from "../replicated/machine-versions.ts";
 import { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { ServerEvent } from "../server/server-events.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
@@ -11,6 +11,7 @@ import { UnavailableError } from "./engine-errors.ts";
 import { EntryApplier } from "./entry-applier.ts";
 import { EntryGuard } from "./entry-guard.ts";
 import { EntryMaker } from "./entry-maker.ts";
+import { FormatAdoption } from "./format-adoption.ts";
 import { GroupCommit } from "./group-commit.ts";
 import { GroupRead } from "./group-read.ts";
 import { HeldAnswers } from "./held-answers.ts";
@@ -40,7 +41,8 @@ type SingleCall = Exclude<MemberCall, { readonly type: "query" }>;
  *
  * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version
  * that this code can run, and no sessions from before a restore. `VersionChanges` activates a version when all members
- * can run it and its dry run has passed. `AdminCommands` proposes admin commands. `Snapshots` decides when the state is
+ * can run it and its dry run has passed. `FormatAdoption` switches the log to the newest format.
+ * `AdminCommands` proposes admin commands. `Snapshots` decides when the state is
  * stored, and `shutDownCleanly` how a member stops. `moveLeadership` transfers the leadership, and `LocalQueries`
  * answers the queries of the member's own gateway.
  *
@@ -68,16 +70,13 @@ export class MemberCore {
       this.#toEndpoint(event);
     });
     const time = new ServiceTime(member);
-    const expectsFormat2 = (): boolean => leadership.expectsFormat2;
     const endpoint =
       options.endpoint &&
       new ServerEndpoint({
         ...options.endpoint,
         table: options.replicated,
         entryUnixMs: time.read,
-        expectsFormat2,
         tablesFullCause: () => (options.replicated.limits.own.tablesFollowDisk ? options.disk?.fullCause : undefined),
-        logsTenants: (): boolean => leadership.logsTenants,
         proposalQueueBytesMax: options.limits.proposalQueueBytesMax,
       });
     const notes = new MemberNotes(member);
@@ -85,12 +84,13 @@ export class MemberCore {
     const entries = new EntryMaker(member, notes, time.clock, endpoint);
     const commits = new GroupCommit(member, entries, endpoint);
     const snapshots = new Snapshots(member, guard, commits);
-    const basics = { member, time, notes, guard, entries, commits, snapshots };
+    const formats = new FormatAdoption({ member, notes, commits, snapshots });
+    const basics = { member, time, notes, guard, entries, commits, snapshots, formats };
     const parts = {
       ...basics,
       layouts: new LayoutSnapshots(member, commits, snapshots),
       changes: new VersionChanges(basics),
-      adminCommands: new AdminCommands(member, commits, notes),
+      adminCommands: new AdminCommands(member, commits),
     };
     const leadership = new Leadership(parts);
     this.endpoint = endpoint;
@@ -141,6 +141,12 @@ export class MemberCore {
 
   get hasSnapshotFailed(): boolean {
     return this.#parts.snapshots.hasFailed;
+  }
+
+  /** Why this leader has not switched the log to the newest format. */
+  get formatObstacle(): string | undefined {
+    const { member, formats } = this.#parts;
+    return member.isLeader && formats.isDue ? formats.obstacle : undefined;
   }
 
   get divergedIndex(): number | undefined {
@@ -295,6 +301,8 @@ export class MemberCore {
         return yield* this.#queries.withoutSession(call.payload, call.caller);
       case "upgrade":
         return yield* changes.upgrade(call);
+      case "adoptFormat":
+        return yield* this.#adoptFormat(call.keepsBackup);
       case "changeVersion":
         return yield* changes.change(call.change);
       case "tryVersion":
@@ -328,18 +336,27 @@ export class MemberCore {
     if (member.isStopping) throw member.failure ?? new UnavailableError("the server was stopped before it had started");
     member.phase = "serving";
     time.clock.loaded(...member.options.clocks());
-    leadership.loaded();
     notes.post();
     return undefined;
+  }
+
+  *#adoptFormat(keepsBackup: boolean): Procedure<Answers["adoptFormat"]> {
+    const { member, leadership, formats } = this.#parts;
+    const { replicated, versions } = member.options;
+    yield* until(() => !leadership.isPreparing || member.isStopping);
+    member.assertLeader();
+    if (replicated.service.isRetired) throw new InvalidArgumentError("the service has moved: upgrade the new store");
+    yield* formats.demand(keepsBackup);
+    return { index: replicated.appliedIndex, version: activeVersionOf(replicated, versions) };
   }
 
   *#confirm(): Procedure<undefined> {
     const { member, commits } = this.#parts;
     member.assertLeader();
     yield* member.ask({ type: "readBarrier" });
-    const { format, identity } = member.replicated.service;
+    const { appliedIndex, service } = member.replicated;
     // The store of an earlier release gets its identity with its next entry, and the archive needs it to name a chain.
-    if (hasServiceState(format) && identity === undefined) yield* commits.commit();
+    if (appliedIndex > 0 && service.identity === undefined) yield* commits.commit();
     return undefined;
   }
 
@@ -356,9 +373,8 @@ export class MemberCore {
 
   *#retire(): Procedure<Answers["retire"]> {
     const { member, commits, leadership } = this.#parts;
-    const { replicated, logFormatMax } = member.options;
+    const { replicated } = member;
     member.assertLeader();
-    if (!hasServiceState(logFormatMax)) throw new InvalidArgumentError("a move needs format 2, and logFormatMax is 1");
     // No entry that calls the state machine may follow the record, so a new leader's preparation and a change of
     // version end first.
     yield* until(() => !leadership.isPreparing || member.isStopping);

@@ -1,7 +1,7 @@
 import type { JobDecisions, LogEntry, LogRecord } from "../../../generated/log/messages.ts";
 import type { MemberId, QueryFailure, SessionId } from "../../../generated/protocol/messages.ts";
 import type { ZoneRules } from "../../../generated/tables/messages.ts";
-import type { LogFormat, TargetLogFormat } from "../replicated/log-formats.ts";
+import type { LogFormat } from "../replicated/log-formats.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
 import type { DryRunInput, VersionChange, VersionDryRun } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
@@ -26,7 +26,7 @@ export interface MemberState {
 /** Options of `MemberCore`. Those without a comment are options of a server. */
 export interface MemberOptions extends MemberState {
   /** The options for serving clients. Without these options, records arrive through the event `records`. */
-  readonly endpoint?: Omit<ServerEndpointOptions, "table" | "entryUnixMs" | "expectsFormat2" | "logsTenants">;
+  readonly endpoint?: Omit<ServerEndpointOptions, "table" | "entryUnixMs">;
   /** Reads the names of all members of the cluster; empty if they are unknown. */
   readonly memberIds: () => readonly MemberId[];
   /** What the engine can do. `ConsensusEngine` explains each ability. */
@@ -39,6 +39,7 @@ export interface MemberOptions extends MemberState {
     readonly handsOver?: boolean;
     readonly invites?: boolean;
     readonly expectsPauses?: boolean;
+    readonly keepsStates?: boolean;
     /** Whether the store was a copy when this member opened it. */
     readonly wasCopy?: () => boolean;
   };
@@ -146,13 +147,14 @@ export type MemberCall =
       readonly version: number | undefined;
       readonly timeoutMs: number;
       readonly acceptsLoss: boolean;
-      readonly logFormat?: TargetLogFormat | undefined;
       /**
        * Whether this member has no clients, and runs only for this change. Members that do not answer then count as stopped,
        * and prevent nothing.
        */
       readonly isOffline?: boolean;
     }
+  /** Switches the log to the newest format now, or fails with the reason. */
+  | { readonly type: "adoptFormat"; readonly keepsBackup: boolean }
   /**
    * Does a dry run of a version and activates it, without a roll call, and without waiting for rows to be rewritten.
    */
@@ -163,7 +165,7 @@ export type MemberCall =
   | { readonly type: "order"; readonly order: AdminCommand | JobTypesCommand; readonly operator: string }
   /** `copyId` comes back in the request `copyState`. */
   | { readonly type: "backup"; readonly copyId: number }
-  /** Succeeds if the member still leads. A log in format 2 has an identity afterwards. */
+  /** Succeeds if the member still leads. A log with entries has an identity afterwards. */
   | { readonly type: "confirm" }
   | { readonly type: "clearSkipped"; readonly upToIndex: number }
   | { readonly type: "retire" }
@@ -195,6 +197,7 @@ export interface Answers {
   readonly snapshot: { readonly index: number };
   readonly replaceSnapshot: { readonly index: number };
   readonly upgrade: Upgraded;
+  readonly adoptFormat: Upgraded;
   readonly changeVersion: Upgraded;
   readonly tryVersion: Upgraded;
   readonly order: AdminCommandDone;
@@ -240,6 +243,8 @@ export type MemberRequest =
   | { readonly type: "saveSnapshot"; readonly index: number; readonly isLast: boolean }
   /** Pass the state, as it is now, to the caller of `backup`. */
   | { readonly type: "copyState"; readonly copyId: number }
+  /** Let the engine keep a backup of the state as it is now. The result says where it is. */
+  | { readonly type: "keepState"; readonly name: string }
   | { readonly type: "postNote"; readonly note: Uint8Array }
   | { readonly type: "readNotes" }
   | { readonly type: "quarantine"; readonly index: number }
@@ -256,6 +261,7 @@ export interface Results {
   readonly append: { readonly index: number };
   readonly readNotes: ReadonlyMap<MemberId, Uint8Array>;
   readonly isCopy: boolean;
+  readonly keepState: string;
   readonly handOver: MemberId | undefined;
   readonly invite: MemberId | undefined;
   readonly startDryRun: VersionDryRun;

@@ -1,6 +1,5 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
-import { hasFormatRecord, hasServiceState } from "../replicated/format-features.ts";
-import type { LogFormat } from "../replicated/log-formats.ts";
+import { type LogFormat, laterFormat, oldestWrittenFormat } from "../replicated/log-formats.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 
@@ -11,9 +10,8 @@ export type EntryHead = Pick<AppliedEntry, "check" | "service"> & { readonly for
 export type Objection = { readonly type: "version"; readonly version: number } | { readonly type: "restoring" };
 
 /**
- * The head of a leader's next entry. `firstFormat`: the format in which an empty log begins. Records of the service
- * exist only in format 2, so they change the format of the log. The leader's limits come first, so that they apply to
- * the other records.
+ * The head of a leader's next entry. `firstFormat`: the format in which an empty log begins. The leader's limits come
+ * first, so that they apply to the other records.
  */
 export function entryHead(
   replicated: ReplicatedState,
@@ -23,7 +21,7 @@ export function entryHead(
   limitsOf: () => Readonly<Record<string, number>> | undefined = () => replicated.wantedLimits,
 ): EntryHead {
   const head = headWithoutLimits(replicated, versions, firstFormat, service);
-  const values = hasServiceState(head.format) ? limitsOf() : undefined;
+  const values = limitsOf();
   return values === undefined ? head : { ...head, service: [{ type: "Limits", values }, ...(head.service ?? [])] };
 }
 
@@ -33,14 +31,22 @@ function headWithoutLimits(
   firstFormat: LogFormat,
   service: readonly ServiceRecord[] | undefined,
 ): EntryHead {
-  if (hasServiceState(state.format)) return { format: state.format, check: state.checks.next(appliedIndex), service };
-  // Only a new store can begin in a later format. An existing one keeps the oldest that fits, so that older members can read it.
-  if (appliedIndex > 0 || !hasServiceState(firstFormat)) return { format: service === undefined ? 1 : 2, service };
-  const first: readonly ServiceRecord[] = [
-    ...(hasFormatRecord(firstFormat) ? [{ type: "Format", format: firstFormat } as const] : []),
-    { type: "Version", version: versions.version },
-  ];
-  return { format: firstFormat, service: [...first, ...(service ?? [])] };
+  if (appliedIndex === 0) {
+    const first: readonly ServiceRecord[] = [
+      { type: "Format", format: firstFormat },
+      { type: "Version", version: versions.version },
+    ];
+    return { format: firstFormat, service: [...first, ...(service ?? [])] };
+  }
+  const check = state.checks.next(appliedIndex);
+  // The final backup of a retired store must not change.
+  if (state.format < oldestWrittenFormat && !state.isRetired) {
+    const format = oldestWrittenFormat;
+    return { format, check, service: [{ type: "Format", format }, ...(service ?? [])] };
+  }
+  // An earlier format cannot name the format that the log switches to.
+  const { format } = service?.findLast((record) => record.type === "Format") ?? state;
+  return { format: laterFormat(format as LogFormat, oldestWrittenFormat), check, service };
 }
 
 /** Returns why a member with these versions cannot run an entry, regardless of the entry's outcome check. */

@@ -50,8 +50,7 @@ export class ReportReserve {
 }
 
 /** Divides a batch into entries that have either reports or commands. The records of a session keep their order. */
-export function reportsApart(records: readonly LogRecord[]): readonly (readonly LogRecord[])[] {
-  if (!records.some(isReport)) return [records];
+function reportsApart(records: readonly LogRecord[]): readonly (readonly LogRecord[])[] {
   // Entries with reports have even positions, and entries with commands odd ones.
   const entries: LogRecord[][] = [];
   const positions = new Map<string, number>();

@@ -1,4 +1,3 @@
-import { hasServiceState } from "../replicated/format-features.ts";
 import { EntryClock } from "../server/entry-clock.ts";
 import { limits as processLimits, type ServerEndpointLimits } from "../server/limits.ts";
 import { effectOfMove } from "../server/time-setting.ts";
@@ -35,8 +34,13 @@ export class ServiceTime {
   check(commits: GroupCommit): void {
     const { replicated, isLeader, phase, procedures } = this.#member;
     this.read();
-    const { format, isRetired } = replicated.service;
-    if (!this.clock.isNoteDue || this.#noting?.isOver() === false || !hasServiceState(format) || isRetired) return;
+    if (
+      !this.clock.isNoteDue ||
+      this.#noting?.isOver() === false ||
+      replicated.appliedIndex === 0 ||
+      replicated.service.isRetired
+    )
+      return;
     if (isLeader && phase === "serving") this.#noting = procedures.start(commits.commit());
   }
 

@@ -1,5 +1,4 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
-import { hasLeaderScheduling } from "../replicated/format-features.ts";
 import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import { holdsCommands } from "../server/commands.ts";
 import { askedWorkMax } from "../shared/negotiation.ts";
@@ -8,15 +7,10 @@ import { askedWorkMax } from "../shared/negotiation.ts";
  * Chooses the records of a failed batch that may use the reserve of a full store. A client needs a session to query or
  * watch, so sessions may begin. They may also end, because they would otherwise pile up to their limit.
  */
-export function recordsForReserve(
-  failed: readonly LogRecord[],
-  { sessions, service }: ReplicatedState,
-): ReadonlySet<LogRecord> {
+export function recordsForReserve(failed: readonly LogRecord[], { sessions }: ReplicatedState): ReadonlySet<LogRecord> {
   const withCommands = new Set(failed.filter(holdsCommands).map(({ sessionId }) => sessionId));
   function mayUseReserve(record: LogRecord): boolean {
-    // Before format 3 a new worker gets jobs at once, and it could not store their results.
-    if (record.type === "CreateSession")
-      return hasLeaderScheduling(service.format) || askedWorkMax(record.capabilities) === undefined;
+    if (record.type === "CreateSession") return true;
     if (record.type !== "CloseSession" && record.type !== "ExpireSession") return false;
     // The end of a worker's session ends its attempts, and no end may overtake the commands of its session.
     const isWorker = askedWorkMax(sessions.get(record.sessionId)?.capabilities ?? {}) !== undefined;

@@ -1,9 +1,8 @@
-import { hasServiceState } from "../replicated/format-features.ts";
 import { NotLeaderError, UnavailableError } from "./engine-errors.ts";
 import type { EntryGuard } from "./entry-guard.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { MemberRequest } from "./member-events.ts";
+import type { MemberRequest, ResultOf } from "./member-events.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
 
 /** Aborts a snapshot that a stopping member can do without, because the log still has everything. */
@@ -30,8 +29,6 @@ export class Snapshots {
   #stateBytes = 0;
   #isReading = false;
   #isCopying = false;
-  /** Whether an entry must follow the snapshot that is being read. */
-  #needsEntry = false;
   /** The last entry that has changed the state, and the last one that a stored snapshot is known to contain. */
   #changedIndex = 0;
   #savedIndex = 0;
@@ -73,7 +70,6 @@ export class Snapshots {
 
   stateRead(byteLength: number): void {
     this.#stateBytes = byteLength;
-    if (this.#needsEntry && this.#member.isLeader) this.#member.procedures.start(this.#commits.commit());
   }
 
   takeIfDue(): void {
@@ -151,20 +147,29 @@ export class Snapshots {
 
   /** Passes the state to the caller of a backup. Returns the index of the last entry that the copy contains. */
   *copy(copyId: number): Procedure<number> {
+    return (yield* this.#copy({ type: "copyState", copyId })).index;
+  }
+
+  /** Lets the engine keep a backup under a name. */
+  *keep(name: string): Procedure<{ readonly index: number; readonly place: string }> {
+    const { index, result } = yield* this.#copy({ type: "keepState", name });
+    return { index, place: result };
+  }
+
+  *#copy<Request extends MemberRequest>(
+    request: Request,
+  ): Procedure<{ readonly index: number; readonly result: ResultOf<Request["type"]> }> {
     const isOnDisk = this.#member.options.disk !== undefined;
     yield* until(isOnDisk ? () => !this.#isCopying : this.#isIdle);
     if (!this.#maySave) throw new UnavailableError("this member cannot copy its state now");
-    const { appliedIndex } = this.#member.replicated;
-    this.#needsEntry = false;
-    const request = { type: "copyState", copyId } as const;
+    const index = this.#member.replicated.appliedIndex;
     this.#isCopying = true;
     try {
       // A copy of a state on disk can take hours, in which checkpoints must go on.
-      yield* isOnDisk ? this.#member.ask(request) : this.#read(request);
+      return { index, result: yield* isOnDisk ? this.#member.ask(request) : this.#read(request) };
     } finally {
       this.#isCopying = false;
     }
-    return appliedIndex;
   }
 
   /** Each snapshot beside a checkpoint has all timers, jobs and sessions, so many of those stretch the interval. */
@@ -211,13 +216,10 @@ export class Snapshots {
   /** Stores the present state. A failure is reported, and thrown. */
   *#take(): Procedure {
     const member = this.#member;
-    const { appliedIndex: index, service } = member.replicated;
+    const { appliedIndex: index } = member.replicated;
     const began = member.now;
     this.#entries = 0;
     this.#bytes = 0;
-    // A snapshot in format 1 does not hold the time of its last entry. One more entry is written to record the time, so the
-    // next leader's time cannot begin earlier.
-    this.#needsEntry = !hasServiceState(service.format);
     const request = { type: "saveSnapshot", index: index - member.indexBase, isLast: this.#isLeaving } as const;
     const outcome = yield* outcomeOf(this.#read(request));
     if (member.options.disk?.changeCount === undefined)
@@ -234,10 +236,10 @@ export class Snapshots {
     throw outcome.error;
   }
 
-  *#read(request: MemberRequest): Procedure {
+  *#read<Request extends MemberRequest>(request: Request): Procedure<ResultOf<Request["type"]>> {
     this.#isReading = true;
     try {
-      yield* this.#member.ask(request);
+      return yield* this.#member.ask(request);
     } finally {
       this.#isReading = false;
     }

@@ -10,9 +10,8 @@
  * entries wait: most new indexes serve only queries, and a follower would fall behind the log for nothing.
  *
  * The second rule applies if the entry comes from code that did without the index or from a leader in memory, if another
- * member has other code, if the log's format is held below 4, and to events of a service without system tables.
+ * member has other code, and before format 6 to the events of a service without system tables.
  */
-import { hasServiceState, hasStateOnDisk } from "../replicated/format-features.ts";
 import type { IndexPort, UnbuiltIndex } from "../replicated/index-port.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
@@ -30,9 +29,7 @@ export function indexesToName(
   notes: MemberNotes,
   version: number | undefined,
 ): readonly string[] | undefined {
-  const { replicated, logFormatMax } = member.options;
-  if (version === undefined || !hasStateOnDisk(logFormatMax) || !hasServiceState(replicated.service.format))
-    return undefined;
+  if (version === undefined || member.replicated.appliedIndex === 0) return undefined;
   const names = indexesOf(member)?.unbuilt.map(({ name }) => name) ?? [];
   const shared = notes.isCluster ? names.filter((name) => isInAllCode(name, version, member, notes)) : names;
   return shared.length === 0 ? undefined : shared;
@@ -53,8 +50,8 @@ export function awaitedByEntry(
 
 /** Former code may do without the index, and would then apply a command that this code lets wait. */
 function isInAllCode(index: string, active: number, member: MemberContext, { lastRead: notes }: MemberNotes): boolean {
-  const { replicated, versions, endpoint } = member.options;
-  if (notes === undefined || !hasStateOnDisk(replicated.service.format)) return false;
+  const { versions, endpoint } = member.options;
+  if (notes === undefined) return false;
   const memberIds = member.memberIds.length > 0 ? member.memberIds : [...notes.keys()];
   const others = memberIds.flatMap((id) => (id === endpoint?.memberId ? [] : (notes.get(id) ?? [])));
   // Code that lacks the active version applies no entry of it.

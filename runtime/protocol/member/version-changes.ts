@@ -1,11 +1,4 @@
 import type { MigrationMode, ServiceRecord } from "../../../generated/log/messages.ts";
-import {
-  hasMachineVersions,
-  hasRollCalls,
-  hasStateOnDisk,
-  hasTenantsAndIdGaps,
-} from "../replicated/format-features.ts";
-import { newestLogFormat } from "../replicated/log-formats.ts";
 import { activeVersionOf, isVersion } from "../replicated/machine-versions.ts";
 import {
   FOR_ROLLBACK,
@@ -21,22 +14,13 @@ import { ROLL_BACK_COMMAND } from "../shared/snapshot-advice.ts";
 import { textOfThrown } from "../shared/thrown-text.ts";
 import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { EntryMaker } from "./entry-maker.ts";
-import { formatRefusal, formatUpgrade, rollBackFormat, rollbackRefusal } from "./format-changes.ts";
+import type { FormatAdoption } from "./format-adoption.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, Upgraded } from "./member-events.ts";
 import type { MemberNotes } from "./member-notes.ts";
 import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
-import {
-  ABSENT_AFTER_MS,
-  callRoll,
-  canRun,
-  commonFormat,
-  type Roll,
-  refuseNewer,
-  refuseUnless,
-  refuseWithoutNotes,
-} from "./roll-call.ts";
+import { ABSENT_AFTER_MS, callRoll, canRun, refuseNewer, refuseUnless, refuseWithoutNotes } from "./roll-call.ts";
 import type { ServiceTime } from "./service-time.ts";
 import type { Snapshots } from "./snapshots.ts";
 import {
@@ -56,6 +40,7 @@ export interface ChangingParts {
   readonly commits: GroupCommit;
   readonly snapshots: Snapshots;
   readonly time: ServiceTime;
+  readonly formats: FormatAdoption;
 }
 
 /**
@@ -91,7 +76,7 @@ export class VersionChanges {
   /** The error for code that cannot read the stored data. Only the first call checks the data. */
   checkStart(): EngineError | undefined {
     const { replicated, versions } = this.#member.options;
-    const ofFormat = formatRefusal(this.#member);
+    const ofFormat = this.#parts.formats.refusalOfStart;
     if (ofFormat !== undefined) return ofFormat;
     // A leader would otherwise upgrade the store to the version that the operator wants to go back to.
     if (this.lacksVersion && this.#migrator?.ahead?.mode === "RollingBack")
@@ -109,17 +94,13 @@ export class VersionChanges {
 
   *upgrade(call: MemberCall & { readonly type: "upgrade" }): Procedure<Answers["upgrade"]> {
     const { member, notes } = this.#parts;
-    const { timeoutMs, acceptsLoss, logFormat } = call;
-    const active = activeVersionOf(member.replicated, member.options.versions);
-    const asked = call.version ?? (logFormat === undefined ? undefined : active);
-    const version = this.#runnable(asked);
+    const { timeoutMs, acceptsLoss } = call;
+    const version = this.#runnable(call.version);
     if (notes.isShared && member.memberIds.length === 0) {
       throw new InvalidArgumentError("an upgrade waits for all members, so the server's option members must name them");
     }
-    const change = logFormat !== undefined && version === active ? `format ${logFormat}` : `version ${version}`;
-    const format = logFormat ?? member.options.logFormatMax;
-    if (version !== active) refuseWithoutNotes(notes, change);
-    else if (format !== member.replicated.service.format) refuseWithoutNotes(notes, `format ${format}`);
+    const change = `version ${version}`;
+    if (version !== activeVersionOf(member.replicated, member.options.versions)) refuseWithoutNotes(notes, change);
     // A rollback in the middle of the rewriting would find rows in a removed table that have since been deleted from
     // its copy.
     yield* this.#earlierChange(version);
@@ -129,15 +110,10 @@ export class VersionChanges {
     // The mode is asked again, because the migration may have ended during the roll call.
     const ignoresSilent = call.isOffline || (isCallOff && this.#modeOf(version) === "Undo");
     refuseUnless(ignoresSilent ? { ...roll, silent: [] } : roll, change);
-    const isOlderFormat = logFormat !== undefined && logFormat < newestLogFormat;
-    const refusal = isOlderFormat ? rollbackRefusal(member, logFormat, yield* notes.read()) : undefined;
-    if (refusal !== undefined) throw refusal;
-    if (asked === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
-    const before = formatUpgrade(member, version, logFormat, roll);
-    const upgraded = yield* this.#activate({ to: version, acceptsLoss }, roll, before);
+    if (call.version === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
+    const upgraded = yield* this.#activate({ to: version, acceptsLoss });
     const thrown = this.#thrown?.index === upgraded.index ? this.#thrown : undefined;
     const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#outcome();
-    if (problems.length === 0 && isOlderFormat) yield* rollBackFormat(this.#parts, logFormat);
     // The old code refuses this code's entries, so no timer or expiry may write one after the archive's last snapshot.
     if (call.isOffline) yield* this.#parts.commits.seal();
     if (problems.length === 0) return upgraded;
@@ -156,25 +132,26 @@ export class VersionChanges {
 
   /** Activates the oldest version that this code has. */
   *leaveOldVersion(): Procedure {
-    const { replicated, versions, limits } = this.#member.options;
-    const version = versions.oldestVersion;
+    const version = this.#member.options.versions.oldestVersion;
     refuseWithoutNotes(this.#parts.notes, `version ${version}`);
     // This leader cannot serve in the old version, so it does not wait long for members that are down: they are refused
-    // if they return with old code. In format 1 a member is also silent if it runs an older release of hawser.
-    const mustAnswer = !hasRollCalls(replicated.service.format);
-    const roll = yield* callRoll(this.#parts, version, mustAnswer ? limits.rollCallTimeoutMs : ABSENT_AFTER_MS);
-    refuseUnless(mustAnswer ? roll : { ...roll, silent: [] }, `version ${version}`);
-    yield* this.#activate({ to: version, acceptsLoss: false }, roll);
+    // if they return with old code.
+    const roll = yield* callRoll(this.#parts, version, ABSENT_AFTER_MS);
+    refuseUnless({ ...roll, silent: [] }, `version ${version}`);
+    yield* this.#activate({ to: version, acceptsLoss: false });
     this.#follow();
   }
 
-  /** Throws `EngineError`, and changes nothing, if the dry run fails. `roll`: what the other members have answered. */
-  *change({ to, acceptsLoss }: VersionChange, roll?: Roll, before: readonly ServiceRecord[] = []): Procedure<Upgraded> {
-    const change = { to, acceptsLoss, mode: this.#modeOf(to, roll) };
-    // `hawser/testing` calls no roll. Its rollback is complete at once, because further entries would move its clock.
-    const batches = roll && this.#rollsBackInBatches(to, roll) && { isInBatches: true };
+  /**
+   * Throws `EngineError`, and changes nothing, if the dry run fails. Without `mayBatch` a rollback is complete at once, which
+   * `hawser/testing` needs because further entries would move its clock.
+   */
+  *change({ to, acceptsLoss }: VersionChange, mayBatch = false): Procedure<Upgraded> {
+    const change = { to, acceptsLoss, mode: this.#modeOf(to) };
+    const isRollback = this.#migrator !== undefined && to < this.#member.replicated.service.version;
+    const batches = mayBatch && isRollback && { isInBatches: true };
     const record = { type: "Version", version: to, ...(change.mode && { mode: change.mode }), ...batches } as const;
-    const upgraded = yield* this.#withDryRun(change, [...before, record]);
+    const upgraded = yield* this.#withDryRun(change, record);
     for (const { name: step, rowsRead, rowsChanged } of upgraded.steps ?? [])
       if (rowsRead > 0 && rowsChanged === 0) this.#member.report({ type: "migrationStepIdle", step, rowsRead });
     return upgraded;
@@ -211,47 +188,31 @@ export class VersionChanges {
   /** Returns the version for an operator's call. Throws unless this member leads and can run that version. */
   #runnable(wanted: number | undefined): number {
     const { abilities } = this.#parts.notes;
-    const { oldestVersion, version: newest, formatMax } = abilities;
+    const { oldestVersion, version: newest } = abilities;
     const version = wanted ?? newest;
     if (!isVersion(version) || !canRun(abilities, version)) {
-      const own = !hasMachineVersions(formatMax)
-        ? "logFormatMax is 1"
-        : `its code supports ${oldestVersion === newest ? `only version ${newest}` : `the versions ${oldestVersion} to ${newest}`}`;
+      const own = oldestVersion === newest ? `only version ${newest}` : `the versions ${oldestVersion} to ${newest}`;
       const canRollBack = version === newest - 1 && version > 0 && FOR_ROLLBACK in this.#member.options.stateMachine;
       const advice = canRollBack ? `. To go back, ${ROLL_BACK_COMMAND}` : "";
-      throw new InvalidArgumentError(`this member cannot run version ${version}: ${own}${advice}`);
+      throw new InvalidArgumentError(`this member cannot run version ${version}: its code supports ${own}${advice}`);
     }
     this.#member.assertLeader();
     return version;
   }
 
-  /**
-   * The mode of the migration. A member without format 3 would refuse a record with a mode, so such a cluster migrates
-   * by the rules of format 2.
-   */
-  #modeOf(to: number, roll?: Roll): MigrationMode | undefined {
+  #modeOf(to: number): MigrationMode | undefined {
     const { appliedIndex, service } = this.#member.replicated;
-    const mode = appliedIndex === 0 ? undefined : this.#migrator?.system?.modeOf(service.version, to);
-    const isAccepted = hasTenantsAndIdGaps(commonFormat(this.#member.options.logFormatMax, roll?.answers ?? new Map()));
-    return isAccepted || mode === "Undo" ? mode : undefined;
+    return appliedIndex === 0 ? undefined : this.#migrator?.system?.modeOf(service.version, to);
   }
 
-  /** A state on disk may be too large for one entry, so it uses format 4 for this record even in an older log. */
-  #rollsBackInBatches(to: number, { answers }: Roll): boolean {
-    const { replicated, isStateOnDisk, logFormatMax } = this.#member.options;
-    if (this.#migrator === undefined || to >= replicated.service.version) return false;
-    if (hasStateOnDisk(replicated.service.format)) return true;
-    return isStateOnDisk === true && hasStateOnDisk(commonFormat(logFormatMax, answers));
-  }
-
-  /** Does the dry run, and proposes the records if there are any. */
-  *#withDryRun(change: VersionChange, records: readonly ServiceRecord[] | undefined): Procedure<Upgraded> {
+  /** Does the dry run, and proposes the record if there is one. */
+  *#withDryRun(change: VersionChange, record: ServiceRecord | undefined): Procedure<Upgraded> {
     const { heap } = this.#member.options;
     const forgetCollections = heap?.budget.markCollections();
     // The dry run checks most rows while the service keeps serving.
     const dryRun = yield* this.#startDryRun(change);
     try {
-      return yield* this.#parts.commits.alone(this.#afterDryRun(change, dryRun, records));
+      return yield* this.#parts.commits.alone(this.#afterDryRun(change, dryRun, record));
     } finally {
       dryRun?.release?.();
       heap?.changed();
@@ -277,10 +238,9 @@ export class VersionChanges {
     return this.#migrator !== undefined && appliedIndex > 0 && service.version !== to;
   }
 
-  /** `before`: records for the same entry. */
-  *#activate(change: VersionChange, roll: Roll, before?: readonly ServiceRecord[]): Procedure<Upgraded> {
+  *#activate(change: VersionChange): Procedure<Upgraded> {
     const isBack = change.to < this.#member.replicated.service.version;
-    const upgraded = yield* this.change(change, roll, before);
+    const upgraded = yield* this.#parts.formats.around(this.change(change, true));
     const { index } = upgraded;
     this.#member.report({ type: "versionChanged", index, version: change.to });
     // The next entry carries this one's outcome check. Without it, a replay would not notice an edited conversion.
@@ -290,11 +250,11 @@ export class VersionChanges {
     return upgraded;
   }
 
-  /** Finishes the dry run, and proposes the records if there are any. */
+  /** Finishes the dry run, and proposes the record if there is one. */
   *#afterDryRun(
     change: VersionChange,
     begun: VersionDryRun | undefined,
-    records: readonly ServiceRecord[] | undefined,
+    record: ServiceRecord | undefined,
   ): Procedure<Upgraded> {
     const { member, commits, entries, time } = this.#parts;
     const { replicated, engine } = member.options;
@@ -303,7 +263,7 @@ export class VersionChanges {
       throw new InvalidArgumentError(
         "the service has moved, and its final backup must not change: upgrade the new store",
       );
-    if (records !== undefined) this.#completion = undefined;
+    if (record !== undefined) this.#completion = undefined;
     const dryRun = this.#needsDryRun(change) ? (begun ?? (yield* this.#startDryRun(change))) : undefined;
     const announces = dryRun !== undefined && engine.expectsPauses === true && engine.hasNotes === true;
     try {
@@ -313,9 +273,7 @@ export class VersionChanges {
       // The change itself needs the heap that the copies take.
       dryRun?.release?.();
       if (refusal !== undefined) throw errorOf(refusal);
-      // Another upgrade may have raised the format meanwhile. Only `rollBackFormat` may lower it, after its checks.
-      const due = records?.filter((record) => record.type !== "Format" || record.format > replicated.service.format);
-      const index = due === undefined ? replicated.appliedIndex : yield* commits.commit(...due);
+      const index = record === undefined ? replicated.appliedIndex : yield* commits.commit(record);
       return { index, version: change.to, ...(dryRun?.steps.length && { steps: dryRun.steps }) };
     } finally {
       dryRun?.release?.();

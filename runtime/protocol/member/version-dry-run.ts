@@ -86,7 +86,7 @@ export function limitsForMigration(replicated: ReplicatedState, migrator: Migrat
 
 /**
  * Announces a dry run. The dry run's handler may block the leader's heartbeats, and a member that took over would fail in
- * the same way. Members of earlier releases treat the two records as an ordinary roll call.
+ * the same way.
  */
 export const DRY_RUN_STARTS: readonly ServiceRecord[] = [{ type: "RollCall" }, { type: "RollCall" }];
 

@@ -1,5 +1,5 @@
 /**
- * The rule `clockIds`: where the ids of calls and jobs continue when an epoch begins.
+ * Decides where the ids of calls and jobs continue when an epoch begins.
  *
  * A store cannot know whether it is a copy, so every epoch acts as if it were. It starts its ids at the wall clock's
  * microseconds since 2025. No service uses a million ids a second, so that is above all ids that any copy has issued, however
@@ -30,12 +30,20 @@ export function gapToClock(lastId: number, { epoch, wallUnixMs, previousUnixMs }
   return idGapSince(sinceUnixMs, isPlausible ? wallUnixMs : sinceUnixMs) + (epoch % RANDOM_GAP_MAX);
 }
 
+/** How many ids a new store skips. Its ids are large whatever its clock says, so that a field which is too narrow fails at once. */
+export function firstGap({ wallUnixMs }: EpochOrigin): number {
+  const clockId = clockIdAt(wallUnixMs);
+  return clockId >= FIRST_ID_MIN && clockId <= CLOCK_ID_MAX ? clockId : FIRST_ID_MIN;
+}
+
 export function clockIdAt(wallUnixMs: number): number {
   return (wallUnixMs - ORIGIN_UNIX_MS) * IDS_PER_MS;
 }
 
 const ORIGIN_UNIX_MS = 1_735_689_600_000;
 const IDS_PER_MS = 1_000;
+/** Beyond 40 bits, and before the end of January 2025. */
+const FIRST_ID_MIN = 2 ** 41;
 /** The year 2096. A clock that is far ahead thus leaves three quarters of the safe integers. */
 const CLOCK_ID_MAX = 2 ** 51;
 /** The safe integers last for a million such gaps, even after the largest import. */

@@ -6,15 +6,10 @@ export type LogFormat = (typeof versions)[number];
 
 export const newestLogFormat: typeof newestVersion = newestVersion;
 
-/** A format to which a server can be limited, for the sake of an older hawser. */
-export type OlderLogFormat = Exclude<LogFormat, typeof newestVersion>;
+/** The format that members of the previous release of hawser read. A leader writes no earlier one. */
+export const oldestWrittenFormat = 5;
 
-export const olderLogFormats: readonly OlderLogFormat[] = versions.filter((format) => format !== newestVersion);
-
-/** A format to which an operator can switch a log. No log goes back to format 1. */
-export type TargetLogFormat = Exclude<LogFormat, 1>;
-
-export const targetLogFormats: readonly TargetLogFormat[] = versions.filter((format) => format !== 1);
+export const writtenLogFormats: readonly LogFormat[] = versions.filter((format) => format >= oldestWrittenFormat);
 
 /** The format of the log from which a snapshot was taken, given the snapshot's record `Service` if it has one. */
 export function formatOfSnapshot(service: (SnapshotRecord & { readonly type: "Service" }) | undefined): LogFormat {

@@ -12,13 +12,12 @@ export interface AlarmParts {
 
 /**
  * Asks for a log entry when the earliest deadline of a timer or a job is due, because deadlines fire only in entries.
- * It asks for one entry at a time, and for none before the deadline or while deadlines are delayed.
+ * It asks for one entry at a time, and for none before the deadline.
  *
  * Deadlines are in the time of entries, which may run slower or faster than the monotonic clock, or be set. So the
  * alarm does not trust one long wait: it reads that time again after at most `limits.deadlineLookMs`.
  */
 export class DeadlineAlarm {
-  readonly #isDelayed: (now: number) => boolean;
   readonly #replicated: ReplicatedState;
   readonly #entryUnixMs: () => number;
   readonly #output: ServerOutput;
@@ -29,11 +28,8 @@ export class DeadlineAlarm {
   #checkAt: number | undefined;
   /** The service's time when the alarm asked for an entry that has not arrived yet. */
   #askedUnixMs: number | undefined;
-  /** Whether a deadline is due but is being held back. */
-  #isWaiting = false;
 
-  constructor({ replicated, entryUnixMs, output, limits }: AlarmParts, isDelayed: (now: number) => boolean) {
-    this.#isDelayed = isDelayed;
+  constructor({ replicated, entryUnixMs, output, limits }: AlarmParts) {
     this.#replicated = replicated;
     this.#entryUnixMs = entryUnixMs;
     this.#output = output;
@@ -42,12 +38,6 @@ export class DeadlineAlarm {
 
   get nextDeadline(): number | undefined {
     return this.#checkAt;
-  }
-
-  /** How long the process has stalled, judging by how late the alarm's check is; 0 if it has not. */
-  stalledMs(now: number): number {
-    const lateMs = now - (this.#checkAt ?? now);
-    return lateMs > LATE_MS ? lateMs : 0;
   }
 
   /** Sets the alarm from the state, because this member has begun to serve. */
@@ -68,7 +58,7 @@ export class DeadlineAlarm {
     const { nextDeadlineUnixMs, newestUnixMs } = this.#replicated;
     const asked = this.#askedUnixMs;
     if (asked === undefined) {
-      if (nextDeadlineUnixMs !== this.#dueUnixMs || this.#isWaiting) this.#check(now);
+      if (nextDeadlineUnixMs !== this.#dueUnixMs) this.#check(now);
       return;
     }
     // An entry from before the request does not answer the request. If the time was set back, no entry would count as the
@@ -91,24 +81,13 @@ export class DeadlineAlarm {
     this.#dueUnixMs = this.#replicated.nextDeadlineUnixMs;
     this.#checkAt = undefined;
     this.#askedUnixMs = undefined;
-    this.#isWaiting = false;
     if (this.#dueUnixMs === undefined) return;
     const unixMs = Math.floor(this.#entryUnixMs());
     if (unixMs < this.#dueUnixMs) {
       this.#checkAt = now + Math.min(this.#dueUnixMs - unixMs, this.#limits.deadlineLookMs);
       return;
     }
-    this.#isWaiting = this.#isDelayed(now);
-    if (this.#isWaiting) {
-      this.#checkAt = now + DELAYED_CHECK_MS;
-      return;
-    }
     this.#askedUnixMs = unixMs;
     this.#output.wake();
   }
 }
-
-/** How often the alarm checks whether a delay of deadlines has ended. */
-const DELAYED_CHECK_MS = 100;
-/** A timer that is later than this shows that the process has stalled. */
-const LATE_MS = 20;

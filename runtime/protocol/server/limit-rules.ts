@@ -31,7 +31,7 @@ export type ClockNote = Pick<EntryClock, "note" | "isNoteDue">;
 
 /**
  * Chooses the limits under which the next entry is applied. They are the leader's own, unless a rule changes them. Every
- * member, even one of an earlier release, obeys the record `Limits`, so a rule needs no new format of the log.
+ * member obeys the record `Limits`, so a rule needs no new format of the log.
  */
 export class LeaderLimits {
   readonly #replicated: ReplicatedState;

@@ -100,8 +100,7 @@ export class ServerEndpointLimits {
    */
   readonly clockStopMaxMs: number = 1_826 * 86_400_000;
   /**
-   * The shortest grace period that a job's timeout gets after an outage, for a worker of protocol 3 or older. In log
-   * format 2 it applies to all workers, and to a report that is not yet committed.
+   * The shortest grace period that a job's timeout gets after an outage, for a worker of protocol 3 or older.
    */
   readonly workGraceMinMs: number = 5_000;
   /**

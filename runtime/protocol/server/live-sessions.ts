@@ -2,7 +2,7 @@ import type { Capabilities, Nonce, SessionCloseReason, SessionId } from "../../.
 import { Deadlines } from "../collections/deadlines.ts";
 import type { ClientAccounts } from "./client-accounts.ts";
 import { Connections } from "./connections.ts";
-import type { JobLeaders } from "./jobs/job-leaders.ts";
+import type { Dispatcher } from "./jobs/dispatcher.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import { LiveSession } from "./live-session.ts";
 import type { QuotaAccounts } from "./quotas/quota-accounts.ts";
@@ -19,7 +19,8 @@ export interface LiveSessionParts {
   readonly holders: QuotaAccounts;
   readonly accounts: ClientAccounts;
   readonly delivery: ServerRequestDelivery;
-  readonly work: JobLeaders;
+  /** `undefined` unless this member leads. */
+  readonly work: () => Dispatcher | undefined;
   readonly watches: Watches;
   readonly output: ServerOutput;
 }
@@ -34,7 +35,7 @@ export class LiveSessions {
   readonly #accounts: ClientAccounts;
   readonly #output: ServerOutput;
   readonly #delivery: ServerRequestDelivery;
-  readonly #work: JobLeaders;
+  readonly #work: () => Dispatcher | undefined;
   readonly #watches: Watches;
   readonly #sessions = new Map<SessionId, LiveSession>();
   /**
@@ -273,7 +274,7 @@ export class LiveSessions {
   #endConversation({ sessionId, connection }: LiveSession): void {
     if (connection === undefined) return;
     this.#watches.removeAll(connection.connectionId);
-    this.#work.present.disconnected(sessionId);
+    this.#work()?.disconnected(sessionId);
   }
 }
 

@@ -1,11 +1,11 @@
 /** Reads the files of a plan, and fills a store with them. */
 
+import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry, SnapshotRecord } from "../../../generated/log/messages.ts";
 import { type ConsensusEngine, EngineError } from "../../engine/consensus.ts";
 import { readLogEntry } from "../../engine/log-reading.ts";
-import { encodeChunk, encodeEntry } from "../../protocol/replicated/entry-format.ts";
-import { hasJobParts } from "../../protocol/replicated/format-features.ts";
-import { formatOfSnapshot, laterFormat } from "../../protocol/replicated/log-formats.ts";
+import { encodeChunk } from "../../protocol/replicated/entry-format.ts";
+import { laterFormat } from "../../protocol/replicated/log-formats.ts";
 import type { MachineVersions } from "../../protocol/replicated/machine-versions.ts";
 import { type ClockReport, EntryClock } from "../../protocol/server/entry-clock.ts";
 import { limits } from "../../protocol/server/limits.ts";
@@ -21,9 +21,6 @@ import { logPath, newEpoch, type Point, partPathsOf, snapshotPath } from "./name
 import { DamagedFileError } from "./sealing.ts";
 import type { TakeOver } from "./take-over.ts";
 
-/** The last entry that a plan has given. */
-export type Reached = Moment & { readonly hasPartKeys: boolean };
-
 export interface ArchiveTarget extends RestoreTarget {
   /** The versions of the code that will start the store, if that is known. */
   readonly versions?: MachineVersions;
@@ -31,14 +28,14 @@ export interface ArchiveTarget extends RestoreTarget {
   readonly takeOver?: TakeOver | undefined;
 }
 
-type Moment = Pick<Point, "index" | "atUnixMs">;
+export type Moment = Pick<Point, "index" | "atUnixMs">;
 
 type ArchivedEntry = Moment & Pick<LogEntry, "service" | "records" | "ahead"> & { readonly payload: Uint8Array };
 
 type Print = (line: string) => void;
 
 /** Reads and checks every file of the plan. */
-export async function verifyPlan(archive: Archive, plan: RestorePlan, say: Print): Promise<Reached> {
+export async function verifyPlan(archive: Archive, plan: RestorePlan, say: Print): Promise<Moment> {
   let service: Chunk["service"];
   for await (const chunk of chunksOf(archive, plan)) service ??= chunk.service;
   const course = new Course(plan, service, undefined, say);
@@ -55,7 +52,7 @@ export async function restorePlan(
   archive: Archive,
   plan: RestorePlan,
   say: Print,
-): Promise<Reached> {
+): Promise<Moment> {
   const chunks = chunksOf(archive, plan);
   try {
     // The store is not touched before the key is known to fit.
@@ -92,7 +89,7 @@ export async function restorePlan(
         service: [{ type: "EndSessions", idGap: idGapAt(proposedAt) }],
         ahead: course.codeAhead,
       } as const;
-      yield encodeEntry({ type: "LogEntry", proposedAt, records: [], epoch, ...(!isOwed && ending) }, 2);
+      yield encodeLogMessage({ type: "LogEntry", proposedAt, records: [], epoch, ...(!isOwed && ending) }, 2);
       await takeOverIfAllRead();
     }
     await fillStore(await target.engine(), bytes(), payloads(), target.hasData, target.loadTables);
@@ -127,7 +124,7 @@ interface Chunk {
 
 /** What a snapshot and its entries say about the service's time and version, without the service's code. */
 class Course {
-  reached: Reached;
+  reached: Moment;
   /** Describes the code that made the last calls. The same code must apply the entry that ends the sessions. */
   codeAhead: LogEntry["ahead"];
   readonly #version: number;
@@ -143,7 +140,7 @@ class Course {
     codeVersions: MachineVersions | undefined,
     say: Print,
   ) {
-    this.reached = { ...snapshot, hasPartKeys: hasJobParts(formatOfSnapshot(service)) };
+    this.reached = snapshot;
     this.#version = service?.version ?? 1;
     const version = code?.exclusiveVersion ?? 0;
     if (version > this.#version) this.codeAhead = { version, mode: "Exclusive" };
@@ -156,8 +153,7 @@ class Course {
   add({ index, atUnixMs, service = [], records, ahead: codeAhead }: ArchivedEntry): void {
     const namesCode = codeAhead !== undefined || records.length > 0 || service.some(({ type }) => type === "Version");
     if (namesCode) this.codeAhead = codeAhead;
-    const change = service.findLast((record) => record.type === "Format");
-    this.reached = { index, atUnixMs, hasPartKeys: change ? hasJobParts(change.format) : this.reached.hasPartKeys };
+    this.reached = { index, atUnixMs };
     for (const record of service) {
       if (record.type === "Limits") this.#limits = record.values;
       if (record.type !== "Version" || record.version === this.#version) continue;

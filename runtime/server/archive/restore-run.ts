@@ -10,10 +10,10 @@ import { REPAIR_ADVICE } from "./history/code-changes.ts";
 import { planRestore, type RestorePlan, upTo, type Wanted } from "./history/restore-plan.ts";
 import type { HistoryTree } from "./history/tree.ts";
 import { readEnds, readTree } from "./read-tree.ts";
-import { type ArchiveTarget, type Reached, restorePlan, verifyPlan } from "./restore-archive.ts";
+import { type ArchiveTarget, type Moment, restorePlan, verifyPlan } from "./restore-archive.ts";
 import { DamagedFileError, isForeign } from "./sealing.ts";
 
-export interface RestoredState extends Reached {
+export interface RestoredState extends Moment {
   /** The last entry in the snapshot. A server replays the later ones. */
   readonly snapshotIndex: number;
   readonly damagedCount: number;

@@ -1,6 +1,4 @@
-import { readLogEntry } from "../../engine/log-reading.ts";
-import { encodeEntry } from "../../protocol/replicated/entry-format.ts";
-import type { LogFormat } from "../../protocol/replicated/log-formats.ts";
+import { decodeLogMessage, encodeLogMessage } from "../../../generated/log/codec.ts";
 import type { Point } from "./names.ts";
 
 /** An applied entry of the log. */
@@ -21,7 +19,10 @@ export function withGapFilled(entry: ShippedEntry, gapLength: number): readonly 
   if (gapLength === 0) return [entry];
   if (gapLength > GAP_ENTRIES_MAX) return undefined;
   const { epoch, atUnixMs } = entry;
-  const filler = encodeEntry({ type: "LogEntry", proposedAt: atUnixMs, records: [], epoch: epoch || undefined }, 2);
+  const filler = encodeLogMessage(
+    { type: "LogEntry", proposedAt: atUnixMs, records: [], epoch: epoch || undefined },
+    2,
+  );
   return Array.from({ length: gapLength + 1 }, (_, position) => ({
     index: entry.index - gapLength + position,
     epoch,
@@ -32,10 +33,10 @@ export function withGapFilled(entry: ShippedEntry, gapLength: number): readonly 
 }
 
 /** A restore must not retire its store. The rest of that entry is archived, because the moved store continues after it. */
-export function withoutRetirement(payload: Uint8Array, format: LogFormat): Uint8Array {
-  const entry = readLogEntry({ index: 0, term: 0, payload });
-  const service = entry.service?.filter(({ type }) => type !== "Retire");
-  return encodeEntry({ ...entry, type: "LogEntry", service }, format);
+export function withoutRetirement(payload: Uint8Array): Uint8Array {
+  const { version, message } = decodeLogMessage(payload);
+  const service = message.service?.filter(({ type }) => type !== "Retire");
+  return encodeLogMessage({ ...message, service }, version);
 }
 
 /** The entries for a gap of this length fit into one file of the archive. */

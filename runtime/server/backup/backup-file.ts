@@ -5,7 +5,6 @@ import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { StateChunks, systemRowIn } from "../../engine/inspection/state-chunks.ts";
-import { hasJobParts } from "../../protocol/replicated/format-features.ts";
 import { formatOfSnapshot, type LogFormat } from "../../protocol/replicated/log-formats.ts";
 import { identityIn, type StoreIdentity } from "../../protocol/replicated/store-identity.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
@@ -31,8 +30,6 @@ export interface BackupInfo {
   readonly byteLength: number;
   /** @internal Identifies the store's data. Left out if the backup is from a release that did not record that. */
   readonly identity?: StoreIdentity;
-  /** @internal Set if the log has format 2, and ordered queues have jobs that may be combined. */
-  readonly lacksPartKeys?: true;
   /** @internal Set only by `restoreBackup`, and only if the backup's time was ahead of this machine's clock. */
   readonly timeRepair?: TimeRepair;
 }
@@ -170,7 +167,6 @@ class Contents {
     if (message?.type !== "SystemRows") return;
     const count = message.rows.filter((row) => systemRowIn(row)?.type === "Queued").length;
     this.info.workCount += count;
-    if (count > 0 && !hasJobParts(this.#format)) this.info.lacksPartKeys = true;
   }
 }
 

@@ -1,9 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { decodeSnapshotMessage, encodeLogMessage } from "../../../generated/log/codec.ts";
+import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import { type ConsensusEngine, EngineError, NotLeaderError } from "../../engine/consensus.ts";
 import { isEmptyEntry, readLogEntry } from "../../engine/log-reading.ts";
-import { hasStateOnDisk } from "../../protocol/replicated/format-features.ts";
-import { formatOfSnapshot } from "../../protocol/replicated/log-formats.ts";
 import type { LoadTables } from "../../state/stored-state.ts";
 import { limits } from "../limits.ts";
 import { checkpointsBeforeStart } from "../storage/system-checks.ts";
@@ -95,22 +93,8 @@ async function prepareSnapshot(
   if (home === undefined) return { chunks };
   await removeUnfinished(home.directory);
   if (loadTables === undefined || !home.takesCheckpoints) return { chunks };
-  const { format, all } = await peekFormat(chunks);
-  // An older format admits members that can only fetch full snapshots.
-  if (home.shared !== undefined && !hasStateOnDisk(format)) return { chunks: all };
-  const checkpoint = await restoreCheckpoint(home.directory, all, loadTables);
+  const checkpoint = await restoreCheckpoint(home.directory, chunks, loadTables);
   return { chunks: checkpoint.chunks, onSaved: () => markFinished(home.directory, checkpoint.name) };
-}
-
-async function peekFormat(chunks: AsyncIterable<Uint8Array>) {
-  const rest = chunks[Symbol.asyncIterator]();
-  const first: Uint8Array = (await rest.next()).value;
-  async function* all(): AsyncGenerator<Uint8Array> {
-    yield first;
-    yield* { [Symbol.asyncIterator]: () => rest };
-  }
-  const service = decodeSnapshotMessage(first).message.records.find((record) => record.type === "Service");
-  return { format: formatOfSnapshot(service), all: all() };
 }
 
 /** Rows on disk whose log is missing may be newer than the backup, and the restored server would delete them. */

@@ -211,6 +211,7 @@ export class MemberParts {
         handsOver: engine.handOver !== undefined,
         invites: engine.invite !== undefined,
         expectsPauses: engine.expectPause !== undefined,
+        keepsStates: engine.keptStates !== undefined,
         savesOnEveryMember: engine.savesOnEveryMember === true,
         wasCopy: () => engine.home?.wasCopy === true,
       },

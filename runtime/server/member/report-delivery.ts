@@ -80,14 +80,12 @@ function problemOf(report: ServerReport): string | undefined {
       return `${report.step} reads ${report.rowsRead} rows and changes none: it must call put or, in the short form, return the row`;
     case "jobPriorityFailed":
       return `work.${report.capability}.priority has failed, so job ${report.workId} has the priority 0: ${loggedText(textOfThrown(report.error))}`;
-    case "logUnchecked":
-      return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
+    case "logFormatHeld":
+      return `the log stays in format ${report.logFormat}, whose rules are less safe: ${report.problem}`;
     case "jsonVersionGuessed":
       return report.problem;
     case "tokenInClearText":
       return "a token has arrived from another machine without TLS, so anybody on the way can use it";
-    case "tenantsNotLogged":
-      return `new idempotency keys have no tenant until this release runs on ${report.memberIds.join(", ")}, without logFormatMax`;
     case "clockDiffers":
       return `the service's time is ${roughDuration(report.aheadMs)} ${report.aheadMs > 0 ? "ahead of" : "behind"} this machine's clock: correct the clock before a restart, or run hawser clock --set if it is right`;
     case "leaderUnreachable":
@@ -127,7 +125,7 @@ function problemOf(report: ServerReport): string | undefined {
   }
 }
 
-/** Describes a problem of a handler, of a backup, or of a copied store. */
+/** Describes a problem of a handler or of a backup. */
 function otherProblemOf(report: ServerReport): string | undefined {
   switch (report.type) {
     case "handlerWarning":
@@ -140,11 +138,6 @@ function otherProblemOf(report: ServerReport): string | undefined {
       return `the continuous backup has a problem: ${report.problem}`;
     case "backupWarning":
       return `the continuous backup may not save the service: ${report.problem}`;
-    case "storeCopied":
-      return (
-        report.problem &&
-        `the store is a copy, and may repeat ids of its original, because ${report.problem}. Back it up, and restore that`
-      );
     default:
       return undefined;
   }

@@ -20,7 +20,7 @@ import {
 } from "./unready-reasons.ts";
 import type { StrandedJobs } from "./worker-monitor.ts";
 
-/** What the rules decide from. Members of earlier releases leave the optional facts out. */
+/** What the rules decide from. */
 export interface ProblemFacts extends ServerStatus {
   readonly nowUnixMs: number;
   readonly reachedLimits?: readonly ReachedLimit[];
@@ -41,6 +41,7 @@ export interface ProblemFacts extends ServerStatus {
   readonly stateDamage?: string | undefined;
   readonly formerStateDamage?: string | undefined;
   readonly checkpointAdvice?: string | undefined;
+  readonly formatObstacle?: string | undefined;
   readonly lacksCopies?: boolean | undefined;
   readonly certificateWarnings?: readonly string[] | undefined;
 }
@@ -201,6 +202,14 @@ const RULES: readonly Rule[] = [
     code: "snapshots",
     find: ({ checkpointAdvice: advice }) =>
       advice && `its state is on disk, but each snapshot and each start rewrites all of it: ${advice}`,
+  },
+  {
+    name: "log_format_held",
+    ...OF_SERVICE,
+    severity: "warning",
+    code: "warning",
+    find: ({ formatObstacle, logFormat }) =>
+      formatObstacle && `the log stays in format ${logFormat}, whose rules are less safe: ${formatObstacle}`,
   },
   {
     name: "copies_missing",

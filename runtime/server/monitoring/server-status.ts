@@ -56,7 +56,7 @@ export interface ServerStatus {
   readonly logId?: string;
   /** @internal Whether this member's HTTP API cannot reach the leader, although there is one. Left out otherwise. */
   readonly isCutOff?: boolean;
-  /** The format of the log. Outcomes are checked from format 2 on. Left out if the server does not know. */
+  /** The format of the log. Left out if the server does not know. */
   readonly logFormat?: number;
   /** The first entry at which this member's outcome differed from the leader's. Left out if there is none. */
   readonly divergedIndex?: number;

@@ -82,6 +82,10 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.stateHome;
   }
 
+  get keptStates(): ConsensusEngine["keptStates"] {
+    return this.#engine.keptStates;
+  }
+
   get home(): ConsensusEngine["home"] {
     return this.#engine.home;
   }

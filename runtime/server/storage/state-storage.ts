@@ -2,7 +2,6 @@ import { join } from "node:path";
 import { EngineError, type SnapshotRef, type StateHome } from "../../engine/consensus.ts";
 import { prepareDataDirectory, unusableDirectory } from "../../engine/data-directory.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
-import { hasStateOnDisk } from "../../protocol/replicated/format-features.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { DiskBudget } from "../../protocol/server/disk-budget.ts";
 import { messageOf } from "../../protocol/shared/errors.ts";
@@ -23,7 +22,7 @@ import { checkpointOf, withRows } from "../../state/files/with-rows.ts";
 import { removeTemporaryStores, WorkingStore } from "../../state/files/working-store.ts";
 import { type StoredState, tableStorageOf } from "../../state/stored-state.ts";
 import { limits } from "../limits.ts";
-import { restoreSnapshot, type SnapshotView, viewBeside, viewOf } from "../snapshots/snapshot.ts";
+import { restoreSnapshot, type SnapshotView, viewBeside } from "../snapshots/snapshot.ts";
 import { DiskSpace } from "./disk-space.ts";
 import { FileCheck } from "./file-check.ts";
 import { programId } from "./program-id.ts";
@@ -146,14 +145,8 @@ export class StateStorage {
 
   /** What the operator must do before this member on disk can store checkpoints in place of full snapshots. */
   get checkpointAdvice(): string | undefined {
-    const { home, state } = this.#options;
-    if (!this.isOnDisk) return undefined;
-    if (!home.takesCheckpoints) return "set SNAPSHOTS_IN_ETCD=false on all members";
-    // An older format admits members that can only fetch full snapshots.
-    const mayHaveOlderMembers = home.shared !== undefined && !hasStateOnDisk(state.replicated.service.format);
-    return mayHaveOlderMembers
-      ? "run this hawser on all members without LOG_FORMAT_MAX, and then hawser upgrade"
-      : undefined;
+    const canTake = !this.isOnDisk || this.#options.home.takesCheckpoints;
+    return canTake ? undefined : "set SNAPSHOTS_IN_ETCD=false on all members";
   }
 
   /** If this returns a promise, the next entry must wait for it. */
@@ -231,8 +224,7 @@ export class StateStorage {
   }
 
   /** Lets a backup read the whole state. No answer depends on that, so damage fails only the backup. */
-  async copy(read: (view?: SnapshotView) => Promise<void>): Promise<void> {
-    const view = () => viewOf(this.#options.state);
+  async copy(read: (view?: SnapshotView) => Promise<void>, view: () => SnapshotView): Promise<void> {
     await read(this.#working?.state.store.copyApart(view, (cause) => this.#backupFailed(cause)));
     this.#backupDamage = undefined;
   }

@@ -43,7 +43,7 @@ const behaviours = {
   waitsNatively: () => spawnSync("cat", { stdio: ["inherit", "ignore", "ignore"] }).status,
 };
 
-const probe = new Probe();
+const probe = new Probe(1);
 const stateMachine = probe.service();
 migratorOf(stateMachine)?.watchCalls({
   began(_, context) {

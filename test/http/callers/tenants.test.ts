@@ -249,10 +249,6 @@ test("a snapshot has the format of 0.2.0 again once the keys with tenants have e
   expect(formatOfSnapshot()).toBe(2);
 });
 
-test("a server refuses to start with tenants in an older format of the log", async () => {
-  await expect(start({ logFormatMax: 2 })).rejects.toThrow("cannot store the tenants");
-});
-
 test("a leader refuses a key whose tenant it cannot tell, although another member has let its caller pass", async () => {
   const log = new SharedLog("a");
   const broken = { tenantOf: () => expect.unreachable("on purpose") };
@@ -262,30 +258,6 @@ test("a leader refuses a key whose tenant it cannot tell, although another membe
     server.setMembers({ a: leader.server.address, b: follower.server.address });
   expect(await follower.add("ann.acme", "k")).toBeGreaterThanOrEqual(400);
   expect(leader.reports.map(({ type }) => type)).toContain("authorizationFailed");
-});
-
-test("a leader logs tenants only once all members can read them, and never stops again", async () => {
-  useLimits({ readNotesEveryMs: 10 });
-  const log = new SharedLog("a");
-  const board = new Map<string, Uint8Array>();
-  function member(memberId: string) {
-    const notes = { post: async (note: Uint8Array) => void board.set(memberId, note), read: async () => board };
-    return { memberId, engine: Object.assign(log.member(memberId), { notes }) };
-  }
-  const older = await start({ ...member("b"), ...without, logFormatMax: 2 });
-  const olderNote = board.get("b")!;
-  const { add, reports } = await start(member("a"));
-  let count = 0;
-  const isApart = async () => (await add("ann.acme", `k${++count}`)) !== (await add("ann.globex", `k${count}`));
-  expect(await isApart()).toBe(false);
-  expect(reports).toContainEqual({ type: "tenantsNotLogged", memberIds: ["b"] });
-  await older.stop();
-  await start(member("b"));
-  await expect.poll(isApart).toBe(true);
-  board.set("b", olderNote);
-  await log.lead("b");
-  await log.lead("a");
-  expect(await isApart()).toBe(true);
 });
 
 test("a rule or a handler that changes the claims it gets changes no later call", async () => {

@@ -122,25 +122,15 @@ test("after a command without room, a later one of the same step fails too, alth
   expect(stage.entries.map(({ records }) => records)).toEqual([[short]]);
 });
 
-test.each(["the queue", "a read barrier"])(
-  "a job that a worker gets while its expiry waits for %s is returned",
-  (wait) => {
-    const holdsDeadlines = vi.spyOn(EntryMaker.prototype, "holdsDeadlines").mockReturnValue(wait === "a read barrier");
-    onTestFinished(() => holdsDeadlines.mockRestore());
-    // The transcript expiry-in-doubt-with-job.txt shows the endpoint's choice. This test is about when it is asked.
-    const close: LogRecord = { type: "CloseSession", sessionId: "worker", reason: "ClientShutdown" };
-    let hasJob = false;
-    const stage = new Stage({}, { revisedEnd: (record) => (hasJob ? close : record) });
-    stage.add(end("worker"));
-    if (wait === "a read barrier") {
-      stage.commits.begin();
-      stage.endStep(0);
-    }
-    hasJob = true;
-    stage.settle();
-    expect(stage.entries.map(({ records }) => records)).toEqual([[close]]);
-  },
-);
+test("the end of a session is revised when its entry is made", () => {
+  const close: LogRecord = { type: "CloseSession", sessionId: "worker", reason: "ClientShutdown" };
+  let hasJob = false;
+  const stage = new Stage({}, { revisedEnd: (record) => (hasJob ? close : record) });
+  stage.add(end("worker"));
+  hasJob = true;
+  stage.settle();
+  expect(stage.entries.map(({ records }) => records)).toEqual([[close]]);
+});
 
 /** Group commit with an engine that the test plays. */
 class Stage {

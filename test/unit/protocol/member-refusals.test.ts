@@ -1,11 +1,9 @@
 import { describe, expect, test, vi } from "vitest";
 import { adoptCopy } from "../../../runtime/protocol/member/copied-store.ts";
 import { UnavailableError } from "../../../runtime/protocol/member/engine-errors.ts";
-import { rollBackFormat, rollbackRefusal } from "../../../runtime/protocol/member/format-changes.ts";
 import { moveLeadership } from "../../../runtime/protocol/member/leadership-transfer.ts";
 import { MemberContext } from "../../../runtime/protocol/member/member-context.ts";
-import { MemberNotes, readNotes } from "../../../runtime/protocol/member/member-notes.ts";
-import { format3Problem } from "../../../runtime/protocol/member/roll-call.ts";
+import { readNotes } from "../../../runtime/protocol/member/member-notes.ts";
 import { SilentStateMachineError, Snapshots } from "../../../runtime/protocol/member/snapshots.ts";
 
 /** A step of a procedure that has its result at once. */
@@ -82,54 +80,6 @@ test("a leader that is still preparing at the end of the timeout does not move i
   expect(() => move.next()).toThrow(UnavailableError);
 });
 
-test("format 3 waits for a member whose last note says that it cannot read it", () => {
-  const problemWith = (formatMax: number) => {
-    const notes = { abilities: { formatMax: 3 }, read: giving(new Map([["b", { formatMax }]])) };
-    return format3Problem({
-      member: { memberIds: [], replicated: { skipped: { stored: [] }, service: {} } },
-      notes,
-    } as never).next().value;
-  };
-  expect([problemWith(2), problemWith(3)]).toEqual([expect.stringMatching(/^b /), undefined]);
-});
-
-test("the log does not go back to format 2 if a job with its own key has arrived since the first check", () => {
-  const member = {
-    ask: giving(undefined),
-    replicated: { skipped: { stored: [] }, service: { format: 3 }, jobPort: { hasCustomKeys: true } },
-  };
-  const commits = { alone: (procedure: unknown) => procedure };
-  expect(() =>
-    rollBackFormat({ member, commits, snapshots: {}, notes: { read: giving(new Map()) } } as never, 2).next(),
-  ).toThrow(expect.objectContaining({ code: "ERR_STATE_MACHINE_VERSION" }));
-});
-
-test("the log does not go back to format 2 while the code of another member needs format 3", () => {
-  const posted: Uint8Array[] = [];
-  const memberWith = (optionOfFormat3: string | undefined) => ({
-    options: {
-      engine: { hasNotes: true },
-      stateMachine: {},
-      logFormatMax: 3,
-      versions: { version: 1, oldestVersion: 1 },
-    },
-    replicated: {
-      skipped: { stored: [] },
-      appliedIndex: 1,
-      service: { format: 3 },
-      jobPort: { optionOfFormat3, jobsWithPartKeys: () => [] },
-    },
-    memberIds: ["a", "b"],
-    procedures: { start: (procedure: Generator) => void procedure.next() },
-    ask: ({ note }: { note: Uint8Array }) => giving(posted.push(note))(),
-  });
-  const refusals = [undefined, "work.Mail.concurrency"].map((option) => {
-    new MemberNotes(memberWith(option) as never).post();
-    return rollbackRefusal(memberWith(undefined) as never, 2, readNotes(new Map([["b", posted.at(-1) as Uint8Array]])));
-  });
-  expect(refusals.map((one) => one?.message)).toEqual([undefined, expect.stringContaining("the code of b has a job")]);
-});
-
 test("a copied store that another member has adopted skips no further ids", () => {
   const commit = vi.fn();
   const member = { ask: giving(false), replicated: { skipped: { stored: [] }, appliedIndex: 1, service: {} } };
@@ -141,9 +91,4 @@ test("a member that has failed reports no further error, and keeps the first one
   const first = new Error("the cause");
   for (const error of [first, new Error("a consequence")]) member.fail(error);
   expect([member.failure, member.take().map(({ type }) => type)]).toEqual([first, ["report", "stopped"]]);
-});
-
-test("the log does not go back to format 3 while it has a skipped call", () => {
-  const member = { replicated: { skipped: { stored: [{}] }, service: { format: 4 } } };
-  expect(rollbackRefusal(member as never, 3, new Map())?.message).toContain("hawser skipped URL --clear");
 });

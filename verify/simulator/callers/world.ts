@@ -35,10 +35,7 @@ export class CallerWorld extends World {
     this.hasSubscriptions = hasTenants && seed % 2 === 1;
     this.oracle = new CallerOracle(this, this.hasTenants);
     this.#gate = gateOf(this.oracle.replicated.guard);
-    this.consensus.begin([
-      ...(hasTenants ? [{ type: "Format", format: 3 } as const] : []),
-      { type: "Version", version: 1 },
-    ]);
+    this.consensus.begin();
   }
 
   newApplication(): SimulatedApplication {
@@ -94,7 +91,7 @@ function drawCallerProfile(random: Random, hasTenants: boolean): Profile {
   const { idempotencyKeysBytesMax: _, ...limits } = drawn.limits;
   return {
     ...drawn,
-    ...(hasTenants && { logFormatMax: 3, memberVersions: drawn.memberVersions.map(() => 4) }),
+    ...(hasTenants && { memberVersions: drawn.memberVersions.map(() => 4) }),
     limits,
     idempotencyKeptMs: KEPT_MS,
     faultEveryMs: new Map([...drawn.faultEveryMs].map(([kind, everyMs]) => [kind, 8 * everyMs])),

@@ -71,9 +71,9 @@ export class DecisionChecks {
   appends(member: MemberProcess, { decisions, records, service = [] }: LogEntry): void {
     const { memberId, replicated, core } = member;
     const leadership = this.#leaderships.get(member);
-    if (replicated.service.format < 3 || leadership === undefined) return;
+    if (leadership === undefined) return;
     const isHeld = service.some((record) => record.type === "Limits" && record.values["deadlinesPerEntryMax"] === 0);
-    check(!isHeld, "timers", () => `${memberId} lets timers wait in format 3`);
+    check(!isHeld, "timers", () => `${memberId} lets timers wait`);
     for (const { sessionId, isGateway, workIds, offers, room } of decisions?.begins ?? []) {
       const capability = offers[0] ?? replicated.work.get(workIds[0] ?? 0)?.capability;
       const wanted = leadership.demands.get(`${sessionId} ${capability}`) ?? 0;
@@ -96,7 +96,6 @@ export class DecisionChecks {
     const { replicated } = this.#world.oracle;
     const { paused } = replicated.work;
     if (service.some(({ type }) => type === "PauseJobs")) this.#world.count("jobs: a type is paused");
-    check(paused.size === 0 || replicated.service.format > 3, "pause", () => "the format cannot store a pause");
     for (const effect of effects) {
       if (effect.type !== "assigned") continue;
       const { workId, capability } = effect.attempt;
@@ -104,8 +103,7 @@ export class DecisionChecks {
     }
     if (service.some(({ type }) => type === "Format")) this.#world.count(`jobs: format ${replicated.service.format}`);
     for (const { workId, begun } of replicated.work.jobs()) {
-      if (replicated.service.format > 2 && begun === 0 && !replicated.work.mayHaveRun(workId))
-        this.#unstarted.add(workId);
+      if (begun === 0 && !replicated.work.mayHaveRun(workId)) this.#unstarted.add(workId);
       else this.#unstarted.delete(workId);
       this.#checkUnstarted(workId);
     }

@@ -1,4 +1,3 @@
-import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type { JobTypesCommand } from "../../../runtime/protocol/replicated/system-port.ts";
 import type { Random } from "../../shared/random.ts";
@@ -12,46 +11,38 @@ import { ServiceWorld } from "../service/world.ts";
 import { DecisionChecks } from "./decision-checks.ts";
 import { CHORE_PRIORITY, priorityOfJob, type Scheduling, SchedulingChecks } from "./scheduling-checks.ts";
 
-/**
- * The world of a service in format 3 to 5 of the log, with more jobs and two types of them. Either the types have priorities and limits,
- * or an operator changes the format back and forth while jobs run. The operator also pauses job types.
- */
+/** The world of a service with more jobs and two types of them, which have priorities and limits. An operator pauses job types. */
 export class JobWorld extends ServiceWorld {
   override readonly workersSaveSessions: boolean = this.random.happens(0.5);
-  readonly #scheduling: Scheduling | undefined;
+  readonly #scheduling: Scheduling;
   readonly #decisions = new DecisionChecks(this);
 
   constructor(seed: number, trace?: (line: string) => void) {
-    const changesFormat = seed % 3 === 0;
-    super(seed ^ JOBS, trace, (random) => drawJobProfile(random, changesFormat));
+    super(seed ^ JOBS, trace, drawJobProfile);
     const { random, oracle } = this;
-    this.#scheduling = !changesFormat
-      ? { concurrency: random.oneOf(undefined, 1, 3), attemptsPerSecond: random.oneOf(undefined, undefined, 2, 60) }
-      : undefined;
+    this.#scheduling = {
+      concurrency: random.oneOf(undefined, 1, 3),
+      attemptsPerSecond: random.oneOf(undefined, undefined, 2, 60),
+    };
     const decisions = this.#decisions;
-    const scheduling = this.#scheduling && new SchedulingChecks(oracle.replicated, this.#scheduling, this);
-    const { said } = this.checks;
+    const scheduling = new SchedulingChecks(oracle.replicated, this.#scheduling, this);
     this.requests = new JobRequests(random, () => oracle.present.lastWorkId);
     this.checks = {
       ...this.checks,
-      said(member, link, message) {
-        said(member, link, message);
-        decisions.said(message);
-      },
+      said: (_member, _link, message) => decisions.said(message),
       did: (member, effect) => decisions.did(member, effect),
       appends(member, entry) {
         decisions.appends(member, entry);
-        scheduling?.appends(member, entry);
+        scheduling.appends(member, entry);
       },
     };
     oracle.onEntry = (entry, effects) => {
       decisions.committed(entry, effects);
-      scheduling?.committed(entry, effects);
+      scheduling.committed(entry, effects);
     };
   }
 
   override newApplication(): Depot {
-    if (this.#scheduling === undefined) return super.newApplication();
     const Job = { ...ending, ...this.#scheduling, priority: priorityOfJob };
     return new Depot({ ...handlers, work: { Job, Chore: { ...ending, priority: CHORE_PRIORITY } } });
   }
@@ -64,13 +55,8 @@ export class JobWorld extends ServiceWorld {
     return this.random.oneOf(3, 4, 5, 5);
   }
 
-  protected override firstRecords(): readonly ServiceRecord[] {
-    return [{ type: "Format", format: this.random.oneOf(3, 4, 5) }];
-  }
-
   protected override startClients(): void {
     super.startClients();
-    if (this.#scheduling === undefined) this.#changeFormat();
     if (this.random.happens(0.5)) this.#pauseJobs();
   }
 
@@ -85,16 +71,6 @@ export class JobWorld extends ServiceWorld {
       ? { type: "PauseJobs", capabilities: [random.oneOf("Job", "Chore")] }
       : { type: "ResumeJobs", capabilities: paused };
     consensus.leader.call({ type: "order", order, operator: "operator" });
-  }
-
-  #changeFormat(): void {
-    const { consensus, random, oracle } = this;
-    if (this.isCalm) return;
-    this.after(random.around(1_000), () => this.#changeFormat());
-    const logFormat =
-      oracle.replicated.service.format > 2 ? random.oneOf(2, 2, 2, 3, 4, 5) : random.oneOf(3, 3, 4, 4, 5);
-    if (consensus.leader?.isUp)
-      consensus.leader.call({ type: "upgrade", version: undefined, logFormat, timeoutMs: 5_000, acceptsLoss: false });
   }
 }
 
@@ -119,14 +95,11 @@ class JobRequests extends Requests {
   }
 }
 
-/** A change of the format needs the answers of all members, so those worlds are calmer and last longer. */
-function drawJobProfile(random: Random, changesFormat: boolean): Profile {
+function drawJobProfile(random: Random): Profile {
   const drawn = drawServiceProfile(random);
-  const everyMs = changesFormat ? 8 : random.oneOf(1, 4);
+  const everyMs = random.oneOf(1, 4);
   return {
     ...drawn,
-    ...(changesFormat && { thinkMs: 1_000, durationMs: 30_000 }),
-    logFormatMax: 5,
     memberVersions: drawn.memberVersions.map(() => 5),
     faultEveryMs: new Map([...drawn.faultEveryMs].map(([kind, meanMs]) => [kind, everyMs * meanMs])),
   };

@@ -140,14 +140,7 @@ const bugs: readonly Mutation[] = [
     original: "job.mayHaveRun ||= mayHaveRun && this.isLeaderScheduled(job);",
     mutated: "",
   },
-  {
-    name: "rollback-loses-jobs",
-    doc: "waiting jobs get no worker after the rollback to format 2",
-    file: queue,
-    original: "this.routes.restore(turns, this.#routed());",
-    mutated: "this.routes.restore(turns, []);",
-  },
 ];
 
-/** Planted bugs in the rules of jobs in format 3 of the log. */
+/** Planted bugs in the rules of jobs. */
 export const jobMutations: readonly Mutation[] = bugs.map((bug) => ({ ...bug, world: "jobs" }));

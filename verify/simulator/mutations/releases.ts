@@ -83,11 +83,18 @@ export const releaseMutations: readonly Mutation[] = [
     mutated: "this.#promised.clear();",
   },
   {
-    name: "new-rule-in-old-entry",
-    doc: "a refused command of format 1 loses its sends and jobs in a replay",
-    file: calls,
-    original: "const isStaged = hasStagedCalls(this.#service.format);",
-    mutated: "const isStaged = true;",
+    name: "format-without-backup",
+    doc: "the log gets a new format although the backup for the previous release has failed",
+    file: "member/format-adoption.ts",
+    original: "return obstacle ?? (yield* this.#parts.commits.alone(this.#switch()));",
+    mutated: "return yield* this.#parts.commits.alone(this.#switch());",
+  },
+  {
+    name: "format-despite-older-member",
+    doc: "the log gets a format that a member cannot read",
+    file: "member/format-adoption.ts",
+    original: "(read.get(id)?.formatMax ?? 0) >= newestLogFormat",
+    mutated: "read.has(id)",
   },
   {
     name: "context-lives-on",

@@ -52,9 +52,9 @@ export const serverMutations: readonly Mutation[] = [
     name: "expiry-by-a-deposed-leader",
     doc: "a leader ends a session after its lease, before the log contains the end",
     file: "server/server-endpoint.ts",
-    original: '      this.#requests.end(session, { type: "ExpireSession", sessionId, unlessActiveAfter });',
+    original: '    this.#requests.end(session, { type: "ExpireSession", sessionId, unlessActiveAfter });',
     mutated:
-      '      this.#requests.end(session, { type: "ExpireSession", sessionId, unlessActiveAfter });\n      this.#ended(session, "Expired");',
+      '    this.#requests.end(session, { type: "ExpireSession", sessionId, unlessActiveAfter });\n      this.#ended(session, "Expired");',
   },
   {
     name: "continued-while-ending",

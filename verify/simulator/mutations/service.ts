@@ -7,7 +7,6 @@ const alarm = "server/deadline-alarm.ts";
 const watches = "server/watches/watches.ts";
 const clientWatches = "client/client-watches.ts";
 const clientWork = "client/client-jobs.ts";
-const leaderWork = "server/old-formats/old-dispatcher.ts";
 const storedTable = "../service/tables/stored-table.ts";
 
 const ofTables: readonly Mutation[] = [
@@ -166,30 +165,6 @@ const ofWork: readonly Mutation[] = [
   },
 ];
 
-const ofFairAttempts: readonly Mutation[] = [
-  {
-    name: "no-grace-after-election",
-    doc: "a new leader ends overdue attempts before their workers can report",
-    file: leaderWork,
-    original: "this.#grace.began(now, entryUnixMs());",
-    mutated: "",
-  },
-  {
-    name: "dead-gateway-uses-attempts",
-    doc: "a job that a gateway has never got waits for its time limit",
-    file: leaderWork,
-    original: "this.#own.handBack(followed.attempt);",
-    mutated: "",
-  },
-  {
-    name: "dead-worker-uses-attempts",
-    doc: "the end of a worker's session counts for a job that was never sent to it",
-    file: leaderWork,
-    original: "return attempts.length > 0 && attempts.every(isUnsent);",
-    mutated: "return false;",
-  },
-];
-
 const ofKeys: readonly Mutation[] = [
   {
     name: "key-never-expires",
@@ -320,8 +295,6 @@ const ofGroups: readonly Mutation[] = [
 
 /** Planted bugs in tables, timers, jobs, idempotency keys and watches. */
 export const serviceMutations: readonly Mutation[] = [
-  ...[ofTables, ofTimers, ofWork, ofFairAttempts, ofKeys, ofWatches]
-    .flat()
-    .map((bug) => ({ ...bug, world: "service" }) as const),
+  ...[ofTables, ofTimers, ofWork, ofKeys, ofWatches].flat().map((bug) => ({ ...bug, world: "service" }) as const),
   ...ofGroups.map((bug) => ({ ...bug, world: "groups" }) as const),
 ];

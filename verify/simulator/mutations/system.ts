@@ -145,7 +145,7 @@ const bugs: readonly Mutation[] = [
     name: "system-rows-not-in-snapshot",
     doc: "a restart forgets failures, ordered queues and repeating timers",
     file: "../service/snapshots/table-snapshots.ts",
-    original: "rowsOf(system?.stored ?? [])",
+    original: "rowsOf(system.stored)",
     mutated: "[]",
   },
   {
@@ -165,9 +165,9 @@ const bugs: readonly Mutation[] = [
   {
     name: "switch-comes-early",
     doc: "failures are kept before `systemTables.since`",
-    file: "../service/system/system-rules.ts",
-    original: "version >= this.since || !this.tables.isEmpty",
-    mutated: "true",
+    file: "../service/old-formats/without-system-tables.ts",
+    original: "if (version >= systemTablesSince(database)) return false;",
+    mutated: "if (version > 0) return false;",
   },
   {
     name: "pass-skips-rows",
@@ -188,7 +188,7 @@ const bugs: readonly Mutation[] = [
     name: "field-dropped-before-pass",
     doc: "a row that is put before its migration step loses a removed field",
     file: database,
-    original: "versions?.stored(table, given as Row) ?? version",
+    original: "versions?.stored(table, given as Row, { database: this, context }) ?? version",
     mutated: "version",
   },
   {

@@ -14,7 +14,7 @@ import type {
   ClientSessionOptions,
 } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
-import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
+import { newestLogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
 import { type AppliedEntry, ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 import { ServerEndpoint } from "../../../runtime/protocol/server/server-endpoint.ts";
@@ -31,7 +31,6 @@ import type { Observer } from "./world.ts";
 export class CopiedStoreWorld {
   readonly #random: Random;
   readonly #observer: Observer;
-  readonly #format: LogFormat;
   readonly #due: (() => void)[] = [];
   #log: AppliedEntry[] = [];
   #copy: readonly AppliedEntry[] = [];
@@ -49,7 +48,6 @@ export class CopiedStoreWorld {
   constructor(random: Random, observer: Observer) {
     this.#random = random;
     this.#observer = observer;
-    this.#format = random.oneOf<LogFormat>(1, 2, 2, 2);
   }
 
   run(): void {
@@ -128,8 +126,9 @@ export class CopiedStoreWorld {
   }
 
   #commit(record: LogRecord): void {
-    const epoch = this.#format > 1 ? this.#epoch : undefined;
-    const entry = { index: this.#log.length + 1, proposedAt: 1, records: [record], format: this.#format, epoch };
+    const [index, epoch, format] = [this.#log.length + 1, this.#epoch, newestLogFormat];
+    const service = index === 1 ? ([{ type: "Format", format }] as const) : [];
+    const entry: AppliedEntry = { index, proposedAt: 1, records: [record], format, epoch, service };
     this.#observer.note(() => `entry ${entry.index} of epoch ${epoch}: ${record.type} ${record.sessionId}`);
     this.#log.push(entry);
     this.#serve({ type: "applied", effects: this.#replicated.applyEntry(entry) });
@@ -220,17 +219,16 @@ export class CopiedStoreWorld {
 
   #connected(): void {
     const { seen } = this.#known;
-    check(!this.#showsLossOf(seen), "older store noticed", () => {
+    check(this.#has(seen), "older store noticed", () => {
       return `a session continues in a store that has lost entry ${seen?.index}, which its client has seen`;
     });
-    // Format 1 cannot detect an older store whose log has grown again, so from now on the client knows this store.
-    this.#known = { seen: this.#has(seen) ? seen : undefined, newest: this.#log.at(-1) };
+    this.#known = { seen, newest: this.#log.at(-1) };
   }
 
   #expired(message: string): void {
     const { seen, newest } = this.#known;
     check(!this.#has(newest), "session kept", () => `a store that has lost nothing says: ${message}`);
-    check(!this.#showsLossOf(seen) || message.includes("restored"), "older store noticed", () => {
+    check(this.#has(seen) || message.includes("restored"), "older store noticed", () => {
       return `the store has lost entry ${seen?.index}, and the client is only told: ${message}`;
     });
     this.#observer.count("older store noticed");
@@ -239,11 +237,6 @@ export class CopiedStoreWorld {
 
   #has(entry: AppliedEntry | undefined): boolean {
     return entry === undefined || this.#log[entry.index - 1] === entry;
-  }
-
-  /** Whether the store has lost an entry, and its format lets a client detect that. */
-  #showsLossOf(entry: AppliedEntry | undefined): boolean {
-    return this.#format > 1 ? !this.#has(entry) : this.#log.length < (entry?.index ?? 0);
   }
 }
 

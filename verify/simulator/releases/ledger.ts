@@ -10,7 +10,7 @@ export interface Code extends MachineVersions {
   readonly flaw: Flaw | undefined;
   /** The text of its refusals. It varies, as the texts of errors do between versions of Node. */
   readonly refusal: string;
-  readonly formatMax: 1 | 2 | 3;
+  readonly formatMax: 5 | 6;
 }
 
 export const flaws = ["result", "payload", "recipient", "refusal", "work", "cancel", "migration"] as const;
@@ -68,12 +68,9 @@ export class Ledger implements StateMachine {
     for (const step of command.steps) this.#noting(() => this.#do(step, command, flaw, context));
     this.#lastContext = context;
     if (command.isRefused || flaw === "refusal") {
-      // In format 1 a refused command keeps its sends and jobs.
-      if (this.#facts.format > 1) {
-        this.state = before.state;
-        outcomes.length = before.outcomes;
-        sends.length = before.sends;
-      }
+      this.state = before.state;
+      outcomes.length = before.outcomes;
+      sends.length = before.sends;
       outcomes.push("refused");
       throw new Error(this.#code.refusal);
     }
@@ -145,7 +142,7 @@ export class Ledger implements StateMachine {
       check(context.work.cancel(workId), "changes kept", () => `job ${workId} is gone before its end`);
       this.state = { ...this.state, workIds: this.state.workIds.filter((each) => each !== workId) };
       outcomes.push(`end of ${workId}`);
-    } else if (this.#facts.format > 1 && this.#lastContext !== undefined) {
+    } else if (this.#lastContext !== undefined) {
       check(!works(this.#lastContext), "changes kept", () => "the context of an earlier call still works");
     }
   }

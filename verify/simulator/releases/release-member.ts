@@ -36,8 +36,9 @@ export interface ReleaseMemberWorld {
   keep(member: ReleaseMember, snapshot: Snapshot | undefined): void;
   /** Checks that a leader may ask this member to take over. */
   invited(leader: ReleaseMember, memberId: string): void;
-  /** Checks that all members have agreed to format 3. */
-  beganFormat3(from: number): void;
+  newEpoch(): number;
+  /** Whether a backup fails now. */
+  isDiskFull(): boolean;
   count(what: string): void;
   note(text: () => string): void;
 }
@@ -103,9 +104,11 @@ export class ReleaseMember {
         hasNotes: world.memberIds.length > 1,
         savesOnEveryMember: world.keepsOwnSnapshots,
         invites: true,
+        keepsStates: true,
         hasFollowerBarrier: true,
       },
       logFormatMax: code.formatMax,
+      newEpoch: () => world.newEpoch(),
       snapshotEntries: world.snapshotEntries,
       acceptDivergence,
     });
@@ -176,7 +179,7 @@ export class ReleaseMember {
       () => `${this.memberId} leaves ${this.#unsaved} entries without a snapshot`,
     );
     const last = this.outcomes.at(-1);
-    const isChecked = !wasServing || (last?.format ?? 1) === 1 || (last?.index ?? 0) <= store.facts.checkedIndex;
+    const isChecked = !wasServing || (last?.index ?? 0) <= store.facts.checkedIndex;
     check(isChecked, "clean shutdown", () => `${this.memberId} leaves entry ${last?.index} without a check`);
   }
 
@@ -208,8 +211,8 @@ export class ReleaseMember {
     check(!isLeader || !(facts.owesEnd || facts.isRetired || lacksVersion || this.#hasAccepted), "ready first", () => {
       return `${memberId} serves clients with ${JSON.stringify(facts)}`;
     });
-    check(!isLeader || facts.format <= Math.max(this.code.formatMax, 2), "ready first", () => {
-      return `${memberId} serves in format 3, and has logFormatMax`;
+    check(!isLeader || facts.format <= this.code.formatMax, "ready first", () => {
+      return `${memberId} serves in format ${facts.format}, and has logFormatMax`;
     });
     check(!isLeader || !this.#isWrong, "wrong state kept apart", () => `${memberId} has diverged, and serves`);
   }
@@ -227,7 +230,7 @@ export class ReleaseMember {
         return asLeader(() => {
           const { version, format } = store.facts;
           store.append(request.entry, request.format, appliedIndex, outcomes);
-          if (format < 3 && store.facts.format === 3 && appliedIndex > 0) this.#world.beganFormat3(format);
+          if (format !== store.facts.format && appliedIndex > 0) this.#checkAdoption(format);
           this.#world.note(() => `entry ${store.lastIndex} of ${memberId}: ${JSON.stringify(request, short)}`);
           const isMigration = appliedIndex > 0 && store.facts.version !== version;
           check(
@@ -257,8 +260,19 @@ export class ReleaseMember {
         this.#unsaved = 0;
         return () => ({ value: this.#world.keep(this, snapshot) });
       }
+      case "keepState": {
+        const snapshot = this.#snapshot();
+        return () => {
+          if (this.#world.isDiskFull()) return { error: new Error("the disk is full") };
+          store.kept = snapshot;
+          return { value: request.name };
+        };
+      }
       case "postNote":
-        return () => ({ value: store.notes.set(memberId, request.note) });
+        return () => {
+          store.formatsMax.set(memberId, code.formatMax);
+          return { value: store.notes.set(memberId, request.note) };
+        };
       case "readNotes":
         return () => ({ value: new Map(store.notes) });
       case "quarantine":
@@ -268,6 +282,17 @@ export class ReleaseMember {
       default:
         return () => ({ value: [] });
     }
+  }
+
+  #checkAdoption(from: number): void {
+    const { store, memberIds } = this.#world;
+    const { format } = store.facts;
+    this.#world.count(`format ${format} adopted`);
+    const formatMaxOf = (memberId: string) =>
+      memberId === this.memberId ? this.code.formatMax : (store.formatsMax.get(memberId) ?? 0);
+    const unable = memberIds.filter((memberId) => formatMaxOf(memberId) < format);
+    check(format > from && unable.length === 0, "upgrade agreed", () => `format ${format} begins without [${unable}]`);
+    check(store.kept?.facts.format === from, "upgrade agreed", () => `format ${format} begins without a backup`);
   }
 
   #snapshot(): Snapshot {
@@ -307,10 +332,7 @@ export class ReleaseMember {
     if (!this.#isRefusing) {
       this.facts = facts;
       if (entryEffects.outcomes.length > 0) {
-        this.outcomes = [
-          ...this.outcomes,
-          { index: entry.index, text: entryEffects.outcomes.join(), format: facts.format },
-        ];
+        this.outcomes = [...this.outcomes, { index: entry.index, text: entryEffects.outcomes.join() }];
       }
       for (const { session, lastId } of sessions) {
         const added = session.outbox.filter(({ requestId }) => requestId > lastId);
@@ -335,7 +357,7 @@ export class ReleaseMember {
   #checkGuard(entryIndex: number, { facts, answered }: StoredEntry, divergedBefore: number | undefined): void {
     const { code, memberId } = this;
     const { divergedIndex } = this.core;
-    const isOpen = ({ index, format }: Outcomes[number]) => format > 1 && index > this.facts.checkedIndex;
+    const isOpen = ({ index }: Outcomes[number]) => index > this.facts.checkedIndex;
     const differing = firstDifference(this.outcomes.filter(isOpen), answered.filter(isOpen), facts.checkedIndex);
     // After an earlier difference the states differ too, so they may assign the same job to different sessions.
     const first = firstDifference(this.outcomes, answered, facts.checkedIndex);
@@ -395,8 +417,8 @@ export class ReleaseMember {
     );
     // A new leader reports the outcomes of unchecked entries, and a later check compares them.
     const unchecked = service.checks.unchecked.map(({ index }) => index);
-    for (const { index, format } of this.outcomes) {
-      const isKnown = format === 1 || index <= facts.checkedIndex || unchecked.includes(index);
+    for (const { index } of this.outcomes) {
+      const isKnown = index <= facts.checkedIndex || unchecked.includes(index);
       check(isKnown, "divergence found", () => `${at} has forgotten the outcome of entry ${index}, which has no check`);
     }
   }

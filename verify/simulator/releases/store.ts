@@ -1,5 +1,5 @@
+import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry } from "../../../generated/log/messages.ts";
-import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
 
 export interface LedgerState {
@@ -26,7 +26,7 @@ export interface Facts {
 }
 
 /** The outcomes of each entry that has some, as one member's application saw them. */
-export type Outcomes = readonly { readonly index: number; readonly text: string; readonly format: LogFormat }[];
+export type Outcomes = readonly { readonly index: number; readonly text: string }[];
 
 export interface StoredEntry {
   readonly bytes: Uint8Array;
@@ -48,6 +48,10 @@ export interface Snapshot {
 export class Store {
   snapshot: Snapshot | undefined;
   readonly notes: Map<string, Uint8Array> = new Map();
+  /** For each member, the newest format of the process that has posted its note. */
+  readonly formatsMax: Map<string, number> = new Map();
+  /** The backup for the previous release of hawser. */
+  kept: Snapshot | undefined;
   lastIndex: number;
   /** The facts at the last entry. */
   facts: Facts;
@@ -66,7 +70,7 @@ export class Store {
 
   /** `appliedIndex` and `answered`: how far the leader has applied the log, and with which outcomes. */
   append(entry: LogEntry, format: LogFormat, appliedIndex: number, answered: Outcomes): void {
-    let facts: Facts = { ...this.facts, format: this.facts.format > 1 ? this.facts.format : format === 1 ? 1 : 2 };
+    let { facts } = this;
     if (entry.check !== undefined) facts = { ...facts, checkedIndex: Math.max(facts.checkedIndex, appliedIndex) };
     for (const record of entry.service ?? []) {
       if (record.type === "Version") facts = { ...facts, version: record.version };
@@ -77,7 +81,7 @@ export class Store {
     }
     this.facts = facts;
     this.lastIndex += 1;
-    const bytes = encodeEntry(entry, format);
+    const bytes = encodeLogMessage(entry, format);
     this.#entries.set(this.lastIndex, { bytes, facts, answered });
   }
 }

@@ -26,9 +26,9 @@ export class ReleaseWorld implements ReleaseMemberWorld {
   readonly memberIds: readonly string[];
   readonly keepsOwnSnapshots: boolean;
   readonly snapshotEntries: number;
-  nowMs = 1;
+  nowMs: number = Date.UTC(2026, 0);
   readonly #random: Random;
-  readonly #beginsInFormat1: boolean;
+  readonly #beginsInFormat5: boolean;
   readonly #declaresVersions: boolean;
   readonly #members: ReleaseMember[];
   readonly #ownSnapshots = new Map<string, Snapshot>();
@@ -40,30 +40,25 @@ export class ReleaseWorld implements ReleaseMemberWorld {
   #given = { lastId: 0, lastWorkId: 0 };
   #lastNumber = 0;
   readonly #usesFollowers: boolean;
-  readonly #hasFormat3: boolean;
-  /** The members that have run code with format 3 since the request of an upgrade that is still pending. */
-  readonly #withFormat3 = new Set<string>();
-  #openUpgrades = 0;
   /**
    * For each leader that is handing over: all member processes at the time of the request, and those of them that were
    * down or had diverged.
    */
   readonly #moves = new Map<ReleaseMember, { readonly all: ReleaseMember[]; readonly unfit: ReleaseMember[] }>();
 
-  /** `extra`: whether followers get queries and invitations to lead, or most releases have format 3. */
-  constructor(random: Random, { count, note }: Observer, extra?: "followers" | "format 3") {
+  /** `extra`: whether followers get queries and invitations to lead, or the log is sure to begin in the older format. */
+  constructor(random: Random, { count, note }: Observer, extra?: "followers" | "new format") {
     this.#usesFollowers = extra === "followers";
-    this.#hasFormat3 = extra === "format 3";
     this.#random = random;
     this.count = count;
     this.note = note;
-    this.#beginsInFormat1 = random.happens(0.33);
+    this.#beginsInFormat5 = random.happens(0.33) || extra === "new format";
     this.#declaresVersions = random.happens(0.8);
     this.keepsOwnSnapshots = random.happens(0.5);
     this.snapshotEntries = random.oneOf(8, 1_000);
     this.memberIds = random.oneOf(["r1"], ["r1", "r2", "r3"], ["r1", "r2", "r3"]);
     this.limits = { ...limits, serverRequestsPendingMax: random.oneOf(2, 4, 100), workHeldMax: random.oneOf(1, 16) };
-    const code: Code = { ...this.#drawCode(1), flaw: undefined, formatMax: this.#beginsInFormat1 ? 1 : 2 };
+    const code: Code = { ...this.#drawCode(1), flaw: undefined, formatMax: this.#beginsInFormat5 ? 5 : 6 };
     this.#members = this.memberIds.map((memberId) => new ReleaseMember(this, memberId, code, undefined));
   }
 
@@ -195,37 +190,31 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     const leader = this.#leader;
     if (leader?.isUp !== true) return;
     const version = this.#random.wholeBetween(leader.code.oldestVersion, leader.code.version);
-    const { format, version: from } = this.store.facts;
+    const { version: from } = this.store.facts;
     const able = new Set<string>();
     const upgrade = { version, able };
     this.#upgrade = upgrade;
-    if (this.#openUpgrades++ === 0) this.#withFormat3.clear();
     this.#noteAble();
-    const logFormat = this.#hasFormat3 ? this.#random.oneOf<2 | undefined>(undefined, undefined, 2) : undefined;
-    leader.call({ type: "upgrade", version, timeoutMs: 30 * STEP_MS, acceptsLoss: false, logFormat }, (outcome) => {
-      this.#openUpgrades -= 1;
-      const kind = format === 1 ? "upgrade to format 2" : version < from ? "upgrade back" : "upgrade";
+    leader.call({ type: "upgrade", version, timeoutMs: 30 * STEP_MS, acceptsLoss: false }, (outcome) => {
+      const kind = version < from ? "upgrade back" : "upgrade";
       this.count("error" in outcome ? "upgrade refused" : kind);
       const isAgreed = "error" in outcome || this.#upgrade !== upgrade || able.size === this.memberIds.length;
       check(isAgreed, "upgrade agreed", () => `version ${version} begins, and only [${[...able]}] have it`);
     });
   }
 
-  beganFormat3(from: number): void {
-    this.count("upgrade to format 3");
-    // A new store leaves format 1 without a roll call, so there a member that has stopped since counts too.
-    const able = this.#members
-      .filter(({ memberId, code }) => this.#withFormat3.has(memberId) || (from === 1 && code.formatMax > 2))
-      .map(({ memberId }) => memberId);
-    check(able.length === this.memberIds.length, "upgrade agreed", () => `format 3 begins, and only [${able}] have it`);
+  newEpoch(): number {
+    return this.#random.below(2 ** 32);
+  }
+
+  isDiskFull(): boolean {
+    return this.#random.happens(0.1);
   }
 
   #noteAble(): void {
     const version = this.#upgrade?.version ?? 0;
     for (const { memberId, isUp, code } of this.#members) {
-      if (isUp && code.formatMax > 2) this.#withFormat3.add(memberId);
-      if (isUp && code.formatMax > 1 && code.oldestVersion <= version && version <= code.version)
-        this.#upgrade?.able.add(memberId);
+      if (isUp && code.oldestVersion <= version && version <= code.version) this.#upgrade?.able.add(memberId);
     }
   }
 
@@ -282,7 +271,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     const random = this.#random;
     const isDeclared = this.#declaresVersions;
     const newest = isDeclared ? version : 1;
-    const mayBeOld = newest === 1 && this.#beginsInFormat1 && this.store.facts.format === 1;
+    const mayBeOld = this.#beginsInFormat5 && this.store.facts.format < 6;
     return {
       isDeclared,
       version: newest,
@@ -291,7 +280,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
         ? random.pick(newest === this.store.facts.version ? flaws : MIGRATING_FLAWS)
         : undefined,
       refusal: random.oneOf("no", "refused"),
-      formatMax: mayBeOld && random.happens(0.3) ? 1 : this.#hasFormat3 && random.happens(0.8) ? 3 : 2,
+      formatMax: mayBeOld && random.happens(0.3) ? 5 : 6,
     };
   }
 
@@ -314,14 +303,14 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     this.store = new Store();
     this.store.append({ type: "LogEntry", proposedAt: 0, records: [], service: [{ type: "Restoring" }] }, 2, 0, []);
     new ReleaseMember(this, "early", this.#drawCode(1), undefined).applyUpTo(1);
-    this.count(backup.facts.format === 1 ? "restore from format 1" : "restore");
+    this.count("restore");
     this.#replaceStore(backup, { keepSessions: false });
   }
 
   /** Retires the store, and goes on in another one with the same sessions. Commands may still be on their way. */
   #move(): void {
     const leader = this.#leader;
-    if (leader?.isServing !== true || !leader.isUp || leader.facts.format === 1 || leader.code.formatMax === 1) return;
+    if (leader?.isServing !== true || !leader.isUp) return;
     leader.call({ type: "retire" });
     this.#pass();
     // A leader of an earlier release may append commands after the record that retires the store.
@@ -343,10 +332,9 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     check(start?.type === "Start", "no internal error", () => "a restored snapshot has no start");
     const index = start.appliedIndex;
     const rest = records.filter((record) => record !== service);
-    const replicated = encodeChunk([...head, ...rest], 2);
+    const replicated = encodeChunk([...head, ...rest], backup.facts.format);
     const loss = keepSessions ? {} : { owesEnd: true, lost: this.#given };
-    const format = backup.facts.format === 3 ? 3 : 2;
-    const facts = { ...backup.facts, ...loss, format, isRetired: false, checkedIndex: index } as const;
+    const facts = { ...backup.facts, ...loss, isRetired: false, checkedIndex: index } as const;
     const restored = { ...backup, index, replicated, facts };
     this.note(() => `a new store begins with entry ${index}`);
     this.store = new Store(restored);
@@ -361,7 +349,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
    * error asks for it, and then restarts the other members.
    */
   #recover(): void {
-    const code: Code = { ...this.#drawCode(1), oldestVersion: 1, flaw: undefined, formatMax: 2 };
+    const code: Code = { ...this.#drawCode(1), oldestVersion: 1, flaw: undefined, formatMax: 6 };
     const right = this.#declaresVersions ? { ...code, version: STEPS } : code;
     const [first, ...others] = this.#members as [ReleaseMember, ...ReleaseMember[]];
     for (const member of others) member.isUp = false;
@@ -382,12 +370,8 @@ export class ReleaseWorld implements ReleaseMemberWorld {
       "healing",
       () => `${leader.memberId} cannot serve, although its code is right`,
     );
-    const { index = 0, format = 1 } = leader.outcomes.at(-1) ?? {};
-    check(
-      format === 1 || index <= this.store.facts.checkedIndex,
-      "divergence found",
-      () => `entry ${index} gets no check`,
-    );
+    const { index = 0 } = leader.outcomes.at(-1) ?? {};
+    check(index <= this.store.facts.checkedIndex, "divergence found", () => `entry ${index} gets no check`);
     for (const former of others) {
       // The first restart may deploy flawed code once more, and the second may load the member's own wrong snapshot.
       const flawed = this.#awaitHealing(this.#restart(former, { ...right, flaw: this.#random.pick(flaws) }));

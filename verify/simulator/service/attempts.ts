@@ -21,9 +21,8 @@ interface Entry {
   readonly atUnixMs: number;
   readonly records: readonly LogRecord[];
   readonly effects: readonly StateEffect[];
-  /** The attempts that the leader ends; `undefined` in format 2, where time limits end them. */
-  readonly ends: readonly EndAttempt[] | undefined;
-  readonly changesFormat: boolean;
+  /** The attempts that the leader ends. */
+  readonly ends: readonly EndAttempt[];
 }
 
 /** Checks that attempts begin and end only for a reason, at the right times, and that they are counted. */
@@ -50,9 +49,8 @@ export class Attempts {
 
   /** `open`: the jobs that are left after the entry. */
   committed(logged: AppliedEntry, effects: readonly StateEffect[], open: ReadonlyMap<number, OpenJob>): void {
-    const { proposedAt: atUnixMs, records, decisions, service = [] } = logged;
-    const ends = this.#replicated.service.format > 2 ? (decisions?.ends ?? []) : undefined;
-    const entry = { atUnixMs, records, effects, ends, changesFormat: service.some(({ type }) => type === "Format") };
+    const { proposedAt: atUnixMs, records, decisions } = logged;
+    const entry = { atUnixMs, records, effects, ends: decisions?.ends ?? [] };
     for (const record of records) {
       const workMax = record.type === "CreateSession" ? askedWorkMax(record.capabilities) : undefined;
       if (workMax !== undefined) this.#workMax.set(record.sessionId, workMax);
@@ -94,8 +92,7 @@ export class Attempts {
     check(progress?.running !== undefined && attempt === progress.failures + 1, "attempts", told);
     const { job, running } = progress;
     const reports = reportsOn(workId, progress, entry);
-    const isLate =
-      entry.ends?.some((end) => end.workId === workId && end.counts) ?? entry.atUnixMs >= running.endsAtUnixMs;
+    const isLate = entry.ends.some((end) => end.workId === workId && end.counts);
     const isOver = isLate || (!running.isTaken && endOf(running, entry) !== undefined);
     const hasReason = reports.includes("Done") || (outcome !== "done" && (reports.includes("Failed") || isOver));
     check(
@@ -116,23 +113,18 @@ export class Attempts {
       this.#returned(workId, progress, entry);
       return;
     }
-    const mayLag =
-      entry.ends !== undefined ||
-      entry.changesFormat ||
-      this.#replicated.limits.active.deadlinesPerEntryMax < this.#progress.size + entry.effects.length;
-    const isOver =
-      (entry.atUnixMs >= running.endsAtUnixMs && !mayLag) || (!running.isTaken && endOf(running, entry) !== undefined);
-    check(!isOver, "attempts", () => `job ${workId} runs beyond its time limit or its session`);
+    const isOver = !running.isTaken && endOf(running, entry) !== undefined;
+    check(!isOver, "attempts", () => `job ${workId} runs beyond its session`);
   }
 
   /**
-   * Checks an attempt that ended without being counted. Only its worker, or in format 3 the leader, can declare that it
+   * Checks an attempt that ended without being counted. Only its worker, or the leader, can declare that it
    * never started.
    */
   #returned(workId: number, progress: Progress, entry: Entry): void {
     const { running } = progress;
     const isClosed = running?.isTaken === false && endOf(running, entry) === "ClientShutdown";
-    const isTakenBack = entry.changesFormat || entry.ends?.some((end) => end.workId === workId && !end.counts) === true;
+    const isTakenBack = entry.ends.some((end) => end.workId === workId && !end.counts);
     check(isClosed || isTakenBack || reportsOn(workId, progress, entry).includes("Returned"), "attempts", () => {
       return `an attempt at job ${workId} has ended, and is not counted`;
     });

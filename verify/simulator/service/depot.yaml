@@ -12,7 +12,7 @@ types:
   Slot: { type: u8, example: 3, doc: "The place of an item." }
   Colour: { type: u8, example: 1, doc: "A property that changes." }
   Owner: { type: string<u8>, example: user a, doc: "The owner of a session, or a gateway's caller." }
-  Count: { type: u32, example: 2, doc: "A small number." }
+  Count: { type: u53, example: 2, doc: "A number or an id." }
   Millis: { type: u32, example: 500, doc: "A duration in milliseconds." }
 
   Item:

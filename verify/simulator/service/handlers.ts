@@ -6,9 +6,9 @@ type Ending = JobHandler<Types, { readonly ask: WorkMessage; readonly answer: Jo
 
 /** How the jobs of both types end. */
 export const ending: Required<Pick<Ending, "done" | "failed">> = {
-  done({ slot, behaviour }, _, { tables, attempt, session }) {
+  done({ slot, behaviour }, _, { tables, attempt, session, reject }) {
     tables.items.put({ slot, colour: attempt % COLOURS, owner: session.owner ?? "" });
-    if (behaviour === "Rejected" && attempt === 1) throw new Error("the result is rejected");
+    if (behaviour === "Rejected" && attempt === 1) reject("the result is rejected");
   },
   failed: ({ slot }, _, { tables }) => tables.items.delete(slot),
 };
@@ -48,7 +48,6 @@ export const handlers: Handlers<Types> = {
       tables.items.put({ slot, colour: (colour + 1) % COLOURS, owner });
       if (colour === 0) timers.ripen.set(slot, atUnixMs);
       if (slot === 1) timers.ripen.cancel(2);
-      if (slot === 3) throw new Error("the timer fails");
     },
   },
   work: { Job: ending, Chore: ending },

@@ -10,7 +10,6 @@ import { check } from "../violation.ts";
 import type { World } from "../world.ts";
 import { Attempts } from "./attempts.ts";
 import { Depot, stateOf } from "./depot.ts";
-import { FairAttemptChecks } from "./fair-attempt-checks.ts";
 import { decodeCommandMessage, encodeResultMessage } from "./generated/codec.ts";
 import { SLOTS } from "./handlers.ts";
 import { type Actions, PlainState } from "./plain-state.ts";
@@ -51,7 +50,6 @@ export class ServiceOracle implements SessionOracle {
   readonly memberStates: string[] = [""];
   readonly depot: Depot;
   readonly replicated: ReplicatedState;
-  readonly fairAttempts: FairAttemptChecks;
   /** For further checks of each entry. */
   onEntry: ((entry: AppliedEntry, effects: readonly StateEffect[]) => void) | undefined;
   readonly #world: World;
@@ -60,12 +58,12 @@ export class ServiceOracle implements SessionOracle {
   readonly #keys = new Map<string, { command: string; result: string; index: number; expiresAt: number }>();
   #state = new PlainState();
   #lastId = 0;
+  #hasFailedJob = false;
 
   constructor(world: World) {
     this.#world = world;
-    this.depot = new Depot(recording(this.#calls));
+    this.depot = new Depot(recording(this.#calls, () => this.replicated.work.lastWorkId));
     this.replicated = new ReplicatedState(this.depot.machine);
-    this.fairAttempts = new FairAttemptChecks(this.replicated, world);
     this.#attempts = new Attempts(this.replicated, world);
   }
 
@@ -88,6 +86,7 @@ export class ServiceOracle implements SessionOracle {
     const effects = this.replicated.applyEntry(logged);
     const entry = { index, atUnixMs, effects };
     this.#state = this.#state.copy();
+    this.#skipWorkIds();
     this.#checkContexts();
     // An entry that only has digest checks or versions fires no deadlines, and no command sees its state.
     const passesDeadlines = records.length > 0 || logged.service?.at(-1)?.type === "Wake";
@@ -95,14 +94,19 @@ export class ServiceOracle implements SessionOracle {
     const expired = records.filter((record) => this.#record(record, entry)).map(({ sessionId }) => sessionId);
     this.#endWork();
     check(this.#calls.length === 0, "handlers obeyed", () => `entry ${index} calls a handler without a reason`);
-    const changesFormat = logged.service?.some(({ type }) => type === "Format") === true;
-    if (passesDeadlines || changesFormat) this.#attempts.committed(logged, effects, this.#state.jobs);
-    this.fairAttempts.committed(logged, effects);
+    if (passesDeadlines) this.#attempts.committed(logged, effects, this.#state.jobs);
     this.onEntry?.(logged, effects);
     this.#compare(index);
     this.states.push(this.#state);
     this.memberStates.push(stateOf(this.depot, this.replicated));
     return expired;
+  }
+
+  /** An entry that begins an epoch or a format may skip ids before its first call. */
+  #skipWorkIds(): void {
+    const lastWorkId = this.#calls[0]?.lastWorkId ?? this.replicated.work.lastWorkId;
+    check(lastWorkId >= this.#state.lastWorkId, "unique ids", () => `the ids of jobs go back to ${lastWorkId}`);
+    this.#state.lastWorkId = lastWorkId;
   }
 
   #checkContexts(): void {
@@ -220,6 +224,7 @@ export class ServiceOracle implements SessionOracle {
       check(attempt === (reported ?? job.attemptsMax), "attempts", () => {
         return `job ${workId} is ${type} in attempt ${attempt} of ${job.attemptsMax}, by a report of attempt ${reported}`;
       });
+      this.#hasFailedJob ||= type === "failed";
       if (this.#run(call.again) || type === "failed") this.#state.jobs.delete(workId);
     }
   }
@@ -249,9 +254,9 @@ export class ServiceOracle implements SessionOracle {
     check(real.join() === plain.join(), "handlers obeyed", () => {
       return `after entry ${index} the rows, jobs and server requests are ${real}, and the handlers have made ${plain}`;
     });
-    // An upgrade or a rollback has a timer of its own while it rewrites rows.
-    const rewritingMax = this.replicated.isRewriting ? 1 : 0;
-    check(timers >= state.timers.size && timers <= state.timers.size + rewritingMax, "timers", () => {
+    // An upgrade or a rollback has a timer of its own while it rewrites rows, and so has the list of handled failures.
+    const ownMax = Number(this.replicated.isRewriting) + Number(this.#hasFailedJob);
+    check(timers >= state.timers.size && timers <= state.timers.size + ownMax, "timers", () => {
       return `after entry ${index} there are ${timers} timers, and the handlers have left ${state.timers.size}`;
     });
   }

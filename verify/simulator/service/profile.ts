@@ -7,7 +7,7 @@ export function drawServiceProfile(random: Random): Profile {
   const { sessionsMax: _, ...limits } = drawn.limits;
   return {
     ...drawn,
-    logFormatMax: 2,
+    logFormatMax: random.oneOf(5, 6, 6, 6),
     hasNotes: true,
     version2From: random.oneOf(Number.POSITIVE_INFINITY, 2 + random.below(60)),
     idempotencyKeptMs: random.oneOf(300, 3_000, 1_000_000),

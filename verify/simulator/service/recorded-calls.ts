@@ -5,7 +5,7 @@ import { ending, handlers } from "./handlers.ts";
 import type { Actions } from "./plain-state.ts";
 
 /** One call of a handler by the real core. `again` repeats it with other tables, timers and jobs. */
-export type RecordedCall = { readonly context: ServiceContext<Types> } & (
+export type RecordedCall = { readonly context: ServiceContext<Types>; readonly lastWorkId: number } & (
   | {
       readonly type: "command";
       readonly sessionId: string;
@@ -24,19 +24,19 @@ export type RecordedCall = { readonly context: ServiceContext<Types> } & (
 );
 
 /** The depot's handlers, which also add each of their calls to a list. */
-export function recording(calls: RecordedCall[]): Handlers<Types> {
+export function recording(calls: RecordedCall[], lastWorkId: () => number): Handlers<Types> {
   const { commands, queries, timers } = handlers;
   const recordedEnding: typeof ending = {
     done(job, result, context) {
       const { workId, attempt } = context;
       const again = (actions: Actions) => ending.done(job, result, { ...context, ...actions });
-      calls.push({ type: "done", context, workId, attempt, reported: result.attempt, again });
+      calls.push({ type: "done", context, lastWorkId: lastWorkId(), workId, attempt, reported: result.attempt, again });
       again(context);
     },
     failed(job, problem, context) {
       const { workId, attempt } = context;
       const again = (actions: Actions) => ending.failed(job, problem, { ...context, ...actions });
-      calls.push({ type: "failed", context, workId, attempt, again });
+      calls.push({ type: "failed", context, lastWorkId: lastWorkId(), workId, attempt, again });
       again(context);
     },
   };
@@ -46,14 +46,14 @@ export function recording(calls: RecordedCall[]): Handlers<Types> {
       Change(command, context) {
         const { sessionId, owner = "" } = context.session;
         const again = (actions: Actions) => commands.Change(command, { ...context, ...actions });
-        calls.push({ type: "command", context, sessionId, owner, again });
+        calls.push({ type: "command", context, lastWorkId: lastWorkId(), sessionId, owner, again });
         return again(context);
       },
     },
     timers: {
       ripen(slot, context) {
         const again = (actions: Actions) => timers.ripen(slot, { ...context, ...actions });
-        calls.push({ type: "timer", context, slot, again });
+        calls.push({ type: "timer", context, lastWorkId: lastWorkId(), slot, again });
         again(context);
       },
     },

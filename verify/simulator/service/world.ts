@@ -1,4 +1,3 @@
-import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import { decodeTablesMessage } from "../../../generated/tables/codec.ts";
 import { Random } from "../../shared/random.ts";
@@ -21,7 +20,7 @@ export class ServiceWorld extends World {
   readonly calls: CallChecks = new CallChecks(this.oracle);
   requests: Requests = new Requests(this.random, () => this.oracle.present.lastWorkId);
   checks: MemberChecks = {
-    said: (_member, _link, message) => this.oracle.fairAttempts.said(message),
+    said() {},
     applied: (member, index) => this.#agrees(member, index),
     loaded: (member, index) => this.#agrees(member, index),
   };
@@ -36,8 +35,7 @@ export class ServiceWorld extends World {
   }
 
   override run(scheduleFaults: (world: World) => void): Promise<void> {
-    // The log was started by code that has only version 1.
-    this.consensus.begin([...this.firstRecords(), { type: "Version", version: 1 }]);
+    this.consensus.begin();
     return super.run(scheduleFaults);
   }
 
@@ -53,10 +51,6 @@ export class ServiceWorld extends World {
   /** The newest version that the next client speaks. */
   protocolVersion(): ProtocolVersion {
     return 3;
-  }
-
-  protected firstRecords(): readonly ServiceRecord[] {
-    return [];
   }
 
   newApplication(): Depot {
@@ -104,8 +98,11 @@ export class ServiceWorld extends World {
       members.every(({ isSettled }) => isSettled);
     const left = () =>
       `${oracle.present.jobs.size} jobs, ${oracle.present.timers.size} timers and ${oracle.replicated.sessions.size} sessions are left`;
-    const isDone = () =>
-      oracle.replicated.nextDeadlineUnixMs === undefined && oracle.present.jobs.size === 0 && isIdle();
+    const { replicated } = oracle;
+    // A handled failure is listed for days.
+    const hasDeadline = () =>
+      (replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) < replicated.newestUnixMs + HOUR_MS;
+    const isDone = () => !hasDeadline() && oracle.present.jobs.size === 0 && isIdle();
     await this.runUntil(isDone, undefined, left);
     await this.#watchesCatchUp();
     const steps = [{ type: "SetTimer", slot: this.random.below(SLOTS), afterMs: LAST_TIMER_MS }] as const;
@@ -148,8 +145,8 @@ export class ServiceWorld extends World {
     const { version } = this.oracle.replicated.service;
     for (const chunk of this.oracle.depot.view()) {
       const { message } = decodeTablesMessage(chunk);
-      const isRewritten =
-        message.type === "Rows" && message.rows.every((row) => decodeRowMessage(row).version === version);
+      if (message.type !== "Rows") continue;
+      const isRewritten = message.rows.every((row) => decodeRowMessage(row).version === version);
       check(isRewritten, "rows rewritten", () => `version ${version} is active, and some rows have another version`);
     }
   }
@@ -159,4 +156,5 @@ export class ServiceWorld extends World {
 const SERVICE = 0x5e71;
 /** Longer than the election that follows. */
 const LAST_TIMER_MS = 3_000;
+const HOUR_MS = 3_600_000;
 const LAST_CALL_TIMEOUT_MS = 200_000;

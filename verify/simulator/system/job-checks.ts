@@ -69,7 +69,6 @@ export class JobChecks {
     else if (job === undefined && action === "Retry") check(!hasApplied, "admin commands", told);
   }
 
-  /** `port` is given if the log has format 3. */
   compare(all: readonly JobSummary[], port: JobPort | undefined): void {
     const listed = all.filter(({ state }) => state !== "handled").sort((a, b) => a.workId - b.workId);
     const [ids, owed] = [listed.map(({ workId }) => workId), [...this.#jobs.keys()].sort((a, b) => a - b)];

@@ -30,7 +30,7 @@ export interface Cluster {
 }
 
 /**
- * One process of a member, whose engine works only when the world says so. In format 3 it assigns jobs as
+ * One process of a member, whose engine works only when the world says so. It assigns jobs as
  * `hawser/testing` does.
  */
 export class Member {
@@ -61,7 +61,7 @@ export class Member {
       ...this.state,
       limits,
       zones,
-      logFormatMax: cluster.plan.isOrdered ? 3 : 2,
+      logFormatMax: cluster.plan.format,
       decide: (records) => this.#jobs?.decide(records),
     });
   }
@@ -115,7 +115,7 @@ export class Member {
     if (end.type === "refuse" || end.type === "failed") check(false, "members agree", () => String(end.error));
     if (effect.type !== "told" || effect.event.type !== "applied" || !this.#isLeader) return;
     this.#jobs?.applied(effect.event.effects);
-    if (this.#jobs !== undefined || replicated.service.format < 3 || !replicated.sessions.has(CALLER)) return;
+    if (this.#jobs !== undefined || !replicated.sessions.has(CALLER)) return;
     this.#jobs = new TestJobs(replicated, () => this.#cluster.nowMs);
     this.#jobs.ask(CALLER, "Mail");
   }

@@ -21,8 +21,8 @@ export interface Plan {
   readonly hasFailedHandler: boolean;
   /** How often a handler throws. */
   readonly throws: number;
-  /** Whether the members accept format 3, in which events wait for closed tables and a migration can be aborted. */
-  readonly isOrdered: boolean;
+  /** In format 5, version 1 has no system tables. */
+  readonly format: 5 | 6;
   /** From this time on, handlers start nothing new and throw no error of their own. */
   calmAtUnixMs: number;
 }
@@ -128,7 +128,7 @@ export class Office {
       try {
         handler(...given);
       } catch (error) {
-        if (this.#plan.isOrdered && isLockedTable(error)) this.notes.length = length;
+        if (isLockedTable(error)) this.notes.length = length;
         throw error;
       }
     };
@@ -177,7 +177,7 @@ export class Office {
 
   #add(context: Context, letter: string, line: string | undefined): void {
     const job = { type: "Mail", letters: [letter] } as const;
-    const key = this.#plan.isOrdered && context.version > 1 && context.id % 2 === 0 ? letter : undefined;
+    const key = context.version > 1 && context.id % 2 === 0 ? letter : undefined;
     const workId = line === undefined ? context.work.add(job, { key }) : context.work.inOrder(line, job, { key });
     this.#note(context, { type: "add", workId, letter, line, key });
   }

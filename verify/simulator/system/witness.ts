@@ -27,7 +27,6 @@ export class Witness {
   /** As an operator sees them after the last entry. */
   jobs: readonly JobSummary[] = [];
   readonly #office: Office;
-  readonly #isOrdered: boolean;
   readonly #observer: Observer;
   readonly #timers = new TimerChecks();
   readonly #jobs = new JobChecks();
@@ -38,7 +37,6 @@ export class Witness {
   constructor(plan: Plan, limits: ReplicatedLimits, observer: Observer) {
     this.#office = new Office(plan);
     this.#observer = observer;
-    this.#isOrdered = plan.isOrdered;
     this.state = new TestMember(this.#office.machine, limits);
   }
 
@@ -54,7 +52,7 @@ export class Witness {
     this.#office.notes.length = 0;
     const effects = replicated.applyEntry(entry);
     const inspection = migratorOf(stateMachine)?.inspect(replicated.scheduled) as Inspection;
-    const moment = { now: entry.proposedAt, hasSwitched: service.version > 1 };
+    const moment = { now: entry.proposedAt, hasSwitched: service.version > 1 || service.format > 5 };
     if (from !== service.version) this.#observer.count(`system: version ${from} to ${service.version}`);
     const asksForUndo = entry.service?.some((record) => record.type === "Version" && record.mode === "Undo");
     if (asksForUndo && from !== service.version) {
@@ -78,12 +76,12 @@ export class Witness {
     this.jobs = [...inspection.jobs()];
     const isUnused = [...timers, ...this.jobs].every(({ state }) => state !== "failed" && state !== "handled");
     check(moment.hasSwitched || isUnused, "switch", () => "version 1 keeps a failure");
-    if (this.#isOrdered) this.#order.compare(timers, this.jobs, inspection);
+    this.#order.compare(timers, this.jobs, inspection);
     if (this.#order.hasWaiting) this.#observer.count("system: an event waits for a migration");
     this.#timers.compare(timers);
     // The zone's rules change last, because a timer that waited for its zone until this entry used the former rules.
     for (const order of orders) if (order.type === "PutZone" && order.rules) this.#timers.periods = order.rules.periods;
-    this.#jobs.compare(this.jobs, this.#isOrdered ? replicated.jobPort : undefined);
+    this.#jobs.compare(this.jobs, replicated.jobPort);
     this.#rows.compare(inspection, service.version, replicated.isRewriting);
   }
 

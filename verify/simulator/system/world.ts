@@ -1,6 +1,6 @@
+import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry, LogRecord, WorkOutcome } from "../../../generated/log/messages.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
-import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
 import type { AdminCommand } from "../../../runtime/protocol/replicated/system-port.ts";
@@ -43,7 +43,7 @@ export class SystemWorld implements Cluster {
       seed,
       hasFailedHandler: random.happens(0.7),
       throws: random.oneOf(0.1, 0.3),
-      isOrdered: seed % 3 !== 0,
+      format: seed % 3 === 0 ? 5 : 6,
       calmAtUnixMs: Number.POSITIVE_INFINITY,
     };
     this.limits = {
@@ -78,7 +78,7 @@ export class SystemWorld implements Cluster {
   }
 
   append(entry: LogEntry, format: LogFormat): void {
-    const payload = encodeEntry(entry, format);
+    const payload = encodeLogMessage(entry, format);
     const index = this.log.push(new Uint8Array(payload));
     const types = [...(entry.service ?? []), ...entry.records].map(({ type }) => type);
     this.#observer.note(() => `entry ${index} at ${entry.proposedAt}: ${types.join(", ")}`);

@@ -7,15 +7,15 @@
  * - `head`: the length of the log. Every append compares and writes it.
  * - `heartbeat`: written by a leader that has nothing else to write.
  * - `hosts`: the addresses at which clients reach the service's members, as the last leader knew them.
- * - `invite`: the member that the leader asks to take over. It counts until the next heartbeat. Earlier versions ignore
- *   it.
+ * - `invite`: the member that the leader asks to take over. It counts until the next heartbeat.
  * - `join`: written by a process that asks whether its name is free.
  * - `keep`: written by a process that already has the name.
  * - `leader`: the current leader. Only claims and resignations write it, so its revision is the term.
  * - `log/<index>`: the entries.
  * - `member/<member>`: the note of a member for the others.
- * - `poor-storage/<member>`: exists while a member's storage is short of space or damaged. Earlier versions ignore it.
+ * - `poor-storage/<member>`: exists while a member's storage is short of space or damaged.
  * - `query/<member>`: the queries that may have stopped a member.
+ * - `retained/<name>/<position>`: the frames of a backup that a leader has kept.
  * - `snapshot`: identifies the chunks that form the current snapshot, or says that the members have the snapshots.
  * - `snapshots/<member>`: the snapshot on a member's disk.
  * - `snapshots/<member>/displaced`: a lost snapshot of that member that is newer than the one on its disk.
@@ -45,6 +45,7 @@ export class StoreKeys {
   readonly #chunk: string;
   readonly #cluster: string;
   readonly #copy: string;
+  readonly #kept: string;
   readonly #note: string;
   readonly #queryNote: string;
   readonly #storageMark: string;
@@ -64,6 +65,7 @@ export class StoreKeys {
     this.#chunk = `${prefix}chunk/`;
     this.#cluster = `${prefix}cluster/`;
     this.#copy = `${prefix}snapshots/`;
+    this.#kept = `${prefix}retained/`;
     this.#note = `${prefix}member/`;
     this.#queryNote = `${prefix}query/`;
     this.#storageMark = `${prefix}poor-storage/`;
@@ -103,6 +105,15 @@ export class StoreKeys {
   /** The range of the keys of `cluster`. */
   get clusters(): { readonly key: string; readonly rangeEnd: string } {
     return { key: this.#cluster, rangeEnd: `${this.#cluster.slice(0, -1)}0` };
+  }
+
+  keptFrame(name: string, position: number): string {
+    return `${this.#kept}${name}/${padded(position)}`;
+  }
+
+  /** The range of all frames of a kept backup. */
+  keptFrames(name: string): { readonly key: string; readonly rangeEnd: string } {
+    return { key: `${this.#kept}${name}/`, rangeEnd: `${this.#kept}${name}0` };
   }
 
   /** The key of a member's note. */

@@ -400,6 +400,20 @@ export class StoreTransactions {
     };
   }
 
+  putKept(guard: readonly Compare[], name: string, position: number, frame: Uint8Array): Transaction {
+    const key = this.keys.keptFrame(name, position);
+    return { compare: guard, success: [{ type: "put", key, value: frame }], failure: [] };
+  }
+
+  forgetKept(guard: readonly Compare[], name: string): Transaction {
+    return { compare: guard, success: [{ type: "delete", ...this.keys.keptFrames(name) }], failure: [] };
+  }
+
+  /** Reads one frame of a kept backup; `pageOf` reads the answer. */
+  readKept(name: string, position: number): Transaction {
+    return { compare: [], success: [{ type: "range", key: this.keys.keptFrame(name, position) }], failure: [] };
+  }
+
   #isStore(storeId: string): Compare {
     return { key: this.keys.store, value: encodeIdentity(storeId) };
   }

@@ -28,25 +28,17 @@ export function hasCustomKey(keys: JobKeys | undefined): boolean {
 /** The removed job types for which the code has no handler, by capability. `lacksRule`: it has no access rule either. */
 export type UnhandledJobs = ReadonlyMap<string, { readonly lacksRule: boolean }>;
 
-/** The information about a service's jobs that format 3 of the log needs. */
+/** What the leader and the replicated state need to know about a service's jobs. */
 export interface JobPort {
   /** A service from an earlier copy of hawser has none. */
   readonly names: JobNames | undefined;
   readonly unhandled: UnhandledJobs | undefined;
-  /** The path of an option that needs format 3, such as `work.Charge.priority`, if the code has one. */
-  readonly optionOfFormat3: string | undefined;
-  /** Whether an unfinished job has a custom idempotency key. The getter scans all jobs with such a key or with parts. */
+  /** Whether an unfinished job has a custom idempotency key. Only checks read it, because the getter scans the jobs. */
   readonly hasCustomKeys: boolean;
-  /** The combined jobs that store their parts, and the former parts of those that were split. */
-  jobsWithPartKeys(): readonly WorkId[];
-  /** The jobs that wait in ordered queues, and whose type has `combine`. */
-  combinableJobs(): readonly WorkId[];
-  /** The jobs in the system tables that a worker may have had, and may get again. `isUncertain`: it precedes a restore. */
-  startedJobs(isUncertain: (workId: WorkId) => boolean): Iterable<WorkId>;
   schedulingOf(capability: string): JobScheduling;
   /** Returns `undefined` for a job without a custom key and without parts. */
   keysOf(workId: WorkId): JobKeys | undefined;
-  /** Deletes what format 2 cannot store. */
+  /** Deletes what format 2 cannot store. Leaders up to 0.5.0 could go back to that format. */
   leaveFormat3(context: ApplyContext): void;
 }
 

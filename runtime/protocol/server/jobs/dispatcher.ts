@@ -12,7 +12,7 @@ import { hasJobKeys } from "../../shared/versions.ts";
 import type { LoggedCommand } from "../commands.ts";
 import type { LiveSession } from "../live-session.ts";
 import { isDismissed, type JobContent, JobDelivery, overNotice } from "./job-delivery.ts";
-import type { JobLeader, JobParts } from "./job-leader.ts";
+import type { JobParts } from "./job-parts.ts";
 import { JobReaders } from "./job-readers.ts";
 import type { TranscodedJob } from "./job-transcoding.ts";
 import { ENDS_MAX, Lease, Leases } from "./leases.ts";
@@ -21,7 +21,7 @@ import { WorkerPool } from "./worker-pool.ts";
 import type { WorkerSlots } from "./worker-slots.ts";
 
 /**
- * The leader's job dispatcher from format 3 of the log on. It decides when attempts begin, and when attempts without a report
+ * The leader's job dispatcher. It decides when attempts begin, and when attempts without a report
  * end.
  *
  * Theory of operation. `decide` makes the decisions at the moment at which an entry is written, so none waits in a queue.
@@ -37,7 +37,7 @@ import type { WorkerSlots } from "./worker-slots.ts";
  * attempt has a lease; (3) every waiting job is in the scheduler, or in the choice that is in flight; (4) no timer or delay
  * waits for any of this.
  */
-export class Dispatcher implements JobLeader {
+export class Dispatcher {
   readonly #parts: JobParts;
   readonly #delivery: JobDelivery;
   readonly #leases: Leases;
@@ -101,6 +101,7 @@ export class Dispatcher implements JobLeader {
     return job.stage === "Waiting" && !this.#scheduler.isQueued(job) && !this.#underWay?.jobs.includes(job);
   }
 
+  /** Begins a leadership. Every running attempt may have reached its worker. */
   start(now: number): void {
     const { replicated, sessionOf } = this.#parts;
     this.#isDeciding = true;
@@ -230,11 +231,13 @@ export class Dispatcher implements JobLeader {
     this.#workers.sessionEnded(sessionId);
   }
 
+  /** Notes a keep-alive, by which a gateway confirms the jobs that it has received. */
   keptAlive({ sessionId }: LiveSession): void {
     this.#workers.heard(sessionId);
     this.#leases.confirmAll(sessionId);
   }
 
+  /** Whether a report on a running attempt has a result that only a version after the active one can hold. */
   hasNewerResult(report: FinishWork): boolean {
     return this.#readers.transcoded.hasNewerResult(report);
   }

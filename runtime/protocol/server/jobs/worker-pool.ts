@@ -2,7 +2,7 @@ import type { SessionId } from "../../../../generated/protocol/messages.ts";
 import type { Worker } from "../../replicated/jobs/workers.ts";
 import { askedWorkMax, reservedPrefix } from "../../shared/negotiation.ts";
 import type { LiveSession } from "../live-session.ts";
-import type { JobParts } from "./job-leader.ts";
+import type { JobParts } from "./job-parts.ts";
 import type { Scheduler } from "./scheduler.ts";
 import { type Reading, WorkerSlots } from "./worker-slots.ts";
 

@@ -59,9 +59,7 @@ export class RequestQuotas {
 
   /** The tenant that the log gets for the idempotency key of a command. Throws what the service's `tenantOf` throws. */
   keyTenantOf(session: LiveSession, { idempotencyKey, caller = session.caller }: ClientRequest): string | undefined {
-    const { holders, options } = this.#parts;
-    const tenant = idempotencyKey === undefined ? undefined : holders.tenantOf(caller);
-    return tenant === undefined || options.logsTenants?.() === false ? undefined : tenant;
+    return idempotencyKey === undefined ? undefined : this.#parts.holders.tenantOf(caller);
   }
 
   /**

@@ -1,0 +1,167 @@
+import { newestLogFormat } from "../replicated/log-formats.ts";
+import { migratorOf } from "../replicated/migrator.ts";
+import { textOfThrown } from "../shared/thrown-text.ts";
+import { aheadCodeOf } from "./code-ahead.ts";
+import { EngineError } from "./engine-errors.ts";
+import type { GroupCommit } from "./group-commit.ts";
+import type { MemberContext } from "./member-context.ts";
+import { type MemberNotes, NOTES_MISSING } from "./member-notes.ts";
+import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
+import type { Snapshots } from "./snapshots.ts";
+
+interface Parts {
+  readonly member: MemberContext;
+  readonly notes: MemberNotes;
+  readonly commits: GroupCommit;
+  readonly snapshots: Snapshots;
+}
+
+/** Why the log keeps its format. */
+interface Obstacle {
+  readonly text: string;
+  /** When to try again. Without it, only a new process can do better. */
+  readonly retryAfterMs?: number;
+}
+
+/**
+ * Switches the log to the newest format, whose rules are the safest. The previous release of hawser cannot read that format,
+ * and no log goes back. So the leader waits until all members can read it, and first keeps a backup for that release.
+ *
+ * A change of version must have the same rules from its dry run to its last batch, so the switch never falls between them.
+ */
+export class FormatAdoption {
+  /** Why this leader's last attempt has failed. */
+  obstacle: string | undefined;
+  readonly #parts: Parts;
+  #attempt: Pending<Obstacle | undefined> | undefined;
+  /** Number of version changes between the start of their dry run and their record. */
+  #changeCount = 0;
+  #failedBackupCount = 0;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  get isDue(): boolean {
+    const { member } = this.#parts;
+    const { appliedIndex, service } = member.replicated;
+    // The code that follows a rollback may run on the previous release of hawser.
+    const isRollingBack = aheadCodeOf(member)?.mode === "RollingBack";
+    return appliedIndex > 0 && service.format < newestLogFormat && !service.isRetired && !isRollingBack;
+  }
+
+  /** The error for a member that is told to keep a format which the log has left. */
+  get refusalOfStart(): EngineError | undefined {
+    const { replicated, logFormatMax } = this.#parts.member.options;
+    if (replicated.service.format <= logFormatMax) return undefined;
+    return new EngineError(
+      "ERR_STORE_VERSION",
+      `the log has format ${replicated.service.format}, so remove LOG_FORMAT_MAX, or the option logFormatMax. ${NO_WAY_BACK}`,
+    );
+  }
+
+  /** Repeats the attempts until one succeeds, or the leadership is over. */
+  *pursue(isOver: () => boolean): Procedure {
+    const { member } = this.#parts;
+    // A new store gets its format with its first entry.
+    yield* until(() => member.replicated.appliedIndex > 0 || isOver());
+    while (this.isDue && !isOver()) {
+      const retryAfterMs = (yield* this.attempt())?.retryAfterMs;
+      if (retryAfterMs === undefined) return;
+      yield* until(() => isOver() || !this.isDue, member.now + retryAfterMs);
+    }
+  }
+
+  /** Tries once, or joins the attempt that runs. */
+  *attempt(keepsBackup = true): Procedure<Obstacle | undefined> {
+    if (!this.isDue) return undefined;
+    if (this.#attempt?.isOver() !== false)
+      this.#attempt = this.#parts.member.procedures.start(this.#tryAndReport(keepsBackup));
+    return yield* this.#attempt;
+  }
+
+  /** An operator's attempt, which throws its obstacle. */
+  *demand(keepsBackup: boolean): Procedure {
+    yield* until(() => this.#attempt?.isOver() !== false);
+    const obstacle = yield* this.attempt(keepsBackup);
+    if (obstacle !== undefined)
+      throw new EngineError("ERR_MEMBERS_NOT_READY", `the log cannot get format ${newestLogFormat}: ${obstacle.text}`);
+  }
+
+  /** Runs a change of version up to its record, in the newest format that can be had, and keeps that format meanwhile. */
+  *around<Result>(change: Procedure<Result>): Procedure<Result> {
+    yield* this.attempt();
+    this.#changeCount += 1;
+    try {
+      return yield* change;
+    } finally {
+      this.#changeCount -= 1;
+    }
+  }
+
+  *#tryAndReport(keepsBackup: boolean): Procedure<Obstacle | undefined> {
+    const { member } = this.#parts;
+    const outcome = yield* outcomeOf(this.#try(keepsBackup));
+    const obstacle = "value" in outcome ? outcome.value : { text: textOfThrown(outcome.error), retryAfterMs: POLL_MS };
+    if (obstacle !== undefined && obstacle.text !== this.obstacle && member.isLeader && !member.isStopping)
+      member.report({ type: "logFormatHeld", logFormat: member.replicated.service.format, problem: obstacle.text });
+    this.obstacle = obstacle?.text;
+    return obstacle;
+  }
+
+  *#try(keepsBackup: boolean): Procedure<Obstacle | undefined> {
+    const obstacle = (yield* this.#findObstacle()) ?? (keepsBackup ? yield* this.#keepBackup() : undefined);
+    return obstacle ?? (yield* this.#parts.commits.alone(this.#switch()));
+  }
+
+  /** A backup can take hours, in which a member may have got its former hawser back. */
+  *#switch(): Procedure<Obstacle | undefined> {
+    const { member, commits } = this.#parts;
+    yield* member.ask({ type: "readBarrier" });
+    const obstacle = yield* this.#findObstacle();
+    if (obstacle === undefined && this.isDue) yield* commits.commit({ type: "Format", format: newestLogFormat });
+    return obstacle;
+  }
+
+  *#findObstacle(): Procedure<Obstacle | undefined> {
+    const { member, notes } = this.#parts;
+    const { logFormatMax, endpoint } = member.options;
+    if (logFormatMax < newestLogFormat) return { text: `LOG_FORMAT_MAX is ${logFormatMax}: remove that setting` };
+    if (notes.areMissing) return { text: NOTES_MISSING };
+    const read = yield* notes.read();
+    const memberIds = member.memberIds.length > 0 ? member.memberIds : [...read.keys()];
+    const isReady = (id: string) => id === endpoint?.memberId || (read.get(id)?.formatMax ?? 0) >= newestLogFormat;
+    const others = notes.isShared ? memberIds.filter((memberId) => !isReady(memberId)) : [];
+    if (others.length > 0) {
+      const text = `it waits until ${others.join(", ")} can read it: run this release of hawser on all members, without LOG_FORMAT_MAX`;
+      return { text, retryAfterMs: POLL_MS };
+    }
+    if (member.replicated.isRewriting || this.#changeCount > 0)
+      return { text: "it waits for the end of a change of version", retryAfterMs: POLL_MS };
+    return member.isStopping ? { text: "this member stops" } : undefined;
+  }
+
+  *#keepBackup(): Procedure<Obstacle | undefined> {
+    const { member, snapshots } = this.#parts;
+    const { replicated, versions, stateMachine, engine } = member.options;
+    if (engine.keepsStates !== true) return { text: `the engine has no place for a backup. ${WITHOUT_BACKUP}` };
+    // Only a service can write the state of a version that its code lacks.
+    if (replicated.service.version < versions.oldestVersion && migratorOf(stateMachine) === undefined)
+      return { text: "it waits for the end of a change of version", retryAfterMs: POLL_MS };
+    const outcome = yield* outcomeOf(snapshots.keep(`before-log-format-${newestLogFormat}`));
+    if ("value" in outcome) {
+      member.report({ type: "stateKept", ...outcome.value });
+      return undefined;
+    }
+    const retryAfterMs = Math.min(BACKUP_RETRY_MS * 2 ** this.#failedBackupCount++, BACKUP_RETRY_MAX_MS);
+    return { text: `its backup has failed: ${textOfThrown(outcome.error)}. ${WITHOUT_BACKUP}`, retryAfterMs };
+  }
+}
+
+export const NO_WAY_BACK = `A log never goes back to an earlier format: for an older hawser, restore the backup before-log-format-${newestLogFormat}, as UPGRADING.md says`;
+
+const WITHOUT_BACKUP = `To go on with a backup of your own, run hawser upgrade --log-format ${newestLogFormat} --accept-loss`;
+const POLL_MS = 1_000;
+/** A failed backup may have written gigabytes, so the pauses grow. */
+const BACKUP_RETRY_MS = 10_000;
+const BACKUP_RETRY_MAX_MS = 3_600_000;
