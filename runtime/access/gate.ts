@@ -101,14 +101,14 @@ export class Gate {
 
   /**
    * Registers an HTTP API, and returns the users who may take jobs through it. Only the users in `named` may take
-   * these jobs over connections too, unless the server has `workers` or `authorize`, or `bindsConnections` is false.
+   * these jobs over connections too, unless the server has `workers` or `authorize`.
    */
-  addApi(jobTypes: readonly string[], named: readonly string[], bindsConnections = true): readonly string[] {
+  addApi(jobTypes: readonly string[], named: readonly string[]): readonly string[] {
     const { workers, hasAuthorize } = this.#parts;
     for (const kind of jobTypes) this.#jobTypes.add(kind);
     if (named.length === 0) return workers ?? [];
     if (workers !== undefined) return named.filter((name) => workers.includes(name));
-    if (!hasAuthorize && bindsConnections) this.#workers = [...(this.#workers ?? []), ...named];
+    if (!hasAuthorize) this.#workers = [...(this.#workers ?? []), ...named];
     return named;
   }
 

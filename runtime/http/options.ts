@@ -53,47 +53,20 @@ export interface HttpApiOptions {
   readonly requestLogger?: Logger | undefined;
   /** Lets other machines call without users, or without TLS. Default: false. */
   readonly insecure?: boolean | undefined;
-  /**
-   * Behaviours of hawser 0.1.0 and 0.2.0 that a program still needs. Default: none.
-   *
-   * - `throws`: a handler's `TypeError`, `RangeError` or the like gives 409 with its message, and not 500.
-   * - `requests`: headers like `X-Idempotency-Key`, and all URL parameters beside a body, are ignored and not refused.
-   * - `map-order`: a command with an idempotency key keeps the order of its maps.
-   * - `rates`: the server's `admission.perClient` and the `limits` of `authorize` do not count HTTP requests.
-   * - `workers`: the list `workers` does not apply to WebSocket.
-   * - `no-batches`: there is no `/commands/batch`.
-   * - `dropped-fields`: a JSON answer without a version shows the default of an `ignorable` field that was dropped.
-   */
-  readonly legacy?: readonly string[] | undefined;
   /** @internal How the text of a 403 response names the options `user`, `tls` and `proxies`. */
   readonly nameOption?: NameOption | undefined;
 }
 
-const LEGACY = ["throws", "requests", "map-order", "rates", "workers", "no-batches", "dropped-fields"] as const;
-
-/** A value of the option `legacy`. */
-export type LegacyBehaviour = (typeof LEGACY)[number];
-
-/** Throws `InvalidArgumentError` for an unknown name. */
-export function checkLegacy(names: readonly string[] = []): readonly LegacyBehaviour[] {
-  const known: readonly string[] = LEGACY;
-  if (Array.isArray(names) && names.every((name): name is LegacyBehaviour => known.includes(name))) return [...names];
-  throw wrongOption("legacy", `is ${JSON.stringify(names)}, it must be a list of some of ${LEGACY.join(", ")}`);
-}
-
 /** The options, with every default filled in. */
 export type CheckedHttpApiOptions = {
-  readonly [Key in Exclude<
-    keyof HttpApiOptions,
-    "requestLogger" | "jsonVersion" | "legacy" | "nameOption"
-  >]: Key extends "user" ? FindUser | undefined : NonNullable<HttpApiOptions[Key]>;
+  readonly [Key in Exclude<keyof HttpApiOptions, "requestLogger" | "jsonVersion" | "nameOption">]: Key extends "user"
+    ? FindUser | undefined
+    : NonNullable<HttpApiOptions[Key]>;
 } & Pick<HttpApiOptions, "requestLogger"> & {
     /** @internal `undefined` if the server guesses. */
     readonly jsonVersion: number | undefined;
     /** @internal The versions that a path may name. */
     readonly pathVersions: readonly number[];
-    /** @internal */
-    readonly legacy: readonly LegacyBehaviour[];
     /** @internal */
     readonly nameOption: NameOption | undefined;
   };
@@ -130,7 +103,6 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
   assertProtected({ isLocal: true, isEncrypted: false }, access);
   if (options.requestLogger !== undefined) withMethods("requestLogger", options.requestLogger, ["info"]);
   const requestLogger = options.requestLogger && safeLogger(options.requestLogger);
-  const legacy = checkLegacy(options.legacy);
   return {
     server,
     api,
@@ -138,7 +110,6 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
     // A released service may be behind a proxy that forbids commands by their paths, and does not know further ones.
     pathVersions: jsonVersion === undefined ? [] : api.definition.versions,
     requestLogger,
-    legacy,
     nameOption: options.nameOption,
     ...access,
     workers,
@@ -159,6 +130,5 @@ const KEYS: readonly (keyof HttpApiOptions)[] = [
   "requestsPerSecond",
   "requestLogger",
   "insecure",
-  "legacy",
   "nameOption",
 ];

@@ -1,11 +1,10 @@
-import { existsSync } from "node:fs";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { CLUSTER_SETTINGS } from "./membership.ts";
 import { DEFAULTS, type ProgramOptions, servesHttp } from "./options.ts";
 import { settingsReplacedBy } from "./own-engine.ts";
 import { type SettingName, settingOf } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
-import { booleanOf, cleaned, settingNear } from "./variables.ts";
+import { cleaned, RESTRICTIONS, settingNear } from "./variables.ts";
 
 /**
  * Throws `InvalidArgumentError` if a variable's name is close to that of a setting, and the setting is not given in another
@@ -23,24 +22,13 @@ export function checkNearMisses(settings: Settings, program: ProgramOptions): vo
     const standard = settings.text(name);
     if (standard === value) continue;
     const problem = `${variable} is not a setting: write ${right}. If it has another purpose, set ${right} to an empty value`;
-    if (wouldRestrictAccess(name, cleaned(value), settings)) throw new InvalidArgumentError(problem);
+    if (RESTRICTIONS.includes(name)) throw new InvalidArgumentError(problem);
     const isOfBackupScript = name === "backupTo" && /^BACKUP(?!_?T)/i.test(variable);
-    const isCommon = COMMON_WORDS.includes(name) || LATER_SETTINGS.includes(name) || isOfBackupScript;
+    const isCommon = COMMON_WORDS.includes(name) || isOfBackupScript;
     // The program may have made its own default from the variable, as by reading its file.
     if (standard !== DEFAULTS[name] || (isCommon && !/^HAWSER_/i.test(variable))) settings.warnings.push(problem);
     else throw new InvalidArgumentError(problem);
   }
-}
-
-/**
- * Whether the value, under the setting's real name, would restrict access. The value tells a misspelling from a program's
- * own variable, such as `HTTP_JWT_REQUIRED=true` or `HTTP_JWT_PROVIDER=auth0`.
- */
-function wouldRestrictAccess(name: SettingName, value: string, settings: Settings): boolean {
-  const isSet = (other: SettingName) => settings.text(other) !== undefined;
-  if (name === "httpJwtRequire") return booleanOf(value) === undefined && JWT_SOURCES.some(isSet);
-  if (name === "httpJwtProviders") return !value.includes("://") && (value.endsWith(".json") || existsSync(value));
-  return name === "adminLocalOnly" && booleanOf(value) === true && !settings.isOn(name) && !isSet("adminToken");
 }
 
 /** Whether the setting would have an effect on this server. */
@@ -55,34 +43,6 @@ function applies(name: SettingName, settings: Settings, program: ProgramOptions)
   if ((name === "httpUsers" || name.startsWith("httpJwt")) && program.user !== undefined) return false;
   return !name.startsWith("http") || (servesHttp(program) && !settings.isOff("httpAddress"));
 }
-
-/**
- * Settings that were added later. Servers of 0.2.0 may run with a variable such as `HTTP_JWT_PROVIDER`, and must still
- * start.
- */
-const LATER_SETTINGS: readonly SettingName[] = [
-  "acceptDealers",
-  "adminLocalOnly",
-  "backupOwner",
-  "backupReuseSnapshot",
-  "backupSameDisk",
-  "backupTakeOver",
-  "backupVerifyRate",
-  "createUntil",
-  "stateStorage",
-  "autoRestore",
-  "httpJwtPlainKeys",
-  "httpJwtProviders",
-  "httpJwtRequire",
-  "httpLegacy",
-  "stopSnapshotTimeoutMs",
-  "handlerCpuMsMax",
-  "skipCalls",
-  "shutdownDrainMs",
-];
-
-/** Without one of these settings, a server admits no JWT. */
-const JWT_SOURCES: readonly SettingName[] = ["httpJwtKeys", "httpJwtSecret", "httpJwtProviders"];
 
 /** Settings with common names: many programs have `DATA_DIR`, `LOGLEVEL` or `JWT_SECRET`. */
 const COMMON_WORDS: readonly SettingName[] = [

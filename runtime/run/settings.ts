@@ -5,6 +5,7 @@ import { withOptionNames } from "../protocol/shared/option-errors.ts";
 import { keyFileText } from "../security/key-file-text.ts";
 import type { StateChoice } from "../server/archive/wanted-state.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
+import { REMOVED_SETTINGS } from "../shell/removed-settings.ts";
 import { flagOf, type SettingName, settingNames, settingOf } from "./setting-table.ts";
 import { booleanOf, cleaned, shellProblem, variablesOf } from "./variables.ts";
 
@@ -48,6 +49,7 @@ export class Settings {
   #usualName = flagOf;
 
   constructor(args: readonly string[], environment: NodeJS.ProcessEnv, defaults: SettingDefaults) {
+    refuseRemovedFlags(args);
     const flags = parseFlags(args);
     this.asksForHelp = "help" in flags;
     this.asksForReplay = "replay-archive" in flags;
@@ -64,6 +66,7 @@ export class Settings {
     this.upgradeSource = source as string | undefined;
     this.archiveExport = archiveExportIn(flags);
     this.variables = variablesOf(environment);
+    refuseRemovedVariables(this.variables);
     this.#defaults = defaults;
     for (const name of settingNames) {
       const { flag = "" } = settingOf(name);
@@ -217,6 +220,21 @@ export function secretOf(name: SettingName, environment: NodeJS.ProcessEnv): str
   return variableOf(name, new Map([[given, environment[given] ?? ""]]))?.text;
 }
 
+function refuseRemovedFlags(args: readonly string[]): void {
+  for (const { flag, advice } of REMOVED_SETTINGS) {
+    if (flag !== undefined && args.some((argument) => argument.split("=")[0] === flag))
+      throw new InvalidArgumentError(`${flag} was removed: ${advice}`);
+  }
+}
+
+/** A variable that is empty or off asks for what the server does anyway. */
+function refuseRemovedVariables(variables: ReadonlyMap<string, string>): void {
+  for (const { variable, advice } of REMOVED_SETTINGS) {
+    const text = variable === undefined ? "" : cleaned(variables.get(variable) ?? "");
+    if (text !== "" && booleanOf(text) !== false) throw new InvalidArgumentError(`${variable} was removed: ${advice}`);
+  }
+}
+
 function parseFlags(args: readonly string[]): Readonly<Record<string, readonly unknown[] | undefined>> {
   const flags = settingNames.map(settingOf).flatMap(({ flag, value }) => {
     return flag === undefined
@@ -307,7 +325,6 @@ const OPTIONS: OptionNames = {
   skipCalls: "skipCalls",
   stateStorage: "stateStorage",
   origins: "httpOrigins",
-  legacy: "httpLegacy",
 };
 
 const WHOLE_NUMBER = /^\d{1,15}$/;

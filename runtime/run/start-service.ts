@@ -271,7 +271,7 @@ export function optionsFrom(settings: Settings, program: ProgramOptions): Partia
 }
 
 function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undefined {
-  settings.require("backupTo", ["backupKeepDays", "backupVerifyRate", "backupSameDisk", "backupReuseSnapshot"]);
+  settings.require("backupTo", ["backupKeepDays", "backupVerifyRate", "backupSameDisk"]);
   const to = settings.text("backupTo");
   if (to === undefined || settings.isOff("backupTo")) return undefined;
   const data = settings.text("etcd") === undefined ? settings.text("data") : undefined;
@@ -285,7 +285,6 @@ function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undef
     keepDays: settings.number("backupKeepDays"),
     verifyBytesPerSecond: settings.number("backupVerifyRate"),
     allowSameDisk: settings.isOn("backupSameDisk"),
-    reuseSnapshot: settings.isOn("backupReuseSnapshot"),
   };
 }
 

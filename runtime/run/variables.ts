@@ -99,7 +99,7 @@ const STEMS: ReadonlyMap<string, SettingName> = new Map<string, SettingName>([
   ["IDEMPOTENCYTTL", "idempotencyKeptMs"],
 ]);
 /** A server that misses one of these settings admits more callers. */
-const RESTRICTIONS: readonly SettingName[] = ["adminLocalOnly", "httpJwtRequire", "httpJwtProviders"];
+export const RESTRICTIONS: readonly SettingName[] = ["adminLocalOnly", "httpJwtRequire", "httpJwtProviders"];
 /** These belong to an etcd on the same machine, and to Kubernetes if it has a service with the name hawser. */
 const OF_OTHERS = /^(ETCD_(NAME|ID|DIR|PATH)|HAWSER_PORT)$/;
 /** Shorter names are one typo away from other words: DATA from DATE. */

@@ -1,6 +1,7 @@
 import type { Member } from "../protocol/index.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { REMOVED_SETTINGS } from "./removed-settings.ts";
 
 /** Throws unless `options` is an object with only known keys, because a misspelt option would otherwise be ignored. */
 export function checkKeys(options: object, known: readonly string[], what: string): void {
@@ -8,9 +9,10 @@ export function checkKeys(options: object, known: readonly string[], what: strin
     throw new InvalidArgumentError(`${what} must be an object, not ${options === null ? "null" : typeof options}`);
   }
   for (const key of Object.keys(options)) {
-    if (!known.includes(key)) {
-      throw new InvalidArgumentError(`${what}: there is no option "${key}"; known are ${known.join(", ")}`);
-    }
+    if (known.includes(key)) continue;
+    const removed = REMOVED_SETTINGS.find((setting) => setting.options.includes(key));
+    const advice = removed?.advice ?? `known are ${known.join(", ")}`;
+    throw new InvalidArgumentError(`${what}: there is no option "${key}"; ${advice}`);
   }
 }
 

@@ -1,11 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
-import { connect } from "hawser/client";
 import { limits } from "hawser/server";
 import { beforeEach, expect, test } from "vitest";
-import { bytes } from "../support/desk.ts";
-import { sourceFlags } from "../support/node-flags.ts";
 import { order } from "../support/operator-stage.ts";
-import { ServiceProcess } from "../support/running-service.ts";
 import { until } from "../support/until.ts";
 import { at, files, freshStage, KEY, removeOrigins, restore, restored, saying, start } from "./stage.ts";
 
@@ -100,34 +96,4 @@ test("a restored store takes over from an old one that has written more, and has
   await until(() => second.reports.filter(({ type }) => type === "backupBegan").length === 2);
   await second.stop();
   expect(await restored()).toBe("a,x");
-});
-
-test("after a clean stop, only an unchanged program uses the archive's snapshot", async () => {
-  const fee = "module.exports = process.env.SHOP_FEE; delete process.env.SHOP_FEE;";
-  writeFileSync(at("fee.cjs"), fee);
-  const program = `import "./fee.cjs"; import "${import.meta.resolve("./server.child.ts")}";`;
-  writeFileSync(at("main.mjs"), program);
-  const variables = { DATA: at("data"), BACKUP_TO: at("archive"), BACKUP_REUSE_SNAPSHOT: "1" };
-  const uploadsSnapshot = async (changed = {}) => {
-    const before = snapshotCount();
-    const server = new ServiceProcess([...sourceFlags, at("main.mjs")], Object.assign(variables, changed));
-    const client = await connect({ members: { a: (await server.serving()).address } });
-    await server.logs("backupBegan");
-    await client.submit(bytes("a"));
-    await client.close();
-    await server.end("SIGTERM");
-    return snapshotCount() > before;
-  };
-  expect(await uploadsSnapshot()).toBe(true);
-  // The first process may also have loaded the compiler for TypeScript.
-  await uploadsSnapshot();
-  expect(await uploadsSnapshot({ INVOCATION_ID: "1" })).toBe(false);
-  expect(await restored()).toBe("a,a,a");
-  expect(await uploadsSnapshot({ SHOP_FEE: "2" })).toBe(true);
-  writeFileSync(at("fee.cjs"), `${fee} 1;`);
-  expect(await uploadsSnapshot()).toBe(true);
-  writeFileSync(at("main.mjs"), `${program} 1;`);
-  expect(await uploadsSnapshot()).toBe(true);
-  expect(await uploadsSnapshot()).toBe(false);
-  expect(await uploadsSnapshot({ BACKUP_REUSE_SNAPSHOT: "0" })).toBe(true);
 });

@@ -120,7 +120,7 @@ test("a watch that a rule ends gets 503 instead of 403 if the member cannot chec
   const route = { gate: { hasRules: true, addApi: () => [] }, accessReviews: { addRepeatable() {}, keep, leave() {} } };
   const catchUp = { hasAdvanced: () => Promise.reject(noLeader()) };
   const lifetime = new RequestLifetime();
-  const callers = new Callers({ api, legacy: [] } as never, route as never, catchUp as never);
+  const callers = new Callers({ api } as never, route as never, catchUp as never);
   callers.keep({} as never, {} as never, undefined, lifetime);
   keep.mock.lastCall?.[0].end({ type: "forbidden", reason: "banned" });
   expect(await lifetime.refusal).toMatchObject({ status: 503, code: "ERR_NO_LEADER" });
@@ -130,9 +130,13 @@ test("a key does not count as misused if the leader fails while another frame of
   const { link, gateway } = newLink();
   gateway.submit.mockRejectedValueOnce(failed("ERR_IDEMPOTENCY_KEY_REUSED"));
   gateway.submit.mockRejectedValueOnce(failed("ERR_OVERLOADED"));
-  const commands = new Commands(link, allowances as never, false);
+  const commands = new Commands(link, allowances as never);
   onTestFinished(() => commands.stop());
-  const messages = { otherFramesForKey: () => [Uint8Array.of(2)], explained: (error: unknown) => error };
+  const messages = {
+    frameForKey: () => Uint8Array.of(1),
+    otherFramesForKey: () => [Uint8Array.of(2)],
+    explained: (error: unknown) => error,
+  };
   const command = { key: "k", sent: { frame: Uint8Array.of(1) }, messages };
   await expect(commands.answer(command as never, {} as never, "json")).rejects.toMatchObject({
     code: "ERR_OVERLOADED",

@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { connect } from "hawser/client";
 import { generateKeyPair, type KeyPair } from "hawser/keys";
 import { type SettingValues, type StartServiceOptions, startService } from "hawser/run";
-import { webSocket } from "hawser/transport/websocket";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
@@ -231,15 +230,6 @@ test("settings give idempotency keys their time and their room", async () => {
   await deposit(small.httpAddress, 1, { "idempotency-key": "first" });
   const second = await deposit(small.httpAddress, 1, { "idempotency-key": "second" });
   expect(second).toMatchObject({ code: "ERR_IDEMPOTENCY_KEYS_FULL" });
-});
-
-test("the setting httpLegacy reaches the API and WebSocket, and a wrong one is refused by its name", async () => {
-  const settings = await place();
-  await expect(start({ ...settings, httpLegacy: "throw" })).rejects.toThrow("settings.httpLegacy");
-  const { httpAddress = "" } = await start({ ...settings, httpLegacy: "requests, workers" }, { user: () => "ann" });
-  expect(await deposit(httpAddress, 1, { "x-idempotency-key": "k" })).toMatchObject({ balance: 1 });
-  const members = { a: `${httpAddress.replace("http", "ws")}/hawser` };
-  await (await connect({ members, transport: webSocket({ token: "t" }), work: { Letter() {} } })).close();
 });
 
 test("a list of workers is refused if the program has its own", async () => {

@@ -23,7 +23,7 @@ test("httpApi and listen refuse wrong options, and name them", async () => {
     { basePath: "/a b" },
     { requestsPerSecond: 0 },
     { requestsPerSecond: "1" },
-    { jsonVersion: 1, api: { ...api, versions: undefined } },
+    { jsonVersion: 99 },
   ]) {
     expect(() => httpApi({ server, api, ...options } as never)).toThrow(naming(Object.keys(options)[0] ?? ""));
   }

@@ -19,11 +19,8 @@ export class Allowances {
   /** The capacity of the one session that all callers use. */
   readonly #calls: Quota;
   readonly #frames: Quota;
-  readonly #hasRateQuotas: boolean;
 
-  /** `sharesRates`: whether requests count against the rates that a caller has at the server's other transports. */
-  constructor(route: GatewayRoute, requestsPerSecond: number, sharesRates: boolean) {
-    this.#hasRateQuotas = sharesRates;
+  constructor(route: GatewayRoute, requestsPerSecond: number) {
     const totals = { ...limits, ...sessionLimits };
     const quota = (what: string, limit: keyof typeof totals, callerMax?: number) =>
       new Quota(route, { what, limit, totalMax: totals[limit], callerMax });
@@ -49,7 +46,7 @@ export class Allowances {
    * them.
    */
   overdraw(caller: Caller, count: number): void {
-    if (this.#hasRateQuotas) this.#route.charge(caller, caller.rates, { requestsPerSecond: count }, true);
+    this.#route.charge(caller, caller.rates, { requestsPerSecond: count }, true);
     this.#rates.count(caller.account, performance.now(), count);
   }
 
@@ -75,7 +72,6 @@ export class Allowances {
   }
 
   #chargeOnAllTransports(caller: Caller, amounts: Charge): void {
-    if (!this.#hasRateQuotas) return;
     const shortage = this.#route.charge(caller, caller.rates, amounts);
     if (shortage !== undefined) throw overloaded(overloadText(shortage), shortage.retryAfterMs);
   }

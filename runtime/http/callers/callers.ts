@@ -78,7 +78,7 @@ export class Callers {
     this.#route = route;
     this.#derived = options.user && withFixedClaims.has(options.user) ? new DerivedCallers(route) : undefined;
     this.#wrongTokens = new WrongTokens(route, this.#derived !== undefined);
-    this.#workers = route.gate.addApi(jobTypes(options.api), options.workers, !options.legacy.includes("workers"));
+    this.#workers = route.gate.addApi(jobTypes(options.api), options.workers);
     route.accessReviews.addRepeatable(options.user);
   }
 

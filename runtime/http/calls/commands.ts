@@ -22,11 +22,9 @@ export interface Command {
 export class Commands {
   readonly #link: ClusterLink;
   readonly #allowances: Allowances;
-  readonly #sortsMaps: boolean;
   readonly #late = new LateCommands();
 
-  constructor(link: ClusterLink, allowances: Allowances, sortsMaps: boolean) {
-    this.#sortsMaps = sortsMaps;
+  constructor(link: ClusterLink, allowances: Allowances) {
     this.#link = link;
     this.#allowances = allowances;
   }
@@ -55,12 +53,12 @@ export class Commands {
   }
 
   /**
-   * A leader of an earlier release, or one whose state machine is not a `service()`, compares only the bytes of two
-   * commands. So all equivalent frames are tried before the key counts as reused.
+   * A leader whose state machine is not a `service()` compares only the bytes of two commands.
+   * So all equivalent frames are tried before the key counts as reused.
    */
   async #submit({ sent, key, messages }: Command, caller: Caller): Promise<Submitted> {
     const gateway = this.#link.connected ?? (await this.#link.gateway());
-    const first = key === undefined || !this.#sortsMaps ? sent.frame : messages.frameForKey(sent);
+    const first = key === undefined ? sent.frame : messages.frameForKey(sent);
     try {
       return await this.#once(gateway, first, key, caller);
     } catch (misuse) {

@@ -1,7 +1,6 @@
 import type { Position } from "../../../generated/protocol/messages.ts";
 import type { TakenJob } from "../../client/gateway.ts";
 import { attemptOver } from "../../protocol/client/extension-calls.ts";
-import { hasLeaderScheduling } from "../../protocol/replicated/format-features.ts";
 import { hasReached } from "../../protocol/shared/history.ts";
 import type { GatewayRoute } from "../../server/member/gateway-listener.ts";
 import type { CatchUp } from "../cluster/catch-up.ts";
@@ -20,11 +19,8 @@ export class JobReceipts {
     this.#catchUp = catchUp;
   }
 
-  /** In format 2 of the log there are no receipts, because a member of 0.2.0 would refuse a report that has one. */
   of({ seen }: TakenJob): string | undefined {
-    return seen !== undefined && hasLeaderScheduling(this.#route.logFormat())
-      ? `${seen.epoch}-${seen.index}`
-      : undefined;
+    return seen && `${seen.epoch}-${seen.index}`;
   }
 
   /** Rejects with the error for the worker if its attempt belongs to another history of the store. */

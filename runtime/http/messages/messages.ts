@@ -33,12 +33,10 @@ export class Messages {
   /** The version of the caller's JSON; `undefined` if it names none, and the server has no default. */
   readonly version: number | undefined;
   readonly #api: ApiDefinition;
-  readonly #showsDroppedFields: boolean;
   readonly #newest: number | undefined;
   readonly #writers: ReadonlyMap<string, ReadonlyMap<string, AnswerWriter>>;
 
-  constructor(api: ApiDefinition, version: number | undefined, showsDroppedFields = false) {
-    this.#showsDroppedFields = showsDroppedFields;
+  constructor(api: ApiDefinition, version: number | undefined) {
     this.#api = api;
     this.version = version;
     this.#newest = api.definition.versions.at(-1);
@@ -106,7 +104,7 @@ export class Messages {
   }
 
   /**
-   * The frames besides `tried` that a key may have stored for this command. Other clients and earlier releases do not
+   * The frames besides `tried` that a key may have stored for this command. Other clients do not
    * sort, and the first attempt may have had another version of the schema.
    */
   *otherFramesForKey(sent: Sent, tried: Uint8Array): Generator<Uint8Array> {
@@ -193,8 +191,7 @@ export class Messages {
     // A generated writer knows only the newest version, and is used only where it gives the same text as the general one.
     const writer = source === this.#newest ? this.#writers.get(family)?.get(message.type) : undefined;
     if (writer !== undefined && (showsAll ? !writer.hidesFields : version === source)) return writer.write(message);
-    const hidesDropped = !(showsAll && this.#showsDroppedFields);
-    const view = family === "work" ? own : { version: version ?? source, showsAll, ...(hidesDropped && { source }) };
+    const view = family === "work" ? own : { version: version ?? source, showsAll, source };
     return this.#json(family).toJson(message as never, { view });
   }
 

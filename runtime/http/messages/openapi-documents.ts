@@ -20,7 +20,7 @@ export class OpenApiDocuments {
   }
 
   #document(named: number | undefined): object {
-    const { api, basePath, user, legacy, jsonVersion } = this.#options;
+    const { api, basePath, user, jsonVersion } = this.#options;
     const document = JSON.parse(api.openApi);
     const patch = api.versions?.[named ?? jsonVersion ?? 0]?.openApiPatch ?? "[]";
     for (const [path, ...value] of JSON.parse(patch) as [string[], unknown?][]) {
@@ -28,7 +28,6 @@ export class OpenApiDocuments {
       if (value.length === 0) delete parent[path.at(-1) ?? ""];
       else parent[path.at(-1) ?? ""] = value[0];
     }
-    if (legacy.includes("no-batches")) delete document.paths["/commands/batch"];
     const security = user === undefined ? [] : [{ bearer: [] }];
     const infix = named === undefined ? "" : `v${named}/`;
     const paths = Object.entries(document.paths).map(([path, item]) => [path.replace(/^\/\w+\//, `$&${infix}`), item]);

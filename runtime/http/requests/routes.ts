@@ -34,7 +34,7 @@ export class Routes {
   readonly #recentTargets = new RecentMap<string, TargetParts>(RECENT_TARGETS_MAX);
 
   /** `versions`: those that a path may name. */
-  constructor(flows: readonly FlowDefinition[], basePath: string, hasBatches: boolean, versions: readonly number[]) {
+  constructor(flows: readonly FlowDefinition[], basePath: string, versions: readonly number[]) {
     this.#versions = versions;
     this.#basePath = basePath;
     this.#flows = flows;
@@ -44,7 +44,7 @@ export class Routes {
         for (const name of namesOf(flow)) this.#fixed.set(`/${folder}/${name}`, { type, flow });
       }
       // The name of a message begins with a capital, so no message's route collides with this path.
-      if (flow.kind === "command" && hasBatches) this.#fixed.set("/commands/batch", { type: "batch" });
+      if (flow.kind === "command") this.#fixed.set("/commands/batch", { type: "batch" });
       if (flow.kind === "work")
         for (const name of namesOf(flow))
           for (const type of BATCH_VERBS) this.#fixed.set(`/work/${name}/${type}`, { type, flow });

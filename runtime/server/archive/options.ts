@@ -16,11 +16,6 @@ export interface ContinuousBackupOptions {
   /** Whether the archive may be on the disk of the data without a warning, as when another program copies it away. Default: false. */
   readonly allowSameDisk?: boolean | undefined;
   /**
-   * Whether a restart of an unchanged program continues from the archive's snapshot, which is wrong if handlers read a file that
-   * has changed. Default: true only in edition 1. If you set it to true, a stop uploads no snapshot either.
-   */
-  readonly reuseSnapshot?: boolean | undefined;
-  /**
    * The name of this deployment, which is the same for all members, and which no copy may have. The archive records it with the
    * store, and other deployments and restores must then take over explicitly. Default: any restored store takes over.
    */
@@ -34,7 +29,6 @@ export interface CheckedContinuousBackup {
   readonly keepMs: number;
   readonly verifyBytesPerSecond: number;
   readonly allowSameDisk: boolean;
-  readonly reuseSnapshot: boolean | undefined;
   readonly key: string | undefined;
   readonly owner: string | undefined;
   readonly takeOver: string | undefined;
@@ -44,7 +38,7 @@ export interface CheckedContinuousBackup {
 export function checkContinuousBackup(options: ContinuousBackupOptions): CheckedContinuousBackup {
   checkKeys(
     options,
-    ["to", "key", "keepDays", "verifyBytesPerSecond", "allowSameDisk", "reuseSnapshot", "owner", "takeOver"],
+    ["to", "key", "keepDays", "verifyBytesPerSecond", "allowSameDisk", "owner", "takeOver"],
     "continuousBackup",
   );
   const { key } = options;
@@ -54,25 +48,14 @@ export function checkContinuousBackup(options: ContinuousBackupOptions): Checked
       `needs ${KEY_CHARACTERS_MIN} characters: make one with openssl rand -hex 32`,
     );
   const keepMs = count("continuousBackup.keepDays", options.keepDays, 7) * 86_400_000;
-  const { verifyBytesPerSecond: rate, allowSameDisk = false, reuseSnapshot } = options;
+  const { verifyBytesPerSecond: rate, allowSameDisk = false } = options;
   const verifyBytesPerSecond = rate === 0 ? 0 : count("continuousBackup.verifyBytesPerSecond", rate, 256 * 1024);
   if (typeof allowSameDisk !== "boolean") throw wrongOption("continuousBackup.allowSameDisk", "must be true or false");
-  if (typeof (reuseSnapshot ?? false) !== "boolean")
-    throw wrongOption("continuousBackup.reuseSnapshot", "must be true or false");
   const to = text("continuousBackup.to", options.to);
   const owner = options.owner === undefined ? undefined : checkOwner(options.owner);
   const takeOver = options.takeOver === undefined ? undefined : text("continuousBackup.takeOver", options.takeOver);
   try {
-    return {
-      archive: new Archive(to, key),
-      keepMs,
-      verifyBytesPerSecond,
-      allowSameDisk,
-      reuseSnapshot,
-      key,
-      owner,
-      takeOver,
-    };
+    return { archive: new Archive(to, key), keepMs, verifyBytesPerSecond, allowSameDisk, key, owner, takeOver };
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
     throw wrongOption("continuousBackup.to", `cannot be used: ${error.message}`);

@@ -220,7 +220,7 @@ describe("a dismissed worker", () => {
         attempts.push(`${name} ${attempt}`);
         return SENT;
       };
-      await open(`${name}.mailer`, { work: { Mail } });
+      await open(`${name}.mailer`, { jobs: { Mail } });
     }
     return attempts;
   }
@@ -259,7 +259,7 @@ describe("a dismissed worker", () => {
         return name === "max" ? new Promise<never>(() => {}) : SENT;
       };
       const way = { members: { a: stage.server.address }, curve: { keys: own, serverKey: keys.publicKey } };
-      await stage.open("", { ...way, transport: undefined, work: { Mail }, workConcurrency: 4 });
+      await stage.open("", { ...way, transport: undefined, jobs: { Mail }, jobConcurrency: 4 });
     }
     await hire("max", max);
     await stage.order({ type: "Add", kind: "Mail" });
@@ -335,7 +335,7 @@ describe("a report at a member that lags, and does not know the job", () => {
 describe("the list of workers", () => {
   const verdicts = async ({ open, call }: Awaited<ReturnType<typeof start>>, name: string) => [
     (await call(name, "work/Mail?waitMs=0")).status,
-    await open(name, { work: { Mail: () => SENT } }).then(() => "admitted", codeOf),
+    await open(name, { jobs: { Mail: () => SENT } }).then(() => "admitted", codeOf),
   ];
 
   test.each([
@@ -351,11 +351,6 @@ describe("the list of workers", () => {
 
   test("of the API leaves connections to `authorize`", async () => {
     const stage = await start(plain, { authorize: () => true }, { workers: ["max"] });
-    expect(await verdicts(stage, "ann")).toEqual([403, "admitted"]);
-  });
-
-  test("of the API leaves connections alone for a program of the third release", async () => {
-    const stage = await start(plain, {}, { workers: ["max"], legacy: ["workers"] });
     expect(await verdicts(stage, "ann")).toEqual([403, "admitted"]);
   });
 
@@ -422,7 +417,7 @@ describe("a change of version", () => {
       await closed.promise;
       return SENT;
     }
-    await open("pat.payer", { work: { Charge } });
+    await open("pat.payer", { jobs: { Charge } });
     await order({ type: "Add", kind: "Charge" });
     await begun.promise;
     isStalled = () => server.status().version === 2;

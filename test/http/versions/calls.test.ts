@@ -20,7 +20,6 @@ protocol: shop
 doc: A shop.
 versions: { 1: { status: ${first}, packing: byte, doc: First. }${second(", 2: { status: draft, packing: byte, doc: Second. }")} }
 frame: { version: u8, tag: u8 }
-systemTables: { since: 1 }
 types:
   Text: { type: string<u8>, example: a, doc: A text. }
   State:
@@ -76,7 +75,7 @@ function oldService() {
 
 async function start(
   { api, definition }: BuiltService<Types> = fresh,
-  options: Pick<HttpApiOptions, "jsonVersion" | "legacy"> = { jsonVersion: "guess" },
+  options: Pick<HttpApiOptions, "jsonVersion"> = { jsonVersion: "guess" },
 ) {
   const deployment = new Deployment();
   await deployment.deploy(service(definition, handlers), { api, ...options });
@@ -137,13 +136,10 @@ test("a service in the long form has paths with a version only on request, becau
   expect((await call("commands/Put", { item: held })).status).toBe(200);
 });
 
-test.each([
-  [[], held],
-  [["dropped-fields"], { ...held, shelf: "none" }],
-])("an answer without a version shows a removed field only on request: %j", async (legacy, item) => {
-  const { call } = await start(fresh, { legacy });
+test("an answer without a version lacks a removed field", async () => {
+  const { call } = await start(fresh, {});
   await call("commands/Put", { item: held });
-  expect((await call("queries/Find", { name: "12" })).body?.["items"]).toEqual([item]);
+  expect((await call("queries/Find", { name: "12" })).body?.["items"]).toEqual([held]);
 });
 
 test("a version has the same document in each release", async () => {

@@ -38,7 +38,7 @@ const target: Parser<typeof routes> = {
   dictionary: ["/", "?", "&", "=", "%", "0", "9007199254740993", "failed", "openapi.json"],
   run({ Routes, parametersOf }, input) {
     const flows = [{ name: "job", kind: "work", ask: "Job", answers: [], refusals: [] }] as const;
-    const routes = new Routes(flows, "/api", true, [2, 3]);
+    const routes = new Routes(flows, "/api", [2, 3]);
     assert.ok([undefined, 2, 3].includes(routes.versionOf(textOf(input))), "the server lacks this version");
     const route = routes.find("POST", textOf(input));
     parametersOf(textOf(input));

@@ -32,8 +32,7 @@ export function reusableTrail(tree: HistoryTree, origin: Origin, log: OwnLog): T
   if ("lacking" in trail) return undefined;
 
   // A restore replays all entries after the snapshot with this leader's code, which may differ within a version.
-  const isSameProgram = code.program !== undefined && code.program === last.origin.code?.program;
-  return isSameProgram || log.appliedAfter <= trail.snapshot.index ? trail : undefined;
+  return log.appliedAfter <= trail.snapshot.index ? trail : undefined;
 }
 
 /** The leader lists each of them once a minute. */
