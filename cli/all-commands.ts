@@ -63,7 +63,6 @@ export const commandGroups: Readonly<Record<string, readonly Command[]>> = {
 
 export const allCommands: readonly Command[] = Object.values(commandGroups).flat();
 
-/** `work` is the former name of `jobs`. */
 export function commandNamed(name: string | undefined): Command | undefined {
-  return allCommands.find((command) => command.name === (name === "work" ? "jobs" : name));
+  return allCommands.find((command) => command.name === name);
 }

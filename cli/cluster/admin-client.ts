@@ -228,11 +228,8 @@ async function jsonOf(body: AsyncIterable<Uint8Array>, endpoint: URL): Promise<R
   }
 }
 
-/** The server at a URL does not know a path of the admin endpoint. */
-export class UnknownPath extends CommandError {}
-
 export function noEndpoint({ origin }: URL): CommandError {
-  return new UnknownPath(`${origin} is not a hawser admin endpoint, or its version lacks this command`);
+  return new CommandError(`${origin} is not a hawser admin endpoint, or its version lacks this command`);
 }
 
 /** The endpoints of a command line, each once. */

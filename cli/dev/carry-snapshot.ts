@@ -91,13 +91,13 @@ class Carry {
   }
 
   run(records: readonly SnapshotRecord[], version: number, late: LateMigrations): Carried {
-    if (this.#old.rewrittenUpTo !== undefined || this.#old.system?.migration.size)
+    if (this.#old.rewrittenUpTo !== undefined || this.#old.system.migration.size)
       this.#misfits.add("a migration is in progress, and cannot continue with another schema");
     if (late.problem !== undefined) this.#misfits.add(late.problem);
     for (const table of this.#old.stored) if (table.rows.tree.size > 0) this.#carryTable(table, late);
     // Jobs come first, because their timers and errors are dropped with them.
     const withJobs = records.flatMap((record) => (record.type === "Work" ? this.#work(record) : record));
-    for (const table of this.#old.system?.stored ?? []) this.#carrySystemTable(table);
+    for (const table of this.#old.system.stored) this.#carrySystemTable(table);
     const chunks = viewOf(this.#new, { service: version, schema: this.#schemaVersion });
     const state = [...chunks].map((chunk): SnapshotRecord => ({ type: "State", chunk }));
     const others = withJobs.flatMap((record) =>
@@ -166,12 +166,14 @@ class Carry {
   }
 
   #carrySystemTable(old: StoredTable): void {
-    const table = this.#new.system?.stored.find(({ definition }) => definition.tag === old.definition.tag);
+    // Every service has the same system tables.
+    const table = this.#new.system.stored.find(
+      ({ definition }) => definition.tag === old.definition.tag,
+    ) as StoredTable;
     for (const text of old.rows.walk({})) {
       const row = this.#systemRow(systemRowIn(bytesOf(text)) as SystemMessage);
       if (row === undefined) continue;
-      if (table === undefined) this.#misfits.add(`rows of the system table ${row.type} need systemTables`);
-      else this.#insert(table, table.encode(row, 2));
+      this.#insert(table, table.encode(row, 2));
     }
   }
 
@@ -181,12 +183,12 @@ class Carry {
         return this.#isDropped(row.workId) ? undefined : row;
       case "Queued": {
         const job = this.#withJob(row);
-        if (job === undefined || this.#new.system?.heads.get(row.line) !== undefined) return job;
+        if (job === undefined || this.#new.system.heads.get(row.line) !== undefined) return job;
         this.#misfits.add("jobs wait in the ordered queue of a dropped job");
         return undefined;
       }
       case "JobPart":
-        return this.#new.system?.heads.get(row.line) === undefined ? undefined : this.#withJob(row);
+        return this.#new.system.heads.get(row.line) === undefined ? undefined : this.#withJob(row);
       case "JobDetail":
         return this.#isDropped(row.workId) ? undefined : row;
       case "HandledJob":
@@ -210,7 +212,7 @@ class Carry {
   }
 
   #isDropped(workId: number): boolean {
-    const failed = this.#old.system?.failedJobs.get(workId);
+    const failed = this.#old.system.failedJobs.get(workId);
     if (failed !== undefined) this.#failedJob({ ...failed, type: "FailedJob" });
     return this.#droppedJobs.has(workId);
   }

@@ -14,7 +14,6 @@ export const jobsCommand: Command = discreet({
   name: "jobs",
   summary: "print, retry, cancel, drop, split or pause the jobs of a service",
   usage: `Prints the jobs of a service as JSON lines, with their state and their last error. Failed jobs come first.
-The former name of this command, hawser work, works too.
 
 Usage:
   hawser jobs SOURCE [--failed] [--type TYPE] [--limit COUNT]
@@ -185,7 +184,7 @@ const JOBS: Subject = {
   noun: "job",
   named(operand) {
     if (/^\d{1,15}$/.test(operand)) return String(Number(operand));
-    throw usageError("work", `"${operand}" is not a workId, which is a whole number`);
+    throw usageError("jobs", `"${operand}" is not a workId, which is a whole number`);
   },
   listed(line, action) {
     const { workId, state }: JobSummary = JSON.parse(line);

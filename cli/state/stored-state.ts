@@ -128,7 +128,7 @@ async function inspectionOf(
     await rest.return(undefined);
   }
   database.activeVersion = version;
-  const migration = database.system?.migration.first();
+  const migration = database.system.migration.first();
   if (migration !== undefined)
     output.printError(
       `This snapshot was taken during the migration from version ${migration.from} to ${migration.to}, so some rows may not be migrated yet.`,

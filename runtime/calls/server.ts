@@ -63,7 +63,7 @@ export interface RefusalOptions<Types extends CallTypes> {
    * closing (`ERR_PEER_DROPPED`). If it gives none, the connection closes after its other calls. Without this option, a
    * failed handler ends the connection.
    */
-  refuse?(request: NonNullable<Types["request"]>, error: PeerError): Types["lastAnswer"] | undefined;
+  refuse?(request: Types["request"], error: PeerError): Types["lastAnswer"] | undefined;
 }
 
 /** The handlers and settings of a server, and its connections. */

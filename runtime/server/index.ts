@@ -112,6 +112,5 @@ export {
   type TypedStateMachine,
   type TypedWork,
   typed,
-  typedByVersion,
   type WithSnapshot,
 } from "./state-machine/typed-state-machine.ts";

@@ -55,7 +55,7 @@ test.each(["zmtp", "webSocket"] as const)("%s: an answer above the transport's l
   const { reports, onError } = reporter();
   const client = await clientOver(name, shelf, { onError });
   await expect(client.load({ size: 2e6, data: noData })).rejects.toMatchObject({ code: "ERR_DISCONNECTED" });
-  expect(reports).toEqual(["ERR_PEER_LOST"]);
+  expect(reports).toEqual(["ERR_PEER_HANDLER"]);
 });
 
 test.each([

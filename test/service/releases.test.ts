@@ -9,7 +9,6 @@ import {
   type StateMachine,
   startServer,
   typed,
-  typedByVersion,
 } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
@@ -190,16 +189,13 @@ test("a version begins at upgrade, and can be taken back", async () => {
   expect(await buy(await start(shop(() => -40, { version: 1 })), "back")).toBe("60 old,new,back");
 });
 
-test.each([
-  ["typed", typed],
-  ["typedByVersion", typedByVersion],
-])("with %s, the codec of answers changes with the version in force, also in a replay", async (_name, convert) => {
+test("with typed, the codec of answers changes with the version in force, also in a replay", async () => {
   const codecOf = (version: number) => {
     const encoder = { encode: (answer: Uint8Array) => bytes(`v${version} ${text(answer)}`) };
     return { result: encoder, queryResult: encoder };
   };
   const machine = (versions: Partial<StateMachine>) =>
-    convert(
+    typed(
       codecOf,
       shop(() => -40, versions),
     );

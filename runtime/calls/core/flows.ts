@@ -20,10 +20,10 @@ export interface CallTypes {
   readonly oneWay: TypedMessage;
   /** All messages that a server can send. */
   readonly fromServer: TypedMessage;
-  /** The requests of all flows. Code that 0.4.0 has generated lacks this type and the next. */
-  readonly request?: TypedMessage;
+  /** The requests of all flows. */
+  readonly request: TypedMessage;
   /** The answers that end a flow, without their ids. */
-  readonly lastAnswer?: TypedMessage;
+  readonly lastAnswer: TypedMessage;
   readonly version: number;
 }
 

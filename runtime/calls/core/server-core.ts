@@ -1,5 +1,4 @@
 import { Fifo } from "../../protocol/collections/fifo.ts";
-import { isRequestError } from "../../protocol/shared/errors.ts";
 import { Chain, type Place } from "./chain.ts";
 import {
   type Calls,
@@ -219,9 +218,7 @@ export class ServerCore {
         }
         this.#outgoing.push({ frame, flow });
       } catch (error) {
-        // A program without `refuse` expects what 0.4.0 has reported, whose transport ended the connection at such a frame.
-        const isLost = this.#settings.endsAtFailure && isRequestError(error) && error.code === "ERR_PAYLOAD_TOO_LARGE";
-        this.#failCall(request, error, isLost ? "ERR_PEER_LOST" : "ERR_PEER_HANDLER");
+        this.#failCall(request, error, "ERR_PEER_HANDLER");
       }
     }
     this.#finish(request, now);

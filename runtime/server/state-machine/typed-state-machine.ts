@@ -103,7 +103,7 @@ export interface TypedCommandContext<Codec extends StateMachineCodec>
 export interface TypedWork<Codec extends StateMachineCodec> extends Omit<Work, "add"> {
   /** Like `Work.add`. Throws every error of the encoder. */
   add(capability: string, requestOf: (workId: WorkId) => Encoded<Codec["serverRequest"]>): WorkId | undefined;
-  /** @deprecated Use `jobsOf(context).add`, which this call equals. */
+  /** What `jobsOf(context).add` calls, and takes its types from. */
   add(capability: string, jobOf: (workId: WorkId) => Encoded<Codec["work"]>, options: WorkOptions): WorkId | undefined;
 }
 
@@ -133,14 +133,6 @@ export function typed<const Codec extends StateMachineCodec, Snapshot = Snapshot
   machine: TypedStateMachine<Codec> & { snapshot(context?: SnapshotContext): Snapshot },
 ): StateMachine {
   return withCodecs(codec, machine);
-}
-
-/** @deprecated Use `typed`, which takes the same function. */
-export function typedByVersion<const Codec extends StateMachineCodec>(
-  codecOf: (version: number) => Codec,
-  machine: TypedStateMachine<Codec>,
-): StateMachine {
-  return withCodecs(codecOf, machine);
 }
 
 type Codecs = StateMachineCodec | ((version: number) => StateMachineCodec);
