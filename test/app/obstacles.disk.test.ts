@@ -31,7 +31,6 @@ interface Obstacle {
   /** Changes the schema for the second release, as pairs of a text and its replacement. */
   readonly edits?: readonly string[];
   readonly options?: StageOptions;
-  readonly edition?: 1;
   /** Afterwards the command `Order` meets the obstacle. */
   raise?(shop: Shop, callers: readonly Call[]): unknown;
   lift?(shop: Shop): unknown;
@@ -142,19 +141,6 @@ test("a job outlasts a locked table in one attempt, and its commands keep their 
   expect([attempts, shop.commands.slice(-3)]).toEqual([[1], ["Order", "Pay", "Order"]]);
 });
 
-test("in edition 1, a route waits for a locked table, in the session that it shares with all jobs", async () => {
-  useLimits({ httpCallTimeoutMs: FOR_EVER_MS, httpRouteTimeoutMs: FOR_EVER_MS });
-  const shop = await openShop({ ...LOCKED_TABLE, edition: 1 });
-  const jobs = [await shop.caller("job", "ann"), await shop.caller("job", "bob")];
-  await LOCKED_TABLE.raise?.(shop, []);
-  const ofRoute = (await shop.caller("route", "ann"))("Order");
-  await until(() => shop.commands.includes("Order"));
-  const orders = [ofRoute, ...jobs.map((call) => call("Order"))];
-  await LOCKED_TABLE.lift?.(shop);
-  expect(await Promise.all(orders)).toEqual(["ok", "ok", "ok"]);
-  expect(shop.orderingSessions.size).toBe(1);
-});
-
 test.each([
   { obstacle: LOCKED_TABLE, call: "Ordered", cause: { code: "ERR_MIGRATING" } },
   { obstacle: FULL_STORE, call: "Order", cause: { code: "ERR_OVERLOADED", limit: "storage" } },
@@ -189,8 +175,8 @@ type Call = (name: string) => Promise<unknown>;
 type Shop = Awaited<ReturnType<typeof openShop>>;
 
 /** Stores orders with the first release, and starts the second. */
-async function openShop({ edits, options, edition }: Obstacle) {
-  const project = await Project.released(`${SCHEMA}edition: ${edition ?? 2}\n`);
+async function openShop({ edits, options }: Obstacle) {
+  const project = await Project.released(SCHEMA);
   const first = await project.build();
   if (edits !== undefined) await project.edit(...edits).release();
   const second = edits === undefined ? first : await project.build();

@@ -1,5 +1,4 @@
 service: post ## Sends letters by jobs.
-edition: 2
 caller: { role: Role }
 
 types:

@@ -18,7 +18,6 @@ beforeEach(() => {
 });
 
 const schema = `service: fees
-edition: 2
 tables:
   fees: { fields: { id: id, cents: int } }
 commands:

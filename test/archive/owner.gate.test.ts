@@ -81,6 +81,7 @@ describe.each([
   ["with an owner", {}],
   ["without an owner", UNNAMED],
 ])("%s", (_, named) => {
+  /** Each start and each stop begins a chain, so the history "a,b" ends with chain 4. */
   async function putBack() {
     await serveOnce("data", "a", named);
     copy("data", "old");
@@ -91,7 +92,7 @@ describe.each([
 
   test("an older copy does not serve, and the printed restore continues the archive's history", async () => {
     const { message } = await putBack();
-    expect(message).toMatch(/This store ends with entry \d+ of .*the archive ends with entry \d+ of .*chain 000002/);
+    expect(message).toMatch(/This store ends with entry \d+ of .*the archive ends with entry \d+ of .*chain 000004/);
     const args = /hawser restore (.*--take-over)/.exec(message)?.[1]?.replace("NEW_DIR", at("new")).split(" ") ?? [];
     expect(await restore(...args)).toMatchObject({ code: 0 });
     expect(await serveOnce("new", "c", named)).toBe("a,b,c");
@@ -104,7 +105,7 @@ describe.each([
     for (const data of ["data", "also-old"]) await refused(data, "ERR_STORE_OUTDATED", takingOver);
     expect(await serveOnce("old", "d", takingOver)).toBe("a,c,d");
     expect(await restored()).toBe("a,c,d");
-    expect(await restored("--chain", "2")).toBe("a,b");
+    expect(await restored("--chain", "4")).toBe("a,b");
   });
 
   test("a volume that was not mounted once is outdated when it returns", async () => {
@@ -176,7 +177,7 @@ describe.each([
     expect(message).toContain("--chain CHAIN --take-over");
     const error = await launch({ data: at("empty"), ...named }).catch((thrown) => thrown);
     expect(problemOf(error)).toMatch(/no single answer.*\(ERR_INVALID_ARGUMENT\)$/);
-    expect(await restored("--chain", "2")).toBe("a,b");
+    expect(await restored("--chain", "4")).toBe("a,b");
     expect(await serveOnce("old", "y", takingOver)).toBe("a,x,y");
     expect(await restored()).toBe("a,x,y");
   });
@@ -396,7 +397,7 @@ test("the parts of a snapshot that never got complete leave the archive", async 
   for (const command of "ab") await serveOnce("data", command);
   rmSync(files().find((path) => /000002-.*\/snapshot-/.test(path)) ?? "");
   await serveOnce("data", "c");
-  expect(files().flatMap((path) => /archive\/0*(\d+)-.*\/part-/.exec(path)?.[1] ?? [])).toEqual(["1", "3"]);
+  expect(files().flatMap((path) => /archive\/0*(\d+)-.*\/part-/.exec(path)?.[1] ?? [])).toEqual(["1", "4", "6"]);
   expect(await restore(at("archive"), "--verify")).toMatchObject({ code: 0 });
 });
 

@@ -29,11 +29,13 @@ export function freshStage(): void {
   cleanup(() => vi.unstubAllEnvs());
 }
 
+/** A stop uploads no snapshot unless `more` says so, as after a kill, so that a restore must replay the entries. */
 export async function start(data: string, more: Partial<ServerOptions> = {}): Promise<Running> {
   const reports: ServerReport[] = [];
   const options = {
     stateMachine: desk({ version: 1 }),
     engine: lmdbEngine({ directory: at(data) }),
+    snapshotAtStop: false,
     continuousBackup: { to: at("archive"), allowSameDisk: true, verifyBytesPerSecond: 0 },
   };
   const served = await serve({}, { ...options, onReport: (report) => reports.push(report), ...more });

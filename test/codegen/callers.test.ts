@@ -32,7 +32,6 @@ doc: Has members.
 versions:
   1: { status: draft, packing: byte, doc: "The first release." }
 frame: { version: u8, tag: u8 }
-systemTables: { since: 1 }
 ${KEYS}${CLAIMS}messages:
   command:
     Join: { tag: 1, doc: "Become a member." }

@@ -67,7 +67,7 @@ test("a client and its watch go on while handlers and rows change, and errors le
   await expect.poll(() => seen.at(-1)).toBe(108);
   expect(client.sessionId).toBe(sessionId);
   const work = { Fetch: () => ({ type: "Fetched" }) };
-  const worker = connect({ members: { "node-1": project.settings.ADDRESS }, codec, work });
+  const worker = connect({ members: { "node-1": project.settings.ADDRESS }, codec, jobs: work });
   await expect(worker).rejects.toThrow("Fetch is not the same in the server's version 1 of the schema");
   expect(await add(project, "apples", 5, { "Idempotency-Key": "first" })).toEqual({ type: "Done", count: 5 });
   expect(await read(project, "apples")).toBe(105);
@@ -148,9 +148,8 @@ test("data that does not fit is named and kept, until the user accepts its loss"
   expect(await read(project, "plums")).toBe(0);
 });
 
-test("with strict, the server shows the line of an endless loop, and comes back by itself", async () => {
+test("the server shows the line of an endless loop, and comes back by itself", async () => {
   const project = await DevProject.create(LONG_FORM);
-  project.edit("schema.yaml", "\ntypes:", "\nstrict: { since: 1 }\ntypes:");
   project.edit(HANDLERS, ADD, `${ADD} if (item === "endless") for (;;);`);
   const line =
     project

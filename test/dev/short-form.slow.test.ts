@@ -130,19 +130,6 @@ test("a worker runs beside the server, and starts again only for its own changes
   await dev.closed;
 });
 
-test("an edition can be added after a release, and taken back until the next one", async () => {
-  const { project, dev, row, rows } = await started();
-  project.edit("schema.yaml", "edition: 2", "strict: false");
-  await dev.prints(READY);
-  expect((await runHawser(["release", project.path("schema.yaml")])).exitCode).toBe(0);
-  await dev.prints(READY);
-  project.edit("schema.yaml", "strict: false", "edition: 2");
-  expect(await dev.prints(READY)).toContain("the store is upgraded to release 2");
-  project.edit("schema.yaml", "edition: 2", "strict: false");
-  await dev.prints(READY);
-  expect(await rows()).toMatchObject(row);
-});
-
 test("a conversion is saved after the removal of its source and before its function, and is taken back", async () => {
   const { project, dev, row, rows } = await started();
   expect((await runHawser(["release", project.path("schema.yaml")])).exitCode).toBe(0);

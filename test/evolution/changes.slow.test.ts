@@ -52,7 +52,7 @@ describe("changes", () => {
     const findings = (baseline: Baseline) =>
       compareSchemas(baseline, { document: to.document, source: sourceOf(after) }).filter(isGrave);
     expect(findings(lockBaseline(lock))).toEqual(findings(schemaBaseline(from.document)));
-    const sorted = parseLock(canonicalJson(lock), "shop", to.document);
+    const sorted = parseLock(canonicalJson(JSON.parse(lockText(lock))), "shop", to.document);
     expect(findings(lockBaseline(sorted)), "with sorted keys").toEqual(findings(lockBaseline(lock)));
   });
 

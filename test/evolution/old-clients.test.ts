@@ -17,7 +17,6 @@ versions:
   1: { status: frozen, packing: byte, doc: First. }
   ${second("2: { status: draft, packing: byte, doc: Second. }")}
 frame: { version: u8, tag: u8 }
-systemTables: { since: 1 }
 types:
   N: { type: u8, example: 1, doc: A number. }
   Status:

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, test } from "vitest";
-import { billingSchema as withoutSystemTables } from "../support/billing-schema.ts";
+import { billingSchema } from "../support/billing-schema.ts";
 import { type Outcome, runHawser } from "../support/run-hawser.ts";
 
 /** The releases of a service, as its author checks and freezes them. */
@@ -10,7 +10,6 @@ const folder = mkdtempSync(join(tmpdir(), "hawser-releases-"));
 const [file, lockFile] = [join(folder, "billing.yaml"), join(folder, "billing.lock.json")];
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const billingSchema = withoutSystemTables.replace("\ntypes:", "\nsystemTables: { since: 1 }\ntypes:");
 const second = billingSchema.replace("frame:", "  2: { status: draft, packing: byte, doc: Second. }\nframe:");
 const silent = { exitCode: 0, printed: "" };
 

@@ -46,7 +46,7 @@ const inQueryResult = (text: string, message: string) => text.replace("  work:",
 
 function run(text: string, ...command: readonly string[]): Promise<Outcome> {
   // Without this key `check` warns of every service.
-  writeFileSync(file, `${text}systemTables: { since: 1 }\n`);
+  writeFileSync(file, text);
   return runHawser([...command, file]);
 }
 

@@ -68,7 +68,7 @@ test.for([5, undefined] as const)(
     const answers = browser.watch(query)[Symbol.asyncIterator]();
     expect((await answers.next()).value).toMatchObject({ balance: 7 });
     const Letter = vi.fn(() => ({ type: "Sent", postage: 1 }) as const);
-    const worker = connect({ ...options, work: { Letter } });
+    const worker = connect({ ...options, jobs: { Letter } });
     cleanup(async () => (await worker).close());
     const events = await watch(`${httpAddress}/watch/GetMine`, as("ann"));
     expect(await events.next()).toMatchObject({ balance: 7 });

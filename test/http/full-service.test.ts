@@ -72,7 +72,7 @@ test("jobs without a worker are a warning, and a full queue is a problem, until 
   await using _worker = await connect({
     members,
     codec: clientCodec(2),
-    work: { Letter: () => ({ type: "Sent", postage: 1 }) },
+    jobs: { Letter: () => ({ type: "Sent", postage: 1 }) },
   });
   await expect.poll(() => server.serviceStatus().work).toEqual([]);
   await expectProblems();

@@ -33,7 +33,6 @@ flows:
   job: { ask: Job, answer: [Ended] }
 `;
 const plain = await inlineService(SCHEMA);
-const withSystemTables = await inlineService(`${SCHEMA}systemTables: { since: 1 }\n`);
 const withRules = await inlineService(
   SCHEMA.replace("types:\n", "caller: Claims\ntypes:\n  Claims: { doc: Any claims., struct: { size: Size } }\n"),
 );
@@ -111,12 +110,9 @@ test.each(["error", "subclass"])("an %s that is thrown on purpose refuses with i
   expect((await post(`${url}/queries/Ask`, { fault })).body).toMatchObject(refusal);
 });
 
-describe.each([
-  ["without system tables", plain],
-  ["with system tables", withSystemTables],
-])("a report %s", (_, service) => {
+describe("a report", () => {
   const report = async (fault: string) => {
-    const { url } = await start(service);
+    const { url } = await start();
     await post(`${url}/commands/Order`);
     const piece = await post(`${url}/work/Job`);
     return post(`${url}/work/Job/${piece.headers.get("work-id")}/1/done`, { fault });

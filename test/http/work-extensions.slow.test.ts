@@ -16,8 +16,7 @@ import { until } from "../support/until.ts";
 import { post } from "./stage.ts";
 import { type AnyMessage, release } from "./work-releases.ts";
 
-/** Version 2 of this shop has system tables, and version 1 has none. */
-const { api, clientCodec } = await release(2, "systemTables: { since: 2 }");
+const { api, clientCodec } = await release(2);
 const HOUR_MS = 3_600_000;
 
 function shop(ends: string[] = []) {
@@ -132,12 +131,11 @@ describe("hawser's client", () => {
     await expect.poll(() => ends).toEqual(["done"]);
   });
 
-  test("is refused without system tables and for a wrong argument, and its attempt goes on", async () => {
-    const { server, add, ends } = await startShop(1);
+  test("is refused for a wrong argument, and its attempt goes on", async () => {
+    const { server, add, ends } = await startShop(2);
     const next = await startWorker(server.address);
     await add(HOUR_MS);
     const { attempt, finish } = await next();
-    await expect(extendAttempt(attempt, 1_000)).rejects.toMatchObject({ code: "ERR_UNSUPPORTED" });
     const wrong = { code: "ERR_INVALID_ARGUMENT" };
     for (const ms of [0, Number.NaN, 24 * HOUR_MS + 1, "1"]) {
       await expect(extendAttempt(attempt, ms as number)).rejects.toMatchObject(wrong);
@@ -173,11 +171,10 @@ describe("a worker over HTTP", () => {
     expect(await extend(url, "1/1/extend?timeoutMs=1")).toMatchObject({ status: 409, code: "ERR_ATTEMPT_OVER" });
   });
 
-  test("is refused without system tables and for a wrong time, and its attempt goes on", async () => {
-    const { url, add } = await startShop(1);
+  test("is refused for a wrong time, and its attempt goes on", async () => {
+    const { url, add } = await startShop(2);
     await add(HOUR_MS);
     await post(`${url}/work/Charge`, {});
-    expect(await extend(url, "1/1/extend?timeoutMs=1")).toMatchObject({ status: 501, code: "ERR_UNSUPPORTED" });
     for (const query of ["", "?timeoutMs=0", "?timeoutMs=1.5", `?timeoutMs=${24 * HOUR_MS + 1}`]) {
       expect(await extend(url, `1/1/extend${query}`)).toMatchObject({ status: 400, field: "timeoutMs" });
     }

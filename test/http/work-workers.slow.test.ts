@@ -67,7 +67,7 @@ function withClient(namesVersions: boolean): StartWorker {
       seen.push(`${job["name"]} ${attempt}`);
       return answerOf(code, job);
     };
-    const worker = await connect({ members: { a: server.address }, codec, work: { [kind]: handler } });
+    const worker = await connect({ members: { a: server.address }, codec, jobs: { [kind]: handler } });
     onTestFinished(() => worker.close());
     return { seen };
   };
@@ -225,7 +225,7 @@ describe("a worker that is newer than the server's code", () => {
       runs.push(name);
       return (await answer()) as AnyMessage;
     };
-    const worker = await connect({ members: { a: address }, codec, work: { Charge: handler, Letter: handler } });
+    const worker = await connect({ members: { a: address }, codec, jobs: { Charge: handler, Letter: handler } });
     onTestFinished(() => worker.close());
     return runs;
   }
@@ -351,7 +351,7 @@ test.each(["Charge.amuont is no field, expected amount", "ERR_WIRE_UNSUPPORTED_V
       return { type: "Charged" };
     };
     const members = { a: server.address };
-    const worker = await connect({ members, codec: second.clientCodec(2), work: { Charge: handler } });
+    const worker = await connect({ members, codec: second.clientCodec(2), jobs: { Charge: handler } });
     onTestFinished(() => worker.close());
     await add("a");
     await until(() => ends.length === 1);
@@ -398,7 +398,7 @@ describe.each(DECODER_TEXTS)("a job that fails with %j", (problem) => {
     };
     const own = second.clientCodec(2);
     const codec = { ...own, work: { decode: own.work.decode } };
-    const worker = await connect({ members: { a: server.address }, codec, work: { Charge } });
+    const worker = await connect({ members: { a: server.address }, codec, jobs: { Charge } });
     onTestFinished(() => worker.close());
     await add("bad", { currency });
     await until(() => ends.length + unreadable().length > 0);
@@ -464,7 +464,7 @@ test("the key of a job differs between stores, and is the same over both transpo
   await Promise.all([one.add("a"), other.add("a")]);
   const keys: unknown[] = [];
   const Charge = (_: unknown, { workKey }: WorkAttempt) => new Promise<never>(() => keys.push(workKey));
-  const worker = await connect({ members: { a: one.server.address }, work: { Charge } });
+  const worker = await connect({ members: { a: one.server.address }, jobs: { Charge } });
   await until(() => keys.length === 1);
   expect(keys[0]).toMatch(/^[\da-f-]{36}-1$/);
   expect(await keyOverHttp(other)).not.toBe(keys[0]);
@@ -488,7 +488,7 @@ test("results that were ready during an outage count, and a job that was never s
     return { type: "Charged" };
   };
   const codec = first.clientCodec(1);
-  const worker = await connect({ members: { a: address }, codec, work: { Charge }, workConcurrency: 2 });
+  const worker = await connect({ members: { a: address }, codec, jobs: { Charge }, jobConcurrency: 2 });
   onTestFinished(() => worker.close());
   const poll = post(`${before.url}/work/Letter`);
   await Promise.all([before.add("letter", { kind: "Letter", timeoutMs }), before.add("a", { timeoutMs })]);

@@ -47,7 +47,7 @@ test("copies that run at once agree on the keys of stored jobs, and give new job
     return SENT;
   };
   const members = { a: (await start()).server.address };
-  const old = await connect({ members, codec: built.clientCodec(1), protocolVersionMax: 3, work: { Mail } });
+  const old = await connect({ members, codec: built.clientCodec(1), protocolVersionMax: 3, jobs: { Mail } });
   onTestFinished(() => old.close());
   await expect.poll(() => oldKeys.length).toBe(3);
   keysByCopy.push(oldKeys);

@@ -63,7 +63,7 @@ describe("a store", () => {
     const seen: unknown[] = [];
     const work = { Mail: ({ to }: { readonly to?: unknown }) => seen.push(to) && SENT } as never;
     const members = { a: office.server.address };
-    const old = await connect({ members, codec: built.clientCodec(1), protocolVersionMax: 3, work });
+    const old = await connect({ members, codec: built.clientCodec(1), protocolVersionMax: 3, jobs: work });
     onTestFinished(() => old.close());
     await office.run(({ work }) => [work.add(mail("own"), { key: "k" }), work.add(mail("usual"))]);
     await expect.poll(office.jobs).toEqual(["1 waiting"]);

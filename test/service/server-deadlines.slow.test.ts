@@ -137,7 +137,7 @@ test("a worker gets more bytes of work at once than can wait on a connection", a
     await until(() => begun >= count);
     return new Uint8Array();
   };
-  const worker = await connect({ members: { a: server.address }, work: { job }, workConcurrency: count });
+  const worker = await connect({ members: { a: server.address }, jobs: { job }, jobConcurrency: count });
   onTestFinished(() => worker.close());
   await until(() => begun >= count && server.serviceStatus().work.length === 0);
   expect(server.serviceStatus().workFailed).toBe(0);

@@ -12,7 +12,6 @@ versions:
 frame: { version: u8, tag: u8 }
 
 # The service keeps failed timers and jobs, and an operator can see and mend its rows.
-systemTables: { since: 1 }
 
 # Each caller has these claims, and src/warehouse.ts has a rule for each call.
 caller: Claims

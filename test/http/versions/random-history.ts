@@ -65,7 +65,6 @@ export class History {
         VERSIONS.slice(0, release).map((one) => [one, { status: "frozen", packing: "byte", doc }]),
       ),
       frame: { version: "u8", tag: "u8" },
-      systemTables: { since: 1 },
       types: {
         Rank: { doc, enum: "u8", values: { Low: { tag: 1, doc }, High: { tag: 2, doc }, ...top } },
         Item: { doc, struct: { id, ...Object.fromEntries(fields) } },
