@@ -59,7 +59,6 @@ export interface GatewayRoute {
   /** @internal As far as this member has applied the log. */
   history(): History;
   /** @internal As far as this member has applied the log. */
-  /** @internal As far as this member has applied the log. */
   readonly isAttemptOver: IsAttemptOver;
   /** @internal Resolves when this member has applied all that was answered before. `undefined` if its engine cannot tell. */
   barrier(): Promise<unknown> | undefined;
