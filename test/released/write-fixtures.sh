@@ -2,7 +2,7 @@
 # Writes the fixtures of a released commit anew, by the code of that commit: README.md says what they are.
 set -euo pipefail
 
-commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1|4cc4c648|04a4acd8|90adba7d|COMMIT-OF-0.5.0}
+commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1|4cc4c648|04a4acd8|90adba7d|6e2013c5 [tails]}
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 keys=$here/fixtures/keys
@@ -11,9 +11,11 @@ case $commit in
   4cc4c648) release=0.2.0 ;;
   04a4acd8) release=0.3.0 ;;
   90adba7d) release=0.4.0 ;;
-  *) release=0.5.0 ;;
+  6e2013c5) release=0.5.0 ;;
+  *) echo "$commit is no released commit" >&2 && exit 2 ;;
 esac
 fixtures=$here/fixtures/$release
+if [ "${2:-}" = tails ]; then fixtures=$fixtures/tails; fi
 
 run() {
   node --conditions=hawser-source --import tsx "$@"
@@ -32,6 +34,16 @@ pack_archives() {
     rm -r "$archive"
   done
 }
+pack_states() {
+  for state in "$fixtures"/*/state; do
+    # Each start deletes these two, and they are large.
+    pack "$state.tar" -C "$(dirname "$state")" --exclude 'work-*' --exclude space-for-start state
+    rm -r "$state"
+  done
+}
+generate() {
+  run cli/main.ts generate "$1" --out "$(dirname "$1")/generated" --import-extension .ts >/dev/null
+}
 
 old=$(mktemp -d)
 trap 'rm -rf "$old"' EXIT
@@ -46,7 +58,35 @@ write_store() {
   run test/released/programs/write-store.child.ts "$@"
 }
 
-rm -rf "$fixtures"
+write_tail() {
+  run test/released/programs/tails/write-tail.child.ts "$1" "$2" "$fixtures/$1-$2" || [ $? -eq 137 ]
+}
+
+if [ "${2:-}" = tails ]; then
+  rm -rf "$fixtures"
+  run cli/project/generate.ts >/dev/null
+  programs=test/released/programs
+  for schema in $programs/tails/*/schema.yaml; do generate "$schema"; done
+  for kind in killed archive; do write_tail library-pending $kind; done
+  for kind in etcd disk-killed; do write_tail library-upgraded $kind; done
+  for kind in killed etcd; do write_tail library-stalled $kind; done
+  write_tail club-pending etcd
+  write_tail gauge-nan killed
+  write_tail kiosk-draft killed
+  for kind in killed etcd; do write_tail porter $kind; done
+  # The tests open these stores without the key, as if its owner had deleted it.
+  echo "edition: 2" >>$programs/tails/gauge/schema.yaml
+  generate $programs/tails/gauge/schema.yaml
+  for kind in killed etcd; do write_tail gauge-edition-2 $kind; done
+  pack_archives
+  pack_states
+  compress
+  exit
+fi
+
+# The tails are written by a run of their own.
+mkdir -p "$fixtures"
+find "$fixtures" -mindepth 1 -maxdepth 1 ! -name tails -exec rm -r {} +
 if [ "$commit" = fcb8afe ]; then
   # The keys are those of the first release, and the stores of all releases name them.
   if [ ! -d "$keys" ]; then
@@ -87,11 +127,7 @@ elif [ "$release" = 0.4.0 ] || [ "$release" = 0.5.0 ]; then
     run $program/write-$service.child.ts $kind "$fixtures/$service-$kind" || [ $? -eq 137 ]
   done
   pack_archives
-  for state in "$fixtures"/*/state; do
-    # Each start deletes these two, and they are large.
-    pack "$state.tar" -C "$(dirname "$state")" --exclude 'work-*' --exclude space-for-start state
-    rm -r "$state"
-  done
+  pack_states
 else
   run cli/project/generate.ts >/dev/null
   stock=test/released/programs/stock

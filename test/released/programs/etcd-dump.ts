@@ -5,13 +5,14 @@ export interface StoredKey {
   readonly value: string;
 }
 
-/** All keys of the service with the default prefix. */
+/** All keys of the service with the default prefix, except those that etcd deletes when a killed member's lease expires. */
 export async function dumpEtcd(endpoint: string): Promise<readonly StoredKey[]> {
   const { kvs } = await ask<{ readonly kvs: readonly KeyValue[] }>(endpoint, "kv/range", {
     key: btoa("hawser/"),
     range_end: btoa("hawser0"),
   });
   return kvs
+    .filter(({ lease }) => lease === undefined)
     .map(({ key, value = "", mod_revision }) => ({ revision: Number(mod_revision), key, value }))
     .sort((one, other) => one.revision - other.revision);
 }
@@ -40,6 +41,7 @@ interface KeyValue {
   readonly key: string;
   readonly value?: string;
   readonly mod_revision: string;
+  readonly lease?: string;
 }
 
 async function ask<Answer>(endpoint: string, path: string, question: object): Promise<Answer> {
