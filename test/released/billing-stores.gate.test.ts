@@ -101,7 +101,10 @@ describe("the history of billing", () => {
     const released = withoutDocs(textsIn(join(import.meta.dirname, "programs/billing")));
     expect(recovered.slice(0, 2)).toEqual(released.slice(0, 2));
     const records = { 2: { changes: [{ kind: "migration", name: "addFee", table: 11301 }] } };
-    expect(JSON.parse(recovered[2] ?? "")).toEqual({ ...JSON.parse(released[2] ?? ""), lock: 4, records });
+    // A lock of 0.3.0 also has `systemTablesSince`, which is part of its digest `source`.
+    const lockIn = (text = "") =>
+      JSON.parse(text, (key, value) => (key === "systemTablesSince" || key === "source" ? undefined : value));
+    expect(lockIn(recovered[2])).toEqual({ ...lockIn(released[2]), lock: 4, records });
   });
 });
 

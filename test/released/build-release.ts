@@ -7,11 +7,10 @@ import { buildOnce } from "../support/build-once.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { root } from "../support/run-program.ts";
 
-/** Returns a cached folder with the commit's `sources`, including what its `generator` writes, and its compiled `dist`. */
+/** Returns a cached folder with the commit's `sources`, including what its `generator` writes. */
 export function buildRelease(commit: string, generator: string | undefined): Promise<string> {
-  const kind = generator === undefined ? "plain" : "generated";
-  return buildOnce(`released/${commit}-${kind}-${digestOfTools()}`, (result) => {
-    // The cache is below node_modules, where Node and the compiler treat TypeScript differently.
+  return buildOnce(`released/${commit}-${digestOfTools()}`, (result) => {
+    // The cache is below node_modules, where Node treats TypeScript differently.
     const folder = mkdtempSync(join(tmpdir(), "hawser-released-build-"));
     try {
       symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
@@ -20,18 +19,11 @@ export function buildRelease(commit: string, generator: string | undefined): Pro
       const archive = execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: 2 ** 30 });
       execFileSync("tar", ["-x", "-C", sources], { input: archive });
       if (generator !== undefined) execFileSync(process.execPath, [...sourceFlags, generator], { cwd: sources });
-      compilePackage(sources, join(result, "dist"));
       cpSync(sources, join(result, "sources"), { recursive: true, verbatimSymlinks: true });
     } finally {
       rmSync(folder, { recursive: true });
     }
   });
-}
-
-export function compilePackage(sources: string, dist: string): void {
-  const tsc = join(root, "node_modules/typescript/bin/tsc");
-  const args = ["-p", join(sources, "tsconfig.build.json"), "--outDir", dist, "--noCheck"];
-  execFileSync(process.execPath, [tsc, ...args, "--declarationMap", "false", "--sourceMap", "false"]);
 }
 
 /** A commit never changes, but these steps and the dependencies that they use may. */

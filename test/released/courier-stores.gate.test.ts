@@ -88,7 +88,7 @@ async function expectToGoOn({ connect, order, look }: Depot, content: CourierCon
   // Handlers that have met the migration's closed tables would otherwise wait for some seconds.
   await retryTimers();
   await order("jobs/retry", ...content.jobs.flatMap(({ workId, state }) => (state === "failed" ? [workId] : [])));
-  await using worker = await connect({ work: { Carry: () => ({ type: "Receipt", signature: "new" }) } });
+  await using worker = await connect({ jobs: { Carry: () => ({ type: "Receipt", signature: "new" }) } });
   await worker.submit({ type: "Note", text: "mended" });
   const bells = content.timers.filter(({ kind, dueAtUnixMs }) => kind === "bell" && dueAtUnixMs !== undefined);
   const owed = [

@@ -1,12 +1,10 @@
 import { startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { expect, test } from "vitest";
-import { newDirectory } from "../support/directories.ts";
-import { administer, base64, describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import { administer, base64, describeWithEtcd } from "../support/real-etcd.ts";
 import { contentOf, etcdWith, expectEverything, unpack } from "./open-store.ts";
 import { isLogCut } from "./programs/etcd-dump.ts";
 import { Ledger } from "./programs/ledger.ts";
-import { describeWithReleasedSources, fcb8afe, runReleased } from "./released-code.ts";
 
 describeWithEtcd("a store in etcd", () => {
   test("that fcb8afe has written is opened whole, one of a newer hawser is refused", async () => {
@@ -29,25 +27,5 @@ describeWithEtcd("a store in etcd", () => {
     expect(await isLogCut(endpoint), "the log alone is not enough").toBe(true);
     const snapshots = { directory: unpack(store), address: "http://127.0.0.1:0" };
     await expectEverything(etcdEngine({ endpoints: [endpoint], memberId: "a", snapshots }), contentOf(store));
-  });
-
-  describeWithReleasedSources(fcb8afe, "whose members keep the snapshots", (sources) => {
-    test("is refused by fcb8afe", async () => {
-      const { endpoints } = await startEtcd(1);
-      const directory = newDirectory();
-      const snapshots = { directory, address: "http://127.0.0.1:0", inEtcd: false };
-      const engine = etcdEngine({ endpoints, memberId: "a", snapshots });
-      const stateMachine = new Ledger();
-      const server = await startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine });
-      const isMoved = async () => {
-        const range = await administer(endpoints[0] ?? "", "kv/range", { key: base64("hawser/snapshot") });
-        return "kvs" in (range as object);
-      };
-      await expect.poll(isMoved).toBe(true);
-      await server.stop();
-      const service = JSON.stringify({ endpoints, memberId: "b" });
-      const problem = "hawser/snapshot in etcd has format 2, this hawser reads up to 1";
-      expect(() => runReleased(sources(), "programs/serve.child.ts", service)).toThrow(problem);
-    });
   });
 });

@@ -1,11 +1,11 @@
-/** What a release has exported from its own store imports today without further options, although its values look foreign. */
+/** What a release has exported from its own store imports today, once the options say how to read values that look foreign. */
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { service } from "hawser/service";
 import { expect, test } from "vitest";
 import { buildService } from "../support/build-service.ts";
 import { serveThings } from "../support/served-things.ts";
-import { commit4cc4c648, commit04a4acd8, describeWithReleasedSources, runReleased } from "./released-code.ts";
+import { describeWithReleasedSources, release020, release030, runReleased } from "./released-code.ts";
 
 const long = `protocol: things
 doc: A.
@@ -60,29 +60,28 @@ async function serveToday(schema: string) {
   return serveThings(service(definition, { commands: { Run: () => ({ type: "RunResult" }) } } as never));
 }
 
-const longCase = { name: "the long form", schema: long, strict: "strict: { since: 1 }", rows: things };
+const longCase = { name: "the long form", schema: long, rows: things };
 const shortCase = {
   name: "the short form",
   schema: short("name: string, at: time, times: list<time>"),
-  strict: "strict: true",
   rows: things,
   exports: ["", ...RAW, "--csv --raw --with-version", "--csv"],
 };
 const oneColumn = { name: "one column", schema: short("name: string"), rows: things.map(({ name }) => ({ name })) };
 const releases = [
-  { release: commit4cc4c648, cases: [{ ...longCase, exports: [""] }] },
+  { release: release020, cases: [{ ...longCase, exports: [""] }] },
   {
-    release: commit04a4acd8,
+    release: release030,
     cases: [{ ...longCase, exports: ["", ...RAW, "--csv"] }, shortCase, { ...shortCase, ...oneColumn, exports: RAW }],
   },
 ];
 
 for (const { release, cases } of releases)
-  describeWithReleasedSources(release, `the exports of ${release.fixtures}`, (sources) => {
-    test.each(cases)("of $name import as they are", async ({ schema, strict, rows, exports }) => {
+  describeWithReleasedSources(release, `the exports of ${release.name}`, (sources) => {
+    test.each(cases)("of $name import without a change", async ({ schema, rows, exports }) => {
       const folder = mkdtempSync(join(sources(), "things-"));
       const at = (name: string) => join(folder, name);
-      const oldHawser = (...args: string[]) => runReleased(sources(), release.command, ...args);
+      const oldHawser = (...args: string[]) => runReleased(sources(), "cli/main.ts", ...args);
       writeFileSync(at("schema.yaml"), schema);
       writeFileSync(at("main.ts"), program(rows, at("data")));
       oldHawser("generate", at("schema.yaml"), "--out", at("generated"), "--import-extension", ".ts");
@@ -91,15 +90,13 @@ for (const { release, cases } of releases)
         const args = options.split(" ").filter(Boolean);
         const file = oldHawser("rows", at("data"), "things", ...args);
         const format = args.slice(0, 1);
-        for (const given of args.includes("--raw") ? [format, [...format, "--raw"]] : [format]) {
-          const { put, stored } = await serveToday(schema);
-          const warned = { exitCode: 0, stderr: expect.stringMatching(/warning: .*--(time-unit|dialect)/) };
-          expect(await put(file, ...given), `${options}\n${file}`).toMatchObject(warned);
-          expect(await stored()).toEqual(rows);
-        }
-        // Only the CSV for spreadsheets is marked as an export.
-        const { exitCode } = await (await serveToday(schema + strict)).put(file, ...format);
-        expect(exitCode, options).toBe(options === "--csv" ? 0 : 1);
+        const { put, stored } = await serveToday(schema);
+        // Only the CSV for spreadsheets is marked as an export. Any program could have written the others.
+        const isMarked = options === "--csv";
+        if (!isMarked) expect(await put(file, ...format), options).toMatchObject({ exitCode: 1 });
+        const stated = isMarked ? [] : ["--time-unit", "ms", ...args.filter((arg) => arg === "--raw")];
+        expect(await put(file, ...format, ...stated), `${options}\n${file}`).toMatchObject({ exitCode: 0 });
+        expect(await stored()).toEqual(rows);
       }
     });
   });

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { openEtcdSource } from "../../runtime/engine/inspection/etcd-source.ts";
 import { freePort } from "../support/child-server.ts";
 import { sourceFlags } from "../support/node-flags.ts";
@@ -9,13 +9,15 @@ import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { root } from "../support/run-program.ts";
 import { type Addresses, ServiceProcess } from "../support/running-service.ts";
 import { connect } from "./programs/wallet/generated/client.ts";
-import { runReleased } from "./released-code.ts";
+import { generateReleased, runReleased } from "./released-code.ts";
 
 type Name = "old" | "new";
 type Storage = "memory" | "disk";
 
-/** Defines the test that a member of 0.4.0 and one of today run a strict service with an app, and share its archive. */
+/** Defines the test that a member of 0.5.0 and one of today run a service with an app, and share its archive. */
 export function mixedClusterTests(sources: () => string, storage: Storage): void {
+  beforeAll(() => generateReleased(sources(), "wallet/schema.yaml"));
+
   describeWithEtcd(`its member and today's, with the state in ${storage}`, () => {
     test("each leads, changes the release, and gives its snapshot and its archive to the other", async () => {
       const folderOf = (name: Name) => (name === "old" ? sources() : root);

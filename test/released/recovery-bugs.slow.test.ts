@@ -5,9 +5,9 @@ import { expect, test } from "vitest";
 import { runNode } from "../../verify/recovery/ledger.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
-import { commit90adba7d, describeWithReleasedSources } from "./released-code.ts";
+import { describeWithReleasedSources, release040 } from "./released-code.ts";
 
-describeWithReleasedSources(commit90adba7d, "in 0.4.0 the search finds that", (sources) => {
+describeWithReleasedSources(release040, "in 0.4.0 the search finds that", (sources) => {
   async function finds(_: string, event: string, seed: number, violation: RegExp): Promise<void> {
     const options = ["--sources", sources(), "--only", event, "--seed", `${seed}`, "--seeds", "1", "--steps", "3"];
     const main = join(import.meta.dirname, "../../verify/recovery/main.ts");

@@ -47,13 +47,13 @@ describeWithReleasedSources(fcb8afe, "schemas that the released hawser has locke
     expect(await runHawser(["check", schema])).toMatchObject({ exitCode: 0, printed: "" });
   });
 
-  test("freeze adds the units to a lock, which gets format 2 and keeps all else", async () => {
+  test("freeze adds the units to a lock, which gets format 4 and keeps all else", async () => {
     const schema = copyOf("one-frozen");
     const lock = schema.replace(".yaml", ".lock.json");
     const before = JSON.parse(readFileSync(lock, "utf8"));
     writeFileSync(schema, readFileSync(schema, "utf8").replace("range: 1..1000", "range: 1..1000, unit: ms"));
     expect(await runHawser(["freeze", "1", schema])).toMatchObject({ exitCode: 0, stderr: "" });
-    expect(JSON.parse(readFileSync(lock, "utf8"))).toMatchObject({ ...before, lock: 2 });
+    expect(JSON.parse(readFileSync(lock, "utf8"))).toMatchObject({ ...before, lock: 4 });
     writeFileSync(schema, readFileSync(schema, "utf8").replace("unit: ms", "unit: s"));
     expect((await runHawser(["check", schema])).stderr).toContain(" C045 ");
   });

@@ -4,7 +4,7 @@ import { expectNoViolation, expectViolation } from "../../verify/releases/expect
 import type { Edit } from "../../verify/releases/history/edits.ts";
 import type { Branch, Plan } from "../../verify/releases/history/history.ts";
 import { root } from "../support/run-program.ts";
-import { commit90adba7d, describeWithReleasedSources } from "./released-code.ts";
+import { describeWithReleasedSources, release040 } from "./released-code.ts";
 
 interface Bug {
   readonly name: string;
@@ -127,7 +127,7 @@ test.each(bugs)("with today's code it is no longer true that $name", async ({ pl
   await expectNoViolation({ sources: root, plan, only, worlds: [1, 2], steps: 20 });
 });
 
-describeWithReleasedSources(commit90adba7d, "the oracle on 0.4.0", (sources) => {
+describeWithReleasedSources(release040, "the oracle on 0.4.0", (sources) => {
   test.each(bugs)("finds that $name", async ({ plan, only, violation }) => {
     await expectViolation({ sources: sources(), plan: { ...plan, isFor040: true }, only, steps: 20 }, violation);
   });

@@ -6,7 +6,7 @@ import type { Edit } from "../../verify/releases/history/edits.ts";
 import type { Plan } from "../../verify/releases/history/history.ts";
 import { randomPlan } from "../../verify/releases/history/random-plan.ts";
 import { root } from "../support/run-program.ts";
-import { commit04a4acd8, describeWithReleasedSources } from "./released-code.ts";
+import { describeWithReleasedSources, release030 } from "./released-code.ts";
 
 interface Bug {
   readonly name: string;
@@ -68,7 +68,7 @@ test.each(bugs)("with today's code it is no longer true that $name", async (bug)
   await expectNoViolation({ sources: root, plan, only: bug.only, worlds: [1, 2], steps: 40 });
 });
 
-describeWithReleasedSources(commit04a4acd8, "the oracle on 0.3.0", (sources) => {
+describeWithReleasedSources(release030, "the oracle on 0.3.0", (sources) => {
   test.each(bugs)("finds that $name", async (bug) => {
     await expectViolation({ sources: sources(), plan: planOf(bug), only: bug.only, steps: 40 }, bug.violation);
   });

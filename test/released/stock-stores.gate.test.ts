@@ -7,9 +7,9 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { describeWithEtcd } from "../support/real-etcd.ts";
 import { contentOf, etcdWith, unpack } from "./open-store.ts";
-import { clientOf, post, rowsOf, workerOf } from "./programs/stock/busy-day.ts";
 import { api } from "./programs/stock/generated/http.ts";
 import { stock } from "./programs/stock/stock.ts";
+import { clientOf, post, rowsOf, workerOf } from "./programs/stock/stock-client.ts";
 import type { StockContent } from "./programs/stock/stock-content.ts";
 import { switchedStock } from "./switched-stock.ts";
 

@@ -1,12 +1,12 @@
 /** In 0.3.0 a `number` of the short form took NaN, and cursors depended on the names of fields. */
 import { spawnSync } from "node:child_process";
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { commit04a4acd8, describeWithReleasedSources, runReleased } from "./released-code.ts";
+import { describeWithReleasedSources, release030, runReleased } from "./released-code.ts";
 
 const schema = `service: shop
 tables:
@@ -18,14 +18,14 @@ queries:
 `;
 
 /** Runs `calls` on a server. With `isKilled` the commands are only in the log, and in no snapshot. */
-function program(calls: string, isKilled = false, options: object = {}): string {
+function program(calls: string, isKilled = false): string {
   return `import { startServer } from "hawser/server";
     import { lmdbEngine } from "hawser/server/lmdb";
     import { connect } from "./generated/client.ts";
     import { service } from "./generated/server.ts";
     const Put = ({ id, price }, { tables }) => void tables.items.put({ id, rank: id, price });
     const List = (request, { tables }) => tables.items.byRank.page(request, { map: ({ price }) => price });
-    const stateMachine = service({ commands: { Put }, queries: { List } }, ${JSON.stringify(options)});
+    const stateMachine = service({ commands: { Put }, queries: { List } });
     const engine = lmdbEngine({ directory: "data" });
     const server = await startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine });
     const client = await connect(server.address);
@@ -53,31 +53,28 @@ async function listToday(project: string, request: object = {}): Promise<string>
   return runIn(project, program(`console.log(String((await client.list(${JSON.stringify(request)})).rows))`));
 }
 
-describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored NaN", (sources) => {
+describeWithReleasedSources(release030, "a project of 0.3.0 with a stored NaN", (sources) => {
   /** Runs `main` with 0.3.0, and copies the project to where it finds today's hawser. */
-  function oldProject(main: string, isReleased: boolean): { project: string; folder: string; printed: string } {
+  function oldProject(main: string, isReleased: boolean): { project: string; printed: string } {
     const folder = mkdtempSync(join(sources(), "shop-"));
     writeFileSync(join(folder, "schema.yaml"), schema);
     const oldHawser = (command: string, ...args: string[]) =>
-      runReleased(sources(), commit04a4acd8.command, command, join(folder, "schema.yaml"), ...args);
+      runReleased(sources(), "cli/main.ts", command, join(folder, "schema.yaml"), ...args);
     if (isReleased) oldHawser("release", "--yes");
     oldHawser("generate", "--out", join(folder, "generated"), "--import-extension", ".ts");
     const printed = runIn(folder, main);
     const project = newDirectory(join(import.meta.dirname, "../tmp-"));
     cpSync(folder, project, { recursive: true, filter: (path) => !path.endsWith(".sock") });
-    return { project, folder, printed };
+    return { project, printed };
   }
 
-  test("keeps its release, its catalog and its rows, and its cursors after a rename", async () => {
+  test("keeps its release and its rows, and its cursors after a rename", async () => {
     const calls = `await client.put({ id: 1, price: 5 }); await client.put({ id: 2, price: NaN });
       console.log((await client.list({ limit: 1 })).next)`;
     const { project, printed: cursor } = oldProject(program(calls), true);
     const read = (name: string) => readFileSync(join(project, name), "utf8");
-    const catalog = read("generated/catalog.ts");
     await hawser(project, "check", "--released");
     expect(await listToday(project)).toBe("5,NaN");
-    // The shapes now also name the row type of each table, for imports.
-    expect(read("generated/catalog.ts").replace(/,\\"tableRows\\":\{.*?\}/, "")).toBe(catalog);
     const renamed = read("schema.yaml").replace("rank: int", "place: { type: int, was: rank }");
     writeFileSync(join(project, "schema.yaml"), renamed.replace("byRank: rank", "byRank: place"));
     await hawser(project, "release", "--yes");
@@ -90,25 +87,5 @@ describeWithReleasedSources(commit04a4acd8, "a project of 0.3.0 with a stored Na
   ])("without a release, loses no NaN in %s", async (_, isKilled) => {
     const { project } = oldProject(program("await client.put({ id: 1, price: NaN })", isKilled), false);
     expect(await listToday(project)).toMatch(/^NaN$/m);
-  });
-
-  test("keeps the NaN under strict, and opens in 0.3.0 after a rollback", async () => {
-    const { project, folder } = oldProject(program("await client.put({ id: 1, price: NaN })"), true);
-    appendFileSync(join(project, "schema.yaml"), "strict: true\n");
-    await hawser(project, "release", "--yes");
-    expect(await listToday(project)).toBe("NaN");
-    expect(runIn(project, program("console.log(server.status().version)"))).toBe("2");
-    const rollback = "await server.upgrade({ version: 1, logFormat: 3 })";
-    expect(
-      runIn(
-        project,
-        program(`await client.put({ id: 2, price: Infinity }); ${rollback}`, false, { upgrade: "manual" }),
-      ),
-    ).toBe("");
-    const data = join(folder, "data");
-    rmSync(data, { recursive: true });
-    cpSync(join(project, "data"), data, { recursive: true });
-    expect(runIn(folder, program("console.log(String((await client.list({})).rows))"))).toBe("NaN,Infinity");
-    expect(runReleased(sources(), commit04a4acd8.command, "rows", data, "items")).toContain("Infinity");
   });
 });

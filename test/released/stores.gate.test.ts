@@ -23,19 +23,16 @@ test.each([
   expect(content.notes.length).toBeGreaterThan(10);
 });
 
-test.each([
-  ["fcb8afe/lmdb-killed", 2],
-  ["fcb8afe/lmdb-killed", 3],
-  ["e0564ad/lmdb-write-ahead", 2],
-  ["e0564ad/lmdb-write-ahead", 3],
-] as const)("%s has everything after its change to format %i", async (store, logFormat) => {
-  const directory = unpack(store);
-  const server = await serve({ directory });
-  await server.upgrade({ logFormat });
-  expect(server.status().logFormat).toBe(logFormat);
-  await server.stop();
-  await expectEverything(lmdbEngine({ directory }), contentOf(store));
-});
+test.each(["fcb8afe/lmdb-killed", "e0564ad/lmdb-write-ahead"])(
+  "%s has everything after it has got format 6",
+  async (store) => {
+    const directory = unpack(store);
+    const server = await serve({ directory });
+    await expect.poll(() => server.status().logFormat).toBe(6);
+    await server.stop();
+    await expectEverything(lmdbEngine({ directory }), contentOf(store));
+  },
+);
 
 test("the last command of e0564ad/lmdb-write-ahead is only in a write-ahead file", () => {
   const directory = unpack("e0564ad/lmdb-write-ahead");

@@ -5,7 +5,7 @@ import { gauge } from "./programs/tails/gauge/gauge.ts";
 import { kiosk } from "./programs/tails/kiosk/kiosk.ts";
 import { library } from "./programs/tails/library/library.ts";
 import { failJobs, porter } from "./programs/tails/porter/porter.ts";
-import { expectStoredAnswers, openTail } from "./tail-tests.ts";
+import { expectStoredAnswers, type OpenTail, openTail } from "./tail-tests.ts";
 
 // Opens the stores that 0.5.0 has left at a kill. README.md says which rule each of their tails breaks.
 
@@ -14,9 +14,9 @@ describe("on LMDB", () => {
   test("library-stalled-killed, repaired", () => repairedLibrary("library-stalled-killed"));
   test("library-stalled-killed, cancelled", () => cancelledLibrary("library-stalled-killed"));
   test("gauge-nan-killed", () => unreleasedGauge("gauge-nan-killed"));
-  test("gauge-edition-2-killed", () => gaugeWithoutItsKey("gauge-edition-2-killed"));
+  test("gauge-edition-2-killed", () => unreleasedGauge("gauge-edition-2-killed"));
   test("kiosk-draft-killed", unreleasedKiosk);
-  test("porter-killed", () => porterWithoutSystemTables("porter-killed"));
+  test.each(["porter-killed", "porter-older-formats-killed"])("%s", porterWithoutSystemTables);
 });
 
 describeWithEtcd("on etcd", () => {
@@ -24,12 +24,14 @@ describeWithEtcd("on etcd", () => {
   test("library-stalled-etcd, repaired", () => repairedLibrary("library-stalled-etcd"));
   test("club-pending-etcd", pendingClub);
   test("porter-etcd", () => porterWithoutSystemTables("porter-etcd"));
-  test("gauge-edition-2-etcd", () => gaugeWithoutItsKey("gauge-edition-2-etcd"));
+  test("gauge-edition-2-etcd", () => unreleasedGauge("gauge-edition-2-etcd"));
 });
 
 async function pendingLibrary(fixture: string): Promise<void> {
   const tail = await openTail(library, fixture);
   await expectStoredAnswers(tail);
+  await expectCommonRules(tail);
+  await expect(tail.running.submit(1, { type: "CountTags" })).rejects.toThrow("at the upgrade");
   await tail.running.submit(1, { type: "Buy", title: "Sanditon" });
   await tail.running.server.upgrade();
   expect((await tail.running.look()).rows).toMatchObject({
@@ -43,6 +45,7 @@ async function pendingLibrary(fixture: string): Promise<void> {
 async function upgradedLibrary(): Promise<void> {
   const tail = await openTail(library, "library-upgraded-etcd");
   await expectStoredAnswers(tail);
+  await expectCommonRules(tail);
   await tail.running.submit(2, { type: "Buy", title: "Sanditon" });
   expect(await tail.running.submit(2, { type: "CountTags" })).toMatchObject({ count: 3 });
   await tail.expectSameAfterRestart();
@@ -52,11 +55,14 @@ async function repairedLibrary(fixture: string): Promise<void> {
   const tail = await openTail(library, fixture);
   const { running } = tail;
   expect(running.server.status().isRewriting).toBe(true);
+  // The dry run of this migration had the former rules, so they hold until it ends.
+  expect(running.server.status().logFormat).toBe(5);
   await running.post("rows/delete?table=notes", ["stall"]);
   await running.post("timers/retry", "rewrite rows");
   await expect.poll(() => running.server.status().isRewriting, { timeout: 30_000 }).toBeFalsy();
   expect((await running.look()).rows["books"]).toMatchObject([{ title: "Persuasion", tags: ["after 4 changes"] }]);
   await expectStoredAnswers(tail);
+  await expectCommonRules(tail);
   await running.submit(2, { type: "Buy", title: "Sanditon" });
   await tail.expectSameAfterRestart();
 }
@@ -92,11 +98,6 @@ async function unreleasedGauge(fixture: string): Promise<void> {
   await tail.expectSameAfterRestart();
 }
 
-/** Only the key `edition` of an unreleased schema says by which rules its log was written. */
-async function gaugeWithoutItsKey(fixture: string): Promise<void> {
-  await expect(openTail(gauge, fixture)).rejects.toMatchObject({ code: "ERR_DIVERGED" });
-}
-
 async function unreleasedKiosk(): Promise<void> {
   const tail = await openTail(kiosk, "kiosk-draft-killed");
   // The other call has sent a removed field, which a new call may not.
@@ -110,9 +111,19 @@ async function unreleasedKiosk(): Promise<void> {
 async function porterWithoutSystemTables(fixture: string): Promise<void> {
   const tail = await openTail(porter, fixture);
   await expectStoredAnswers(tail);
-  await tail.running.submit(1, { type: "Accept", name: "box" });
-  await failJobs(tail.running.server);
+  const { server } = tail.running;
+  await expect.poll(() => server.status().logFormat).toBe(6);
+  expect(server.serviceStatus().systemTables, "the replay").toMatchObject({ failedTimers: 0, failedJobs: 0 });
+  for (const name of ["broken", "box"]) await tail.running.submit(1, { type: "Accept", name });
+  await failJobs(server);
+  await expect.poll(() => server.serviceStatus().systemTables).toMatchObject({ failedTimers: 1, failedJobs: 1 });
   const events = async () => (await tail.running.look()).rows["events"];
   await expect.poll(events).toEqual(expect.arrayContaining([{ text: "failed box" }, { text: "reminded box" }]));
   await tail.expectSameAfterRestart();
+}
+
+/** The leader adopts format 6 by itself, and then refuses a call of `library` that its tail could still make. */
+async function expectCommonRules({ running }: OpenTail): Promise<void> {
+  await expect.poll(() => running.server.status().logFormat, { timeout: 30_000 }).toBe(6);
+  await expect(running.submit(1, { type: "Draw" })).rejects.toThrow("random");
 }

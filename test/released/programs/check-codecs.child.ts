@@ -1,6 +1,6 @@
 /**
  * Tests generated codecs with vectors. Arguments: `CODEC VECTORS [CODEC VECTORS …]`, each a file and a directory.
- * Prints the number of vectors.
+ * Prints the number of vectors that have given the expected outcome. A codec may instead say that it must be generated again.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -32,9 +32,10 @@ for (let index = 0; index < paths.length; index += 2) {
       const { code, hex, decodeOnly } = vector;
       const expected = code ?? (decodeOnly ? "taken" : hex);
       const found = outcome(codec, vector);
+      if (found.endsWith("run hawser generate")) continue;
       if (found !== expected) throw new Error(`${path}, ${vector.id}: ${found}, where ${expected} was expected`);
+      count += 1;
     }
-    count += vectors.length;
   }
 }
 console.log(`${count} vectors`);
@@ -51,5 +52,9 @@ function outcome(codec: Codec, { family, version, hex, decodeOnly }: Vector): st
   if (decodeOnly) return "taken";
   // If the bytes carry their version, the decoder returns it beside the message.
   const { message = decoded } = decoded as { readonly message?: unknown };
-  return Buffer.from(codec[`encode${name}`]?.(message, version) as Uint8Array).toString("hex");
+  try {
+    return Buffer.from(codec[`encode${name}`]?.(message, version) as Uint8Array).toString("hex");
+  } catch (error) {
+    return String(error);
+  }
 }

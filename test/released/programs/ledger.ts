@@ -2,8 +2,8 @@ import type { CommandContext, StateMachine } from "hawser/server";
 
 /**
  * The application whose state is in the fixtures. Commands: `note TEXT`, `tell SESSION TEXT` (a server request), `job
- * CAPABILITY TEXT` (work, sent as `job ID TEXT`) and `done ID`. It refuses others. The result is the number of notes.
- * Every query returns all notes, one on each line.
+ * CAPABILITY TEXT` (work, sent as `job ID TEXT`) and `done ID`. `slip` is like `job`, but throws afterwards. It refuses
+ * other commands. The result is the number of notes. Every query returns all notes, one on each line.
  */
 export class Ledger implements StateMachine {
   notes: string[] = [];
@@ -14,7 +14,10 @@ export class Ledger implements StateMachine {
     if (verb === "note") this.notes.push([first, ...rest].join(" "));
     else if (verb === "tell") send(first, bytesOf(text));
     else if (verb === "job") work.add(first, (workId) => bytesOf(`job ${workId} ${text}`));
-    else if (verb !== "done") throw new Error(`the ledger knows no ${verb}`);
+    else if (verb === "slip") {
+      work.add(first, (workId) => bytesOf(`job ${workId} ${text}`));
+      throw new Error("the ledger has slipped");
+    } else if (verb !== "done") throw new Error(`the ledger knows no ${verb}`);
     else if (!work.complete(Number(first))) throw new Error(`job ${first} is somebody else's`);
     return bytesOf(String(this.notes.length));
   }

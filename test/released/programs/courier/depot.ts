@@ -1,4 +1,3 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { startAdminEndpoint } from "hawser/admin";
 import { type Client, type ConnectOptions, connect, type WorkerOptions } from "hawser/client";
 import { type Server, type ServerOptions, startServer } from "hawser/server";
@@ -78,10 +77,6 @@ export async function openDepot(options: Omit<ServerOptions, "memberId" | "addre
     }),
     [Symbol.asyncDispose]: () => server.stop().then(() => admin.stop()),
   };
-}
-
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await delay(20);
 }
 
 const TOKEN = "the-token-of-the-operator";

@@ -89,6 +89,18 @@ const stories: Readonly<Record<string, Story>> = {
       await failJobs(running.server);
     },
   },
+  "porter-older-formats": {
+    program: porter,
+    beforeSnapshot: () => call(1, { type: "Accept", name: "trunk" }),
+    async tail() {
+      for (const logFormat of [4, 2]) {
+        // Only 0.5.0 can go back to these formats.
+        await running.server.upgrade({ logFormat } as never).catch(ignorePlannedFailure);
+        await call(1, { type: "Accept", name: `bag in format ${running.server.status().logFormat}` });
+        await failJobs(running.server);
+      }
+    },
+  },
   "kiosk-draft": {
     program: kiosk,
     async beforeSnapshot() {
@@ -159,7 +171,9 @@ async function fillLibrary(): Promise<void> {
 
 /** Returns when the migration has ended or stalled. */
 async function changeTo(version: number): Promise<void> {
-  await running.server.upgrade({ version, acceptLoss: true }).catch((error: Error) => {
-    if (!/the migration stalls|no snapshot today/.test(error.message)) throw error;
-  });
+  await running.server.upgrade({ version, acceptLoss: true }).catch(ignorePlannedFailure);
+}
+
+function ignorePlannedFailure(error: Error): void {
+  if (!/the migration stalls|no snapshot today/.test(error.message)) throw error;
 }
