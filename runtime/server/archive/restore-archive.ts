@@ -89,7 +89,9 @@ export async function restorePlan(
         service: [{ type: "EndSessions", idGap: idGapAt(proposedAt) }],
         ahead: course.codeAhead,
       } as const;
-      yield encodeLogMessage({ type: "LogEntry", proposedAt, records: [], epoch, ...(!isOwed && ending) }, 2);
+      const last: LogEntry = { type: "LogEntry", proposedAt, records: [], epoch, ...(!isOwed && ending) };
+      // The restored log may have any format, so this is the first version of the frame that holds the entry.
+      yield encodeLogMessage(last, last.ahead === undefined ? 2 : 4);
       await takeOverIfAllRead();
     }
     await fillStore(await target.engine(), bytes(), payloads(), target.hasData, target.loadTables);
