@@ -34,7 +34,8 @@ export async function storedDefinition(catalog: Catalog, functions: string | und
     throw new CommandError("the stored schema has custom functions: name their module with --functions FILE");
   const { loadCodec } = await import("../../codegen/load-codec.ts");
   const own = functions === undefined ? {} : await ownFunctions(functions, `./${basename(functions)}`);
-  const generated = loadCodec(model, wire, own);
+  // An unreleased schema may have stored NaN in a field that refuses it now.
+  const generated = loadCodec(model, { ...wire, isFiniteNumber: (value: number) => typeof value === "number" }, own);
   const codecs = ["row", "work", "workResult"].flatMap((family) => {
     const type = familyNamed(model, family)?.typeName;
     if (type === undefined) return [];

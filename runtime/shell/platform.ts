@@ -44,8 +44,6 @@ export const QUERY_CLOCK_PROBLEM: string =
 
 export interface PlatformState {
   observer: PlatformObserver | undefined;
-  /** Whether the test kit is running a state machine. */
-  isInTest?: boolean | undefined;
   /** The functions that any copy of hawser has made to stand in for the platform's. */
   readonly wrappers: WeakSet<object>;
 }

@@ -1,10 +1,4 @@
-import {
-  isCalledByLibrary,
-  observePlatform,
-  platformState,
-  QUERY_CLOCK_PROBLEM,
-  type Wrapper,
-} from "../shell/platform.ts";
+import { isCalledByLibrary, observePlatform, QUERY_CLOCK_PROBLEM, type Wrapper } from "../shell/platform.ts";
 import { replaceProperty } from "../shell/replace-property.ts";
 import { setTraps } from "../shell/traps.ts";
 import { StateMachineFault } from "./fault.ts";
@@ -15,8 +9,9 @@ import { StateMachineFault } from "./fault.ts";
  * refusal to the state machine.
  *
  * Libraries may use them, because loggers and the test runner's `console` do. If such a value reaches the state, the twin
- * reveals that, since the twin's clock is ahead by `skewMs`. The uses that `strict` settles never get here. Without
- * `strict`, `new Date()` gets here only in the twin, so that the first member has the same `Date` as a server.
+ * reveals that, since the twin's clock is ahead by `skewMs`. A service deals with the uses of its handlers in the
+ * log itself. For other state machines `new Date()` gets here only in the twin, so that the first member has the same
+ * `Date` as a server.
  */
 export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQuery = false): Result {
   const uses: StateMachineFault[] = [];
@@ -42,19 +37,16 @@ export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQ
       return realUnixMs + skewMs;
     },
     usesRandomness(what, wrapper) {
-      // A released test may use `crypto` for the id of a log line.
+      // A logger may use `crypto` for the id of a log line.
       if (what === "Math.random()") note(what, RANDOM_PROBLEM, wrapper);
     },
   });
-  const { isInTest } = platformState();
-  platformState().isInTest = true;
   let result: Result;
   try {
     result = run();
   } catch (error) {
     throw findFault() ?? error;
   } finally {
-    platformState().isInTest = isInTest;
     observePlatform(outer);
     removeTraps?.();
     restoreMonotonic();

@@ -82,8 +82,7 @@ export async function replayed<Codec extends ClientCodec>(
   // The backup of a retired store is meant to be served again.
   replicated.service.isRetired = false;
   log.nowUnixMs = replicated.newestUnixMs;
-  // The first entry upgrades from a version that the code can no longer run, and starts format 2, which timers and jobs
-  // need.
+  // The first entry upgrades from a version that the code can no longer run.
   await log.start(replicated.service.version < versions.oldestVersion ? versions.version : replicated.service.version);
   await log.compareWith(twin);
   return { machine: Object.assign(new Machine<Codec>(log, options), { replayed: loaded }), log };

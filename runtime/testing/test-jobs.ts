@@ -12,7 +12,7 @@ import { StateMachineFault } from "./fault.ts";
 import { textOf } from "./test-member.ts";
 
 /**
- * The leader's decisions about jobs in a test, in format 3 of the log. The scheduler is that of a server, so priorities and limits
+ * The leader's decisions about jobs in a test. The scheduler is that of a server, so priorities and limits
  * work alike. A test has no connections and no outages, so an attempt ends exactly at its time limit.
  */
 export class TestJobs {

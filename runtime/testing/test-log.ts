@@ -40,7 +40,7 @@ export class TestLog {
   readonly #listeners = new Map<SessionId, Listener>();
   readonly #requests: { readonly requestId: number; readonly request: MemberRequest }[] = [];
   #twin: Twin | undefined;
-  /** Begins with the first entry that the test writes in format 3. */
+  /** Begins with the first entry that the test writes. */
   #jobs: TestJobs | undefined;
   /** The effects of the entries of the present step. */
   #effects: StateEffect[] = [];
@@ -67,7 +67,8 @@ export class TestLog {
       // a report.
       versions: { ...member.versions, isDeclared: true },
       memberIds: () => [],
-      engine: {},
+      // A replay gets the newest format, as on a server. It never changes its source, so it needs no backup before.
+      engine: { keepsStates: true },
       clocks: () => [this.nowUnixMs, this.nowUnixMs],
       zones: ownZones,
       newEpoch: () => 1,
@@ -168,7 +169,7 @@ export class TestLog {
     return outcome.value as AdminCommandDone;
   }
 
-  /** In format 3: gives a session the next job of a type, if one may begin. */
+  /** Gives a session the next job of a type, if one may begin. */
   takeJob(
     sessionId: SessionId,
     capability: string,
@@ -287,6 +288,7 @@ export class TestLog {
     const migrator = migratorOf(this.member.stateMachine);
     if (request.type === "startDryRun") return migrator?.startDryRun(request.change);
     if (request.type === "remainingProblems") return migrator?.remainingProblems(request.version);
+    if (request.type === "keepState") return "the source of the replay";
     // Every entry is applied before the next request, so a read barrier has nothing to wait for.
     if (request.type !== "append") return undefined;
     const bytes = encodeLogMessage(request.entry, request.format);

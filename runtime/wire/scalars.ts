@@ -47,8 +47,21 @@ export function readF64Le(bytes: Uint8Array, offset: number): number {
 
 /** Generated code calls this, because a type of its schema can hide the global `Number`. */
 export function isFiniteNumber(value: number): boolean {
-  return Number.isFinite(value);
+  return Number.isFinite(value) || (acceptsNonFinite && typeof value === "number");
 }
+
+/** Lets the codecs that `run` calls accept NaN and infinities, which a service may have stored before its field refused them. */
+export function withNonFinite<Result>(run: () => Result): Result {
+  const outer = acceptsNonFinite;
+  acceptsNonFinite = true;
+  try {
+    return run();
+  } finally {
+    acceptsNonFinite = outer;
+  }
+}
+
+let acceptsNonFinite = false;
 
 /** Rounds to the nearest number of single precision; a number that would become infinite is refused. */
 export function writeF32(target: Target, offset: number, value: number, path: string): void {

@@ -27,14 +27,21 @@ export class WireError extends Error {
   readonly offset: number;
   /** The problem without the path: `is 0, which is not allowed`. */
   readonly problem: string;
+  readonly #number: number | undefined;
 
-  constructor(code: WireErrorCode, path: string, offset: number, problem: string) {
+  constructor(code: WireErrorCode, path: string, offset: number, problem: string, number?: number) {
     super(`${path} ${problem}`);
     this.code = code;
     this.path = path;
     // Among bits an encoder counts eighths of a byte.
     this.offset = Math.floor(offset);
     this.problem = problem;
+    this.#number = number;
+  }
+
+  /** @internal The number that is out of range. */
+  get number(): number | undefined {
+    return this.#number;
   }
 }
 
@@ -48,7 +55,7 @@ export function within(error: unknown, path: string): unknown {
   if (!(error instanceof WireError)) return error;
   const isRelative = error.path === "" || error.path.startsWith(".") || error.path.startsWith("[");
   const whole = isRelative ? path + error.path : `${path}.${error.path}`;
-  return new WireError(error.code, whole, error.offset, error.problem);
+  return new WireError(error.code, whole, error.offset, error.problem, error.number);
 }
 
 /** Converts the offset in an encoder's error: from the start of its buffer to the start of the frame. */
@@ -61,7 +68,9 @@ export function fromFrameStart(error: unknown, frameStart: number): unknown {
  * the byte at which the whole value begins. Errors other than WireError are returned unchanged.
  */
 export function beginningAt(error: unknown, offset: number): unknown {
-  return error instanceof WireError ? new WireError(error.code, error.path, offset, error.problem) : error;
+  return error instanceof WireError
+    ? new WireError(error.code, error.path, offset, error.problem, error.number)
+    : error;
 }
 
 /**
@@ -130,7 +139,8 @@ export function noTypeFor(path: string, offset: number, value: number | string, 
  * 0`.
  */
 export function outOfRange(path: string, offset: number, value: unknown, limit: string): WireError {
-  return new WireError("ERR_WIRE_OUT_OF_RANGE", path, offset, `is ${describe(value)}, ${limit}`);
+  const number = typeof value === "number" ? value : undefined;
+  return new WireError("ERR_WIRE_OUT_OF_RANGE", path, offset, `is ${describe(value)}, ${limit}`, number);
 }
 
 /** The error for a string or bytes whose length is outside its bounds. */

@@ -7,7 +7,7 @@ export interface ShortDocument {
   readonly release?: number;
   /** The oldest release that is still served. */
   readonly oldest?: number;
-  /** The history records the first release of each edition. */
+  /** Only says by which rules 0.5.0 has written the log of a draft. The history records it for releases. */
   readonly edition?: number;
   /** The same as `edition: 1`. */
   readonly strict?: boolean;
@@ -57,7 +57,7 @@ export const formKeys = [
 export type Form = Pick<FieldDefinition, "type" | (typeof formKeys)[number]>;
 
 export interface ShortField extends Omit<Form, "finite">, Renamed {
-  /** Whether NaN and infinities are refused. Under `strict` a `number` refuses them, unless it was released with them. */
+  /** Whether NaN and infinities are refused. A `number` refuses them, unless it was released with them. */
   readonly finite?: boolean;
   /** The value of a new field in old rows and calls. */
   readonly fallback?: SchemaValue;

@@ -29,7 +29,6 @@ export class EntryGuard {
   quarantineError: EngineError | undefined;
   readonly #member: MemberContext;
   readonly #notes: MemberNotes;
-  readonly #isAhead: boolean;
   /** Settles when the engine has deleted the snapshots with the diverged state. */
   #snapshotsDeleted: Pending | undefined;
   #reportDueAt = Number.NEGATIVE_INFINITY;
@@ -37,7 +36,6 @@ export class EntryGuard {
   constructor(member: MemberContext, notes: MemberNotes) {
     this.#member = member;
     this.#notes = notes;
-    this.#isAhead = aheadCodeOf(member) !== undefined;
   }
 
   /** Whether this member may apply the entry. If not, the effect `refuse` follows. */
@@ -56,7 +54,7 @@ export class EntryGuard {
     const error =
       (differing === undefined ? undefined : this.#diverged(differing, entry)) ??
       this.#unable(entry, member.options.versions) ??
-      (this.#isAhead || entry.ahead !== undefined ? foreignEntryError(member, entry) : undefined) ??
+      (aheadCodeOf(member) !== undefined || entry.ahead !== undefined ? foreignEntryError(member, entry) : undefined) ??
       this.#misread(entry);
     if (error !== undefined) member.procedures.run(this.#refuse(entry, error));
     return error === undefined;

@@ -64,8 +64,7 @@ export class HandlerTable {
     const nameOf = ({ name }: { readonly name: string }) => name;
     const single = (kind: HandlerKind, name: string) => this.#add(kind, name, name, () => given);
     this.#given = given;
-    // The class of a released service may have a method with this name.
-    this.#budgets = (Object.hasOwn(handlers, "budgets") ? Reflect.get(handlers, "budgets") : undefined) ?? {};
+    this.#budgets = Reflect.get(handlers, "budgets") ?? {};
     this.commands = this.#addSection("command", "commands", asks("command"));
     this.queries = this.#addSection("query", "queries", asks("query"));
     this.allow = this.#addSection("rule", "allow", [...asks("command"), ...asks("query"), ...asks("work")]);

@@ -10,12 +10,14 @@ import { rowIn } from "../tables/stored-table.ts";
 import { hasUnfilled } from "../unfilled/new-fields.ts";
 import { ConversionError } from "./conversion-error.ts";
 import type { Fields } from "./field-converter.ts";
-import type { ConversionFunctions } from "./functions.ts";
 import { Obstacle } from "./obstacle.ts";
 import type { ConversionPlan } from "./plan.ts";
-import { type Direction, type ReleaseStep, releaseStep } from "./release-step.ts";
+import { type Direction, type ReleaseStep, releaseStep, type StepContext } from "./release-step.ts";
 
 type Decoded = ReturnType<FamilyCodec["decode"]>;
+
+/** What the codecs of all families share. */
+export type ConversionParts = Omit<StepContext, "family" | "direction">;
 
 /** A family's codec without conversions. */
 export interface PlainCodec extends FamilyCodec {
@@ -30,25 +32,20 @@ export interface PlainCodec extends FamilyCodec {
 export class ConvertingCodec implements FamilyCodec {
   readonly unconverted: PlainCodec;
   readonly #plan: ConversionPlan;
-  readonly #functions: ConversionFunctions;
+  readonly #parts: ConversionParts;
   readonly #family: ServiceFamily;
   readonly #versions: readonly number[];
   readonly #newest: number;
   /** The messages that contain a site. */
   readonly #routes: ReadonlyMap<string, Route>;
 
-  constructor(
-    family: ServiceFamily,
-    plain: PlainCodec,
-    versions: readonly number[],
-    plan: ConversionPlan,
-    functions: ConversionFunctions,
-  ) {
+  constructor(family: ServiceFamily, plain: PlainCodec, versions: readonly number[], parts: ConversionParts) {
+    const { plan } = parts;
     const root = plan.shapes[family];
     const cases = root?.kind === "named" ? (plan.shapes[root.name] as JsonUnionShape).cases : {};
     this.unconverted = plain;
     this.#plan = plan;
-    this.#functions = functions;
+    this.#parts = parts;
     this.#family = family;
     this.#versions = versions;
     this.#newest = versions.at(-1) ?? 1;
@@ -181,7 +178,7 @@ export class ConvertingCodec implements FamilyCodec {
   #steps(route: Route, version: number, direction: Direction): readonly ReleaseStep[] {
     const known = route[direction][version];
     if (known !== undefined) return known;
-    const context = { plan: this.#plan, functions: this.#functions, family: this.#family, direction };
+    const context = { ...this.#parts, family: this.#family, direction };
     // The migration of a removed table gets the rows as they were.
     const end = this.#family === "row" ? route.removed : Number.POSITIVE_INFINITY;
     const steps = this.#versions

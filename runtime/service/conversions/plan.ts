@@ -38,4 +38,6 @@ export interface RemovalSite {
   readonly isOptional: boolean;
   /** Present if the schema allows old callers to lose the field, and to read this value. */
   readonly dropped?: { readonly value: unknown };
+  /** What old callers read if 0.5.0 has run this release as a draft without an edition. */
+  readonly placeholder?: { readonly value: unknown };
 }

@@ -2,6 +2,7 @@
 import type { JsonRecordShape, JsonShape } from "../../wire/json/shapes.ts";
 import { isRecord } from "../../wire/values.ts";
 import type { Message, ServiceFamily } from "../definition.ts";
+import type { FormerDraft } from "../old-formats/former-draft.ts";
 import { FieldConverter, type Fields } from "./field-converter.ts";
 import type { ConversionFunctions } from "./functions.ts";
 import { Obstacle } from "./obstacle.ts";
@@ -21,6 +22,7 @@ export interface ReleaseStep {
 export interface StepContext {
   readonly plan: ConversionPlan;
   readonly functions: ConversionFunctions;
+  readonly formerDraft: FormerDraft;
   readonly family: ServiceFamily;
   readonly direction: Direction;
 }
@@ -127,8 +129,9 @@ class StepBuilder {
     return (given, copy) => converter[method](given, copy);
   }
 
-  #removal({ record, field, since, isOptional, dropped }: RemovalSite, version: number): Edit | undefined {
-    const { family, direction } = this.#context;
+  #removal(site: RemovalSite, version: number): Edit | undefined {
+    const { record, field, since, isOptional, dropped } = site;
+    const { family, direction, formerDraft } = this.#context;
     const isKnown = this.#knownIn(record, field, version) > 0;
     const refuse = (): never => {
       throw new Obstacle(`release ${since} has removed ${record}.${field}, and the schema does not list it as dropped`);
@@ -137,7 +140,9 @@ class StepBuilder {
       // The release has said that it deletes the values of rows, so their absence is true.
       if (!isKnown || (family === "row" && isOptional && dropped === undefined)) return undefined;
       return (given, copy) => {
-        if (given[field] === undefined) copy[field] = (dropped ?? refuse()).value;
+        if (given[field] !== undefined) return;
+        const standIn = formerDraft.usesPlaceholder(site) ? site.placeholder : dropped;
+        copy[field] = (standIn ?? refuse()).value;
       };
     }
     // A row keeps the value until it is rewritten, because a migration may read it. A stored answer stays as its caller got it.
@@ -146,7 +151,9 @@ class StepBuilder {
     // A job drops the value, because the leader gives it to a newer worker only if that changes nothing.
     if (family !== "work" && isKnown && dropped !== undefined) return undefined;
     return (given, copy) => {
-      if (isKnown && dropped === undefined && given[field] !== undefined) refuse();
+      if (formerDraft.usesPlaceholder(site)) return;
+      const isLost = isKnown && dropped === undefined && given[field] !== undefined;
+      if (isLost && !formerDraft.hasStranded(site, family)) refuse();
       delete copy[field];
     };
   }

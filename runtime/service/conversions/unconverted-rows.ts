@@ -10,10 +10,9 @@ import type { Database } from "../tables/database.ts";
 import { bytesOf } from "../tables/row-text.ts";
 import { ConversionError } from "./conversion-error.ts";
 
-/** `undefined` if no row awaits a conversion up to this release, or the release records no digest. */
+/** `undefined` if no row awaits a conversion up to this release. */
 export function digestOfUnconverted({ definition, stored }: Database, release: number): Uint8Array | undefined {
   const { row: codec } = definition.codecs;
-  if (release < (definition.checksConversionsSince ?? Number.POSITIVE_INFINITY)) return undefined;
   const awaits = (message: string, version: number) => isConverted(definition, "row", message, version, release);
   const tables = stored.filter(
     ({ definition: table, versions }) =>

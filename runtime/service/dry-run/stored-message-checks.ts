@@ -2,6 +2,7 @@ import type { EventJob } from "../../../generated/tables/messages.ts";
 import type { StoredMessages } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext, WorkId } from "../../protocol/replicated/state-machine.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { withNonFinite } from "../../wire/scalars.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
 import type { FamilyCodec, TimerDefinition } from "../definition.ts";
 import type { ServiceMessages } from "../messages/service-messages.ts";
@@ -172,6 +173,8 @@ function unreadableJob(
     if (type !== (capability ?? type)) return `is called ${type} in this code: keep the old name ${UNTIL_ENDED}`;
     return family === "callerClaims" ? undefined : misread(catalog?.problemOf(family, type, version));
   } catch (error) {
+    // An unreleased schema may have stored a result with NaN. Its handler then fails, and an operator can drop the job.
+    if (family === "workResult" && withNonFinite(() => messages.asWritten(family, frame))) return undefined;
     if (!(error instanceof ConversionError))
       return `cannot be read (${textOfThrown(error)}): keep its message and its version in the schema ${UNTIL_ENDED}`;
     // The running code may have stored such a result itself, as a failure that waits for a better `up`.

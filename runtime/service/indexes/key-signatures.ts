@@ -13,12 +13,12 @@ export class KeySignatures {
   readonly #definition: ServiceDefinition;
   readonly #table: TableDefinition;
   readonly #program: () => string;
-  /** `undefined` for code from a generator that wrote no catalog. */
+  /** `undefined` for a system table, which the catalog does not describe. */
   readonly #row: { readonly name: string; readonly shape: JsonRecordShape } | undefined;
 
   /** `program` identifies all code of the process, because a conversion can call any of it. */
   constructor(definition: ServiceDefinition, table: TableDefinition, program: () => string) {
-    const shapes = definition.catalog === undefined ? {} : stateJsonOf(definition).shapes;
+    const shapes = stateJsonOf(definition).shapes;
     this.#definition = definition;
     this.#table = table;
     this.#program = program;
@@ -40,7 +40,7 @@ export class KeySignatures {
   /** Where a row of this version gets the field's value from. */
   #sourceOf(field: KeyField, version: number): unknown {
     const { catalog, conversionPlan, conversions } = this.#definition;
-    const layout = catalog?.layouts.find(
+    const layout = catalog.layouts.find(
       (each) => each.kind === "row" && each.name === this.#table.name && each.version === version,
     );
     const shape = this.#row?.shape.fields.find(({ name }) => name === field.name);

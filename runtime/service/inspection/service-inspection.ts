@@ -83,7 +83,7 @@ export class ServiceInspection implements Inspection {
 
   jobTypes(): readonly string[] {
     // A definition that was read from a store has a catalog, but no flows.
-    const layouts = this.#database.definition.catalog?.layouts ?? [];
+    const layouts = this.#database.definition.catalog.layouts;
     return [...new Set(layouts.filter(({ kind }) => kind === "work").map(({ name }) => name))].sort();
   }
 

@@ -17,7 +17,7 @@ import {
 
 /** Reads and writes the messages of a service, and checks them against its flows. */
 export class ServiceMessages {
-  /** Counts the messages in the log whose values a conversion has computed, if the release guards those. */
+  /** Counts the messages in the log whose values a conversion has computed. */
   readonly converted: { count: number } = { count: 0 };
   readonly #definition: ServiceDefinition;
   readonly #flows: ReadonlyMap<string, FlowDefinition>;
@@ -92,9 +92,8 @@ export class ServiceMessages {
   }
 
   #noteOlder(family: ServiceFamily, { version, message }: ReturnType<FamilyCodec["decode"]>, active: number): void {
-    const { checksConversionsSince = Number.POSITIVE_INFINITY } = this.#definition;
-    const isGuarded = Number.isFinite(active) && active >= checksConversionsSince;
-    if (isGuarded && isConverted(this.#definition, family, message.type, version)) this.converted.count++;
+    const isLogged = Number.isFinite(active);
+    if (isLogged && isConverted(this.#definition, family, message.type, version)) this.converted.count++;
   }
 
   #encode(family: ServiceFamily, message: Message, version: number): Uint8Array {

@@ -10,7 +10,7 @@ export function hasFallback({ default: text, versions }: JsonField, oldest: numb
 
 /** Returns a function that adds the missing claims that have a fallback. A program's own `user` may leave them out. */
 export function fallbackFiller({ shortForm, catalog, versions }: ServiceDefinition): (claims: Message) => Message {
-  if (shortForm === undefined || catalog === undefined || versions.length === 1) return (claims) => claims;
+  if (shortForm === undefined || versions.length === 1) return (claims) => claims;
   const shapes: JsonShapes = JSON.parse(catalog.json);
   const record = (given: object, type: string) => {
     const shape = shapes[type];

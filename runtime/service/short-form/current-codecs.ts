@@ -4,14 +4,17 @@ import { ConvertingCodec, type PlainCodec } from "../conversions/converting-code
 import type { ConversionFunctions } from "../conversions/functions.ts";
 import type { FamilyCodec, ServiceDefinition, ServiceFamily } from "../definition.ts";
 import { withSubstitutes } from "../messages/service-messages.ts";
+import type { FormerDraft } from "../old-formats/former-draft.ts";
 import type { ShortForm } from "./short-handlers.ts";
 
 export function currentCodecs(
   definition: ServiceDefinition,
-  { removals, conversions: plan }: ShortForm,
+  { removals, conversions: plan, statesFinite = false }: ShortForm,
   functions: ConversionFunctions,
+  formerDraft: FormerDraft,
 ): ServiceDefinition["codecs"] {
-  const all = (Object.entries(definition.codecs) as [ServiceFamily, FamilyCodec][]).map(([family, codec]) => {
+  const generated = formerDraft.codecsOf(definition, statesFinite);
+  const all = (Object.entries(generated) as [ServiceFamily, FamilyCodec][]).map(([family, codec]) => {
     const plain = plainCodec(codec, family, definition, removals);
     if (plan === undefined || family === "callerClaims") {
       const decode = (frame: Uint8Array) => plain.shown(plain.decode(frame));
@@ -19,14 +22,15 @@ export function currentCodecs(
     }
     const substituted: PlainCodec["substituted"] = (message, release) =>
       withSubstitutes(definition, family, message, release);
-    return [family, new ConvertingCodec(family, { ...plain, substituted }, definition.versions, plan, functions)];
+    const parts = { plan, functions, formerDraft };
+    return [family, new ConvertingCodec(family, { ...plain, substituted }, definition.versions, parts)];
   });
   return Object.fromEntries(all);
 }
 
 /**
  * Deals with replaced enum values, and with the fields that have a default after their removal: claims, and the fields
- * that hawser 0.3.0 has removed. A row of an older release keeps both until it is rewritten, because a migration may read them.
+ * that a release without an edition has removed. A row of an older release keeps both until it is rewritten, because a migration may read them.
  */
 function plainCodec(
   codec: FamilyCodec,

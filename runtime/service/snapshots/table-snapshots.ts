@@ -14,6 +14,7 @@ import { ConversionError } from "../conversions/conversion-error.ts";
 import { digestOfUnconverted } from "../conversions/unconverted-rows.ts";
 import { existsIn, type FamilyCodec, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import { openOrders, resumeOrders } from "../indexes/stored-orders.ts";
+import { catalogWithKeys, takeStoredKeys } from "../old-formats/stored-keys.ts";
 import { changedKeyProblem, omitsCatalog } from "../old-formats/without-system-tables.ts";
 import type { StoredHistory } from "../short-form/stored-history.ts";
 import { catalogChunk, StoredCatalog } from "../system/stored-catalog.ts";
@@ -34,7 +35,7 @@ export function viewOf(database: Database, version: ActiveVersion, hasRows = tru
   const schemaVersion = definition.versions.includes(version.schema) ? version.schema : undefined;
   const catalog = omitsCatalog(database, version)
     ? undefined
-    : definition.catalog && catalogChunk(definition.catalog, schemaVersion);
+    : catalogChunk(catalogWithKeys(database, version.logFormat), schemaVersion);
   return viewWith(database, { catalog, unconverted: digestOfUnconverted(database, version.schema) }, hasRows);
 }
 
@@ -206,8 +207,9 @@ class ChunkReader implements WriterRecord {
         const [table, row, version] = this.ownRow(bytes);
         take(table, row, textOf(bytes), version);
       }
-    } else if (message.type === "Catalog" && definition.catalog !== undefined) {
+    } else if (message.type === "Catalog") {
       this.catalog = new Uint8Array(chunk);
+      takeStoredKeys(database, message.schema, this.#version?.logFormat);
       if (this.#version !== undefined) checkSchemaVersion(definition, this.#version, message.schemaVersion);
       this.isOwn = Buffer.compare(chunk, catalogChunk(definition.catalog, message.schemaVersion)) === 0;
       if (!this.isOwn) database.storedCatalog = new StoredCatalog(message, definition.catalog);

@@ -11,7 +11,7 @@ import { refusalOf } from "../../protocol/shared/refusal.ts";
 import { checkKeys } from "../../shell/check-options.ts";
 import type { Message } from "../definition.ts";
 import { predatesSystemTables } from "../old-formats/without-system-tables.ts";
-import { type Context, ownOption } from "../service-code.ts";
+import type { Context } from "../service-code.ts";
 import { Forbidden, textOfClaims } from "../service-guard.ts";
 import type { JobState } from "../transactions/job-state.ts";
 import type { Transactor } from "../transactions/transactor.ts";
@@ -255,7 +255,7 @@ export class SystemJobs {
     const { workId, attempts, failedAt } = job;
     const piece = code.messages.codec("work").decode(job.piece.slice()).message;
     const handler = code.handlers.work?.[piece.type];
-    if (ownOption(handler, "splitOnFailure") === true && this.#queues.split(workId, this.#isLeaving(job))) {
+    if (handler?.splitOnFailure === true && this.#queues.split(workId, this.#isLeaving(job))) {
       this.#forget(workId);
       return;
     }

@@ -17,8 +17,7 @@ export interface JobState {
 }
 
 /**
- * The state of a job; `undefined` if it has ended or never existed. The function needs format 3 of the log. This is a
- * function and not a method, so that contexts that tests build by hand need not implement it.
+ * The state of a job; `undefined` if it has ended or never existed.
  *
  * @example
  * ```ts

@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { hasCommonRules } from "../../protocol/replicated/format-features.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
 import { HandlerRunner } from "../calls/handler-runner.ts";
 import type { Handler } from "../calls/handler-table.ts";
@@ -8,6 +10,7 @@ import type { Context, ServiceCode } from "../service-code.ts";
 import { SystemRules } from "../system/system-rules.ts";
 import type { Database } from "../tables/database.ts";
 import type { Row } from "../tables/stored-table.ts";
+import { narrowIdFault } from "./narrow-ids.ts";
 import { ServiceActions } from "./service-actions.ts";
 import type { Transactor } from "./transactor.ts";
 
@@ -59,9 +62,7 @@ export class Transactions implements Transactor {
       this.database.rethrowClosed();
       isKept = true;
     } catch (error) {
-      this.actions.returnIds();
-      this.database.rethrowClosed();
-      throw error;
+      throw this.failedWith(error);
     } finally {
       this.end(isKept);
     }
@@ -71,7 +72,7 @@ export class Transactions implements Transactor {
     this.#context = context;
     this.schemaVersion = schemaVersion;
     this.database.activeVersion = context.version;
-    this.actions.drawnIds = 0;
+    this.actions.forgetIds();
     this.runner.causing = undefined;
     this.runner.applying = context;
     this.database.begin(context, schemaVersion);
@@ -97,6 +98,16 @@ export class Transactions implements Transactor {
         this.call(handler, change, own);
       }
     }
+  }
+
+  /** Call this when the running transaction has thrown. Returns the error with which its call fails. */
+  failedWith(error: unknown): unknown {
+    const { system }: ApplyContext & Partial<WithSystemCalls> = this.context;
+    this.actions.returnIds();
+    this.database.rethrowClosed();
+    // Before format 6, the text of the error could reach a handler `failed`.
+    if (system === undefined || !hasCommonRules(system.logFormat())) return error;
+    return narrowIdFault(error, (number) => this.actions.isId(number)) ?? error;
   }
 
   /**

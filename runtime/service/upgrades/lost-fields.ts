@@ -17,7 +17,6 @@ export function fieldsLost(
   version: number,
   others: readonly number[],
 ): readonly string[] {
-  if (catalog === undefined) return [];
   const byKey = known.get(catalog) ?? new Map<string, readonly string[]>();
   const key = `${table.name} ${version} ${others}`;
   let fields = byKey.get(key);
@@ -32,7 +31,7 @@ export function fieldsLost(
 
 /**
  * The first of these fields whose value the stored row lacks. Other fields may differ without a loss, such as in the case of a UUID.
- * It takes a shortened list or map for kept, and stays so because logs from before edition 2 must replay. All else uses `pathLostIn`.
+ * It takes a shortened list or map for kept, and stays so because logs before format 6 must replay. All else uses `pathLostIn`.
  */
 export function firstLost(fields: readonly string[], given: Row, stored: Row): string | undefined {
   // A part without a name has its fields in the row itself.

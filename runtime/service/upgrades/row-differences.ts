@@ -84,7 +84,7 @@ function isEncodedAs(given: unknown, stored: unknown): boolean {
 
 /** Copies a row, and notes the fields of each record in the copy, because a map looks like a record. */
 function withFields(definition: ServiceDefinition, table: TableDefinition, row: Row) {
-  const shapes = definition.catalog === undefined ? {} : stateJsonOf(definition).shapes;
+  const shapes = stateJsonOf(definition).shapes;
   const fieldsOf = new Map<object, readonly JsonField[]>();
   const record = (value: object, type: string) => {
     const fields = (shapes[type] as JsonRecordShape | undefined)?.fields ?? [];

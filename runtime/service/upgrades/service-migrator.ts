@@ -2,6 +2,7 @@ import type { CallSupervisor, CallWatcher, Supervision } from "../../protocol/re
 import {
   type DryRunInput,
   type FirstCommand,
+  type LogState,
   type Migrator,
   type StoredMessages,
   type TranscodedResult,
@@ -24,6 +25,7 @@ import { ServiceInspection } from "../inspection/service-inspection.ts";
 import { ServiceCallVersions } from "../messages/call-versions.ts";
 import type { ServiceMessages } from "../messages/service-messages.ts";
 import { withSortedMaps } from "../messages/sorted-maps.ts";
+import { formerPlanIn } from "../old-formats/former-guards.ts";
 import type { ServiceCode } from "../service-code.ts";
 import { tableLoader } from "../snapshots/load-tables.ts";
 import { viewOf } from "../snapshots/table-snapshots.ts";
@@ -48,7 +50,6 @@ export interface CurrentState {
 export class ServiceMigrator implements Migrator {
   readonly system: SystemPort;
   readonly guard: Migrator["guard"];
-  readonly ahead: Migrator["ahead"];
   readonly hasConversions: boolean;
   readonly convertedCalls: { readonly count: number };
   readonly callVersions: Migrator["callVersions"];
@@ -75,6 +76,7 @@ export class ServiceMigrator implements Migrator {
   readonly #messages: ServiceMessages;
   readonly #current: CurrentState;
   readonly #own: Pick<StateMachine, "restore" | "snapshotView">;
+  #log: LogState | undefined;
   #refusesUnreleasedRemovals = false;
 
   constructor(
@@ -85,7 +87,6 @@ export class ServiceMigrator implements Migrator {
     const { code } = present.calls;
     this.#code = code;
     this.guard = code.guard;
-    this.ahead = code.definition.migrationPlans?.ahead;
     this.hasConversions = Boolean(code.definition.conversionPlan?.converted.length);
     this.convertedCalls = code.messages.converted;
     this.callVersions = new ServiceCallVersions(code);
@@ -103,8 +104,20 @@ export class ServiceMigrator implements Migrator {
     return this.#database.formerKeys.editionsSince;
   }
 
+  get ahead(): Migrator["ahead"] {
+    const plans = this.#code.definition.migrationPlans;
+    const former = this.#log && formerPlanIn(this.#log.format, plans, this.#database.formerKeys);
+    return (former ?? plans)?.ahead;
+  }
+
   get rowBytes(): number {
     return this.#database.sums.bytes;
+  }
+
+  follow(log: LogState): void {
+    this.#log = log;
+    const { formerDraft } = this.#code.definition;
+    if (formerDraft !== undefined) formerDraft.store = { log, formerKeys: () => this.#database.formerKeys };
   }
 
   inspect(scheduled: ScheduledState): Inspection {

@@ -9,8 +9,9 @@ import { propertiesOf } from "../../../plan/fields.ts";
 import { messagesIn } from "../../../plan/frame-parts.ts";
 import { literalOf } from "../../../plan/literals.ts";
 import { shapesOf } from "../../../plan/shapes.ts";
-import type { FieldDefinition, SchemaDocument } from "../../../schema/document.ts";
+import type { FieldDefinition, SchemaDocument, SchemaValue } from "../../../schema/document.ts";
 import { documentIn, formIn } from "../../../schema/earlier-forms.ts";
+import { placeholderOf } from "../../../schema/short/old-formats/former-draft.ts";
 import { type DefinedFields, definedRecords } from "../../../schema/short/records.ts";
 import { literalText } from "../schema-literals.ts";
 import { type ConversionSite, type RemovalSite, type Sites, sitesOf } from "./conversion-sites.ts";
@@ -97,13 +98,19 @@ export class ConversionPlan {
     });
   }
 
-  #removalText({ record, since, name, field }: RemovalSite): string {
-    const head = `record: "${record.typeName}", since: ${since}, field: "${name}", isOptional: ${field.type.endsWith("?")}`;
-    if (field.dropped === undefined) return `{ ${head} }`;
+  #removalText(site: RemovalSite): string {
+    const { record, since, name, field } = site;
     const shapes = shapesOf(this.#model.all);
     const { step } = propertiesOf(record.step).find((part) => part.name === name) as Part;
-    const value = literalText(literalOf(field.dropped.value, shapes.of(step, record.family), shapes), shapes);
-    return `{ ${head}, dropped: { value: ${value} } }`;
+    const valueText = (value: SchemaValue | undefined) =>
+      value === undefined ? "undefined" : literalText(literalOf(value, shapes.of(step, record.family), shapes), shapes);
+    const placeholder = placeholderOf(this.#document, site);
+    const members = [
+      `record: "${record.typeName}", since: ${since}, field: "${name}", isOptional: ${field.type.endsWith("?")}`,
+      ...(field.dropped ? [`dropped: { value: ${valueText(field.dropped.value)} }`] : []),
+      ...(placeholder ? [`placeholder: { value: ${valueText(placeholder.value)} }`] : []),
+    ];
+    return `{ ${members.join(", ")} }`;
   }
 
   /** The shapes of the values that functions take and return, as one release has them. */

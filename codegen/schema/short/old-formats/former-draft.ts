@@ -1,0 +1,36 @@
+/**
+ * 0.5.0 generated a draft without an edition by other rules, and its owner may have deployed it. That draft is the release
+ * in `checkedSince`. These functions say what the service needs to replay its log.
+ */
+import type { SchemaDocument, SchemaValue } from "../../document.ts";
+import { formIn } from "../../earlier-forms.ts";
+import { changesOutcomes, newestRelease } from "../exclusive.ts";
+import { type Removal, removalsIn } from "../records.ts";
+import { emptyValue } from "../sample-values.ts";
+
+/** What old callers got for a removed field without `dropped`; `undefined` if they were refused, as they are today. */
+export function placeholderOf(
+  document: SchemaDocument,
+  { since, field }: Removal,
+): { readonly value: SchemaValue | undefined } | undefined {
+  const { shortForm, strict, types } = document;
+  if (since !== shortForm?.checkedSince || field.dropped?.since === since || converts(document, since))
+    return undefined;
+  if (strict !== undefined && strict.since <= since) return undefined;
+  const form = formIn(field, 1);
+  return { value: field.default ?? (form.type.endsWith("?") ? undefined : emptyValue(form, types)) };
+}
+
+/** Whether the newest release could not run beside its predecessor even without an edition. */
+export function wasExclusiveWithoutEdition(document: SchemaDocument): boolean {
+  const release = newestRelease(document);
+  const wasRefused = (removal: Removal) => placeholderOf(document, removal) === undefined;
+  return (
+    converts(document, release) ||
+    removalsIn(document).some((removal) => wasRefused(removal) && changesOutcomes(removal, document, release))
+  );
+}
+
+function converts({ shortForm }: SchemaDocument, release: number): boolean {
+  return Object.values(shortForm?.conversions ?? {}).some(({ since }) => since === release);
+}

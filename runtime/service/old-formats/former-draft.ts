@@ -1,0 +1,56 @@
+/**
+ * Without an edition, 0.5.0 generated an unreleased schema by other rules: a `number` took NaN, and old callers lost a
+ * removed field and read a placeholder. Generated again, the same release refuses both. So its codecs follow the former
+ * rules while the log has a format before 6, and afterwards still read what was stored by them.
+ */
+import { editionInLog } from "../../protocol/replicated/format-features.ts";
+import type { LogState } from "../../protocol/replicated/migrator.ts";
+import { withNonFinite } from "../../wire/scalars.ts";
+import type { RemovalSite } from "../conversions/plan.ts";
+import type { FamilyCodec, ServiceDefinition, ServiceFamily } from "../definition.ts";
+import type { FormerKeys } from "./former-rules.ts";
+
+/** The store that a service runs on. */
+interface Store {
+  readonly log: LogState;
+  formerKeys(): FormerKeys;
+}
+
+export class FormerDraft {
+  /** `undefined` until a member runs the service. */
+  store: Store | undefined;
+
+  /** Wraps the generated codecs. `statesFinite`: 0.5.0 refused NaN in some fields, and the codecs cannot tell which. */
+  codecsOf({ codecs, shortForm, strictSince }: ServiceDefinition, statesFinite: boolean): ServiceDefinition["codecs"] {
+    const { checkedSince } = shortForm ?? {};
+    if (checkedSince === undefined || (strictSince !== undefined && strictSince <= checkedSince)) return codecs;
+    const acceptsAll = () => !statesFinite && this.#applies;
+    const wrapped = (family: string, { encode, decode }: FamilyCodec): FamilyCodec => {
+      const isOnlyStored = ONLY_STORED.has(family);
+      return {
+        encode: (message, version) =>
+          acceptsAll() ? withNonFinite(() => encode(message, version)) : encode(message, version),
+        decode: (frame) => (isOnlyStored || acceptsAll() ? withNonFinite(() => decode(frame)) : decode(frame)),
+      };
+    };
+    return Object.fromEntries(Object.entries(codecs).map(([family, codec]) => [family, wrapped(family, codec)]));
+  }
+
+  /** Whether old callers lose this field and read its placeholder, instead of being refused. */
+  usesPlaceholder({ placeholder }: RemovalSite): boolean {
+    return placeholder !== undefined && this.#applies;
+  }
+
+  /** Whether a stored job may lose this field. Today's dry run refuses such an upgrade, so the former rules have allowed it. */
+  hasStranded({ placeholder, since }: RemovalSite, family: ServiceFamily): boolean {
+    return placeholder !== undefined && family === "work" && since <= (this.store?.log.version ?? 0);
+  }
+
+  get #applies(): boolean {
+    const { store } = this;
+    return store !== undefined && editionInLog(store.log.format, store.formerKeys(), undefined) === 0;
+  }
+}
+
+/** The service decodes messages of these families only after it has encoded and stored them itself. */
+const ONLY_STORED: ReadonlySet<string> = new Set<ServiceFamily>(["row", "work", "result"]);
