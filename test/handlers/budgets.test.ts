@@ -45,14 +45,12 @@ test("the default budget ends an endless loop of reads or writes, and the caller
   expect(await host.query({ type: "Count" })).toMatchObject({ items: 10 });
 });
 
-test("budgets begin with the strict version, and end at its rollback", async () => {
+test("a query has its budget in every version", async () => {
   const readAll = ({ tables }: ProbeContext) => tables.items.range().length;
   const host = await inKit(probeOf("queries.Ask", readAll, 2, { "queries.Ask": { rowsRead: 9 } }));
-  expect(await host.query({ type: "Ask" })).toMatchObject({ text: "10" });
+  await expect(host.query({ type: "Ask" })).rejects.toThrow("budget of 9 rows");
   await host.upgrade(2);
   await expect(host.query({ type: "Ask" })).rejects.toThrow("budget of 9 rows");
-  await host.upgrade(1);
-  expect(await host.query({ type: "Ask" })).toMatchObject({ text: "10" });
 });
 
 test("after an operator's change, the handler changed has a budget of its own", async () => {

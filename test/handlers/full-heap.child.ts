@@ -1,4 +1,4 @@
-/** Fills the heap of a service without `strict`, and prints the outcomes of queries over its whole table. */
+/** Fills the heap of a service, and prints the outcomes of queries over its whole table. */
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";

@@ -16,16 +16,20 @@ const entryPoints = Object.keys(exports)
   .filter((path) => typeof exports[path] === "object")
   .map((path) => `hawser${path.slice(1)}`);
 
-test("only what runs handlers changes a global, and only a strict service replaces Date and fetch", async () => {
-  const runners = ["hawser/server", "hawser", "hawser/run", "hawser/service", "hawser/testing"];
+test("only the modules with services change a global, and only generated code replaces Date and fetch", async () => {
+  const runners = ["hawser/service", "hawser", "hawser/run", "hawser/testing"];
   const others = entryPoints.filter((name) => !runners.includes(name));
-  const strict = new URL("../../examples/seats/generated/server.ts", import.meta.url).href;
-  const { [strict]: ofStrict, "hawser/server": ofServer, ...changes } = await changesBy(...others, ...runners, strict);
-  expect(others).toEqual(expect.arrayContaining(["hawser/client", "hawser/wire"]));
+  const generated = new URL("../../examples/seats/generated/server.ts", import.meta.url).href;
+  const {
+    [generated]: ofGenerated,
+    "hawser/service": ofService,
+    ...changes
+  } = await changesBy(...others, ...runners, generated);
+  expect(others).toEqual(expect.arrayContaining(["hawser/client", "hawser/server", "hawser/calls", "hawser/wire"]));
   expect(Object.entries(changes).filter(([, names]) => names.length > 0)).toEqual([]);
-  expect(ofServer).toEqual(expect.arrayContaining(["Date.now", "Math.random", "node:crypto.randomUUID"]));
+  expect(ofService).toEqual(expect.arrayContaining(["Date.now", "Math.random", "node:crypto.randomUUID"]));
   expect(
-    ofServer?.filter((name) => !/^Date\.now$|\.format|random|\.generate|\(hawser\.platform\)$/i.test(name)),
+    ofService?.filter((name) => !/^Date\.now$|\.format|random|\.generate|\(hawser\.platform\)$/i.test(name)),
   ).toEqual([]);
-  expect(ofStrict).toEqual(expect.arrayContaining(["globalThis.Date", "globalThis.fetch"]));
+  expect(ofGenerated).toEqual(expect.arrayContaining(["globalThis.Date", "globalThis.fetch"]));
 });

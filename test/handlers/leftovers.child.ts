@@ -1,4 +1,4 @@
-/** A strict command leaves promises behind. The server then starts again from its log, and the program rejects one of its own. */
+/** A command leaves promises behind. The server then starts again from its log, and the program rejects one of its own. */
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { connect } from "hawser/client";

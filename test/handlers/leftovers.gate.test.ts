@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 
-test("promises that a strict handler leaves behind are logged, live and in a replay; the program's own still end it", () => {
+test("promises that a handler leaves behind are logged, live and in a replay; the program's own still end it", () => {
   const { status, stdout, stderr } = runChild();
   expect(stderr).toContain("Error: the program's own");
   expect(status).toBe(1);

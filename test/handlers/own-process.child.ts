@@ -1,4 +1,4 @@
-/** Prints what depends on the globals of a process, on a server and in the test kit. The argument says whether the schema is strict. */
+/** Prints what depends on the globals of a process, on a server and in the test kit. */
 import { connect } from "hawser/client";
 import { type ServerReport, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
@@ -13,12 +13,9 @@ class EarlyDate extends Date {
     return new Date(this.getTime() + this.getTimezoneOffset() * 60_000).getHours();
   }
 }
-const functions = () => [Date, fetch];
-const nodeFunctions = functions();
 
 const { definition, clientCodec } = await buildService(`
 service: globals
-strict: ${process.argv[2]}
 tables: { items: { fields: { id: id } } }
 commands:
   Compare: { returns: { isSame: boolean } }
@@ -71,7 +68,6 @@ const outcomes = {
     localHours: await session.submit({ type: "LocalHours" }).catch(String),
   },
   isSameOutside: isSame(new Date()),
-  hasNodeFunctions: functions().every((value, position) => value === nodeFunctions[position]),
   warnings: reports.flatMap((report) => (report.type === "handlerWarning" ? `${report.handler} ${report.topic}` : [])),
 };
 await client.close();

@@ -1,5 +1,5 @@
 /** A service with a handler of every kind. A test chooses one of them, and says what it does. */
-import { type Budget, installStrictDate, type Random, type Service, service } from "hawser/service";
+import { type Budget, type Random, type Service, service } from "hawser/service";
 import { type AnyTypes, type BuiltService, buildService } from "../support/build-service.ts";
 
 export const built: BuiltService<AnyTypes<"items" | "marks" | "sources">> = await buildService(`
@@ -40,9 +40,8 @@ export class Probe {
   readonly #strictSince: number | undefined;
   readonly #budgets: Record<string, Budget>;
 
+  /** `strictSince` only decides how a log before format 6 is applied. */
   constructor(strictSince: number | undefined, budgets: Record<string, Budget> = {}) {
-    // The generated code of a strict schema does this.
-    if (strictSince !== undefined) installStrictDate();
     this.#strictSince = strictSince;
     this.#budgets = budgets;
   }

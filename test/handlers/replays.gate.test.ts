@@ -25,7 +25,7 @@ function probeOf(action: Probe["action"], ...settings: ConstructorParameters<typ
   return Object.assign(new Probe(...settings), { path: "commands.Run", action });
 }
 
-test("a store in format 3 becomes strict by a release, and replays its values", async () => {
+test("a store in format 5 gets the rules with format 6, and replays its values", async () => {
   const run = newStore();
   await run(new Probe(undefined).service(1), "old", { logFormatMax: 5, snapshotAtStop: true });
   const strict = probeOf(({ random }) => [random.uuid(), Date.now()], 2);
@@ -35,14 +35,14 @@ test("a store in format 3 becomes strict by a release, and replays its values", 
   expect(await run(strict.service(2, 2), "another")).not.toBe(first);
 });
 
-test("a call from before the strict version replays without a budget", async () => {
+test("a call in format 5 without an edition replays without a budget", async () => {
   const run = newStore();
   const probe = probeOf(({ tables }) => tables.items.has(1), 2, { "commands.Run": { rowsRead: 0 } });
-  expect(await run(probe.service(1), "key")).toBe("false");
+  expect(await run(probe.service(1), "key", { logFormatMax: 5 })).toBe("false");
   expect(await run(probe.service(2), "key")).toBe("false");
 });
 
-test("a strict call that used the platform's randomness leaves a log that fixed code can continue", async () => {
+test("a call that used the platform's randomness leaves a log that fixed code can continue", async () => {
   const run = newStore();
   const faulty = probeOf(() => crypto.randomUUID(), 1);
   await expect(run(faulty.service(), "key")).rejects.toThrow("use context.random");

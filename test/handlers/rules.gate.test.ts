@@ -55,7 +55,7 @@ async function expectUnchanged(host: Host) {
 describe.each([
   ["on a server", onServer],
   ["in the test kit", inKit],
-])("strict, %s", (_, start) => {
+])("%s", (_, start) => {
   test.each(overruns)("$kind.path fails past $limit, even if it catches the error", async (overrun) => {
     const { kind, limit, value, words, action } = overrun;
     const payer = kind.payer ?? kind.path;
@@ -116,23 +116,7 @@ describe.each([
   });
 });
 
-describe("without strict", () => {
-  const mistakes = [
-    ...readers.map((kind) => ({ kind, topic: "budget", action: readAll })),
-    ...logged.map((kind) => ({ kind, topic: "clock", action: () => Date.now() })),
-    ...logged.map((kind) => ({ kind, topic: "randomness", action: () => Math.random() })),
-  ];
-
-  test.each(mistakes)("$kind.path gets one warning about its $topic, and succeeds", async ({ kind, topic, action }) => {
-    const probe = new Probe(undefined, { [kind.payer ?? kind.path]: { rowsRead: 9 } });
-    const host = await onServer(probe);
-    const { errors } = await attempt(probe, host, kind, (context) => [context, context].map(action));
-    expect(errors).toEqual([]);
-    expect(host.reports.filter(({ type }) => type === "handlerWarning")).toMatchObject([
-      { handler: kind.path, topic, at: expect.stringMatching(THIS_FILE) },
-    ]);
-  });
-
+describe("measurements", () => {
   test.each(kinds)("$path is reported and measured if it is slow", async (kind) => {
     const { handlerSlowMs } = limits;
     const probe = new Probe(undefined);

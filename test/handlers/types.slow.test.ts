@@ -7,7 +7,6 @@ import { root } from "../support/run-program.ts";
 
 const SCHEMA = `
 service: ledger
-strict: true
 tables:
   entries: { fields: { token: uuid, cents: int }, key: token, indexes: { byCents: cents } }
 timers: { draw: int }
@@ -104,21 +103,19 @@ export const misspeltAnswer: Commands["Book"] = (_, { id }) => ({ id });
 export const misspeltField: Commands["Note"] = () => ({ nte: "a" });
 `;
 
-test("a handler whose values the answer would all drop compiles only before edition 2", () => {
-  expect(compilerErrors(`${BOOKINGS}edition: 1`, ANSWERS)).toBe("");
-  expect(compilerErrors(`${BOOKINGS}edition: 2`, ANSWERS).split(/\n(?=\S)/)).toEqual([
+test("a handler whose values the answer would all drop does not compile", () => {
+  expect(compilerErrors(BOOKINGS, ANSWERS).split(/\n(?=\S)/)).toEqual([
     expect.stringContaining("{ id: number; }"),
     expect.stringContaining("{ nte: string; }"),
   ]);
 });
 
-test("a strict schema has types for random, iterate and budgets", () => {
+test("a schema has types for random, iterate and budgets", () => {
   expect(compilerErrors(SCHEMA, PROGRAM)).toBe("");
 });
 
-test("a spread that drops a field compiles only without strict", () => {
-  expect(compilerErrors(NOTES, SPREADS)).toBe("");
-  expect(compilerErrors(`${NOTES}strict: true`, SPREADS).split(/\n(?=\S)/)).toEqual([
+test("a spread that drops a field does not compile", () => {
+  expect(compilerErrors(NOTES, SPREADS).split(/\n(?=\S)/)).toEqual([
     expect.stringContaining('tableLacksField: "note"'),
     expect.stringContaining('tableLacksField: "isPinned"'),
   ]);

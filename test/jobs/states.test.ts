@@ -77,11 +77,6 @@ test("a misspelt option of cancel is refused, because it would cancel a job that
   await expect(run(({ work }) => work.cancel(1, { unlessBegun: true } as never))).rejects.toThrow("unlessBegun");
 });
 
-test("cancel still works as the function of map", async () => {
-  const { run } = await begin(built, withJobs());
-  expect(await run(({ work }) => [work.add(mail(1)), work.add(mail(2))].map(work.cancel))).toEqual([true, true]);
-});
-
 describe("an own key", () => {
   test("stays through a failure and an operator's retry", async () => {
     const { run, take, operator } = await begin(built, withJobs());

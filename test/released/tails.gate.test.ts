@@ -92,6 +92,7 @@ async function pendingClub(): Promise<void> {
 async function unreleasedGauge(fixture: string): Promise<void> {
   const tail = await openTail(gauge, fixture);
   await expectStoredAnswers(tail);
+  await expect(tail.running.submit(1, { type: "Divide", dividend: 0, divisor: 0 })).rejects.toThrow("finite");
   await tail.running.submit(1, { type: "Divide", dividend: 3, divisor: 4 });
   const { ratios = [] } = tail.content.rows;
   expect((await tail.running.look()).rows["ratios"]).toMatchObject([...ratios, { value: 0.75 }]);
@@ -102,7 +103,10 @@ async function unreleasedKiosk(): Promise<void> {
   const tail = await openTail(kiosk, "kiosk-draft-killed");
   // The other call has sent a removed field, which a new call may not.
   const current = tail.content.calls.filter(({ release }) => release === 2);
-  await expectStoredAnswers(tail, current);
+  // The bytes of release 2 lack that field. Only the decoder of 0.5.0 has added a default for it.
+  const withoutDefault = current.map((call) => ({ ...call, answer: { ...Object(call.answer), remark: undefined } }));
+  await expectStoredAnswers(tail, withoutDefault);
+  await expect(tail.running.submit(1, { type: "Sell", euros: 5, remark: "lost" })).rejects.toThrow("dropped");
   await tail.running.submit(2, { type: "Sell", euros: 4 });
   expect((await tail.running.look()).rows["sales"]).toMatchObject([150, 200, 300, 400].map((cents) => ({ cents })));
   await tail.expectSameAfterRestart();

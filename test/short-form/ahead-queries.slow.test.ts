@@ -5,7 +5,7 @@ import { Project } from "../support/short-project.ts";
 
 test("before the upgrade, a JSON query is served although its answer has lost a field", async () => {
   const project = await Project.released(
-    "service: shop\nstrict: true\nqueries:\n  Get: { returns: { name: string, hint: string } }\n",
+    "service: shop\nqueries:\n  Get: { returns: { name: string, hint: string } }\n",
   );
   const deployment = new Deployment();
   const deploy = async () => {

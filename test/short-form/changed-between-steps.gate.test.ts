@@ -3,8 +3,7 @@ import { expect, test } from "vitest";
 import type { Untyped } from "../support/short-project.ts";
 import { twoReleases } from "../support/two-releases.ts";
 
-const schemaIn = (edition: string) => `service: shop
-${edition}
+const SCHEMA = `service: shop
 tables:
   orders: { fields: { id: id, cents: int } }
   shops: { fields: { name: string }, key: name }
@@ -32,14 +31,14 @@ const totalling = (step = describe) => ({
   },
 });
 
-async function shopIn(edition: string) {
-  const { second } = await twoReleases(schemaIn(edition), ...EDITS);
+async function newShop() {
+  const { second } = await twoReleases(SCHEMA, ...EDITS);
   return (handlers: object, options: object): Promise<Untyped> =>
     testService(() => second.service({ ...ALWAYS, ...handlers }, { upgrade: "manual" }), options);
 }
 
 test("a step sees the total that an earlier step has built", async () => {
-  const open = await shopIn("edition: 2");
+  const open = await newShop();
   for (const length of [3, 499, 500, 600]) {
     const machine = await open(totalling(), { version: 1, rows: { orders: ordersOf(length), shops: [{ name: "a" }] } });
     await machine.upgrade(2);
@@ -48,14 +47,14 @@ test("a step sees the total that an earlier step has built", async () => {
 });
 
 test("the steps of a small migration share one log entry", async () => {
-  const open = await shopIn("edition: 2");
+  const open = await newShop();
   const machine = await open(totalling(), { version: 1, rows: { orders: ordersOf(3), shops: [{ name: "a" }] } });
   await machine.upgrade(2, { wait: false });
   expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: 30, note: "has 30" }]);
 });
 
 test("a step that fails keeps the jobs of the step before it", async () => {
-  const open = await shopIn("edition: 2");
+  const open = await newShop();
   let callCount = 0;
   let isFixed = false;
   const handlers = totalling((shop) => {
@@ -76,16 +75,8 @@ test("a step that fails keeps the jobs of the step before it", async () => {
   expect(machine.jobs()).toHaveLength(3);
 });
 
-test("before edition 2, a step does not convert what changed derives from a few earlier rows", async () => {
-  const open = await shopIn("edition: 1");
-  const handlers = totalling((shop) => ({ ...shop, revenue: shop.revenue * 100 }));
-  const machine = await open(handlers, { version: 1, rows: { orders: ordersOf(3), shops: [{ name: "a" }] } });
-  await machine.upgrade(2);
-  expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: 30 }]);
-});
-
 test("in a rollback, changed can save a value before the step of its table drops it", async () => {
-  const open = await shopIn("edition: 2");
+  const open = await newShop();
   const raise = ({ id, cents }: Untyped) => ({ id, cents: cents + 1, isCounted: false });
   const same = (row: object) => row;
   const byStep = { down: raise };
@@ -112,7 +103,7 @@ test("in a rollback, changed can save a value before the step of its table drops
 });
 
 test("a migration that stalls in its second step can be cancelled, or go on", async () => {
-  const open = await shopIn("edition: 2");
+  const open = await newShop();
   const rows = { orders: ordersOf(3), shops: [{ name: "a" }] };
   for (const isCancelled of [true, false]) {
     let hasPassedDryRun = false;

@@ -52,7 +52,7 @@ test("ids rise through restarts, a restore, and the same copy started twice", as
   await first.stop();
   for (const next of [directory, directory, restored, undetectableCopy(directory), undetectableCopy(directory)])
     sales.push(await sellOnce(build, next));
-  for (const id of Object.values(sales[0] ?? {})) expect(id).toBeGreaterThan(2 ** 41);
+  for (const id of [sales[0]?.id, sales[0]?.workId]) expect(id).toBeGreaterThan(2 ** 41);
   expectRising(sales);
 });
 

@@ -4,7 +4,6 @@ import { post } from "../support/post.ts";
 import { Project } from "../support/short-project.ts";
 
 const schemaWith = (field: string) => `service: shop
-strict: true
 tables: { items: { row: Item, fields: { id: id, ${field} } } }
 commands: { Add: { args: { item: Item } } }
 queries: { List: { returns: { items: list<Item> } } }`;

@@ -6,7 +6,6 @@ import { Project, type Untyped } from "../support/short-project.ts";
 function schemaWith(state: string): string {
   const [fields, types = "", more = ""] = state.split("|");
   return `service: things
-strict: true
 types: { Thing: { fields: { id: id, ${fields} } }, ${types} }
 tables: { things: { row: Thing } }
 commands: { Put: { args: { row: Thing }, returns: { row: Thing } } }
@@ -222,7 +221,7 @@ test.each([
   const { project } = await history(states, { print: { up: JSON.stringify } });
   const { printed } = await project.edit(before, after).run("release", "--yes");
   expect(printed).toContain(`${label} cannot be renamed, because conversions.print`);
-  expect(await project.edit("strict: true", "strict: true\noldest: 2").release()).toContain("Release 3");
+  expect(await project.edit("commands:", "oldest: 2\ncommands:").release()).toContain("Release 3");
 });
 
 test("a function does not see the fields that later releases add", async () => {

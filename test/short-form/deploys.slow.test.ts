@@ -188,7 +188,7 @@ describeWithEtcd("a cluster", () => {
   test(
     "rolls forward a release that only adds data, and refuses nothing that the old member applies",
     async () => {
-      const project = await Project.released(`${tracker}strict: true\n`);
+      const project = await Project.released(tracker);
       const first = await project.build();
       await project
         .edit("points: u8", "points: u8\n      rank: u8?", "timers:", "migrations: { rank: issues }\ntimers:")

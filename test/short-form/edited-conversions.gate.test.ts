@@ -7,7 +7,6 @@ import type { Untyped } from "../support/short-project.ts";
 import { twoReleases } from "../support/two-releases.ts";
 
 const schema = `service: shop
-strict: true
 tables: { items: { fields: { id: id, euros: int } } }
 commands: { Fill: { args: { count: int }, returns: { euros: int } } }
 `;

@@ -126,7 +126,6 @@ test("an export of the short form keeps its look, and imports even with times in
 
 test("the admin page gets the times of a job as times, and an import keeps to finite and characters", async () => {
   const { definition, clientCodec } = await buildService<Untyped>(`service: things
-strict: true
 tables:
   things: { fields: { id: id, price: number, name: { type: string, characters: ..2 } } }
 commands:
@@ -155,7 +154,7 @@ test("a release changes neither what a blank cell means, nor which files can be 
   onTestFinished(() => void vi.unstubAllEnvs());
   const fields = "title: string, cost: int";
   const project = await Project.released(
-    `service: things\nstrict: true\ntables:\n  things: { fields: { id: id, at: time, ${fields} } }\ncommands:\n  Run: {}\n`,
+    `service: things\ntables:\n  things: { fields: { id: id, at: time, ${fields} } }\ncommands:\n  Run: {}\n`,
   );
   const deploy = async () =>
     serveThings(

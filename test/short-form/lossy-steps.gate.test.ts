@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
-import { twoReleases, warningsIn } from "../support/two-releases.ts";
+import { twoReleases } from "../support/two-releases.ts";
 
 const schema = `service: club
 types: { Place: { fields: { city: string } } }
@@ -26,8 +26,8 @@ const handlers = {
 
 type Upgrade = (split: unknown, options?: object) => Promise<Untyped>;
 
-async function upgrader(line?: string, edition = "strict: true", changes = edits): Promise<Upgrade> {
-  const { second } = await twoReleases(schema + edition, ...changes, ...declared(line));
+async function upgrader(line?: string, changes = edits): Promise<Upgrade> {
+  const { second } = await twoReleases(schema, ...changes, ...declared(line));
   return async (split, options) => {
     const make = () => second.service({ ...handlers, migrations: { split } }, { upgrade: "manual" });
     const rows = { members: [ann, { id: 2, places: [] }] };
@@ -37,7 +37,7 @@ async function upgrader(line?: string, edition = "strict: true", changes = edits
   };
 }
 
-test("a strict service refuses a step that would lose a value, and no other", async () => {
+test("the dry run refuses a step that would lose a value, and no other", async () => {
   const upgrade = await upgrader();
   const misspelt = ({ name, ...row }: Untyped) => ({ ...row, firstname: name });
   await expect(upgrade(misspelt)).rejects.toThrow(
@@ -49,21 +49,27 @@ test("a strict service refuses a step that would lose a value, and no other", as
   await expect(upgrade(nested)).rejects.toThrow("returns zpi, which a record in a row of members lacks");
   const putting = ({ id, name }: Untyped, { tables }: Untyped) => void tables.cards.put({ id, lable: name });
   await expect(upgrade(putting)).rejects.toThrow("puts lable, which a row of cards lacks");
-  const idle = "returns and writes nothing, so name would be deleted and first not filled";
+  const idle = "returns nothing for a row whose name would be deleted";
   await expect(upgrade(() => {})).rejects.toThrow(idle);
   await expect(upgrade((row: Untyped) => (row.id === 2 ? row : undefined))).rejects.toThrow(idle);
 
   const spreading = (row: Untyped) => (row.name ? { ...row, first: row.name, unused: undefined } : undefined);
   expect((await upgrade(spreading)).members.get(1).first).toBe("Ann");
-  const copying = (row: Untyped, { tables }: Untyped) => void tables.cards.put({ ...row, label: row.name });
+  const copying = (row: Untyped, { tables }: Untyped) => {
+    tables.cards.put({ ...row, label: row.name });
+    return row;
+  };
   expect((await upgrade(copying)).cards.get(1).label).toBe("Ann");
   expect((await upgrade(({ id }: Untyped, { tables }: Untyped) => tables.members.delete(id))).members.size).toBe(0);
-  await upgrade(({ id, name = "" }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Split", id, text: name }));
+  await upgrade((row: Untyped, { jobs }: Untyped) => {
+    jobs.add({ type: "Split", id: row.id, text: row.name ?? "" });
+    return row;
+  });
   expect((await upgrade(misspelt, { acceptLoss: true })).members.get(1).first).toBeUndefined();
 });
 
-test("in edition 2 a step confirms each row that loses a value, whatever else it writes", async () => {
-  const upgrade = await upgrader("members", "edition: 2");
+test("a step confirms each row that loses a value, whatever else it writes", async () => {
+  const upgrade = await upgrader("members");
   const copy = ({ id, name }: Untyped, { tables }: Untyped) => void tables.cards.put({ id, label: name });
   await expect(upgrade(copy)).rejects.toThrow(/\[ 1 \] .*returns nothing for a row whose name would be deleted/);
   await expect(upgrade({ down() {} })).rejects.toThrow("migrations.split has no up, so members would lose a field");
@@ -78,15 +84,15 @@ test("in edition 2 a step confirms each row that loses a value, whatever else it
   expect(deleted.members.size).toBe(0);
 });
 
-test("in edition 2 that also holds if the value belongs in a field that exists, and a removal needs no up", async () => {
-  const upgrade = await upgrader("members", "edition: 2", ["name: string?, ", ""]);
+test("that also holds if the value belongs in a field that exists, and a removal needs no up", async () => {
+  const upgrade = await upgrader("members", ["name: string?, ", ""]);
   const forgetful = (row: Untyped) => void { ...row, places: [{ city: row.name }] };
   await expect(upgrade(forgetful)).rejects.toThrow("returns nothing for a row whose name would be deleted");
   expect((await upgrade({ down: (row: Untyped) => row })).members.size).toBe(2);
 });
 
-test("in edition 2 a step cannot lose its own change", async () => {
-  const upgrade = await upgrader("members", "edition: 2", ["name: string?", "name: string?, first: string?"]);
+test("a step cannot lose its own change", async () => {
+  const upgrade = await upgrader("members", ["name: string?", "name: string?, first: string?"]);
   const assigning = (row: Untyped) => void Object.assign(row, { first: row.name });
   await expect(upgrade(assigning)).rejects.toThrow("changes its argument and returns nothing");
   const patch = ({ id, name }: Untyped, { tables }: Untyped) => tables.members.patch(id, { first: name });
@@ -124,14 +130,14 @@ test("in edition 2 a step cannot lose its own change", async () => {
   expect((await upgrade(() => {})).members.get(1).first).toBeUndefined();
 });
 
-test("in edition 2 a step that uses the rows of a removed table must return its row", async () => {
+test("a step that uses the rows of a removed table must return its row", async () => {
   const removed = [
     "  cards: { fields: { id: id, label: string? } }\n",
     "",
     "name: string?",
     "name: string?, label: string?",
   ];
-  const { second } = await twoReleases(`${schema}edition: 2`, ...removed, ...declared());
+  const { second } = await twoReleases(schema, ...removed, ...declared());
   async function upgrade(split: unknown, cards: readonly object[]) {
     const make = () => second.service({ ...handlers, migrations: { split } }, { upgrade: "manual" });
     const machine: Untyped = await testService(make, {
@@ -154,8 +160,8 @@ test("in edition 2 a step that uses the rows of a removed table must return its 
   expect(await upgrade(labelled, [])).toBeUndefined();
 });
 
-test("in edition 2 a store that has run a draft refuses a migration that the draft has gained, until it has a release of its own", async () => {
-  const [project, deployment] = [await Project.released(`${schema}edition: 2\n`), new Deployment()];
+test("a store that has run a draft refuses a migration that the draft has gained, until it has a release of its own", async () => {
+  const [project, deployment] = [await Project.released(schema), new Deployment()];
   async function deploy(more: object = {}) {
     const { service, api } = await project.build();
     await deployment.deploy(service({ ...handlers, ...more }), { api });
@@ -176,15 +182,15 @@ test("in edition 2 a store that has run a draft refuses a migration that the dra
   expect((await post(`${deployment.url}/queries/v3/Get`, {})).body).toMatchObject({ text: "Ann" });
 });
 
-test("in edition 2 a migration cannot get another name, under which it would run again", async () => {
-  const { project } = await twoReleases(`${schema}edition: 2\n`, ...declared());
+test("a migration cannot get another name, under which it would run again", async () => {
+  const { project } = await twoReleases(schema, ...declared());
   const renamed = await project.edit("split: members", "divide: members").run("release", "--yes");
   expect(renamed).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("divide takes the place of split") });
   expect(await project.edit("divide: members", "split: members, divide: members").release()).toContain(
     "+ migration divide",
   );
   expect(await project.edit("split: members, ", "number: cards, ").release()).toContain("- migration split");
-  const retiring = project.edit("divide: members", "trim: members").edit("edition: 2", "edition: 2\noldest: 3");
+  const retiring = project.edit("divide: members", "trim: members").edit("commands:", "oldest: 3\ncommands:");
   expect(await retiring.release()).toContain("+ migration trim");
 });
 
@@ -196,21 +202,20 @@ test("a conversion that has run is told to keep its name, and not to convert aga
 
 test("fills says that a new field replaces nothing, and the dry run holds the step to it", async () => {
   const upgrade = await upgrader("{ table: members, fills: [] }");
-  expect((await upgrade(() => {})).members.size).toBe(2);
+  expect((await upgrade((row: Untyped) => row)).members.size).toBe(2);
   await expect(upgrade((row: Untyped) => ({ ...row, first: row.name }))).rejects.toThrow(
     "fills the field first of members, but no migration of release 2 lists it in fills",
   );
 });
 
-test("without strict the upgrade goes on with a warning", async () => {
+test("a server refuses such an upgrade at its start", async () => {
   const { first, second } = await twoReleases(schema, ...edits, ...declared());
   const deployment = new Deployment();
   await deployment.deploy(first.service(handlers), { api: first.api });
   await post(`${deployment.url}/commands/Add`, { id: 1 });
   const split = ({ name, ...row }: Untyped) => ({ ...row, firstname: name });
-  await deployment.deploy(second.service({ ...handlers, migrations: { split } }), { api: second.api });
-  expect((await post(`${deployment.url}/queries/Get`, {})).body).toMatchObject({ text: "nothing" });
-  expect(warningsIn(deployment.reports)).toMatch(/migrations.split may lose a value.*returns firstname/);
+  const deployed = deployment.deploy(second.service({ ...handlers, migrations: { split } }), { api: second.api });
+  await expect(deployed).rejects.toThrow(/migrations.split .*returns firstname/);
 });
 
 test("a step that can never run is recognized by what it does, whatever its parameters are", async () => {

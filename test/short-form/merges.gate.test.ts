@@ -1,6 +1,6 @@
 /** Two branches that have both made the same release, merged by git. */
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { root } from "../support/run-program.ts";
@@ -50,6 +50,9 @@ test("check and the server refuse a merged migration, which runs once the advice
   const problem = /release 2 has gained the migration shout.*merge of two branches/s;
   for (const command of ["check", "release", "recover"])
     expect(await project.run(command)).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(problem) });
+  expect(await project.run("generate", "--out", project.path("out"))).toMatchObject({ exitCode: 1 });
+  // Only without the lock can such code be generated.
+  rmSync(project.path(LOCK));
   const migrations = { shout: (row: Untyped) => ({ ...row, title: row.title.toUpperCase() }) };
   await expect(deploy(await project.build(), { migrations })).rejects.toThrow(problem);
   git(project, "checkout", "deployed", "--", HISTORY, LOCK);
@@ -66,7 +69,7 @@ test.each([
   ["gained the dropped field status", ["jobs:", "dropped: { Mail.status: Open }\njobs:"]],
   ["C001 in release 3", ["Remind: { args: { id: id", "Remind: { args: { id: id, at: time?"]],
 ])("check names the merge: %s", async (problem, edits) => {
-  const project = await Project.released(`${tracker}strict: true\n`);
+  const project = await Project.released(tracker);
   await project.edit("id: id, status: Status }", "id: id }").release();
   await releaseTwice(project, edits);
   expect(merge(project)).toEqual([HISTORY, LOCK]);

@@ -5,7 +5,6 @@ import { type Build, Project, type Untyped } from "../support/short-project.ts";
 const ITEMS = "items: { row: Item, fields: { id: id, euros: int, parts: list<Part> } }";
 
 const schema = `service: prices
-strict: true
 caller: { kind: string }
 types:
   Part: { fields: { name: string } }

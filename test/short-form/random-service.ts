@@ -225,7 +225,7 @@ export class RandomService {
       queries: mapping(calls("list"), ({ row }) => ({ returns: { rows: `list<${row}>` } })),
     };
     return stringify(
-      { service: "random", strict: true, oldest, ...Object.fromEntries(shuffled(Object.entries(sections))) },
+      { service: "random", oldest, ...Object.fromEntries(shuffled(Object.entries(sections))) },
       { aliasDuplicateObjects: false },
     );
   }

@@ -51,7 +51,6 @@ test("the comparer names exactly the values whose meanings differ", () => {
 
 test("no edit of a history's records makes the loader throw", async () => {
   const project = await Project.released(`service: shop
-edition: 2
 types: { Cents: { type: int, unit: ct } }
 tables: { items: { fields: { id: id, prices: list<Cents> } } }
 commands: { Put: { args: { price: Cents } } }

@@ -25,15 +25,10 @@ test("only a release that the store has run must keep its migrations", () => {
   expect(historyDifferences(plain, migrating, 2)).toEqual(["release 2 has gained the migration shout"]);
   expect(historyDifferences(migrating, plain, 2)).toEqual(["release 2 has lost the migration shout"]);
   expect(historyDifferences(plain, migrating, 1)).toEqual([]);
-  expect(historyDifferences({ ...plain, versions: { 1: frozen, 2: { status: "draft" } } }, migrating, 2)).toEqual([]);
 });
 
-test("in edition 2 a draft that the store has run must keep its migrations too", () => {
-  const draft = {
-    versions: { 1: frozen, 2: { status: "draft" } },
-    strict: { since: 1 },
-    editions: { 2: { since: 1 } },
-  };
+test("a draft that the store has run must keep its migrations too", () => {
+  const draft = { versions: { 1: frozen, 2: { status: "draft" } } };
   const [stored, own] = [
     { ...migrating, ...draft },
     { ...migratingOf("orders"), ...draft },

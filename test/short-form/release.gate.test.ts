@@ -14,7 +14,7 @@ const files = (project: Project) =>
   ["schema.yaml", "schema.history.yaml", "schema.lock.json"].map((name) => project.read(name));
 
 test("says what changes, and releases a loss only when it is accepted", async () => {
-  const project = await Project.released(`${tracker}strict: true\n`);
+  const project = await Project.released(tracker);
   project.edit(
     "      note: string?\n",
     "      dueAt: { type: time?, was: null }\n",
@@ -83,13 +83,13 @@ test("a higher oldest is an unreleased change, although it needs no new number",
   expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0, printed: "" });
 });
 
-test("says that a new role yields to the older roles of a token, wherever it stands", async () => {
+test("asks before a new role takes precedence over the older roles of a token", async () => {
   const project = await Project.released(
     tracker.replace("\ntypes:", "caller: { role: Role }\ntypes:\n  Role: { enum: [Admin] }"),
   );
   expect(await project.edit("[Admin]", "[Banned, Admin]").run("release")).toMatchObject({
     exitCode: 1,
-    printed: expect.stringContaining("an older one wins"),
+    printed: expect.stringContaining("it wins over Admin"),
   });
 });
 

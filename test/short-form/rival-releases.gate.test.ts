@@ -3,7 +3,7 @@ import { Deployment } from "../support/deployment.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 import { tracker } from "./tracker.ts";
 
-const schema = "service: prices\nstrict: true\ncommands: { Pay: { args: { euros: int } } }\n";
+const schema = "service: prices\ncommands: { Pay: { args: { euros: int } } }\n";
 
 async function branchWith(unit: string) {
   const project = await Project.released(schema);

@@ -23,8 +23,8 @@ async function rolledBack(build: Build, own: object): Promise<unknown> {
 }
 
 test("the rollback of a new key names its migration, and versionChanged has the removed table", async () => {
-  const { project, second, notes } = await twoReleases(`${schema}strict: true`, ...newKey());
-  expect(notes).toContain("A rollback fails because nothing moves the rows of accounts back");
+  const { project, second, notes } = await twoReleases(schema, ...newKey());
+  expect(notes).toContain("A rollback FAILS because nothing moves the rows of accounts back");
   await expect(rolledBack(second, { migrations: { number: up } })).rejects.toThrow(
     "migrations.number cannot be rolled back: write it as { up, down }",
   );
@@ -48,7 +48,7 @@ export const forEarlierHawser: Handlers["versionChanged"] = (_: number, { tables
 }, 60_000);
 
 test("a second migration allows that rollback", async () => {
-  const { second, notes } = await twoReleases(`${schema}strict: true`, ...newKey(", back: accounts"));
+  const { second, notes } = await twoReleases(schema, ...newKey(", back: accounts"));
   expect(notes).not.toContain("rolled back");
   const down = ({ id, mail }: Untyped, { tables }: Untyped) => {
     tables.users.put({ mail, views: 7 });
@@ -59,32 +59,28 @@ test("a second migration allows that rollback", async () => {
 
 test("a required field that is removed needs dropped, or a down", async () => {
   const removal = [", views: int", ""];
-  const strict = `${schema}strict: true\n`;
-  const plain = await twoReleases(strict, ...removal);
-  expect(plain.notes).toMatch(/A rollback fails for each row of users.*write dropped: { User.views: VALUE }/);
+  const plain = await twoReleases(schema, ...removal);
+  expect(plain.notes).toMatch(/A rollback FAILS for each row of users.*write dropped: { User.views: VALUE }/);
   await expect(rolledBack(plain.second, {})).rejects.toThrow("does not list it as dropped");
 
-  const dropped = await twoReleases(strict, ...removal, "commands:", "dropped: { User.views: 3 }\ncommands:");
+  const dropped = await twoReleases(schema, ...removal, "commands:", "dropped: { User.views: 3 }\ncommands:");
   expect(await rolledBack(dropped.second, {})).toEqual({ ...ann, views: 3 });
-  const migrated = await twoReleases(strict, ...removal, "commands:", "migrations: { views: users }\ncommands:");
+  const migrated = await twoReleases(schema, ...removal, "commands:", "migrations: { views: users }\ncommands:");
   const views = { down: (row: object) => ({ ...row, views: 4 }) };
   expect(await rolledBack(migrated.second, { migrations: { views } })).toEqual({ ...ann, views: 4 });
   expect(dropped.notes + migrated.notes).not.toContain("rolled back");
 });
 
-test("edition 2 asks for consent, and without strict a rollback stores the placeholder that release prints", async () => {
-  const project = await Project.released(`${schema}edition: 2`);
+test("release asks for consent if no rollback is possible", async () => {
+  const project = await Project.released(schema);
   expect((await project.edit(", views: int", "").run("release")).printed).toContain("A rollback FAILS");
-  const { second, notes } = await twoReleases(schema, ", views: int", "");
-  expect(notes).toContain("After a rollback, rows have 0 there");
-  expect(await rolledBack(second, {})).toEqual({ ...ann, views: 0 });
 });
 
-test("in edition 2, a down must leave out a new field whose value may go", async () => {
+test("a down must leave out a new field whose value may go", async () => {
   const added = [", views: int", ", views: int, note: string?", "commands:", "migrations: { note: users }\ncommands:"];
   const rollBack = ({ second }: Untyped, note: string | undefined, down: (row: Untyped) => object) =>
     rolledBack(second, { migrations: { note: { up: (row: object) => ({ ...row, note }), down } } });
-  const releases = await twoReleases(`${schema}edition: 2\n`, ...added);
+  const releases = await twoReleases(schema, ...added);
   for (const down of [(row: object) => row, (row: object) => ({ ...row, views: 8 })]) {
     await expect(rollBack(releases, "kept", down)).rejects.toThrow(
       /it returns the row .*ann.* of users, whose note would be lost: leave out .*--accept-loss/,
@@ -92,5 +88,4 @@ test("in edition 2, a down must leave out a new field whose value may go", async
   }
   expect(await rollBack(releases, "kept", ({ note: _, ...row }) => row)).toEqual(ann);
   expect(await rollBack(releases, undefined, (row) => row)).toEqual(ann);
-  expect(await rollBack(await twoReleases(`${schema}strict: true\n`, ...added), "kept", (row) => row)).toEqual(ann);
 });

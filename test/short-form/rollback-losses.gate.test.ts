@@ -5,11 +5,8 @@ import type { Untyped } from "../support/short-project.ts";
 import { twoReleases } from "../support/two-releases.ts";
 
 /** Returns a function that rolls these rows of release 2 back, and returns the users. */
-async function releasesOf(schema: string, edits: readonly string[], edition = 2) {
-  const { second } = await twoReleases(
-    `service: club\nedition: ${edition}\n${schema}\ncommands: { Ping: {} }`,
-    ...edits,
-  );
+async function releasesOf(schema: string, edits: readonly string[]) {
+  const { second } = await twoReleases(`service: club\n${schema}\ncommands: { Ping: {} }`, ...edits);
   return async (rows: object, migrations: object, others: object = {}) => {
     const make = () => second.service({ commands: { Ping() {} }, migrations, ...others }, { upgrade: "manual" });
     const machine: Untyped = await testService(make, { version: 2, rows });
@@ -91,7 +88,7 @@ test("a down may leave out a nested field that has a dropped value", async () =>
   }
 });
 
-test("in edition 2, a row of a new table cannot bring more into an old table than fits", async () => {
+test("a row of a new table cannot bring more into an old table than fits", async () => {
   const users = "users: { fields: { mail: string, home: Address }, key: mail }";
   const accounts = "accounts: { was: null, fields: { id: id, mail: string, home: Address, phone: string? } }";
   const edits = [...ZIP, users, `${accounts}\nmigrations: { change: users, back: accounts }`];
@@ -118,14 +115,10 @@ test("in edition 2, a row of a new table cannot bring more into an old table tha
     expect(await run({})).toEqual([ann]);
   }
   await expect(byDown({}, mover(same))).rejects.toThrow("whose id would be lost: leave out the fields that may go");
-
-  const earlier = await releasesOf(`${ADDRESS}tables:\n  ${users}`, edits, 1);
-  expect(await earlier({ accounts: [{ id: 5, ...ann }] }, { change, back: { down: mover(same) } })).toEqual([ann]);
 });
 
 test("an upgrade cannot shorten a fallback while the row waits for its step, and neither can an import", async () => {
-  const schema =
-    "service: club\nedition: 2\ntables:\n  users: { fields: { id: id, name: string } }\ncommands: { Ping: {} }";
+  const schema = "service: club\ntables:\n  users: { fields: { id: id, name: string } }\ncommands: { Ping: {} }";
   const fields =
     'first: { type: string, was: null, fallback: "" }, tags: { type: list<string>, was: null, fallback: [new] }';
   const { second } = await twoReleases(schema, "name: string", fields, ...MIGRATED);
@@ -158,9 +151,9 @@ test("what encoding changes beside a new field is no loss", async () => {
   expect(await rollBack({ users: [{ id: 1, device }] }, changing(down))).toEqual([{ id: 1, device }]);
 });
 
-test.each([1, 2])("in edition %i, a patch in versionChanged cannot drop a new field", async (edition) => {
+test("a patch in versionChanged cannot drop a new field", async () => {
   const schema = "tables:\n  users: { fields: { id: id, name: string } }";
-  const rollBack = await releasesOf(schema, ["name: string", "name: string, note: string?"], edition);
+  const rollBack = await releasesOf(schema, ["name: string", "name: string, note: string?"]);
   const run = (changes: object) => {
     const versionChanged = (_: number, { version, tables }: Untyped) => {
       if (version === 1) tables.users.patch(1, changes);
@@ -171,7 +164,7 @@ test.each([1, 2])("in edition %i, a patch in versionChanged cannot drop a new fi
   expect(await run({ name: "Bob", note: null })).toEqual([{ id: 1, name: "Bob" }]);
 });
 
-test.each([1, 2])("in edition %i, a handler in changed cannot drop a stored new field", async (edition) => {
+test("a handler in changed cannot drop a stored new field", async () => {
   const schema = "tables:\n  people: { fields: { id: id } }\n  users: { fields: { id: id, name: string } }";
   const edits = ["name: string", "name: string, note: string?"];
   const users = [
@@ -184,7 +177,7 @@ test.each([1, 2])("in edition %i, a handler in changed cannot drop a stored new 
   const versionChanged = (_: number, { version, tables }: Untyped) => {
     if (version === 1) tables.people.put({ id: 7 });
   };
-  const rollBack = await releasesOf(schema, edits, edition);
+  const rollBack = await releasesOf(schema, edits);
   const run = (write: (users: Untyped) => unknown) => rollBack({ users }, {}, { versionChanged, ...writing(write) });
   const rename = (table: Untyped) => table.patch(1, { name: "Eve" });
   const replace = (table: Untyped) => table.put({ ...table.get(1), name: "Eve" });
@@ -218,21 +211,17 @@ test.each([1, 2])("in edition %i, a handler in changed cannot drop a stored new 
   };
   expect(await run(moveAndCompute)).toMatchObject([{ id: 1 }, { id: 3 }]);
 
-  const afterDown = await releasesOf(
-    schema,
-    [...edits, "commands:", "migrations: { change: people }\ncommands:"],
-    edition,
-  );
+  const afterDown = await releasesOf(schema, [...edits, "commands:", "migrations: { change: people }\ncommands:"]);
   const down = (_: object, { tables }: Untyped) => void tables.people.delete(7);
   await expect(afterDown({ users, people: [{ id: 7 }] }, changing(down), writing(rename))).rejects.toThrow(
     "its note would be lost",
   );
 
-  const withStep = await releasesOf(schema, [...edits, ...MIGRATED], edition);
+  const withStep = await releasesOf(schema, [...edits, ...MIGRATED]);
   const intoName = changing(({ id, name, note = "" }) => ({ id, name: name + note }));
   const marking = writing((table) => table.patch(1, { name: `${table.get(1).name}!` }));
   expect(await withStep({ users }, intoName, { versionChanged, ...marking })).toEqual([
-    { id: 1, name: edition === 1 ? "Annkept!" : "Ann!kept" },
+    { id: 1, name: "Ann!kept" },
     { id: 2, name: "Bob" },
   ]);
 });

@@ -49,7 +49,7 @@ test.each(["old", "new"])(
 
 test("a job waits for a newer worker if each older result has a removed value", async () => {
   const schema = tracker.replace("status: Status } }", "status: Status }, returns: { ok: boolean, points: u8 } }");
-  const { deployment, first, deploy, connect, next } = await deployed(`${schema}strict: true\n`);
+  const { deployment, first, deploy, connect, next } = await deployed(schema);
   const second = await next(", points: u8 }", " }");
   const Remind = ({ id }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Mail", id, status: "Open" });
   await deploy(second, { commands: { ...handlers.commands, Remind } });

@@ -7,7 +7,6 @@ export function shopSchema(release: number): string {
   const money = release === 1 ? "euros: number" : "cents: { type: int, range: 0.., from: euros, via: toCents }";
   const part = "{ type: string, from: name, via: splitName }";
   return `service: shop
-strict: true
 types:
   Buyer: { fields: { ${release < 3 ? "name: string" : `first: ${part}, last: ${part}`} } }
 tables:

@@ -6,7 +6,6 @@ import { catalogChunk, StoredCatalog } from "../../runtime/service/system/stored
 import { Project } from "../support/short-project.ts";
 
 const payroll = `service: payroll
-strict: true
 types:
   Span: { type: int, unit: min }
   Pay: { cases: { Flat: {}, Hourly: { spans: map<list<Span>> } } }
@@ -19,9 +18,10 @@ commands: { Add: { args: { span: Span } } }
 jobs: { Send: { args: { spans: list<Span> }, returns: { took: Span } } }
 `;
 
-async function compared(stored: Project, own: Project): Promise<StoredCatalog> {
+async function compared(stored: Project, own: Project, edit = (schema: string) => schema): Promise<StoredCatalog> {
   const catalogOf = async (project: Project) => (await import(join(await project.generate(), "catalog.ts"))).catalog;
-  const { message } = decodeTablesMessage(catalogChunk(await catalogOf(stored), 1));
+  const written = await catalogOf(stored);
+  const { message } = decodeTablesMessage(catalogChunk({ ...written, schema: edit(written.schema) }, 1));
   if (message.type !== "Catalog") throw new Error(`the chunk is ${message.type}`);
   return new StoredCatalog(message, await catalogOf(own));
 }
@@ -39,7 +39,8 @@ test("another unit is found in all that is stored, also after renames", async ()
   expect(catalog.problemOf("row", "teams", 1)).toBeUndefined();
 });
 
-test("a store without strict accepts another unit", async () => {
-  const catalog = await compared(new Project(payroll).edit("strict: true", ""), new Project(payroll).edit("min", "s"));
+test("a store whose releases 0.5.0 has made without an edition accepts another unit", async () => {
+  const unchecked = (schema: string) => schema.replace(/,"checkedSince":1|"checkedSince":1,/, "");
+  const catalog = await compared(new Project(payroll), new Project(payroll).edit("min", "s"), unchecked);
   expect(catalog.problemOf("row", "sheets", 1)).toBeUndefined();
 });

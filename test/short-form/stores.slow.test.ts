@@ -91,8 +91,8 @@ test.for([
   await client.$close();
 });
 
-test("a strict store is refused if the unit of an unreleased field has changed", async () => {
-  const project = await Project.released(`${tracker}strict: true\n`);
+test("a store is refused if the unit of an unreleased field has changed", async () => {
+  const project = await Project.released(tracker);
   const row = { ...issue, spent: 90 };
   await store(project.edit("points: u8", "points: u8\n      spent: { type: int?, unit: min }"), row);
   await project.edit("unit: min", "unit: s").release();

@@ -145,7 +145,7 @@ test("an upgrade over two releases does not skip a handler that one of them need
 });
 
 test("callers get whole rows only if their release lacks the unfilled field, and a watch waits", async () => {
-  const { deployment, old, deploy, connect, next } = await deployed(`${tracker}strict: true\n`);
+  const { deployment, old, deploy, connect, next } = await deployed(tracker);
   const fields = "isBig: { type: boolean, fallback: false }\n      note: string?";
   const second = await next("note: string?", fields, "timers:", "migrations: { fill: issues }\ntimers:");
   const Remind = ({ id }: Untyped, { tables }: Untyped) => tables.issues.put({ ...tables.issues.get(id), points: 9 });

@@ -19,7 +19,8 @@ test("no handler takes the fallback of a replaced field for its value", async ()
   await deployment.deploy(build.service(own), { api: build.api, user: () => undefined });
   await expect(deployment.server.upgrade({ version: 1 })).rejects.toThrow("--roll-back");
 
-  const choosing = (changed: unknown) => () => build.service({ ...own, migrations: { fill: { changed } } });
+  const choosing = (changed: unknown) => () =>
+    build.service({ ...own, migrations: { fill: { up: (row: unknown) => row, changed } } });
   expect(choosing({ items: true })).toThrow('it must be "skip" or "run"');
   expect(choosing({ item: "skip" })).toThrow("migrations.fill.changed");
   expect(choosing("skip")).toThrow("migrations.fill.changed");

@@ -18,7 +18,6 @@ import { describeWithS3, s3Server } from "../support/s3-server.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 
 const schema = `service: club
-strict: true
 tables:
   members: { fields: { id: int, name: string } }
   fees: { fields: { id: int, euros: number } }
@@ -295,7 +294,7 @@ flows:
   open: { ask: Open, answer: [Opened] }
 `;
 
-test("a service in the long form, without system tables, is upgraded too", async () => {
+test("a service in the long form is upgraded too", async () => {
   const { definition } = await buildService(LONG_FORM);
   const id = 2n ** 60n;
   const handlers: Untyped = {

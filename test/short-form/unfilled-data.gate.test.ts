@@ -1,10 +1,11 @@
 /** Before a manual upgrade, no rule takes a table that is yet to be filled for an empty one. */
 import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
+import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
-import { twoReleases, warningsIn } from "../support/two-releases.ts";
+import { twoReleases } from "../support/two-releases.ts";
 
 const schema = `service: shop
 caller: { id: id }
@@ -54,31 +55,39 @@ async function outcomes(build: Build, own: object): Promise<readonly string[]> {
 }
 
 test.each([
-  ["strict: true", "users", ["Migrating", "Migrating", "Migrating"]],
-  ["strict: true", "{ table: users, fills: [bans] }", ["Migrating", "Migrating", "answered"]],
-  ["", "users", ["Migrating", "answered", "answered"]],
-])("with '%s' and fill: %s, the form of a step does not matter", async (edition, line, expected) => {
-  const { second } = await twoReleases(schema + edition, ...additions, ...declared(line));
+  ["users", ["Migrating", "Migrating", "Migrating"]],
+  ["{ table: users, fills: [bans] }", ["Migrating", "Migrating", "answered"]],
+])("with fill: %s, the form of a step does not matter", async (line, expected) => {
+  const { second } = await twoReleases(schema, ...additions, ...declared(line));
   for (const step of [fill, wrapped, withDefault])
     expect(await outcomes(second, { migrations: { fill: step } })).toEqual(expected);
 });
 
-test.each([
-  ["edition: 2", ["Migrating", "Migrating", "Migrating"]],
-  ["strict: true", ["Migrating", "answered", "answered"]],
-  ["", ["answered", "answered", "answered"]],
-])("with '%s', versionChanged may fill data without a migration", async (edition, expected) => {
-  const { second } = await twoReleases(schema + edition, ...additions);
-  expect(await outcomes(second, { versionChanged })).toEqual(expected);
+test("versionChanged may fill data without a migration", async () => {
+  const { second } = await twoReleases(schema, ...additions);
+  expect(await outcomes(second, { versionChanged })).toEqual(["Migrating", "Migrating", "Migrating"]);
 });
 
-test("a release of hawser 0.4.0 keeps the outcomes in its log, and its queries fail closed", async () => {
-  const { project } = await twoReleases(`${schema}strict: true`, ...additions, ...declared("users"));
+test("new entries of a release that hawser 0.4.0 has made get the same rules", async () => {
+  const { project } = await twoReleases(schema, ...additions, ...declared("users"));
   project.write(project.read("schema.history.yaml").replace("  guardedSince: 2\n", ""), "schema.history.yaml");
   expect(await project.release()).toContain("unchanged since release 2");
-  const build = await project.build();
-  expect(await outcomes(build, { migrations: { fill } })).toEqual(["Migrating", "Migrating", "Migrating"]);
-  expect(await outcomes(build, { migrations: { fill: wrapped } })).toEqual(["answered", "Migrating", "Migrating"]);
+  const outcomesOfWrapped = await outcomes(await project.build(), { migrations: { fill: wrapped } });
+  expect(outcomesOfWrapped).toEqual(["Migrating", "Migrating", "Migrating"]);
+});
+
+test.each([
+  ["edition: 2", { mode: "Shared", onlyAdds: true }],
+  ["strict: true", { mode: "Shared", onlyAdds: true }],
+  ["", undefined],
+])("with '%s', entries of format 5 say that the code is ahead as those of 0.5.0 do", async (edition, ahead) => {
+  const { second } = await twoReleases(schema + edition, ...additions);
+  const migrator = migratorOf(second.service({ ...handlers, versionChanged }, { upgrade: "manual" }));
+  const log = { format: 5, version: 1 };
+  migrator?.follow(log);
+  expect(migrator?.ahead).toEqual(ahead);
+  log.format = 6;
+  expect(migrator?.ahead).toEqual({ mode: "Shared", onlyAdds: true });
 });
 
 test("fills is checked, and follows renames in the history", async () => {
@@ -97,14 +106,14 @@ test.each([
   ["versionChanged", { migrations: { fill: { down() {} } }, versionChanged }],
 ])("fills that omits what %s fills fails the dry run, and can be corrected", async (_, own) => {
   const edits = [...additions, ...declared("{ table: users, fills: [] }")];
-  const { project, second } = await twoReleases(`${schema}edition: 2`, ...edits);
+  const { project, second } = await twoReleases(schema, ...edits);
   await expect(outcomes(second, own)).rejects.toThrow("it fills bans, but no migration of release 2 lists it");
   expect(await project.edit("fills: []", "fills: [bans]").release()).toMatch(/keeps its number.*fill fills bans/s);
   expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
   expect(await outcomes(await project.build(), own)).toEqual(["Migrating", "Migrating", "answered"]);
 });
 
-test("without strict, a spread and a total of a pending field work as under hawser 0.3.0, with a warning", async () => {
+test("a spread and a total of a pending field are refused", async () => {
   const { first, second } = await twoReleases(
     `service: log
 tables:
@@ -132,19 +141,12 @@ queries: { List: { returns: { days: list<Day>, sum: int } } }`,
   await deployment.deploy(second.service({ ...own, changed: { days }, migrations }, { upgrade: "manual" }), {
     api: second.api,
   });
-  expect((await post(`${deployment.url}/commands/v1/Add`, { id: 2 })).status).toBe(200);
-  expect((await post(`${deployment.url}/queries/v1/List`, {})).body).toMatchObject({
-    days: [{ id: 1 }, { id: 2 }],
-    sum: 0,
-  });
-  await deployment.server.upgrade();
-  expect((await post(`${deployment.url}/queries/v2/List`, {})).body).toMatchObject({ sum: 14 });
-  expect(warningsIn(deployment.reports)).toMatch(/queries.List may take a fallback.*changed.days reads week/s);
+  expect((await post(`${deployment.url}/queries/v1/List`, {})).status).toBe(503);
+  await expect(deployment.server.upgrade()).rejects.toThrow("changed.days reads week");
 });
 
 test("an old client gets rows with unfilled fields, although its answer also needs a conversion", async () => {
   const project = await Project.released(`service: club
-edition: 2
 tables:
   members: { row: Member, fields: { id: id } }
   fees: { row: Fee, fields: { id: id, euros: int } }

@@ -2,9 +2,8 @@
 import { expect, test } from "vitest";
 import { Project } from "../support/short-project.ts";
 
-function shop(field: string, types = "", isStrict = true): string {
+function shop(field: string, types = ""): string {
   return `service: shop
-${isStrict ? "strict: true" : ""}
 ${types && `types: { ${types} }`}
 tables: { items: { row: Item, fields: { id: id, ${field} } } }
 commands: { Add: { args: { euros: int } } }
@@ -18,7 +17,7 @@ test.each([
   ["a renamed field", shop(`price: ${EUROS}`), shop("cents: { type: int, unit: cent, was: price }")],
   ["a named type", shop("prices: list<Money>", `Money: ${EUROS}`), shop("prices: list<Money>", `Money: ${CENTS}`)],
   ["a field with another type", shop("price: Euros", `Euros: ${EUROS}`), shop("price: Cents", `Cents: ${CENTS}`)],
-])("a strict service cannot replace the unit of %s", async (_, before, after) => {
+])("a release cannot replace the unit of %s", async (_, before, after) => {
   const project = await Project.released(before);
   project.rewrite(after);
   const { exitCode, stderr } = await project.run("release", "--yes");
@@ -31,11 +30,6 @@ test("a unit can be converted, removed and added", async () => {
   await project.edit(`price: ${EUROS}`, "cents: { type: int, unit: cent, from: price, via: toCents }").release();
   await project.edit("unit: cent, ", "").release();
   await project.edit("from: price", "unit: ct, from: price").release();
-});
-
-test("without strict, another unit is a warning", async () => {
-  const project = await Project.released(shop(`price: ${EUROS}`, "", false));
-  expect(await project.edit(EUROS, CENTS).release()).toContain("warning C045");
 });
 
 test("a release cannot convert a field in one record, and only rename it in another", async () => {
@@ -55,12 +49,12 @@ test("a field that has the new type already is only renamed", async () => {
   await project.edit("euros: int", "price: { type: int, was: euros }").release();
 });
 
-test.each([true, false])("a release names a field that gets another named type (strict: %s)", async (isStrict) => {
-  const project = await Project.released(shop("price: Euros", "Euros: string", isStrict));
-  project.rewrite(shop("price: Cents", "Cents: string", isStrict));
+test("a release names a field that gets another named type", async () => {
+  const project = await Project.released(shop("price: Euros", "Euros: string"));
+  project.rewrite(shop("price: Cents", "Cents: string"));
   const { exitCode, stdout } = await project.run("release");
   expect(stdout).toMatch(/Item.price was Euros and is Cents\s+Its values are not converted/i);
-  expect(exitCode).toBe(isStrict ? 1 : 0);
+  expect(exitCode).toBe(1);
 });
 
 test.each([false, true])("a number cannot get another named type, even with --yes (renamed: %s)", async (isRenamed) => {
@@ -96,27 +90,12 @@ test.each([
   expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
 });
 
-test("adding strict does not refuse a change of type that an earlier release has made", async () => {
-  const project = await Project.released(shop("price: Euros", "Euros: int, Cents: int", false));
-  await project.edit("price: Euros", "price: Euros?").release();
-  await project.edit("Euros?", "Cents?").release();
-  await project.edit("tables:", "strict: true\ntables:").release();
-  expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
-  project.edit("Cents?", "Euros?");
-  expect((await project.run("release", "--yes")).stderr).toContain("could be misread as Euros");
-});
-
 test("a type that a field gets after it has grown is protected too", async () => {
   const project = await Project.released(shop("price: int", "Euros: int, Cents: int"));
   await project.edit("price: int", "price: int?").release();
   await project.edit("int?", "Euros?").release();
   project.edit("Euros?", "Cents?");
   expect((await project.run("release", "--yes")).stderr).toContain("could be misread as Cents");
-});
-
-test("without strict, a number can get another named type", async () => {
-  const project = await Project.released(shop("price: Euros", "Euros: int, Cents: int", false));
-  expect(await project.edit("price: Euros", "price: Cents").run("release")).toMatchObject({ exitCode: 0 });
 });
 
 test("a renamed type is the same type", async () => {

@@ -50,13 +50,7 @@ test("unreleased changes that keep all data still start", async () => {
   expect(await read()).toEqual({ id: 1, balance: 12, note: "first", rank: 3 });
 });
 
-test("a service without strict deploys an unreleased removal", async () => {
-  const { project, start } = await filled(schema);
-  const { read } = await start(await project.edit("cents: int, ", "").build());
-  expect(await read()).toEqual({ id: 1, note: "first", rank: 3 });
-});
-
-async function filled(text = `${schema}\nstrict: true\n`) {
+async function filled(text = schema) {
   const project = await Project.released(text);
   const start = async (build: Build, options = {}) => {
     const { server, stop, httpAddress } = await startService({

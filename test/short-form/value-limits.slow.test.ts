@@ -6,7 +6,6 @@ import { runHawser } from "../support/run-hawser.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 
 const schema = `service: shop
-strict: true
 tables:
   items: { row: Item, fields: { id: id, title: { type: string, characters: 1..3 }, price: number, past: list<number> } }
 commands:

@@ -16,10 +16,7 @@ function fieldAfter(...forms: readonly string[]): unknown {
   let release = "";
   let field: unknown;
   for (const form of forms) {
-    const document = load(
-      `service: shop\nstrict: true\n${release}\ncommands:\n  Put:\n    args:\n      value: ${form}`,
-      files,
-    );
+    const document = load(`service: shop\n${release}\ncommands:\n  Put:\n    args:\n      value: ${form}`, files);
     files["shop.history.yaml"] = historyText(asReleased(document));
     release = `release: ${Object.keys(document.versions).length}`;
     field = document.messages["command"]?.["Put"]?.fields?.["value"];
@@ -37,7 +34,10 @@ test.each([
   [[ANY], { type: "f64" }],
   [["number", "number"], { type: "f64", finite: true }],
   [["f64", "number"], { type: "f64" }],
-  [["Price\ntypes: { Price: f64 }", "Price\ntypes: { Price: number }", "number"], { type: "f64" }],
+  [
+    ["Price\ntypes: { Price: f64 }", "Price\ntypes: { Price: number }", "{ type: number, sameAs: Price }"],
+    { type: "f64" },
+  ],
   [["number", ANY, "number"], { type: "f64", before: { 2: { finite: true } } }],
   [
     [text("characters: 8..9"), text("characters: 1..20")],
@@ -68,10 +68,10 @@ test.each([
   expect(() => fieldAfter(...forms)).toThrow(message);
 });
 
-test("a shared number is finite in a strict service, and unchanged in a long schema, which may be frozen", () => {
+test("a shared number is finite in a service, and unchanged in a long schema, which may be frozen", () => {
   const files = { "money.yaml": "service: money\ntypes: { Price: number }" };
   const imports = "imports: { money.yaml: [Price] }";
-  const short = `service: shop\nstrict: true\n${imports}\ncommands: { Put: { args: { price: Price } } }`;
+  const short = `service: shop\n${imports}\ncommands: { Put: { args: { price: Price } } }`;
   const long = `protocol: shop\ndoc: d\n${imports}\nframe: {}\nmessages: { m: { M: { doc: d, fields: { price: Price } } } }`;
   expect(load(short, files).types["Price"]).toHaveProperty("finite");
   expect(load(long, files).types["Price"]).not.toHaveProperty("finite");

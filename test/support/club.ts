@@ -16,7 +16,6 @@ import { type AnyCodec, type AnyMessage, type AnyTypes, type BuiltService, build
 type Row = Record<string, unknown>;
 
 export type Types = Omit<AnyTypes<never, never, "tick">, "tables"> & {
-  systemTables: true;
   tables: Record<
     "users" | "people" | "counts",
     { row: Row; key: unknown[]; indexes: { byMail: unknown[] }; unique: { byMail: unknown[] } }

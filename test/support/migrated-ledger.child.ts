@@ -8,7 +8,7 @@ import { type Passes, type ServiceDefinition, service } from "hawser/service";
 import type { AnyCodec, AnyTypes } from "./build-service.ts";
 import type { LedgerPlan, LedgerStep } from "./migrated-ledger.ts";
 
-type Types = AnyTypes<"entries"> & { systemTables: true };
+type Types = AnyTypes<"entries">;
 type Step = NonNullable<Passes<Types>["entries"]>;
 
 const [generated = "", directory = "", json = ""] = process.argv.slice(2);

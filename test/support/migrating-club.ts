@@ -6,7 +6,7 @@ import { type Handlers, type Service, service } from "hawser/service";
 import { expect, onTestFinished } from "vitest";
 import { type AnyTypes, type BuiltService, buildService } from "./build-service.ts";
 
-type Types = AnyTypes<"users" | "people" | "counts"> & { systemTables: true };
+type Types = AnyTypes<"users" | "people" | "counts">;
 
 const built = await buildService<Types>(`
 protocol: club

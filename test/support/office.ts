@@ -7,7 +7,7 @@ export interface Claims {
   readonly desk?: string | undefined;
 }
 
-type Plain = AnyTypes<"bans" | "notes"> & { systemTables: true };
+type Plain = AnyTypes<"bans" | "notes">;
 export type Types = Plain & { caller: Claims };
 
 function schemaOf(hasCaller: boolean): string {

@@ -1,4 +1,3 @@
-import type { ServerReport } from "hawser/server";
 import { type Build, Project } from "./short-project.ts";
 
 export interface TwoReleases {
@@ -15,8 +14,4 @@ export async function twoReleases(schema: string, ...edits: readonly string[]): 
   const first = await project.build();
   const notes = await project.edit(...edits).release();
   return { project, first, second: await project.build(), notes };
-}
-
-export function warningsIn(reports: readonly ServerReport[]): string {
-  return reports.flatMap((report) => (report.type === "migrationWarning" ? report.problem : [])).join("\n");
 }

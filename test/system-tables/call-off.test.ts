@@ -83,19 +83,14 @@ test("it is refused if changed throws for a restored row", async () => {
   expect(state()).toEqual(halfway);
 });
 
-test("a strict service refuses a row without a version in a half-migrated table", async () => {
-  const { operator } = await stalled({}, { users, counts }, await build(`${schemaOf(2)}strict: { since: 1 }`));
-  await expect(operator.put("counts", count(9))).rejects.toThrow("the row does not say its version");
-});
-
 test("an operator's repairs of closed tables are undone too", async () => {
   const { machine, operator, state, before } = await stalled();
-  await operator.put("counts", count(8));
+  await expect(operator.put("counts", count(8))).rejects.toThrow("does not say its version");
   await expect(operator.put("counts", count(9), { version: 2 })).rejects.toThrow("needs values of version 1");
   await expect(operator.put("counts", count(9), { version: 0 })).rejects.toThrow("version is 0");
   await operator.put("counts", count(9), { version: 1 });
   await operator.delete("counts", 5);
-  await operator.put("counts", count(5, { paid: 7 }));
+  await operator.put("counts", count(5, { paid: 7 }), { version: 1 });
   await machine.upgrade(1);
   expect(state()).toEqual(before);
 });

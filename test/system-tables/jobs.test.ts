@@ -2,6 +2,7 @@ import { limits } from "hawser/server";
 import type { JobHandler } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { begin, build, count, DAY_MS, mail, type Own, schemaOf, type Types } from "../support/club.ts";
+import { jobId } from "./job-ids.ts";
 
 const built = await build(schemaOf(1));
 const SENT = { type: "Sent", receipt: "r1" };
@@ -9,7 +10,7 @@ const withMail = (handler: JobHandler<Types, Types["work"][string]>): Own => ({
   work: { Mail: { attemptsMax: 1, ...handler } },
 });
 const states = (jobs: readonly { workId: number; state: string }[]) =>
-  jobs.map(({ workId, state }) => `${workId} ${state}`);
+  jobs.map(({ workId, state }) => `${workId - jobId(0)} ${state}`);
 
 describe("a job whose last attempt fails", () => {
   test("stays until an operator retries it, and keeps its id", async () => {
@@ -17,10 +18,15 @@ describe("a job whose last attempt fails", () => {
     await run(({ work }) => work.add(mail("ann")));
     await (await take())?.fail("503");
     await machine.advance(100 * DAY_MS);
-    expect(jobs()).toMatchObject([{ workId: 1, state: "failed", piece: mail("ann"), attempts: 1, problem: "503" }]);
-    expect([await operator.retry({ workId: 1 }), await operator.retry({ workId: 2 })]).toEqual([true, false]);
+    expect(jobs()).toMatchObject([
+      { workId: jobId(1), state: "failed", piece: mail("ann"), attempts: 1, problem: "503" },
+    ]);
+    expect([await operator.retry({ workId: jobId(1) }), await operator.retry({ workId: jobId(2) })]).toEqual([
+      true,
+      false,
+    ]);
     const attempt = await take();
-    expect(attempt).toMatchObject({ workId: 1, attempt: 2 });
+    expect(attempt).toMatchObject({ workId: jobId(1), attempt: 2 });
     await attempt?.done(SENT);
     expect(jobs()).toEqual([]);
   });
@@ -29,7 +35,7 @@ describe("a job whose last attempt fails", () => {
     const { machine, run, take, jobs, operator } = await begin(built, withMail({ failed() {} }));
     await run(({ work }) => work.add(mail("ann")));
     await (await take())?.fail("503");
-    expect(await operator.retry({ workId: 1 })).toBe(false);
+    expect(await operator.retry({ workId: jobId(1) })).toBe(false);
     await machine.advance(7 * DAY_MS - 1);
     expect(states(jobs())).toEqual(["1 handled"]);
     await machine.advance(1);
@@ -51,8 +57,8 @@ describe("a job whose last attempt fails", () => {
     await run(({ work }) => work.add(mail("ann")));
     await (await take())?.fail("503");
     await expect(run(({ work }) => work.add(mail("bob")))).rejects.toThrow("too many jobs have failed");
-    await operator.drop({ workId: 1 });
-    expect(await run(({ work }) => work.add(mail("bob")))).toBe(2);
+    await operator.drop({ workId: jobId(1) });
+    expect(await run(({ work }) => work.add(mail("bob")))).toBe(jobId(2));
   });
 });
 
@@ -60,7 +66,7 @@ test.each([1_000, 120_000])("a retry of a job in its pause comes after its own d
   const { machine, run, take, drain } = await begin(built, withMail({ attemptsMax: 2, retryAfterMs: 60_000 }));
   await run(({ work }) => work.add(mail(1)));
   await (await take())?.fail("503");
-  expect(await run(({ work }) => work.retry(1, { delayMs }))).toBe(true);
+  expect(await run(({ work }) => work.retry(jobId(1), { delayMs }))).toBe(true);
   await machine.advance(delayMs - 1);
   expect(await drain()).toEqual([]);
   await machine.advance(1);
@@ -135,7 +141,7 @@ describe("lines", () => {
     await run(({ work }) => ["a1", "a2", "b1", "b2", "a3"].map((to) => work.inOrder(to.charAt(0), mail(to))));
     await (await take())?.fail("503");
     expect(await drain()).toEqual(["b1", "b2"]);
-    await operator.drop({ workId: 1 });
+    await operator.drop({ workId: jobId(1) });
     expect(await drain()).toEqual(["a2", "a3"]);
   });
 
@@ -143,9 +149,15 @@ describe("lines", () => {
     const { run, drain, jobs } = await begin(built);
     const cancelled = await run(({ work }) => {
       for (const n of [1, 2, 3, 4, 5]) work.inOrder("a", mail(n));
-      return [work.cancel(3), work.cancel(1), work.cancel(2), work.cancel(2), work.add(mail(6))];
+      return [
+        work.cancel(jobId(3)),
+        work.cancel(jobId(1)),
+        work.cancel(jobId(2)),
+        work.cancel(jobId(2)),
+        work.add(mail(6)),
+      ];
     });
-    expect(cancelled).toEqual([true, true, true, false, 6]);
+    expect(cancelled).toEqual([true, true, true, false, jobId(6)]);
     expect([await drain(), jobs()]).toEqual([["4", "5", "6"], []]);
   });
 
@@ -178,7 +190,7 @@ describe("lines", () => {
   test("no id of a part cancels a combined job", async () => {
     const { run, drain } = await begin(built, withMail({ combine: (all) => mail(all.map(({ to }) => to).join("+")) }));
     await run(({ work }) => [1, 2, 3].map((n) => work.inOrder("a", mail(n))));
-    expect(await run(({ work }) => [1, 2, 3].map((workId) => work.cancel(workId)))).toEqual([true, false, false]);
+    expect(await run(({ work }) => [1, 2, 3].map((n) => work.cancel(jobId(n))))).toEqual([true, false, false]);
     expect(await drain()).toEqual(["2+3"]);
   });
 
@@ -192,8 +204,11 @@ describe("lines", () => {
 test("an operator ends the pause of a job, and drop leaves a live job alone", async () => {
   const { run, drain, operator } = await begin(built);
   await run(({ work }) => [1, 2].map((n) => work.add(mail(n), { delayMs: DAY_MS })));
-  expect(await operator.drop({ workId: 1 })).toBe(false);
-  expect(await operator.cancel({ workId: 2 })).toBe(true);
-  expect([await operator.retry({ workId: 1 }), await operator.retry({ workId: 2 })]).toEqual([true, false]);
+  expect(await operator.drop({ workId: jobId(1) })).toBe(false);
+  expect(await operator.cancel({ workId: jobId(2) })).toBe(true);
+  expect([await operator.retry({ workId: jobId(1) }), await operator.retry({ workId: jobId(2) })]).toEqual([
+    true,
+    false,
+  ]);
   expect(await drain()).toEqual(["1"]);
 });

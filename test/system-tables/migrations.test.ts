@@ -157,32 +157,3 @@ test("a migration that stops after its dry run loses no row, and goes on when an
   await machine.advance(5_000);
   expect([mails(rows("people")), timers()]).toEqual(["acdex", []]);
 });
-
-describe("a service that switches in its version 2", async () => {
-  const switching = await build(schemaOf(1, 2));
-  const versions = { version: 2, oldestVersion: 1 };
-
-  test("takes no order and has no lines before", async () => {
-    const { run, operator } = await begin(switching, {}, versions);
-    await expect(run(({ work }) => work.inOrder("a", mail(1)))).rejects.toThrow("needs version 2");
-    await expect(operator.drop({ workId: 1 })).rejects.toThrow("admin commands need version 2");
-  });
-
-  test("goes back only when nothing is left for which version 1 has no place", async () => {
-    const { machine, run, take, jobs } = await begin(
-      switching,
-      { work: { Mail: { attemptsMax: 1, failed() {} } } },
-      versions,
-    );
-    await machine.upgrade(2);
-    await run(({ work, timers }) => [
-      work.inOrder("a", mail(1)),
-      timers.tick.repeat(1, { cron: "@daily", zone: "Asia/Tokyo" }),
-    ]);
-    await expect(machine.upgrade(1)).rejects.toThrow("ordered queues of jobs (1), repeating timers (1)");
-    await (await take())?.fail("503");
-    await run(({ timers }) => timers.tick.cancel(1));
-    await machine.upgrade(1);
-    expect([jobs(), machine.figures.timers]).toEqual([[], 0]);
-  });
-});

@@ -23,20 +23,13 @@ describe("service() refuses", () => {
     expect(() => service({ name: "club" } as never, {} as never)).toThrow(invalid("definition"));
   });
 
-  test("system tables that start after its newest version", () => {
-    expect(() => clubOf(withDefinition({ systemTablesSince: 4 }), {}, three)).toThrow(invalid("systemTables.since"));
+  test("a definition that 0.5.0 or earlier has generated", () => {
+    expect(() => clubOf(withDefinition({ codeFormat: undefined }))).toThrow(invalid("run hawser generate"));
   });
 
-  test.each([
-    ["1", 1],
-    ["4", 1],
-    ["02", 1],
-    ["2.5", 1],
-    ["2", 3],
-  ])("a migration to version %s, if system tables start in version %i", (key, systemTablesSince) => {
+  test.each(["1", "4", "02", "2.5"])("a migration to version %s", (key) => {
     const migrations = { [key]: { up: {} } } as Own["migrations"] & object;
-    const make = () => clubOf(withDefinition({ systemTablesSince }), { migrations }, three);
-    expect(make).toThrow(invalid(`migrations.${key} `));
+    expect(() => clubOf(built, { migrations }, three)).toThrow(invalid(`migrations.${key} `));
   });
 
   test.each([0, 1.5])("combineMax: %d", (combineMax) => {
@@ -95,25 +88,6 @@ describe("a handler", () => {
     await machine.advance(50);
     await repeat();
     expect(timers()).toMatchObject([{ dueAtUnixMs: START + 110 }]);
-  });
-
-  test("cannot give a job a key without system tables", async () => {
-    const plain = withDefinition({ systemTablesSince: undefined });
-    const { run } = await begin(plain, { work: { Mail: { done() {}, failed() {} } } }, { twin: false });
-    expect(await run(errorOf(({ work }) => work.add(mail(1), { key: "k" })))).toEqual(
-      saying("TypeError", "systemTables"),
-    );
-  });
-
-  test("gets the released text before the system tables begin, because it may have stored that text", async () => {
-    const { run } = await begin(
-      withDefinition({ systemTablesSince: 2 }),
-      { work: { Mail: { done() {}, failed() {} } } },
-      { twin: false },
-    );
-    expect(await run(errorOf(({ timers }) => timers.tick.repeat(1, { everyMs: 100 })))).toMatchObject({
-      message: "repeat needs version 2, and version 1 is in force",
-    });
   });
 
   test("needs the context of a server for the session and for system tables", () => {
@@ -218,9 +192,8 @@ test("a command that cannot be decoded is never taken for the repetition of anot
   expect(migratorOf(clubOf(built))?.repetition(Uint8Array.of(255), first as never)).toBeUndefined();
 });
 
-test("without a catalog, any field of a job may differ between versions", () => {
-  const clubs = [built, withDefinition({ catalog: undefined })].map((one) => clubOf(one));
-  expect(clubs.map((club) => club.isVersionedField?.("Mail", "to"))).toEqual([false, true]);
+test("a field that all versions of a job have does not differ between them", () => {
+  expect(clubOf(built).isVersionedField?.("Mail", "to")).toBe(false);
 });
 
 test("a step that writes an invalid row into a removed table gets the error of that row", async () => {

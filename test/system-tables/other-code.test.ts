@@ -1,5 +1,6 @@
 /** A service meets stored data, or an entry, that other code has written. */
 import { expect, test, vi } from "vitest";
+import { encodeTablesMessage } from "../../generated/tables/codec.ts";
 import { limits } from "../../runtime/limits.ts";
 import { UnavailableError } from "../../runtime/protocol/member/engine-errors.ts";
 import { migratorOf, REWRITE_TIMER } from "../../runtime/protocol/replicated/migrator.ts";
@@ -8,7 +9,7 @@ import { stateJsonOf } from "../../runtime/service/inspection/state-json.ts";
 import type { ServiceCatalog } from "../../runtime/service/upgrades/layouts.ts";
 import { beginTest } from "../../runtime/testing/test-machine.ts";
 import type { TestMember } from "../../runtime/testing/test-member.ts";
-import { build, clubOf, count, runner, schemaOf } from "../support/club.ts";
+import { build, clubOf, count, schemaOf } from "../support/club.ts";
 
 const built = await build(schemaOf(2));
 const { definition } = built;
@@ -89,13 +90,17 @@ test("the rows of a service without jobs have their JSON", () => {
   expect(json.readRow("counts", json.rowText("counts", count(1))).row).toEqual(count(1));
 });
 
-test("code with system tables finishes the rewriting that code without them has begun", async () => {
-  const { machine, log } = await begin(() => codeWith({ systemTablesSince: undefined }));
-  const session = await machine.session();
-  const run = runner((command) => session.submit(command as never));
-  await run(({ tables }) => [1, 2, 3, 4, 5].map((id) => tables.counts.put(count(id))));
-  await machine.upgrade(2, { wait: false });
-  const code = await restoredInto({}, log.member);
+test("in format 6, a rewriting goes on that began without system tables", async () => {
+  const { log } = await begin();
+  const code = codeWith();
+  const { message } = definition.tables.find(({ name }) => name === "counts") ?? {};
+  const row = (id: number, version: number) =>
+    definition.codecs.row?.encode({ type: message, row: count(id) } as never, version) as Uint8Array;
+  async function* halfRewritten() {
+    yield encodeTablesMessage({ type: "Rows", rows: [row(1, 2), row(2, 1), row(3, 1)] }, 1);
+    yield encodeTablesMessage({ type: "Rewriting", after: row(1, 1) }, 1);
+  }
+  await code.restore(halfRewritten(), { version: 2 });
   const remainingProblems = () => migratorOf(code)?.remainingProblems(2);
   expect(await remainingProblems()).toHaveLength(1);
   code.timerFired?.(REWRITE_TIMER, log.member.replicated.dryRunContext(2, limits, 0));

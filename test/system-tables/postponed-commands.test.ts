@@ -25,11 +25,17 @@ function late(engine: ConsensusEngine): ConsensusEngine {
 
 test.each([false, true])("commands keep their order through a migration; a change of leader: %s", async (changes) => {
   const log = new SharedLog("a");
+  const posted = new Map<string, Uint8Array>();
+  // A cluster without notes refuses upgrades.
+  const withNotes = (memberId: string) =>
+    Object.assign(late(log.member(memberId)), {
+      notes: { post: async (note: Uint8Array) => void posted.set(memberId, note), read: async () => new Map(posted) },
+    });
   const start = async (memberId: string) => {
     const server = await startServer({
       memberId,
       address: "tcp://127.0.0.1:0",
-      engine: late(log.member(memberId)),
+      engine: withNotes(memberId),
       stateMachine: clubOf(built, own, { oldestVersion: 1 }),
       limits: { rowsRewrittenPerEntryMax: 1, batchRecordsMax: 2, runCommandsMax: 2 },
       onReport() {},
@@ -38,13 +44,13 @@ test.each([false, true])("commands keep their order through a migration; a chang
     return server;
   };
   const [a, b] = [await start("a"), await start("b")];
-  await a.upgrade({ version: 1 }).catch(() => "the log takes no snapshot");
   // A cluster without keys that serves HTTP admits every client as a gateway.
   const members = { a: a.address, b: b.address };
   for (const server of [a, b]) {
     server.setMembers(members);
     server.openGateway();
   }
+  await a.upgrade({ version: 1 }).catch(() => "the log takes no snapshot");
   await using client = await connect({ members, codec: built.clientCodec(1) });
   const run = runner((command) => client.submit(command));
   await run(({ tables }) => Array.from({ length: 40 }, (_, id) => tables.users.put({ id, mail: `m${id}` })));

@@ -73,14 +73,17 @@ test("an operator's name that the log cannot hold is refused", async () => {
 
 test("jobs and timers are listed and cancelled, and only with the operator's token", async () => {
   const { url, run } = await serve(built);
-  await run(({ work, timers }) => [work.inOrder("a", mail("ann")), timers.tick.repeat(1, { everyMs: 2 ** 40 })]);
+  const [workId] = await run(({ work, timers }) => [
+    work.inOrder("a", mail("ann")),
+    timers.tick.repeat(1, { everyMs: 2 ** 40 }),
+  ]);
   for (const path of ["tables", "rows?table=users", "jobs", "timers.jsonl"])
     expect(await ask(url, path, undefined, READER_TOKEN)).toMatchObject({ status: 401 });
-  expect(await ask(url, "jobs/cancel", "1", READER_TOKEN)).toMatchObject({ status: 401 });
-  expect((await ask(url, "jobs")).jobs).toMatchObject([{ workId: 1, state: "waiting", piece: mail("ann") }]);
+  expect(await ask(url, "jobs/cancel", String(workId), READER_TOKEN)).toMatchObject({ status: 401 });
+  expect((await ask(url, "jobs")).jobs).toMatchObject([{ workId, state: "waiting", piece: mail("ann") }]);
   expect((await ask(url, "jobs?failed")).jobs).toEqual([]);
   expect((await ask(url, "timers")).timers).toMatchObject([{ name: '["tick",1]', key: 1 }]);
-  expect(await ask(url, "jobs/cancel", "1")).toMatchObject({ changed: 1 });
+  expect(await ask(url, "jobs/cancel", String(workId))).toMatchObject({ changed: 1 });
   expect(await ask(url, "timers/cancel", JSON.stringify('["tick",1]'))).toMatchObject({ changed: 1 });
   expect([(await ask(url, "jobs")).jobs, (await ask(url, "timers")).timers]).toEqual([[], []]);
 });

@@ -68,10 +68,9 @@ describe("a start with another schema", () => {
 
   test.each([
     ["paid: N, owed: N", "owed: N, paid: N", "misread the rows of counts (paid is stored where this code reads owed)"],
-    ["to: Text, from: Text?", "from: Text, to: Text?", "job 1 of the type Mail would be misread"],
+    ["to: Text, from: Text?", "from: Text, to: Text?", "of the type Mail would be misread"],
     ["timers: { tick: N }", "timers: { tick: Text }", 'the timer ["tick",1] would be misread'],
     ["fields: [mail], unique", "fields: [paid], unique", "counts.byMail is unique, and another row has the same paid"],
-    ["systemTables: { since: 1 }", "", "keep systemTables in the schema"],
   ])("is refused if %s becomes %s", async (from, to, text) => {
     const start = await used();
     const own = { work: { Mail: { done() {}, failed() {} } } };
@@ -85,14 +84,18 @@ describe("a start with another schema", () => {
     expect((await start(await build(changed))).rows("counts")[0]).toMatchObject({ paid: 5, debt: 7 });
   });
 
-  test("is refused if it gives system tables to a version that has run without them", async () => {
-    const start = newStore();
-    const old = await start(await build(schemaOf(1, 0)), { work: { Mail: { done() {}, failed() {} } } });
+  test("passes without the key systemTables", async () => {
+    const start = await used();
+    expect((await start(await build(schemaOf(1, 0)))).timers()).toHaveLength(1);
+  });
+
+  test("is refused if it gives system tables to entries of format 5 that were written without them", async () => {
+    const [start, plain] = [newStore(), await build(schemaOf(1, 0))];
+    const old = await start(plain, {}, {}, { logFormatMax: 5 });
     await old.run(({ tables }) => tables.counts.put(count(1)));
     await old.stop();
-    await expect(start(first)).rejects.toMatchObject(refused("add version 2, and set since to it"));
-    const switched = await start(await build(schemaOf(1, 2)), {}, { version: 2 });
-    expect([switched.server.status().version, switched.rows("counts").length]).toEqual([2, 1]);
+    await expect(start(first)).rejects.toMatchObject(refused("has run version 1 without system tables"));
+    expect((await start(plain)).rows("counts")).toHaveLength(1);
   });
 });
 

@@ -1,6 +1,7 @@
 import type { Passes } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { begin, build, type Context, count, mail, type Own, START, schemaOf, type Types } from "../support/club.ts";
+import { jobId } from "./job-ids.ts";
 
 type Step = NonNullable<Passes<Types>["users"]>;
 
@@ -98,27 +99,29 @@ describe("what waits", () => {
 
   test("is not listed as failed, and cannot be dropped", async () => {
     const { operator, jobs, timers, finish } = await waiting();
-    expect(jobs()).toMatchObject([{ workId: 1, state: "running", waitsForMigration: true, result: { type: "Sent" } }]);
+    expect(jobs()).toMatchObject([
+      { workId: jobId(1), state: "running", waitsForMigration: true, result: { type: "Sent" } },
+    ]);
     expect(timers()).toMatchObject([
       { kind: "migration", state: "failed" },
       { key: 1, state: "waiting", waitsForMigration: true, dueAtUnixMs: START + 5 },
     ]);
     for (const action of ["drop", "retry"] as const)
-      for (const one of [{ workId: 1 }, { name: '["tick",1]' }]) expect(await operator[action](one)).toBe(false);
+      for (const one of [{ workId: jobId(1) }, { name: '["tick",1]' }]) expect(await operator[action](one)).toBe(false);
     expect(await finish()).toEqual(["tick 1 5", "done ann", "command"]);
   });
 
   test("ends if an operator cancels it by its name", async () => {
     const { operator, finish } = await waiting();
-    for (const one of [{ workId: 1 }, { name: '["tick",1]' }]) expect(await operator.cancel(one)).toBe(true);
+    for (const one of [{ workId: jobId(1) }, { name: '["tick",1]' }]) expect(await operator.cancel(one)).toBe(true);
     expect(await finish()).toEqual(["command"]);
   });
 
   test("is closed to commands, while other timers, jobs and tables are open", async () => {
     const { run, finish } = await waiting();
     const uses: ((context: Context) => unknown)[] = [
-      ({ work }) => work.cancel(1),
-      ({ work }) => work.retry(1),
+      ({ work }) => work.cancel(jobId(1)),
+      ({ work }) => work.retry(jobId(1)),
       ({ timers }) => timers.tick.get(1),
       ({ timers }) => timers.tick.cancel(1),
       ({ timers }) => timers.tick.set(1, START + 9_000),
@@ -136,7 +139,7 @@ describe("what waits", () => {
 
 test("a waiting handler can cancel a later timer, but not a job whose result was accepted", async () => {
   const tick: NonNullable<Own["timers"]>["tick"] = (key, context) =>
-    note(context, `tick ${key} ${context.timers.tick.cancel(2)} ${context.work.cancel(1)}`);
+    note(context, `tick ${key} ${context.timers.tick.cancel(2)} ${context.work.cancel(jobId(1))}`);
   const { machine, take, finish } = await stalled(
     { timers: { tick: (key, context) => [context.tables.people.size, tick(key, context)] } },
     ({ timers, work }) => [timers.tick.set(1, START + 5), timers.tick.set(2, START + 6), work.add(mail("ann"))],
@@ -175,7 +178,7 @@ test("a failed handler whose retry waits runs once, even if an operator retries 
   const { machine, operator, take, finish } = await stalled(own, ({ work }) => work.add(mail("ann")));
   await (await take())?.done({ type: "Sent" });
   await machine.advance(2_000);
-  expect(await operator.retry({ workId: 1 })).toBe(true);
+  expect(await operator.retry({ workId: jobId(1) })).toBe(true);
   expect(await finish()).toEqual(["done ann", "command"]);
 });
 

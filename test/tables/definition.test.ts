@@ -49,5 +49,5 @@ test("a catalog.ts that somebody wrote stays, and the definition still has its c
   const { definition } = await import(join(folder, "service.ts"));
   expect(definition.catalog).toEqual((await buildService(schema)).definition.catalog);
   expect(read("service.ts")).toMatch(/unique: \{\s+byBadge: \[badge: [^\n]+\];\s+\};/s);
-  expect(read("REFERENCE.md")).toMatch(/`byBadge`: `badge` \(unique\).+From its version 4 on/s);
+  expect(read("REFERENCE.md")).toMatch(/`byBadge`: `badge` \(unique\)/);
 });

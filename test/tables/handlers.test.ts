@@ -143,9 +143,9 @@ test("work takes its handler's options, and a result that done rejects is undone
       Job: {
         attemptsMax: 2,
         retryAfterMs: 50,
-        done(_piece, _result, { tables }) {
+        done(_piece, _result, { tables, reject }) {
           tables.notes.put({ id: 1, text: "undone" });
-          throw new Error("not good enough");
+          reject("not good enough");
         },
         failed: (_piece, text, { tables, attempt }) => tables.notes.put({ id: attempt, text }),
       },
@@ -315,33 +315,12 @@ describe("a mistake gets a message that names it", () => {
     [{ commands: {} }, "the handler commands.Run is missing"],
     [{ timers: { plain: nothing, mixed: nothing, old: nothing } }, "timers.old is not in the schema"],
     [{ queries: { Read: 1 } }, "queries.Read is 1, it must be a function"],
-    [{ work: { Job: { done: nothing } } }, "work.Job must be an object with a method failed()"],
+    [{ work: { Job: { failed: 1 } } }, "work.Job must be an object with a method failed()"],
     [{ work: { Job: { done: nothing, failed: nothing, attempts: 3 } } }, "work.Job: a job has no option attempts"],
     [{ work: { Job: { done: nothing, failed: nothing, attemptsMax: 0 } } }, "attemptsMax"],
     [{ sessionEnd: nothing }, 'there is no option "sessionEnd"'],
-    [{ changed: { notes: nothing } }, "changed needs systemTables in the schema"],
-    [{ migrations: { 2: { up: {} } } }, "migrations needs systemTables"],
-    [{ work: { Job: { done: nothing, failed: nothing, combine: nothing } } }, "work.Job.combine needs systemTables"],
-    [{ work: { Job: { done: nothing, failed: nothing, combineMax: 2 } } }, "work.Job.combineMax needs systemTables"],
   ])("handlers with %j", async (own, message) => {
     const { handlers } = await start();
     expect(() => service(definition, { ...handlers, ...own })).toThrow(message);
-  });
-
-  test("without systemTables, the classes of handlers may have methods with the names that those bring", async () => {
-    const { handlers } = await start();
-    const inheriting = (own: object) =>
-      Object.assign(
-        Object.create(
-          new (class {
-            changed() {}
-            migrations() {}
-            combine() {}
-          })(),
-        ),
-        own,
-      );
-    const work = { Job: inheriting({ done: nothing, failed: nothing }) };
-    expect(() => service(definition, inheriting({ ...handlers, work }))).not.toThrow();
   });
 });

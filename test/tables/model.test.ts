@@ -134,7 +134,7 @@ function actual(read: Read, tables: ReadTables<Types>): unknown {
   const bounds = boundsOf(read).map(({ name, row, fields }) => [name, partsOf(row, fields)]);
   const range: Range<unknown[]> = { ...Object.fromEntries(bounds), limit, reverse };
   const order = how === "rows" ? table : table[how];
-  // Both ways of reading must agree with the model. Only a strict schema has the type of the second.
+  // Both ways of reading must agree with the model.
   return limit === undefined && reverse ? [...Reflect.get(order, "iterate")(range)] : order.range(range);
 }
 

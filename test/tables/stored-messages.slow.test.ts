@@ -38,9 +38,9 @@ describe("waiting work", () => {
     const running = await newStore()(release(second, { oldestVersion: 1 }, (_, { work }) => work.cancel(cancelled)));
     for (const n of [1, 2]) await running.submit({ type: "Cancel", n });
     const back = () => running.server.upgrade({ version: 1, acceptLoss: true });
-    await expect(back()).rejects.toMatchObject(refused("job 1 of the type Refund does not fit version 1"));
+    await expect(back()).rejects.toMatchObject(refused("1 of the type Refund does not fit version 1"));
     await running.work("Refund");
-    await expect(back()).rejects.toMatchObject(refused("job 2 of the type Refund"));
+    await expect(back()).rejects.toMatchObject(refused("2 of the type Refund"));
     cancelled = 2;
     await back();
     expect(running.server.serviceStatus().work).toEqual([]);
@@ -48,7 +48,7 @@ describe("waiting work", () => {
 });
 
 test.each([
-  ["renamed a kind of work", /Charge/g, "Collect", "job 1 of the type Charge is called Collect in this code"],
+  ["renamed a kind of work", /Charge/g, "Collect", "1 of the type Charge is called Collect in this code"],
   ["changed a kind of work", /Charges., fields: { n: N/, "Charges., fields: { n: N, m: N", "cannot be read"],
   ["renamed a timer", /remind: { key/, "renew: { key", 'the timer ["remind",8] is of a type that this code lacks'],
 ])("code that has %s does not start while some wait, with or without a new version", async (_, from, to, problem) => {

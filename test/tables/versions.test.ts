@@ -190,14 +190,13 @@ test("many rows are written anew over several entries, and a restore in between 
   const session = await machine.session();
   for (const id of [1, 2, 3]) await session.submit({ type: "Add", user: { id } });
   const now = () => stamps(made[0] as ReturnType<typeof users>);
-  await machine.upgrade(2);
+  await machine.upgrade(2, { wait: false });
   expect(now()).toBe("1v2 1v2 1v1 2v1 2v1 2v1 3v2 3v2 3v2");
   await machine.advance(1);
   expect(now()).toBe("1v2 1v2 1v2 2v1 2v1 3v2 3v2 3v2");
   await machine.advance(100);
   expect(now()).toBe("1v2 1v2 1v2 3v2 3v2 3v2");
   expect(machine.figures.timers).toBe(0);
-  // The rollback takes one entry, because the old code may start right after it.
   await machine.upgrade(1);
   expect(now()).toBe("1v1 1v1 1v1 2v1 2v1 2v1");
   await restore(users(first), chunksOf(made[0] as ReturnType<typeof users>));

@@ -1,4 +1,4 @@
-/** What each edition asks at a release, and what the record of a release protects. */
+/** What a release asks, and what the record of a release protects. */
 
 import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,13 +8,11 @@ import { withAnswer } from "../../codegen/schema/short/write-answer.ts";
 import { claimsTypeOf } from "../../runtime/run/claims-type.ts";
 import { ClaimMapping } from "../../runtime/run/jwt/claim-mapping.ts";
 import { Deployment } from "../support/deployment.ts";
-import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 
-function shop(edition: string, price = "int", more = ""): string {
+function shop(price = "int", more = ""): string {
   return `service: shop
-${edition}
 types: { Euros: int, Cents: int, Role: { enum: [Member, Owner] } }
 tables:
   items: { row: Item, fields: { id: id, price: ${price} } }
@@ -29,8 +27,6 @@ const handlers = {
   commands: { Put: ({ id, price }: Untyped, { tables }: Untyped) => void tables.items.put({ id, price }) },
   queries: { List: (_: unknown, { tables }: Untyped) => ({ items: tables.items.range() }) },
 };
-
-const [FIRST, SECOND] = ["strict: true", "edition: 2"];
 
 function deploy(deployment: Deployment, build: Build, more: object = {}): Promise<void> {
   return deployment.deploy(build.service({ ...handlers, ...more }), { api: build.api });
@@ -52,41 +48,15 @@ function answerAll(project: Project): void {
   }
 }
 
-describe("editions", () => {
-  test("a higher edition is a release, which check describes, and which cannot be taken back", async () => {
-    const project = await Project.released(shop("edition: 1"));
-    expect(await project.edit("edition: 1", FIRST).release()).toContain("unchanged");
-    project.edit(FIRST, SECOND);
-    expect((await project.run("check")).stderr).toMatch(/\+ edition 2\n\s+Each change of a released number's unit/);
-    expect(await project.release()).toContain("Release 2");
-    expect((await project.build()).api.definition).toMatchObject({ strictSince: 1, editionsSince: { 2: 2 } });
-    expect(await project.edit(SECOND, FIRST).run("check")).toMatchObject({
-      exitCode: 1,
-      stderr: expect.stringContaining("write edition: 2"),
-    });
-  });
-
-  test.each([
-    ["edition: 3", "edition"],
-    ["edition: 2\nstrict: false", "edition 2 is strict"],
-  ])("%j is refused", async (edition, text) => {
-    expect(await new Project(shop(edition)).run("check")).toMatchObject({
-      exitCode: 1,
-      stderr: expect.stringContaining(text),
-    });
-  });
-
-  test.each([
-    [FIRST, 0],
-    [SECOND, 1],
-  ])("with %s, generate exits with %i for a history that its lock refuses", async (edition, exitCode) => {
-    const project = await Project.released(shop(edition));
+describe("the lock and the history", () => {
+  test("generate refuses a history that its lock refuses", async () => {
+    const project = await Project.released(shop());
     project.write(project.read("schema.history.yaml").replace(/(Put:\n\s+tag: )\d+/, "$17"), "schema.history.yaml");
     const outcome = await project.run("generate", "--out", project.path("out"));
-    expect(outcome).toMatchObject({ exitCode, stderr: expect.stringContaining("differs from schema.lock.json") });
+    expect(outcome).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("differs from schema.lock.json") });
   });
 
-  test("a history of hawser 0.4.0 is unchanged until its next release, which may raise the edition", async () => {
+  test("a history of hawser 0.4.0 is unchanged until its next release", async () => {
     const wallet = join(root, "test/released/programs/wallet");
     const project = new Project(readFileSync(join(wallet, "schema.yaml"), "utf8"));
     for (const name of ["schema.history.yaml", "schema.lock.json"])
@@ -95,7 +65,7 @@ describe("editions", () => {
     const digests = await digestsOf();
     expect(await project.release()).toContain("unchanged");
     expect(project.read("schema.history.yaml")).not.toContain("records:");
-    await project.edit(FIRST, SECOND).release();
+    await project.release("--bump");
     expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0, stderr: "" });
     expect(await digestsOf()).toEqual(expect.arrayContaining([...digests]));
   });
@@ -104,7 +74,7 @@ describe("editions", () => {
 describe("a history without records, as hawser 0.4.0 has written it", () => {
   async function released(price: string): Promise<Project> {
     const project = await Project.released(
-      shop(FIRST, price)
+      shop(price)
         .replace(/^queries.*/m, "")
         .replace(`, price: ${price} } } }`, " } } }"),
     );
@@ -135,36 +105,6 @@ describe("a history without records, as hawser 0.4.0 has written it", () => {
   });
 });
 
-describe("editions in the long form", () => {
-  const long = (editions: string) => `protocol: shop
-doc: A shop.
-versions: { 1: { status: frozen, packing: byte, doc: One. }, 2: { status: draft, packing: byte, doc: Two. } }
-frame: { version: u8, tag: u8, byteOrder: big }
-systemTables: { since: 1 }
-${editions}
-types: {}
-messages: { command: { Put: { tag: 1, doc: Puts. } }, result: { Done: { tag: 1, doc: Done. } } }
-flows: { put: { ask: Put, answer: [Done] } }
-`;
-  const STRICT = "strict: { since: 1 }";
-
-  test("a later edition needs strict", async () => {
-    expect((await new Project(long("editions: { 2: { since: 2 } }")).run("check")).stderr).toContain("D013");
-  });
-
-  test("the lock keeps it out of a frozen version, and adopt keeps it", async () => {
-    const project = new Project(long(STRICT));
-    expect(await runHawser(["freeze", "1", project.schema])).toMatchObject({ exitCode: 0 });
-    project.write(long(`${STRICT}\neditions: { 2: { since: 1 } }`));
-    expect(await project.run("check")).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("C078") });
-    expect(await project.run("generate", "--out", project.path("out"))).toMatchObject({ exitCode: 1 });
-    project.write(long(`${STRICT}\neditions: { 2: { since: 2 } }`));
-    expect(await project.run("adopt")).toMatchObject({ exitCode: 0 });
-    expect(project.read()).toContain(SECOND);
-    expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
-  });
-});
-
 describe("the meaning of a number", () => {
   test.each([
     ["int", "time", "was released as int, so its old values could be misread as time"],
@@ -173,45 +113,39 @@ describe("the meaning of a number", () => {
     ["Euros", "int", "was released as Euros, so its old values could be misread as int"],
     ["int", "Cents?", "was released as int, so its old values could be misread as Cents"],
     ["{ type: int, unit: '%' }", "{ type: int, unit: percent }", "was released with the unit %"],
-  ])("edition 2 asks when %s becomes %s, and takes the answer", async (before, after, text) => {
-    const project = await Project.released(shop(SECOND, before));
-    project.rewrite(shop(SECOND, after));
+  ])("a release asks when %s becomes %s, and takes the answer", async (before, after, text) => {
+    const project = await Project.released(shop(before));
+    project.rewrite(shop(after));
     expect(await project.run("release", "--yes")).toMatchObject({
       exitCode: 1,
       stderr: expect.stringContaining(`Item.price ${text}`),
     });
     answerAll(project);
     expect(await project.release()).toContain("Release 2 of shop\n");
-    project.rewrite(shop(SECOND, after));
+    project.rewrite(shop(after));
     expect(await project.release()).toContain("unchanged");
   });
 
   test("a timer's key is asked about too", async () => {
-    const project = await Project.released(shop(SECOND, "int", "timers: { due: int }"));
+    const project = await Project.released(shop("int", "timers: { due: int }"));
     expect((await project.edit("due: int", "due: time").run("check")).stderr).toContain("due was released as int");
     answerAll(project);
     expect(await project.release()).toContain("Release 2");
   });
 
   test("the sameAs of a type does not excuse a field that gets this type later", async () => {
-    const project = await Project.released(shop(SECOND));
-    project.rewrite(shop(SECOND, "Cents").replace("Cents: int", "Cents: { type: int, sameAs: int }"));
+    const project = await Project.released(shop());
+    project.rewrite(shop("Cents").replace("Cents: int", "Cents: { type: int, sameAs: int }"));
     expect((await project.run("check")).stderr).toContain("Item.price was released as int");
   });
 
-  test("edition 1 warns of an int that becomes a time, and lets it pass", async () => {
-    const project = await Project.released(shop(FIRST));
-    project.rewrite(shop(FIRST, "time"));
-    expect(await project.release()).toMatch(/warning H005.*will count as milliseconds/);
-  });
-
-  test.each([FIRST, SECOND])("with %s, a respelt unit keeps the store and the old clients", async (edition) => {
-    const project = await Project.released(shop(edition, "{ type: int, unit: ct }"));
+  test("a respelt unit keeps the store and the old clients", async () => {
+    const project = await Project.released(shop("{ type: int, unit: ct }"));
     const [first, deployment] = [await project.build(), new Deployment()];
     await deploy(deployment, first);
     const old = await connect(first, deployment);
     await old.put({ id: 1, price: 250 });
-    project.rewrite(shop(edition, "{ type: int, unit: cent, sameAs: ct }"));
+    project.rewrite(shop("{ type: int, unit: cent, sameAs: ct }"));
     expect(await project.release()).not.toContain("warning");
     await deploy(deployment, await project.build());
     await old.put({ id: 2, price: 5 });
@@ -219,9 +153,9 @@ describe("the meaning of a number", () => {
   });
 
   test("a client of a draft with another unit is refused", async () => {
-    const project = new Project(shop(SECOND, "{ type: int, unit: EUR }"));
+    const project = new Project(shop("{ type: int, unit: EUR }"));
     const draft = await project.build();
-    project.write(shop(SECOND, "{ type: int, unit: cent }"));
+    project.write(shop("{ type: int, unit: cent }"));
     const corrected = await project.build();
     await project.release();
     const deployment = new Deployment();
@@ -239,24 +173,22 @@ describe("two branches that have made the same release", () => {
 
   test.each([
     [
-      "",
       "migrations: { backfill: items }",
       "migrations: { backfill: orders }",
       "changed the table of the migration",
       backfill,
     ],
     [
-      SECOND,
       "timers: { due: Euros }",
       "timers: { due: Cents }",
       "is stored as Euros, and this code reads it as Cents",
       { timers: { due() {} } },
     ],
-  ])("%j: a store of the one with %s refuses the other", async (edition, one, other, problem, more) => {
+  ])("a store of the one with %s refuses the other", async (one, other, problem, more) => {
     const builds: Build[] = [];
     for (const change of [one, other]) {
-      const project = await Project.released(shop(edition));
-      project.rewrite(shop(edition, "int", change));
+      const project = await Project.released(shop());
+      project.rewrite(shop("int", change));
       await project.release();
       builds.push(await project.build());
     }
@@ -268,16 +200,15 @@ describe("two branches that have made the same release", () => {
 });
 
 describe("a rename on one side of a spread", () => {
-  const club = (edition: string) => `service: club
-${edition}
+  const club = `service: club
 tables: { members: { row: Member, fields: { id: id, phone: string? } } }
 queries: { Card: { args: { phone: string? }, returns: { id: id, phone: string? } } }
 jobs: { Sms: { args: { phone: string? } } }
 `;
   const RENAMED = "mobile: { type: string?, was: phone }";
 
-  test("edition 2 asks about the job and the answer, and takes both cures", async () => {
-    const project = await Project.released(club(SECOND));
+  test("a release asks about the job and the answer, and takes both cures", async () => {
+    const project = await Project.released(club);
     const { exitCode, stderr } = await project.edit("phone: string?", RENAMED).run("release", "--yes");
     expect(exitCode).toBe(1);
     expect(stderr.match(/but \S+ is not/g)?.toSorted()).toEqual([
@@ -290,13 +221,13 @@ jobs: { Sms: { args: { phone: string? } } }
   });
 
   test("it also asks if only the job is renamed", async () => {
-    const project = await Project.released(club(SECOND));
+    const project = await Project.released(club);
     project.edit("Sms: { args: { phone: string?", `Sms: { args: { ${RENAMED}`);
     expect((await project.run("check")).stderr).toContain("Sms.phone is now mobile, but Member.phone is not");
   });
 
   test("it also asks if a migration replaces the field", async () => {
-    const project = await Project.released(club(SECOND));
+    const project = await Project.released(club);
     project.edit(
       "phone: string?",
       "mobile: { type: string?, was: null }",
@@ -305,15 +236,10 @@ jobs: { Sms: { args: { phone: string? } } }
     );
     expect((await project.run("check")).stderr).toContain("Member.phone is now mobile, but Sms.phone is not");
   });
-
-  test("edition 1 warns", async () => {
-    const project = await Project.released(club(FIRST));
-    expect(await project.edit("phone: string?", RENAMED).release()).toMatch(/warning H005.*Sms.phone is not/);
-  });
 });
 
 describe("roles", () => {
-  const withRoles = (edition: string) => shop(edition, "Role", "caller: { role: Role }");
+  const withRoles = shop("Role", "caller: { role: Role }");
   const allow = { Put: () => true, List: () => true };
 
   async function roleOf(project: Project, roles: readonly string[]): Promise<unknown> {
@@ -321,8 +247,8 @@ describe("roles", () => {
     return Object(new ClaimMapping([], "", type).claimsOf({ role: roles })).role;
   }
 
-  test("in edition 2 the file's order decides, and a release asks before it changes", async () => {
-    const project = await Project.released(withRoles(SECOND));
+  test("the file's order decides, and a release asks before it changes", async () => {
+    const project = await Project.released(withRoles);
     expect(await roleOf(project, ["owner", "member"])).toBe("Member");
     expect(await project.edit("[Member, Owner]", "[Owner, Member]").run("release")).toMatchObject({
       exitCode: 1,
@@ -332,14 +258,8 @@ describe("roles", () => {
     expect(await roleOf(project, ["member", "owner"])).toBe("Owner");
   });
 
-  test("edition 1 keeps the released order, and says so", async () => {
-    const project = await Project.released(withRoles(FIRST));
-    expect(await project.edit("[Member, Owner]", "[Owner, Member]").release()).toContain("this order has no effect");
-    expect(await roleOf(project, ["owner", "member"])).toBe("Member");
-  });
-
   test("the hint for a new role names no other role, and works", async () => {
-    const project = await Project.released(withRoles(FIRST));
+    const project = await Project.released(withRoles);
     const { stderr } = await project.edit("Owner]", "Owner, Guest]").run("release", "--yes");
     const [hint = "", cure = ""] = /write (Guest: \{.*?\}).*/.exec(stderr) ?? [];
     expect(hint).not.toMatch(/Member|Owner/);
