@@ -61,7 +61,7 @@ async function examplesAsPrograms(): Promise<readonly string[]> {
   const imports = [];
   for (const entry of ["", "/testing", "/http", "/server", "/server/lmdb", "/server/etcd", "/server/memory"]) {
     const names = Object.entries(await import(`hawser${entry}`))
-      .filter(([name, value]) => typeof value === "function" && /^[a-z]/.test(name) && name !== "typedByVersion")
+      .filter(([name, value]) => typeof value === "function" && /^[a-z]/.test(name))
       .map(([name]) => name);
     expect(names.filter((name) => !comments.has(name))).toEqual([]);
     imports.push(`import { ${names.join(", ")} } from "hawser${entry}";`);
