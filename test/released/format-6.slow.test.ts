@@ -149,21 +149,17 @@ async function fetchKept(endpoints: readonly string[], folder: string): Promise<
   return file;
 }
 
-async function logFormatAt(member: Addresses): Promise<number> {
-  return (await ask<{ readonly logFormat: number }>(member, "status")).logFormat;
+async function logFormatAt({ adminAddress }: Addresses): Promise<number> {
+  const metrics = await (await fetch(`${adminAddress}/metrics`)).text();
+  return Number(/^hawser_server_log_format\S* (\d+)$/m.exec(metrics)?.[1] ?? expect.unreachable(metrics));
 }
 
 async function titlesAt(member: Addresses): Promise<readonly unknown[]> {
   return (await rowsAt(member, "books")).map((row) => row["title"]);
 }
 
-async function rowsAt(member: Addresses, table: string): Promise<TailContent["rows"][string]> {
-  return (await ask<{ readonly rows: TailContent["rows"][string] }>(member, `rows?table=${table}&limit=1000`)).rows;
-}
-
-async function ask<Answer>({ adminAddress }: Addresses, path: string): Promise<Answer> {
-  const response = await fetch(`${adminAddress}/api/${path}`, {
-    headers: { authorization: `Bearer ${operatorToken}` },
-  });
-  return (await response.json()) as Answer;
+async function rowsAt({ adminAddress }: Addresses, table: string): Promise<TailContent["rows"][string]> {
+  const headers = { authorization: `Bearer ${operatorToken}` };
+  const response = await fetch(`${adminAddress}/api/rows?table=${table}&limit=1000`, { headers });
+  return ((await response.json()) as { readonly rows: TailContent["rows"][string] }).rows;
 }
