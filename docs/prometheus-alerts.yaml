@@ -81,7 +81,7 @@ groups:
           severity: info
         annotations:
           description: The log is in format 1, so a member that diverges is not noticed. hawser upgrade changes the format.
-          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#upgrade'
+          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#{{ $labels.problem }}'
       - alert: UpgradeIsPending
         expr: min by (job) (hawser_server_state_machine_version{which="newest"}) > max by (job) (hawser_server_state_machine_version{which="in_force"}) and max by (job) (hawser_server_log_applied) > 0
         for: 6h
