@@ -65,6 +65,8 @@ test.each([false, true])("commands keep their order through a migration; a chang
       }),
     );
     await nextTurn();
+    // The upgrade first asks the members, which takes longer than these turns.
+    while (number === 20 && a.status().version !== 2) await nextTurn();
     if (changes && number === 60) await log.lead("b");
   }
   await Promise.all([upgrade, ...calls]);

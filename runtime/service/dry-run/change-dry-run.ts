@@ -4,7 +4,7 @@ import type { DryRunInput, DryRunStage, VersionDryRun } from "../../protocol/rep
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { existsIn } from "../definition.ts";
-import { rowsLeftIn } from "../old-formats/without-system-tables.ts";
+import { rowsLeftIn } from "../old-formats/former-events.ts";
 import { changeProblems } from "../system/change-checks.ts";
 import { migrationStepsOf } from "../system/migration-steps.ts";
 import { StepDryRun } from "../system/step-dry-run.ts";

@@ -5,9 +5,7 @@
  */
 import { editionInLog } from "../../protocol/replicated/format-features.ts";
 import type { LogState } from "../../protocol/replicated/migrator.ts";
-import { withNonFinite } from "../../wire/scalars.ts";
 import type { RemovalSite } from "../conversions/plan.ts";
-import type { FamilyCodec, ServiceDefinition, ServiceFamily } from "../definition.ts";
 import type { FormerKeys } from "./former-rules.ts";
 
 /** The store that a service runs on. */
@@ -20,37 +18,19 @@ export class FormerDraft {
   /** `undefined` until a member runs the service. */
   store: Store | undefined;
 
-  /** Wraps the generated codecs. `statesFinite`: 0.5.0 refused NaN in some fields, and the codecs cannot tell which. */
-  codecsOf({ codecs, shortForm, strictSince }: ServiceDefinition, statesFinite: boolean): ServiceDefinition["codecs"] {
-    const { checkedSince } = shortForm ?? {};
-    if (checkedSince === undefined || (strictSince !== undefined && strictSince <= checkedSince)) return codecs;
-    const acceptsAll = () => !statesFinite && this.#applies;
-    const wrapped = (family: string, { encode, decode }: FamilyCodec): FamilyCodec => {
-      const isOnlyStored = ONLY_STORED.has(family);
-      return {
-        encode: (message, version) =>
-          acceptsAll() ? withNonFinite(() => encode(message, version)) : encode(message, version),
-        decode: (frame) => (isOnlyStored || acceptsAll() ? withNonFinite(() => decode(frame)) : decode(frame)),
-      };
-    };
-    return Object.fromEntries(Object.entries(codecs).map(([family, codec]) => [family, wrapped(family, codec)]));
+  /** Whether the log still follows the former rules. */
+  get applies(): boolean {
+    const { store } = this;
+    return store !== undefined && editionInLog(store.log.format, store.formerKeys(), undefined) === 0;
   }
 
   /** Whether old callers lose this field and read its placeholder, instead of being refused. */
   usesPlaceholder({ placeholder }: RemovalSite): boolean {
-    return placeholder !== undefined && this.#applies;
+    return placeholder !== undefined && this.applies;
   }
 
   /** Whether a stored job may lose this field. Today's dry run refuses such an upgrade, so the former rules have allowed it. */
-  hasStranded({ placeholder, since }: RemovalSite, family: ServiceFamily): boolean {
+  hasStranded({ placeholder, since }: RemovalSite, family: string): boolean {
     return placeholder !== undefined && family === "work" && since <= (this.store?.log.version ?? 0);
   }
-
-  get #applies(): boolean {
-    const { store } = this;
-    return store !== undefined && editionInLog(store.log.format, store.formerKeys(), undefined) === 0;
-  }
 }
-
-/** The service decodes messages of these families only after it has encoded and stored them itself. */
-const ONLY_STORED: ReadonlySet<string> = new Set<ServiceFamily>(["row", "work", "result"]);

@@ -37,6 +37,25 @@ export function continueRewriting(calls: Transactions, context: ApplyContext): v
   rewriteBatch(calls, context, limitsOf(context).rowsRewrittenPerEntryMax);
 }
 
+/** Lists the system rows that stop a rollback to a version without system tables. */
+export function rowsLeftIn({ database, system }: Transactions, context: ApplyContext, to: number): readonly string[] {
+  if (!predatesSystemTables(database, context, to)) return [];
+  const { tables, isStalled } = system;
+  const { failedJobs, failedTimers, lines, repeatingTimers } = tables.figures;
+  const counts = {
+    "failed jobs": failedJobs,
+    // A stalled migration ends with the rollback that cancels it.
+    "failed timers": failedTimers - (isStalled ? 1 : 0),
+    "ordered queues of jobs": lines,
+    "custom keys of jobs": lines === 0 ? tables.jobDetails.size : 0,
+    "repeating timers": repeatingTimers,
+  };
+  const left = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? [`${what} (${count})`] : []));
+  if (left.length === 0) return [];
+  const advice = "wait for their end, or cancel them with hawser jobs and hawser timers";
+  return [`before format 6 of the log, version ${to} cannot hold ${left.join(", ")}: ${advice}`];
+}
+
 /** Without system tables, nothing stores an event whose handler throws. A throw in `done` fails the attempt. */
 class FormerEvents implements ServiceEvents {
   readonly #calls: Transactions;

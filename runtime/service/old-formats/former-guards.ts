@@ -1,24 +1,11 @@
 /** Which calls a log before format 6 refused for data that a migration had yet to fill. That depended on the edition. */
 import { hasCommonRules } from "../../protocol/replicated/format-features.ts";
-import type { AheadCode } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { editionOf } from "../../release/old-editions.ts";
-import type { MigrationPlans, ReleasePlan } from "../unfilled/plans.ts";
-import type { HandlerCall } from "../unfilled/unfilled-data.ts";
+import type { HandlerCall } from "../unfilled/handler-call.ts";
+import type { FormerPlan, MigrationPlans, ReleasePlan } from "../unfilled/plans.ts";
 import type { FormerKeys } from "./former-rules.ts";
-
-/** How the code of one edition ran the release before its own. */
-export interface FormerPlan {
-  readonly awaited: ReleasePlan | undefined;
-  readonly ahead: AheadCode | undefined;
-  /** Which handlers failed if they used unfilled data. */
-  readonly refuses: "all" | "rules" | "none";
-  /** Replaces `awaited` and `refuses` if hawser 0.4.0 or earlier has made the release. */
-  readonly guessed: ReleasePlan | undefined;
-  /** The tables whose data the migrations move. Even 0.3.0 refused every command that used them. */
-  readonly moved: ReadonlySet<string>;
-}
 
 /** `undefined` from format 6 on, and for code that runs only its own release. */
 export function formerPlanIn(

@@ -3,9 +3,8 @@ import { hasCommonRules } from "../../protocol/replicated/format-features.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
-import type { ActiveVersion } from "../snapshots/table-snapshots.ts";
+import type { ActiveVersion } from "../snapshots/snapshot-facts.ts";
 import type { Database } from "../tables/database.ts";
-import type { Transactions } from "../transactions/transactions.ts";
 
 export function systemTablesSince({ formerKeys }: Database): number {
   return formerKeys.systemTablesSince ?? Number.POSITIVE_INFINITY;
@@ -49,23 +48,4 @@ export function changedKeyProblem(database: Database, version: ActiveVersion, ha
   const advice = "the key only says how a log before format 6 was written, so leave it as it was";
   if (!hasCatalog) return version.service >= since ? `${problem} without system tables: ${advice}` : undefined;
   return omitsCatalog(database, version) ? `${problem} with system tables: ${advice}` : undefined;
-}
-
-/** Lists the system rows that stop a rollback to a version without system tables. */
-export function rowsLeftIn({ database, system }: Transactions, context: ApplyContext, to: number): readonly string[] {
-  if (!predatesSystemTables(database, context, to)) return [];
-  const { tables, isStalled } = system;
-  const { failedJobs, failedTimers, lines, repeatingTimers } = tables.figures;
-  const counts = {
-    "failed jobs": failedJobs,
-    // A stalled migration ends with the rollback that cancels it.
-    "failed timers": failedTimers - (isStalled ? 1 : 0),
-    "ordered queues of jobs": lines,
-    "custom keys of jobs": lines === 0 ? tables.jobDetails.size : 0,
-    "repeating timers": repeatingTimers,
-  };
-  const left = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? [`${what} (${count})`] : []));
-  if (left.length === 0) return [];
-  const advice = "wait for their end, or cancel them with hawser jobs and hawser timers";
-  return [`before format 6 of the log, version ${to} cannot hold ${left.join(", ")}: ${advice}`];
 }

@@ -5,6 +5,7 @@ import type { ConversionFunctions } from "../conversions/functions.ts";
 import type { FamilyCodec, ServiceDefinition, ServiceFamily } from "../definition.ts";
 import { withSubstitutes } from "../messages/service-messages.ts";
 import type { FormerDraft } from "../old-formats/former-draft.ts";
+import { nonFiniteCodecs } from "./old-formats/non-finite-codecs.ts";
 import type { ShortForm } from "./short-handlers.ts";
 
 export function currentCodecs(
@@ -13,7 +14,7 @@ export function currentCodecs(
   functions: ConversionFunctions,
   formerDraft: FormerDraft,
 ): ServiceDefinition["codecs"] {
-  const generated = formerDraft.codecsOf(definition, statesFinite);
+  const generated = nonFiniteCodecs(definition, formerDraft, statesFinite);
   const all = (Object.entries(generated) as [ServiceFamily, FamilyCodec][]).map(([family, codec]) => {
     const plain = plainCodec(codec, family, definition, removals);
     if (plan === undefined || family === "callerClaims") {

@@ -23,6 +23,7 @@ import { Database } from "../tables/database.ts";
 import { bytesOf, type RowText, textOf } from "../tables/row-text.ts";
 import { type Row, rowIn, type StoredTable } from "../tables/stored-table.ts";
 import { rowName, visitRows } from "../upgrades/row-fit.ts";
+import type { ActiveVersion, WriterRecord } from "./snapshot-facts.ts";
 import { resumeTables } from "./table-summaries.ts";
 
 /**
@@ -39,14 +40,6 @@ export function viewOf(database: Database, version: ActiveVersion, hasRows = tru
   return viewWith(database, { catalog, unconverted: digestOfUnconverted(database, version.schema) }, hasRows);
 }
 
-/** What a snapshot records about the code that has written it. */
-export interface WriterRecord {
-  /** The chunk with the catalog. */
-  readonly catalog: Uint8Array | undefined;
-  /** The digest of what its conversions have returned for the rows that await them. */
-  readonly unconverted: Uint8Array | undefined;
-}
-
 /** Like `viewOf`, with the record of any code. */
 export function viewWith(database: Database, writer: WriterRecord, hasRows = true): Iterable<Uint8Array> {
   const { stored, system, rewrittenUpTo, views } = database;
@@ -59,13 +52,6 @@ export function viewWith(database: Database, writer: WriterRecord, hasRows = tru
     ...(digest === undefined ? [] : [encodeTablesMessage({ type: "Unconverted", digest }, 4)]),
   ];
   return views.open(chunksOf(catalog, rowsOf(stored), progress, rowsOf(system.stored), system.format));
-}
-
-/** The version that was active at a snapshot. */
-export interface ActiveVersion {
-  readonly service: number;
-  readonly schema: number;
-  readonly logFormat?: number | undefined;
 }
 
 /** Reads the chunks of a view. Rows keep their bytes, so the digest does not depend on when a member restarted. */

@@ -6,7 +6,7 @@ import { type BackgroundChecks, runInBackground } from "../dry-run/background-ch
 import { KeyChecks } from "../dry-run/key-checks.ts";
 import { fitJudge, RowChecks } from "../dry-run/row-checks.ts";
 import { queuedJobChecks, storedMessageProblems } from "../dry-run/stored-message-checks.ts";
-import { rowsLeftIn } from "../old-formats/without-system-tables.ts";
+import { rowsLeftIn } from "../old-formats/former-events.ts";
 import { Transactions } from "../transactions/transactions.ts";
 import { Findings } from "../upgrades/findings.ts";
 import { ACCEPT_LOSS, type RowTarget } from "../upgrades/row-fit.ts";
