@@ -244,7 +244,7 @@ test("a job that does not fit takes its line with it", async () => {
     [MAIL, "fields: { to: { type: Text, pattern: '^[qw][a-z]*$', example: w } }"],
   ]);
   expect(misfits).toEqual([
-    expect.stringMatching(/^jobs of Mail do not fit \(1\); job 1: /),
+    expect.stringMatching(/^jobs of Mail do not fit \(1\); job \d+: /),
     "jobs wait in the ordered queue of a dropped job (1)",
   ]);
   expect((await session.takeWork("Mail"))?.piece).toEqual({ type: "Mail", to: "waiting" });

@@ -51,11 +51,14 @@ export async function startOffices(
   api: ApiDefinition = built.api,
 ): Promise<Record<Name, Member> & { readonly log: SharedLog }> {
   const log = new SharedLog("a");
+  const notes = new Map<string, Uint8Array>();
   const [first, second, third] = await freePorts(3);
   const members = { a: `tcp://127.0.0.1:${first}`, b: `tcp://127.0.0.1:${second}`, c: `tcp://127.0.0.1:${third}` };
   const start = async (memberId: Name): Promise<Member> => {
     const [proposals, entries] = [new Valve(), new Valve()];
     const engine = withValves(log.member(memberId), proposals, entries);
+    const postNote = async (note: Uint8Array) => void notes.set(memberId, note);
+    Object.assign(engine, { notes: { post: postNote, read: async () => notes } });
     const options = { memberId, address: members[memberId], members, engine, stateMachine: office(built), ...own() };
     const stage = await startBank(api === built.api ? { api, user: userOf } : { api }, options);
     onTestFinished(() => void [proposals.open(), entries.open()]);

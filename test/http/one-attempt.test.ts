@@ -4,6 +4,7 @@ import { DONE, office } from "../support/office.ts";
 import { until } from "../support/until.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { built, type Member, pendingAt, startOffices } from "./offices.ts";
+import { workIdOf } from "./stage.ts";
 
 /** The attempts that polls at these members get within a short time, as `workId/attempt`. */
 async function taken(...members: readonly Member[]): Promise<readonly string[]> {
@@ -18,7 +19,8 @@ test("a job whose hand-back is lost with the leader goes to one worker", async (
   const { a, b, c, log } = await startOffices();
   await a.call("boss", "commands/Add", { kind: "Mail" });
   await c.call("boss", "queries/Who");
-  expect((await b.call("mailer", "work/Mail/reserve?count=1")).status).toBe(200);
+  const { body } = await b.call("mailer", "work/Mail/reserve?count=1");
+  const [{ workId }] = (body as { jobs: [{ workId: number }] }).jobs;
   a.proposals.close();
   await until(() => pendingAt(a) >= 2);
   const pendingCount = pendingAt(a);
@@ -26,7 +28,7 @@ test("a job whose hand-back is lost with the leader goes to one worker", async (
   await until(() => pendingAt(a) >= pendingCount + 2);
   await log.lead("c");
   a.proposals.open();
-  expect([...(await polls), ...(await taken(b, c))]).toEqual(["1/1"]);
+  expect([...(await polls), ...(await taken(b, c))]).toEqual([`${workId}/1`]);
 });
 
 test("an attempt that an outage has kept open beyond its time limit is not given out again", async () => {
@@ -39,15 +41,17 @@ test("an attempt that an outage has kept open beyond its time limit is not given
   const { a, b, c, log } = await startOffices(() => ({ stateMachine: office(built, { commands }) }));
   const addAndTake = async () => {
     await b.call("boss", "commands/Add", { kind: "Mail" });
-    expect((await b.call("mailer", "work/Mail")).status).toBe(200);
+    const job = await b.call("mailer", "work/Mail");
+    expect(job.status).toBe(200);
     await until(() => [a, b].every(({ server }) => server.appliedIndex === c.server.appliedIndex));
+    return workIdOf(job);
   };
-  await addAndTake();
+  const first = await addAndTake();
   await log.lead("c");
   await delay(timeoutMs);
   timeoutMs = 3_600_000;
   await addAndTake();
   await log.lead("a");
   await b.call("boss", "commands/Put", { note: { id: "", user: "", text: "" } });
-  expect(await taken(b, c)).not.toContain("1/1");
+  expect(await taken(b, c)).not.toContain(`${first}/1`);
 });

@@ -61,24 +61,28 @@ async function doJobs(url: string, count: number): Promise<readonly number[]> {
   return workIds.sort((a, b) => a - b);
 }
 
+const idsOf = ({ jobs }: Taken) => jobs.map(({ workId }) => workId);
+
 const idsFrom = (first: number, last: number) => Array.from({ length: last - first + 1 }, (_, at) => first + at);
 
 test("a worker reserves, begins and ends several jobs, each with its own outcome", async () => {
   const { url } = await startWithJobs(5);
   const { reservation, jobs } = await reserve(url, 4);
   const job = { type: "Letter", account: "ann" };
+  const first = jobs[0]?.workId ?? 0;
   expect(jobs).toEqual(
-    idsFrom(1, 4).map((workId) => ({ workId, attempt: 1, workKey: expect.any(String), receipt, job })),
+    idsFrom(first, first + 3).map((workId) => ({ workId, attempt: 1, workKey: expect.any(String), receipt, job })),
   );
-  const begun = await outcomes(`${url}/work/Letter/begin`, { reservation, workIds: [1, 2, 3, 5, "4"] });
+  const workIds = [first, first + 1, first + 2, first + 4, `${first + 3}`];
+  const begun = await outcomes(`${url}/work/Letter/begin`, { reservation, workIds });
   expect(begun.map(({ status }) => status)).toEqual([200, 200, 200, 409, 400]);
   expect(begun[0]?.["timeoutMs"]).toBeGreaterThan(3_000_000);
   const reports = [
-    { workId: 1, attempt: 1, result: { postage: 3 } },
-    { workId: 1, attempt: 1, result: { postage: 3 } },
-    { workId: 2, attempt: 1, problem: "no stamps" },
-    { workId: 3, attempt: 1, result: { postage: -1 } },
-    { workId: 3, attempt: 0, result: { postage: 1 } },
+    { workId: first, attempt: 1, result: { postage: 3 } },
+    { workId: first, attempt: 1, result: { postage: 3 } },
+    { workId: first + 1, attempt: 1, problem: "no stamps" },
+    { workId: first + 2, attempt: 1, result: { postage: -1 } },
+    { workId: first + 2, attempt: 0, result: { postage: 1 } },
   ];
   expect(await outcomes(`${url}/work/Letter/report`, { reports })).toMatchObject([
     { status: 204 },
@@ -99,7 +103,7 @@ test("a job that the member cannot decode holds up no other job of its reservati
   const commands = ["ann", "bad", "bob"].map((account) => ({ command: { type: "Post", account } }));
   await outcomes(`${url}/commands/batch`, { commands });
   const taken = await reserve(url, 3);
-  expect(taken.jobs.map(({ workId }) => workId)).toEqual([1, 3]);
+  expect(taken.jobs).toMatchObject([{ job: { account: "ann" } }, { job: { account: "bob" } }]);
   expect(await begin(url, taken)).toEqual([200, 200]);
 });
 
@@ -155,14 +159,14 @@ describe("a job that was never begun keeps its only attempt", () => {
   test("if the answer with the jobs is lost", async () => {
     const { url } = await startWithJobs(64);
     useLimits({ httpReservationMs: 20 });
-    expect((await postAndCut(url, "/work/Letter/reserve?count=64&waitMs=300000")).match(/workId/g)).toHaveLength(64);
-    expect(await doJobs(url, 64)).toEqual(idsFrom(1, 64));
+    const lost = await postAndCut(url, "/work/Letter/reserve?count=64&waitMs=300000");
+    expect(await doJobs(url, 64)).toEqual(lost.match(/(?<="workId":)\d+/g)?.map(Number));
   });
 
   test("if the answer that lets it begin is lost, and the worker asks again", async () => {
     const { url } = await startWithJobs(2);
     const taken = await reserve(url, 2);
-    const body = { reservation: taken.reservation, workIds: [1, 2] };
+    const body = { reservation: taken.reservation, workIds: idsOf(taken) };
     expect(await postAndCut(url, "/work/Letter/begin", body)).toContain('"status":200');
     expect([await begin(url, taken), await finish(url, taken.jobs)]).toEqual([
       [200, 200],
@@ -172,13 +176,15 @@ describe("a job that was never begun keeps its only attempt", () => {
 
   test("if the worker dies after it has begun others, which do not come again", async () => {
     const { url } = await startWithJobs(64);
+    let others: readonly number[] = [];
     // A busy machine may need a longer reservation for the worker to be in time.
     for (let reservationMs = 100; ; reservationMs *= 2) {
       useLimits({ httpReservationMs: reservationMs });
       const { reservation, jobs } = await reserve(url, 64);
+      others = idsOf({ reservation, jobs: jobs.slice(10) });
       if ((await begin(url, { reservation, jobs: jobs.slice(0, 10) })).every((status) => status === 200)) break;
     }
-    expect(await doJobs(url, 54)).toEqual(idsFrom(11, 64));
+    expect(await doJobs(url, 54)).toEqual(others);
     expect(await reserve(url, 64, 0)).toBeUndefined();
   });
 
@@ -197,11 +203,14 @@ describe("a job that was never begun keeps its only attempt", () => {
     const other = httpApi({ server, api });
     onTestFinished(() => other.stop());
     const otherUrl = await other.listen({ address: "http://127.0.0.1:0" });
-    const { reservation } = await reserve(url, 3);
-    const { body } = await post(`${otherUrl}/work/Letter/begin`, { reservation, workIds: [1] });
+    const taken = await reserve(url, 3);
+    const { body } = await post(`${otherUrl}/work/Letter/begin`, {
+      reservation: taken.reservation,
+      workIds: idsOf(taken),
+    });
     expect(body).toMatchObject({ status: 421, code: "ERR_OTHER_MEMBER" });
     await http.stop();
-    expect(await doJobs(otherUrl, 3)).toEqual([1, 2, 3]);
+    expect(await doJobs(otherUrl, 3)).toEqual(idsOf(taken));
   });
 });
 
@@ -240,7 +249,7 @@ test("workers that ask for different numbers do each job once", async () => {
       commands: Array(count).fill({ command: { type: "Post", account: "a" } }),
     });
   await workers;
-  expect([workIds.sort((a, b) => a - b), await balanceOf(url, "postage")]).toEqual([idsFrom(1, 300), 300]);
+  expect([workIds.length, new Set(workIds).size, await balanceOf(url, "postage")]).toEqual([300, 300, 300]);
 });
 
 describe("by the clock", () => {

@@ -5,7 +5,7 @@ import { deferred } from "../../runtime/shell/deferred.ts";
 import { office, SENT } from "../support/office.ts";
 import { until } from "../support/until.ts";
 import { built, type Member, pendingAt, startOffices } from "./offices.ts";
-import { watch } from "./stage.ts";
+import { watch, workIdOf } from "./stage.ts";
 import { type AnyMessage, release } from "./work-releases.ts";
 
 const shop = await release(2);
@@ -58,12 +58,13 @@ async function startShops() {
   const handlers = { commands: { Add }, work: { Charge: ending, Letter: ending } };
   const stateMachine = () => service(shop.api.definition, handlers as never, { oldestVersion: 1 });
   const { a, b } = await startOffices(() => ({ stateMachine: stateMachine() }), shop.api);
+  const workIds: number[] = [];
   for (const name of ["x", "y"]) {
     await b.call("", "commands/Add", { kind: "Letter", name });
-    await b.call("", "work/Letter");
+    workIds.push(workIdOf(await b.call("", "work/Letter")));
   }
   await until(() => b.server.appliedIndex === a.server.appliedIndex);
-  return { a, b, ends };
+  return { a, b, ends, x: workIds[0], y: workIds[1] };
 }
 
 type During = <Result>(a: Member, b: Member, count: number, send: () => Promise<Result>) => Promise<Result>;
@@ -73,18 +74,21 @@ describe.each<[string, During]>([
   ["that the follower has not seen", (a, b, _, send) => unnoticed(a, b, send)],
 ])("a rollback %s", (_, during) => {
   test("takes single and batched results", async () => {
-    const { a, b, ends } = await startShops();
-    const reports = [{ workId: 2, attempt: 1, result: { postage: 1 } }];
+    const { a, b, ends, x, y } = await startShops();
+    const reports = [{ workId: y, attempt: 1, result: { postage: 1 } }];
     const [single, batch] = await during(a, b, 2, () =>
-      Promise.all([b.call("", "work/Letter/1/1/done", { postage: 1 }), b.call("", "work/Letter/report", { reports })]),
+      Promise.all([
+        b.call("", `work/Letter/${x}/1/done`, { postage: 1 }),
+        b.call("", "work/Letter/report", { reports }),
+      ]),
     );
     expect([single.status, batch.body]).toEqual([204, { outcomes: [{ status: 204 }] }]);
     expect([...ends].sort()).toEqual(["x done", "y done"]);
   });
 
   test("refuses a result that the old version cannot hold, and leaves its attempt open", async () => {
-    const { a, b, ends } = await startShops();
-    const report = (result: object) => b.call("", "work/Letter/1/1/done", result);
+    const { a, b, ends, x } = await startShops();
+    const report = (result: object) => b.call("", `work/Letter/${x}/1/done`, result);
     const refused = await during(a, b, 1, () => report({ postage: 1, tracking: "t" }));
     expect([refused.status, (await report({ postage: 1 })).status, [...ends]]).toEqual([400, 204, ["x done"]]);
   });
@@ -92,14 +96,14 @@ describe.each<[string, During]>([
   test("applies commands and results of callers with claims", async () => {
     const { a, b } = await startOffices();
     await b.call("boss", "commands/Add", { kind: "Mail" });
-    await b.call("mailer", "work/Mail");
+    const workId = workIdOf(await b.call("mailer", "work/Mail"));
     await until(() => b.server.appliedIndex === a.server.appliedIndex);
     const commands = ["one", "two"].map((text) => ({ command: { type: "Put", note: { id: "y", user: "", text } } }));
     const [single, batch, done] = await during(a, b, 4, () =>
       Promise.all([
         b.call("boss", "commands/Put", note("x")),
         b.call("boss", "commands/batch", { commands }),
-        b.call("mailer", "work/Mail/1/1/done"),
+        b.call("mailer", `work/Mail/${workId}/1/done`),
       ]),
     );
     expect([single, done, batch.body?.["outcomes"]].flat()).toMatchObject(
@@ -111,10 +115,10 @@ describe.each<[string, During]>([
   test("acknowledges no result of a worker whose claims the old version cannot hold", async () => {
     const { a, b } = await startOffices();
     await b.call("boss", "commands/Add", { kind: "Mail" });
-    await b.call("mailer@7", "work/Mail");
+    const workId = workIdOf(await b.call("mailer@7", "work/Mail"));
     await until(() => b.server.appliedIndex === a.server.appliedIndex);
-    const refused = await during(a, b, 1, () => b.call("mailer@7", "work/Mail/1/1/done"));
-    expect([refused.status, (await b.call("mailer", "work/Mail/1/1/done")).status]).toEqual([503, 204]);
+    const refused = await during(a, b, 1, () => b.call("mailer@7", `work/Mail/${workId}/1/done`));
+    expect([refused.status, (await b.call("mailer", `work/Mail/${workId}/1/done`)).status]).toEqual([503, 204]);
   });
 });
 
@@ -145,9 +149,9 @@ test("a rollback that overtakes a client's command and a worker's result applies
 });
 
 test("a follower takes a result that only a version can hold which it has not seen yet", async () => {
-  const { a, b, ends } = await startShops();
+  const { a, b, ends, x } = await startShops();
   await a.server.upgrade({ version: 1 });
-  const done = await unnoticed(a, b, () => b.call("", "work/Letter/1/1/done", { postage: 1, tracking: "t" }), 2);
+  const done = await unnoticed(a, b, () => b.call("", `work/Letter/${x}/1/done`, { postage: 1, tracking: "t" }), 2);
   expect([done.status, [...ends]]).toEqual([204, ["x done"]]);
 });
 

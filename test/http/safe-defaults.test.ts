@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { inlineService } from "./inline-service.ts";
-import { as, post, startBank, user } from "./stage.ts";
+import { as, post, startBank, user, workIdOf } from "./stage.ts";
 
 const { api, stateMachine } = await inlineService(`protocol: labels
 doc: A service.
@@ -54,10 +54,12 @@ const ANN = as("ann");
 
 test("parameters that are no fields are ignored", async () => {
   const { url } = await start();
-  const paths = ["commands/Order?_=1", "queries/Read?utm_source=caf%E9", "work/Fetch", "work/Fetch/1/1/done?worker=w1"];
-  const statuses = [];
-  for (const path of paths) statuses.push((await post(`${url}/${path}`, {}, ANN)).status);
-  expect(statuses).toEqual([200, 200, 200, 204]);
+  const answers = [];
+  for (const path of ["commands/Order?_=1", "queries/Read?utm_source=caf%E9"])
+    answers.push(await post(`${url}/${path}`, {}, ANN));
+  const job = await post(`${url}/work/Fetch`, {}, ANN);
+  answers.push(job, await post(`${url}/work/Fetch/${workIdOf(job)}/1/done?worker=w1`, {}, ANN));
+  expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 204]);
 });
 
 test.each(["commands/Add", "queries/Read"])("a RangeError in %s is a bug, whose message stays hidden", async (path) => {

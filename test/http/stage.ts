@@ -53,6 +53,9 @@ export interface Outcome {
   readonly [field: string]: unknown;
 }
 
+/** The id of the job that a poll has taken. */
+export const workIdOf = ({ headers }: Pick<Answer, "headers">): number => Number(headers.get("work-id"));
+
 /** The users of tests have the token `token-of-NAME`. */
 export const user = ({ token }: { readonly token: string }): string | undefined => /^token-of-(\w+)$/.exec(token)?.[1];
 

@@ -13,7 +13,7 @@ import { freePort } from "../support/child-server.ts";
 import { newDirectory } from "../support/directories.ts";
 import { SharedLog } from "../support/shared-log.ts";
 import { until } from "../support/until.ts";
-import { post } from "./stage.ts";
+import { post, workIdOf } from "./stage.ts";
 import { type AnyMessage, release } from "./work-releases.ts";
 
 const { api, clientCodec } = await release(2);
@@ -157,28 +157,28 @@ describe("a worker over HTTP", () => {
   test("extends an attempt, and the limit outlives a kill", async () => {
     const first = await startShop(2);
     await first.add(HOUR_MS);
-    await post(`${first.url}/work/Charge`, {});
+    const id = workIdOf(await post(`${first.url}/work/Charge`, {}));
     const extended = { status: 204, leftMs: 24 * HOUR_MS };
-    expect(await extend(first.url, `1/1/extend?timeoutMs=${24 * HOUR_MS}`)).toEqual(extended);
+    expect(await extend(first.url, `${id}/1/extend?timeoutMs=${24 * HOUR_MS}`)).toEqual(extended);
     // The files of a running server are what a kill leaves.
     const directory = newDirectory();
     cpSync(first.directory, directory, { recursive: true, filter: (path) => !/lock|\.sock/.test(path) });
     const { url, ends } = await startShop(2, { directory });
-    expect((await extend(url, "1/1/extend?timeoutMs=1")).leftMs).toBeGreaterThan(23 * HOUR_MS);
-    expect(await extend(url, "1/2/extend?timeoutMs=1")).toMatchObject({ status: 409, code: "ERR_ATTEMPT_OVER" });
-    expect((await post(`${url}/work/Charge/1/1/done`, {})).status).toBe(204);
+    expect((await extend(url, `${id}/1/extend?timeoutMs=1`)).leftMs).toBeGreaterThan(23 * HOUR_MS);
+    expect(await extend(url, `${id}/2/extend?timeoutMs=1`)).toMatchObject({ status: 409, code: "ERR_ATTEMPT_OVER" });
+    expect((await post(`${url}/work/Charge/${id}/1/done`, {})).status).toBe(204);
     expect(ends).toEqual(["done"]);
-    expect(await extend(url, "1/1/extend?timeoutMs=1")).toMatchObject({ status: 409, code: "ERR_ATTEMPT_OVER" });
+    expect(await extend(url, `${id}/1/extend?timeoutMs=1`)).toMatchObject({ status: 409, code: "ERR_ATTEMPT_OVER" });
   });
 
   test("is refused for a wrong time, and its attempt goes on", async () => {
     const { url, add } = await startShop(2);
     await add(HOUR_MS);
-    await post(`${url}/work/Charge`, {});
+    const id = workIdOf(await post(`${url}/work/Charge`, {}));
     for (const query of ["", "?timeoutMs=0", "?timeoutMs=1.5", `?timeoutMs=${24 * HOUR_MS + 1}`]) {
-      expect(await extend(url, `1/1/extend${query}`)).toMatchObject({ status: 400, field: "timeoutMs" });
+      expect(await extend(url, `${id}/1/extend${query}`)).toMatchObject({ status: 400, field: "timeoutMs" });
     }
-    expect((await post(`${url}/work/Charge/1/1/done`, {})).status).toBe(204);
+    expect((await post(`${url}/work/Charge/${id}/1/done`, {})).status).toBe(204);
   });
 });
 

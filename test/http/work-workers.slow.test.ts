@@ -9,7 +9,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { JobPolls } from "../../runtime/http/jobs/job-polls.ts";
 import { newDirectory } from "../support/directories.ts";
 import { until } from "../support/until.ts";
-import { outcomes, post } from "./stage.ts";
+import { outcomes, post, workIdOf } from "./stage.ts";
 import { type AnyMessage, type Release, release } from "./work-releases.ts";
 
 const [first, second] = [await release(1), await release(2)];
@@ -151,7 +151,7 @@ describe.each([
     expect(shop.ends.toSorted()).toEqual(["a done", "b done"]);
     expect(shop.unreadable()).toContainEqual({
       type: "workUnreadable",
-      workId: 1,
+      workId: expect.any(Number),
       capability: "Charge",
       versions: [2],
     });
@@ -308,9 +308,9 @@ test("a poll for JSON that names its versions gets no job that they cannot say",
 test("the error of a decoder, as a worker in Python reports it, costs no attempt", async () => {
   const { url, add, ends } = await startShop(second);
   await add("x", { currency: "USD" });
-  await post(`${url}/work/Charge`);
+  const workId = workIdOf(await post(`${url}/work/Charge`));
   const problem = "WireError('ERR_WIRE_UNSUPPORTED_VERSION', 'frame.version', 0, 'is 2, expected 1')";
-  expect((await post(`${url}/work/Charge/1/1/failed`, { problem })).status).toBe(204);
+  expect((await post(`${url}/work/Charge/${workId}/1/failed`, { problem })).status).toBe(204);
   const job = await post(`${url}/work/Charge`, undefined, { "work-versions": "2" });
   expect([ends, job.headers.get("work-attempt")]).toEqual([[], "1"]);
 });
@@ -321,8 +321,8 @@ test.each([
 ])("a worker that refuses a field of its job's JSON costs no attempt: %s", async (problem) => {
   const { url, add, ends, unreadable } = await startShop(second);
   await add("a");
-  await post(`${url}/work/Charge`);
-  await post(`${url}/work/Charge/1/1/failed`, { problem });
+  const workId = workIdOf(await post(`${url}/work/Charge`));
+  await post(`${url}/work/Charge/${workId}/1/failed`, { problem });
   await until(() => unreadable().length + ends.length > 0);
   expect(ends).toEqual([]);
 });
@@ -337,8 +337,8 @@ test.each([
 ])("a handler that fails for another reason has had its attempt: %s", async (problem) => {
   const { url, add, ends } = await startShop(second);
   await add("a");
-  await post(`${url}/work/Charge`);
-  await post(`${url}/work/Charge/1/1/failed`, { problem });
+  const workId = workIdOf(await post(`${url}/work/Charge`));
+  await post(`${url}/work/Charge/${workId}/1/failed`, { problem });
   expect(ends).toEqual([`a failed: ${problem}`]);
 });
 
@@ -409,15 +409,15 @@ describe.each(DECODER_TEXTS)("a job that fails with %j", (problem) => {
 
 test("one job that a poll without names keeps refusing holds up no other", async () => {
   const { url, add, unreadable } = await startShop(second);
-  const refuse = () => post(`${url}/work/Charge/1/1/failed`, { problem: "frame.version is 2, expected 1" });
   await add("bad", { currency: "USD" });
-  await post(`${url}/work/Charge`);
+  const bad = workIdOf(await post(`${url}/work/Charge`));
+  const refuse = () => post(`${url}/work/Charge/${bad}/1/failed`, { problem: "frame.version is 2, expected 1" });
   await refuse();
   await post(`${url}/work/Charge?waitMs=300000`);
   await add("good", { currency: "USD" });
   await refuse();
   while ((await post(`${url}/work/Charge?waitMs=300000`)).body?.["name"] === "bad") await refuse();
-  expect(unreadable()).not.toContainEqual(expect.objectContaining({ workId: 2 }));
+  for (const report of unreadable()) expect(report).toMatchObject({ workId: bad });
 });
 
 test("a job that polls without names keep refusing while they do others has had its attempt in the end", async () => {
@@ -466,13 +466,13 @@ test("the key of a job differs between stores, and is the same over both transpo
   const Charge = (_: unknown, { workKey }: WorkAttempt) => new Promise<never>(() => keys.push(workKey));
   const worker = await connect({ members: { a: one.server.address }, jobs: { Charge } });
   await until(() => keys.length === 1);
-  expect(keys[0]).toMatch(/^[\da-f-]{36}-1$/);
+  expect(keys[0]).toMatch(/^[\da-f-]{36}-\d+$/);
   expect(await keyOverHttp(other)).not.toBe(keys[0]);
   await worker.close();
   await one.add("b");
   await one.stop();
   const again = await startShop(first, { directory });
-  expect(await keyOverHttp(again)).toBe(String(keys[0]).replace(/1$/, "2"));
+  expect(await keyOverHttp(again)).toBe(String(keys[0]).replace(/\d+$/, (workId) => `${Number(workId) + 1}`));
 });
 
 test("results that were ready during an outage count, and a job that was never sent keeps its attempt", async () => {

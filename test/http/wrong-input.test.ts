@@ -9,7 +9,7 @@ import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";
-import { as, outcomes, post, startBank, user } from "./stage.ts";
+import { as, outcomes, post, startBank, user, workIdOf } from "./stage.ts";
 
 const naming = (option: string) =>
   expect.objectContaining({ name: InvalidArgumentError.name, message: expect.stringContaining(option) });
@@ -34,12 +34,12 @@ test("httpApi and listen refuse wrong options, and name them", async () => {
 test("a report whose problem is no text is refused, and the attempt goes on", async () => {
   const { url } = await startBank();
   await post(`${url}/commands/Post`, { account: "ann" });
-  await post(`${url}/work/Letter`);
-  const reports = [{ workId: 1, attempt: 1, problem: 7 }];
+  const workId = workIdOf(await post(`${url}/work/Letter`));
+  const reports = [{ workId, attempt: 1, problem: 7 }];
   expect(await outcomes(`${url}/work/Letter/report`, { reports })).toMatchObject([
     { status: 400, problem: { field: "problem" } },
   ]);
-  expect((await post(`${url}/work/Letter/1/1/done`, { postage: 1 })).status).toBe(204);
+  expect((await post(`${url}/work/Letter/${workId}/1/done`, { postage: 1 })).status).toBe(204);
 });
 
 test("a command is refused if its token names another user when it is checked again", async () => {

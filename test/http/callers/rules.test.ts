@@ -131,7 +131,7 @@ describe("jobs", () => {
 
   test("the rollback is refused while a stored result has claims that the older version cannot say", async () => {
     const { machine, mend } = await keptResult(2, "window");
-    await expect(machine.upgrade(1)).rejects.toThrow("the worker's identity for job 1 does not fit version 1");
+    await expect(machine.upgrade(1)).rejects.toThrow(/the worker's identity for job \d+ does not fit version 1/);
     await mend();
     expect(machine.tables.notes.get("Mail")).toMatchObject({ text: "mailer at window" });
     await machine.upgrade(1);

@@ -7,7 +7,7 @@ import { expect, test, vi } from "vitest";
 import { type Migrator, migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import { type AnyTypes, type BuiltService, buildService } from "../../support/build-service.ts";
 import { Deployment } from "../../support/deployment.ts";
-import { outcomes, post, watch } from "../stage.ts";
+import { outcomes, post, watch, workIdOf } from "../stage.ts";
 
 type Types = AnyTypes<"items", never, "expire">;
 
@@ -201,8 +201,9 @@ test("before the upgrade a newer worker gets jobs, and the old code starts again
     api: fresh.api,
     jsonVersion: 1,
   });
-  expect((await call("work/v2/Ship")).body).toEqual({ type: "Ship", item: { id: "x", name: "12", state: "Open" } });
-  expect((await call("work/v2/Ship/1/1/done")).status).toBe(204);
+  const job = await call("work/v2/Ship");
+  expect(job.body).toEqual({ type: "Ship", item: { id: "x", name: "12", state: "Open" } });
+  expect((await call(`work/v2/Ship/${workIdOf(job)}/1/done`)).status).toBe(204);
   await deployment.deploy(oldService(), { api: old.api, jsonVersion: 1 });
   expect((await call("queries/v1/Find", { label: "" })).status).toBe(200);
 });
