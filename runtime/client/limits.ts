@@ -6,7 +6,7 @@ export class ClientLimits {
   readonly connectTimeoutMs: number = 30_000;
   /** Default of `sessionTimeoutMs` in a web page, which browsers may freeze for minutes while it is hidden. */
   readonly pageSessionTimeoutMs: number = 300_000;
-  /** Greatest `workConcurrency`. The reports of so many jobs still fit among a client's calls. */
+  /** Greatest `jobConcurrency`. The reports of so many jobs still fit among a client's calls. */
   readonly workConcurrencyMax: number = 9_999;
   /**
    * Number of statuses kept for a slow reader. The oldest are dropped, so that the newest one still tells the current

@@ -213,7 +213,7 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
   if (protocolVersionMax === 1) checkVersion1(sessionTimeoutMs);
   const { handlers, workMax } = checkWorkerOptions(options);
   if (workMax !== undefined && !hasServices(protocolVersionMax)) {
-    throw wrongOption("protocolVersionMax", `is ${protocolVersionMax}, but the option work needs 3`);
+    throw wrongOption("protocolVersionMax", `is ${protocolVersionMax}, but the option jobs needs 3`);
   }
   const onOutdated = callback("onOutdated", options.onOutdated);
   const { retry } = options;
@@ -341,8 +341,6 @@ const KEYS: readonly (keyof ConnectOptions | keyof WorkerOptions)[] = [
   "acknowledge",
   "jobs",
   "jobConcurrency",
-  "work",
-  "workConcurrency",
   "sessionTimeoutMs",
   "keepAliveIntervalMs",
   "connectionTimeoutMs",

@@ -45,7 +45,7 @@ export async function connectService<Codec extends ClientCodec>(
   const isWeb = addresses.some((address) => address.startsWith("ws"));
   if (token !== undefined && (!isWeb || options.transport !== undefined))
     throw wrongOption("token", "needs a URL that begins with http or ws, and no transport. Over tcp://, use curve");
-  checkJobTypes(options.jobs ?? options.work, calls.jobs);
+  checkJobTypes(options.jobs, calls.jobs);
   const client = await connect<Codec>({
     renewSession: true,
     consistentWatches: true,

@@ -29,10 +29,6 @@ export interface WorkerOptions<Codec extends ClientCodec = BytesCodec> {
   readonly jobs?: WorkHandlers<Codec> | undefined;
   /** How many jobs the worker takes at once, of all types together. Default: 1. */
   readonly jobConcurrency?: number | undefined;
-  /** The former name of `jobs`. */
-  readonly work?: WorkHandlers<Codec> | undefined;
-  /** The former name of `jobConcurrency`. */
-  readonly workConcurrency?: number | undefined;
 }
 
 /** Handlers by job type. If the codec's part `work` decodes messages, the job types are their message types. */
@@ -101,7 +97,7 @@ export interface WorkAttempt {
  * await connect({
  *   members,
  *   codec: clientCodec(),
- *   work: {
+ *   jobs: {
  *     async Fetch({ count }, attempt) {
  *       await extendAttempt(attempt, 60_000);
  *       return { type: "Fetched", count };
@@ -124,10 +120,7 @@ export async function extendAttempt(
 }
 
 /** `WorkerOptions` for any codec. */
-export type AnyWorkerOptions = Omit<WorkerOptions, "jobs" | "work"> & {
-  readonly jobs?: unknown;
-  readonly work?: unknown;
-};
+export type AnyWorkerOptions = Omit<WorkerOptions, "jobs"> & { readonly jobs?: unknown };
 
 /** The handlers of a worker, after their check. */
 export type CheckedHandlers = ReadonlyMap<string, WorkHandler<unknown, unknown>>;
@@ -137,22 +130,17 @@ export function checkWorkerOptions(options: AnyWorkerOptions): {
   readonly handlers: CheckedHandlers;
   readonly workMax: number | undefined;
 } {
-  const name = (options.work ?? (options.jobs ? undefined : options.workConcurrency)) === undefined ? "jobs" : "work";
-  const limit = options.workConcurrency === undefined ? "jobConcurrency" : "workConcurrency";
-  const work = options[name];
-  if (work === undefined && options[limit] === undefined) return { handlers: new Map(), workMax: undefined };
-  const entries = Object.entries(work ?? {}).filter(([, handler]) => handler !== undefined);
+  const { jobs, jobConcurrency } = options;
+  if (jobs === undefined && jobConcurrency === undefined) return { handlers: new Map(), workMax: undefined };
+  const entries = Object.entries(jobs ?? {}).filter(([, handler]) => handler !== undefined);
   if (entries.length === 0 || entries.some(([, handler]) => typeof handler !== "function")) {
-    throw wrongOption(name, `is ${describe(work)}, it must have a function for each job type`);
+    throw wrongOption("jobs", `is ${describe(jobs)}, it must have a function for each job type`);
   }
-  if (options.jobs && options.work) throw wrongOption("work", "is an alias of jobs");
-  if (limit === "workConcurrency" && options.jobConcurrency !== undefined)
-    throw wrongOption(limit, "is an alias of jobConcurrency");
-  const workMax = count(limit, options[limit], 1);
+  const workMax = count("jobConcurrency", jobConcurrency, 1);
   if (workMax > limits.workConcurrencyMax) {
-    throw wrongOption(limit, `is ${workMax}, the limit is ${limits.workConcurrencyMax}`);
+    throw wrongOption("jobConcurrency", `is ${workMax}, the limit is ${limits.workConcurrencyMax}`);
   }
-  const handlers = new Map(entries.map(([name, handler]) => [name, (handler as WorkHandler<unknown>).bind(work)]));
+  const handlers = new Map(entries.map(([name, handler]) => [name, (handler as WorkHandler<unknown>).bind(jobs)]));
   return { handlers, workMax };
 }
 

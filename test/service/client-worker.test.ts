@@ -21,7 +21,7 @@ test("a handler's result reaches the state machine, and a throw fails one attemp
   const { open, machine } = await openWorkshop();
   await addWork(await open(), "a");
   const worker: Client = await open({
-    work: {
+    jobs: {
       async job(piece, { attempt, workId }) {
         if (attempt < 3) throw new Error("not yet");
         return bytesOf(`${textOf(piece)} ${workId} ${worker.sessionId.length > 0}`);
@@ -40,31 +40,28 @@ test.each<[string, () => unknown, string | RegExp]>([
   ["a result that is too long", () => new Uint8Array(limits.payloadBytesMax + 1), "the limit is 1048576"],
 ])("the state machine learns why the last attempt failed: %s", async (_, job, problem) => {
   const { open, machine } = await openWorkshop();
-  await addWork(await open({ work: { job: job as () => void } }), "a", { attemptsMax: 2 });
+  await addWork(await open({ jobs: { job: job as () => void } }), "a", { attemptsMax: 2 });
   await until(() => machine.ends.length > 0);
   expect(machine.ends[0]).toContain("a failed in attempt 2");
   expect(machine.ends[0]).toMatch(problem);
 });
 
-test.each([undefined, 3, 1_000])(
-  "a worker with a workConcurrency of %s runs that many jobs",
-  async (workConcurrency) => {
-    const { open, machine } = await openWorkshop();
-    const count = workConcurrency ?? 1;
-    const { started, work } = heldHandler();
-    const worker = await open({ work, workConcurrency });
-    await Promise.all(Array.from({ length: count + 1 }, (_, index) => addWork(worker, `p${index}`)));
-    await worker.query(bytesOf("count"));
-    await expect.poll(() => started.length).toBe(count);
-    for (const { finish } of started) finish();
-    await expect.poll(() => [machine.ends.length, started.length]).toEqual([count, count + 1]);
-  },
-);
+test.each([undefined, 3, 1_000])("a worker with a jobConcurrency of %s runs that many jobs", async (jobConcurrency) => {
+  const { open, machine } = await openWorkshop();
+  const count = jobConcurrency ?? 1;
+  const { started, work } = heldHandler();
+  const worker = await open({ jobs: work, jobConcurrency });
+  await Promise.all(Array.from({ length: count + 1 }, (_, index) => addWork(worker, `p${index}`)));
+  await worker.query(bytesOf("count"));
+  await expect.poll(() => started.length).toBe(count);
+  for (const { finish } of started) finish();
+  await expect.poll(() => [machine.ends.length, started.length]).toEqual([count, count + 1]);
+});
 
 test("the successor of a cancelled job waits for its handler", async () => {
   const { open } = await openWorkshop();
   const { started, work, texts } = heldHandler();
-  const worker = await open({ work });
+  const worker = await open({ jobs: work });
   await Promise.all([addWork(worker, "a"), addWork(worker, "b")]);
   await until(() => started.length === 1);
   await worker.submit(bytesOf("cancel 1"));
@@ -77,11 +74,11 @@ test("the successor of a cancelled job waits for its handler", async () => {
 test("a cancel fires the signal, and the next job goes to a worker with a free place in its first attempt", async () => {
   const { open, machine } = await openWorkshop();
   const { started, work, texts } = heldHandler();
-  const busy = await open({ work });
+  const busy = await open({ jobs: work });
   await Promise.all([addWork(busy, "a"), addWork(busy, "b", { attemptsMax: 1 })]);
   await until(() => started.length === 1);
   await busy.submit(bytesOf("cancel 1"));
-  await open({ work: { job: (piece) => piece } });
+  await open({ jobs: { job: (piece) => piece } });
   await expect.poll(() => machine.ends).toEqual(["b done in attempt 1: b"]);
   expect(started[0]?.signal.reason).toMatchObject({ code: "ERR_ABORTED", message: "the job was cancelled" });
   expect(texts()).toEqual(["a"]);
@@ -90,7 +87,7 @@ test("a cancel fires the signal, and the next job goes to a worker with a free p
 test("the signal fires at the time limit, and a handler that hangs blocks no other job", async () => {
   const { open, machine } = await openWorkshop({ sessionTimeoutMs: 900_000 });
   const { started, work, texts } = heldHandler();
-  const worker = await open({ work, keepAliveIntervalMs: 800_000 });
+  const worker = await open({ jobs: work, keepAliveIntervalMs: 800_000 });
   await Promise.all([addWork(worker, "hangs", { timeoutMs: 500, attemptsMax: 1 }), addWork(worker, "good")]);
   await expect.poll(texts).toContain("good");
   expect(started[0]?.signal.reason).toMatchObject({ code: "ERR_TIMEOUT" });
@@ -103,7 +100,7 @@ test("the signal fires at the time limit, and a handler that hangs blocks no oth
 test("a job runs once over lost connections, and its outcome waits for the next one", async () => {
   const { open, openBehindProxy, proxy, machine } = await openWorkshop();
   const { started, work, texts } = heldHandler();
-  const worker = await openBehindProxy({ work });
+  const worker = await openBehindProxy({ jobs: work });
   await addWork(await open(), "a");
   await until(() => started.length === 1);
   proxy.cut();
@@ -121,7 +118,7 @@ test("a job runs once over lost connections, and its outcome waits for the next 
 test("close() stops the handlers, and their attempts count", async () => {
   const { open, machine } = await openWorkshop();
   const { started, work } = heldHandler();
-  const worker = await open({ work });
+  const worker = await open({ jobs: work });
   await addWork(worker, "a", { attemptsMax: 1 });
   await until(() => started.length === 1);
   await worker.close();
@@ -132,7 +129,7 @@ test("close() stops the handlers, and their attempts count", async () => {
 test("drain() lets the handlers end, and leaves the other jobs their attempts", async () => {
   const { open, machine, sessionCount } = await openWorkshop();
   const { started, work, texts } = heldHandler();
-  const [worker, client] = [await open({ work, workConcurrency: 2 }), await open()];
+  const [worker, client] = [await open({ jobs: work, jobConcurrency: 2 }), await open()];
   await addWork(client, "a", { attemptsMax: 1 });
   await until(() => started.length === 1);
   const drained = worker.drain();
@@ -141,14 +138,14 @@ test("drain() lets the handlers end, and leaves the other jobs their attempts", 
   started[0]?.finish();
   await drained;
   expect([texts(), sessionCount()]).toEqual([["a"], 1]);
-  await open({ work: { job() {} } });
+  await open({ jobs: { job() {} } });
   await expect.poll(() => machine.ends).toEqual(["a", "b", "c"].map((text) => `${text} done in attempt 1: `));
 });
 
 test("the end of its session stops a handler, and the renewed session gets the next attempt", async () => {
   const { open, sessionCount } = await openWorkshop();
   const { started, work } = heldHandler();
-  const worker = await open({ work, renewSession: true, sessionTimeoutMs: 1_000 });
+  const worker = await open({ jobs: work, renewSession: true, sessionTimeoutMs: 1_000 });
   await addWork(worker, "a");
   await until(() => started.length === 1);
   await worker.disconnect();
@@ -159,16 +156,16 @@ test("the end of its session stops a handler, and the renewed session gets the n
 });
 
 test.each([
-  [{ jobs: { job() {} }, jobConcurrency: 1, workConcurrency: 2 }, "workConcurrency is an alias of jobConcurrency"],
-  [{ work: {} }, "it must have a function for each job type"],
-  [{ work: () => {} }, "it must have a function for each job type"],
-  [{ work: { job: 1 } }, "it must have a function for each job type"],
-  [{ workConcurrency: 2 }, "work is undefined"],
+  [{ jobs: { job() {} }, workConcurrency: 2 }, "write jobConcurrency"],
+  [{ jobs: {} }, "it must have a function for each job type"],
+  [{ jobs: () => {} }, "it must have a function for each job type"],
+  [{ jobs: { job: 1 } }, "it must have a function for each job type"],
   [{ jobConcurrency: 2 }, "jobs is undefined"],
-  [{ work: { job() {} }, workConcurrency: 0 }, "workConcurrency is 0"],
-  [{ work: { job() {} }, workConcurrency: 10_000 }, "the limit is 9999"],
-  [{ work: { job() {} }, protocolVersionMax: 2 }, "the option work needs 3"],
-  [{ work: { "zraft-x"() {} } }, "belong to the protocol"],
+  [{ work: { job() {} } }, 'there is no option "work"; write jobs'],
+  [{ jobs: { job() {} }, jobConcurrency: 0 }, "jobConcurrency is 0"],
+  [{ jobs: { job() {} }, jobConcurrency: 10_000 }, "the limit is 9999"],
+  [{ jobs: { job() {} }, protocolVersionMax: 2 }, "the option jobs needs 3"],
+  [{ jobs: { "zraft-x"() {} } }, "belong to the protocol"],
 ])("%j is refused", async (options, problem) => {
   await expect(connect({ members: { a: "tcp://127.0.0.1:1" }, ...(options as object) })).rejects.toThrow(problem);
 });
