@@ -45,7 +45,7 @@ export class FrameCarrier {
     this.words = shortFormWords(from, to);
     this.#from = from;
     this.#to = to;
-    this.#shapes = [JSON.parse(from.catalog?.json ?? "{}"), fitShapes(from, to)];
+    this.#shapes = [JSON.parse(from.catalog.json), fitShapes(from, to)];
     this.#note = note;
   }
 
@@ -224,7 +224,7 @@ function partOf({ kind }: KeyType, value: unknown): unknown {
 }
 
 function layoutsOf({ catalog }: ServiceDefinition, family: StoredFamily): readonly Layout[] {
-  return catalog?.layouts.filter(({ kind }) => kind === family) ?? [];
+  return catalog.layouts.filter(({ kind }) => kind === family);
 }
 
 function codecOf({ codecs }: ServiceDefinition, family: ServiceFamily) {

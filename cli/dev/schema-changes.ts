@@ -62,7 +62,7 @@ export function fitShapes(from: ServiceDefinition, to: ServiceDefinition): JsonS
   const byName = (definition: ServiceDefinition) =>
     new Map(recordsOf(modelOf(definition).all).map((record) => [record.typeName, record]));
   const [before, after] = [byName(from), byName(to)];
-  const shapes: JsonShapes = JSON.parse(to.catalog?.json ?? "{}");
+  const shapes: JsonShapes = JSON.parse(to.catalog.json);
   const words = shortFormWords(from, to);
   return Object.fromEntries(
     Object.entries(shapes).map(([name, shape]) => {
@@ -160,7 +160,7 @@ export function documentOf(definition: ServiceDefinition): SchemaDocument {
 function loaded(definition: ServiceDefinition): Loaded {
   const known = schemas.get(definition);
   if (known !== undefined) return known;
-  const result = loadStoredSchema(definition.catalog?.schema ?? "");
+  const result = loadStoredSchema(definition.catalog.schema);
   if (!result.ok) throw new Error(renderDiagnostics(result.diagnostics));
   const schema = { document: result.document, model: lowerSchema(result.document) };
   schemas.set(definition, schema);

@@ -5,6 +5,7 @@ import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, describe, flag, withMethods } from "../shell/check-options.ts";
 import { type Logger, safeLogger } from "../telemetry/logging.ts";
+import { GENERATE_AGAIN } from "../wire/generated-code.ts";
 import { limits } from "./limits.ts";
 import type { ApiDefinition } from "./messages/api-definition.ts";
 
@@ -79,6 +80,7 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
   if (!Array.isArray(api?.definition?.flows) || api.json === undefined) {
     throw wrongOption("api", `is ${describe(api)}, it must be the export "api" of the generated http.ts`);
   }
+  if (api.versions === undefined) throw wrongOption("api", GENERATE_AGAIN);
   const workers = checkWorkers(options.workers ?? [], api.definition.callerSince !== undefined);
   if (typeof basePath !== "string" || !/^(\/[\w.~-]+)*\/?$/.test(basePath)) {
     throw wrongOption("basePath", `is ${describe(basePath)}, it must be a path such as /api`);
@@ -87,8 +89,6 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
     throw wrongOption("requestsPerSecond", `is ${describe(requestsPerSecond)}, it must be a number above 0`);
   }
   const { jsonVersion = api.definition.shortForm && api.definition.versions[0] } = options;
-  if (jsonVersion !== undefined && api.versions === undefined)
-    throw wrongOption("jsonVersion", "needs newer generated code: run hawser generate");
   if (jsonVersion !== undefined && jsonVersion !== "guess" && !api.definition.versions.includes(jsonVersion)) {
     const versions = api.definition.versions.join(", ");
     throw wrongOption(

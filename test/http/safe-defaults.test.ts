@@ -93,3 +93,8 @@ test("requests count against the rate of a client", async () => {
 test("the option legacy is refused with advice", async () => {
   await expect(startBank({ legacy: ["no-batches"] } as never)).rejects.toThrow("forbid /commands/batch in your proxy");
 });
+
+test("an api of 0.2.0 or before, which has no versions, is refused", async () => {
+  const { versions: _, ...old } = api;
+  await expect(startBank({ api: old })).rejects.toThrow("run hawser generate");
+});

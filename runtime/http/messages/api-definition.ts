@@ -13,16 +13,11 @@ export interface ApiDefinition {
   readonly writers?: Readonly<Record<string, Readonly<Record<string, AnswerWriter>>>>;
   /** For each query, the fields whose JSON is a string. The URL of a watch has their values without quotes. */
   readonly textFields: Readonly<Record<string, readonly string[]>>;
-  /**
-   * For each query, the lists whose items a URL can give as separate parameters. Code from older generators has none.
-   */
-  readonly listFields?: Readonly<Record<string, readonly ListField[]>>;
+  /** For each query, the lists whose items a URL can give as separate parameters. */
+  readonly listFields: Readonly<Record<string, readonly ListField[]>>;
   /** The document in OpenAPI 3.1, as JSON. */
   readonly openApi: string;
-  /**
-   * The differences between the versions of the schema, from which the API serves each version. Older generators do not
-   * write them.
-   */
+  /** The differences between the versions of the schema, from which the API serves each version. `httpApi` requires them. */
   readonly versions?: Readonly<Record<number, ApiVersion>>;
   /** Describes, in plain words, the changes between versions that would break callers who name no version. */
   readonly unversionedRisks?: readonly string[];

@@ -76,7 +76,7 @@ export class Messages {
   /** The frame of a query whose fields are the parameters of a request's target. */
   frameOfUrl(target: string, query: string, activeVersion: number): Uint8Array {
     const { textFields, listFields } = { ...this.#api, ...this.#api.versions?.[this.version ?? 0] };
-    const fields = fieldsOfUrl(target, textFields[query] ?? [], listFields?.[query] ?? []);
+    const fields = fieldsOfUrl(target, textFields[query] ?? [], listFields[query] ?? []);
     return checked(() => this.#readJson(fields, "query", [query], activeVersion)).frame;
   }
 
