@@ -1,5 +1,5 @@
 import type { ApiDefinition } from "hawser/http";
-import type { ConsensusEngine, ServerOptions } from "hawser/server";
+import type { ConsensusEngine, MemberNotes, ServerOptions } from "hawser/server";
 import { onTestFinished } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
 import { type Deferred, deferred } from "../../runtime/shell/deferred.ts";
@@ -40,6 +40,8 @@ export interface Member extends Stage {
   /** Holds up the entries that this member proposes, and those that it applies. */
   readonly proposals: Valve;
   readonly entries: Valve;
+  /** Holds up its reading of the answers to a roll call. */
+  readonly notes: Valve;
   call(token: string, path: string, body?: object): Promise<Answer>;
 }
 
@@ -51,22 +53,34 @@ export async function startOffices(
   api: ApiDefinition = built.api,
 ): Promise<Record<Name, Member> & { readonly log: SharedLog }> {
   const log = new SharedLog("a");
-  const notes = new Map<string, Uint8Array>();
   const [first, second, third] = await freePorts(3);
   const members = { a: `tcp://127.0.0.1:${first}`, b: `tcp://127.0.0.1:${second}`, c: `tcp://127.0.0.1:${third}` };
   const start = async (memberId: Name): Promise<Member> => {
-    const [proposals, entries] = [new Valve(), new Valve()];
+    const [proposals, entries, notes] = [new Valve(), new Valve(), new Valve()];
     const engine = withValves(log.member(memberId), proposals, entries);
-    const postNote = async (note: Uint8Array) => void notes.set(memberId, note);
-    Object.assign(engine, { notes: { post: postNote, read: async () => notes } });
+    Object.assign(engine, { notes: notesForAll(Object.keys(members), notes) });
     const options = { memberId, address: members[memberId], members, engine, stateMachine: office(built), ...own() };
     const stage = await startBank(api === built.api ? { api, user: userOf } : { api }, options);
-    onTestFinished(() => void [proposals.open(), entries.open()]);
+    onTestFinished(() => void [proposals.open(), entries.open(), notes.open()]);
     const call = (token: string, path: string, body: object = {}) =>
       post(`${stage.url}/${path}`, body, { authorization: `Bearer ${token}` });
-    return { ...stage, proposals, entries, call };
+    return { ...stage, proposals, entries, notes, call };
   };
   return { log, a: await start("a"), b: await start("b"), c: await start("c") };
+}
+
+/** Each member answers a roll call for all, so that the version can change while a follower lags behind. */
+function notesForAll(memberIds: readonly string[], valve: Valve): MemberNotes {
+  let own: Uint8Array | undefined;
+  return {
+    async post(note) {
+      own = note;
+    },
+    async read() {
+      await valve.pass();
+      return new Map(memberIds.flatMap((memberId) => (own === undefined ? [] : [[memberId, own]])));
+    },
+  };
 }
 
 function withValves(engine: ConsensusEngine, proposals: Valve, entries: Valve): ConsensusEngine {

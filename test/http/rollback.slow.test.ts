@@ -12,12 +12,22 @@ const shop = await release(2);
 const note = (id: string) => ({ note: { id, user: "", text: id } });
 const textOf = async (member: Member, id: string) => (await member.call("boss", "queries/Read", { id })).body?.["text"];
 
+/** Starts a rollback, lets its roll call pass, and holds up the record of the version. */
+async function heldRollback({ server, notes, proposals }: Member): Promise<{ readonly rollback: Promise<unknown> }> {
+  const { appliedIndex } = server;
+  notes.close();
+  const rollback = server.upgrade({ version: 1 });
+  await until(() => server.appliedIndex > appliedIndex && notes.waitingCount > 0);
+  proposals.close();
+  notes.open();
+  await until(() => proposals.waitingCount > 0);
+  return { rollback };
+}
+
 /** Rolls back while `send` makes this many requests, which wait at the leader behind the record of the version. */
 async function overtaken<Result>(leader: Member, count: number, send: () => Promise<Result>): Promise<Result> {
   await until(() => pendingAt(leader) === 0);
-  leader.proposals.close();
-  const rollback = leader.server.upgrade({ version: 1 });
-  await until(() => leader.proposals.waitingCount > 0);
+  const { rollback } = await heldRollback(leader);
   const sent = send();
   await until(() => pendingAt(leader) >= count);
   leader.proposals.open();
@@ -182,9 +192,7 @@ test("a rollback that overtakes the result of a worker that closes does not give
   const first = await work();
   await first.submit({ type: "Add", kind: "Mail" });
   await until(() => attempts.length > 0);
-  a.proposals.close();
-  const rollback = a.server.upgrade({ version: 1 });
-  await until(() => a.proposals.waitingCount > 0);
+  const { rollback } = await heldRollback(a);
   finish.resolve();
   await until(() => pendingAt(a) > 0);
   await first.close();
