@@ -4,7 +4,9 @@
  */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { type LogRecord, SessionTable, type StateMachine } from "hawser/protocol";
+import type { StateMachine } from "hawser/server";
+import type { LogRecord } from "../generated/log/messages.ts";
+import { ReplicatedState } from "../runtime/protocol/replicated/replicated-state.ts";
 import { median } from "./measure.ts";
 import { readOptions } from "./options.ts";
 import { report } from "./report.ts";
@@ -31,7 +33,7 @@ const machine: StateMachine = {
 };
 
 class Stage {
-  readonly table = new SessionTable(machine);
+  readonly table = new ReplicatedState(machine);
   nowUnixMs = Date.UTC(2030, 0);
   /** The time of the entries so far, and of the longest, in milliseconds. */
   #totalMs = 0;
@@ -97,7 +99,7 @@ function measure(kind: "timers" | "keys", count: number): RetainedMeasurements {
   const bytes = heapBytes() - before;
   const viewMs = median([1, 2, 3].map(() => processorMs(() => stage.table.snapshot().return())));
   const records = [...stage.table.snapshot()];
-  const restoreMs = processorMs(() => new SessionTable(machine).restore(stage.table.appliedIndex, records));
+  const restoreMs = processorMs(() => new ReplicatedState(machine).restore(stage.table.appliedIndex, records));
   records.length = 0;
   stage.drain();
   return {

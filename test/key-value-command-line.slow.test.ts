@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { generateKeyPair } from "hawser/keys";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { writeKeyFiles } from "../runtime/security/key-file-writing.ts";
+import { generateKeyPair } from "../runtime/security/key-pair.ts";
 import { ChildServer, freePort } from "./support/child-server.ts";
 import { sourceFlags } from "./support/node-flags.ts";
 

@@ -1,17 +1,4 @@
 /** Entry point `hawser/admin`: an HTTP endpoint by which operators and their programs examine a running server. */
-export type {
-  AdminStatus,
-  FailureRow,
-  MemberStatus,
-  Readiness,
-  Sample,
-  SamplesAnswer,
-  ServiceAnswer,
-  SessionRow,
-  SessionState,
-  SessionsAnswer,
-  WorkRow,
-} from "./answers.ts";
+export type { Readiness } from "./answers.ts";
 export { type AdminEndpoint, startAdminEndpoint } from "./endpoint.ts";
 export type { AdminOptions } from "./options.ts";
-export type { SeriesId } from "./series.ts";

@@ -1,7 +1,8 @@
-import type { ServerEvent, StateMachine } from "../protocol/index.ts";
 import { guardOf } from "../protocol/replicated/migrator.ts";
+import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 import { type Admission, allowancesOf, defaultAllowances, type Rates, ratesProblem } from "../protocol/server/rates.ts";
+import type { ServerEvent } from "../protocol/server/server-events.ts";
 import { capabilityOf } from "../protocol/shared/job-names.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { warn } from "../shell/call-safely.ts";

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { generateKeyPair } from "hawser/keys";
 import { asCaller } from "hawser/run";
 import { createZmtpTransport } from "hawser/transport/zmtp";
 import { expect, test } from "vitest";
 import { encodeIntroduction } from "../../runtime/access/app-identity.ts";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
+import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { freePort } from "../support/child-server.ts";
 import { newDirectory } from "../support/directories.ts";
 import { SharedLog } from "../support/shared-log.ts";

@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { generateKeyPair } from "hawser/keys";
 import { expect, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
+import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";

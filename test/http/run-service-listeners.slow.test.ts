@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { connect } from "hawser/client";
-import { generateKeyPair } from "hawser/keys";
 import { webSocket } from "hawser/transport/websocket";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
+import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { ServiceProcess } from "../support/running-service.ts";
 

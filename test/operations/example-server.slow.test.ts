@@ -3,13 +3,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ConnectOptions } from "hawser/client";
-import { generateKeyPair, type KeyPair, readPublicKey } from "hawser/keys";
+import { type KeyPair, readPublicKey } from "hawser/keys";
 import { afterAll, afterEach, describe, expect, test } from "vitest";
 import { freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { KeyValueClient } from "../../examples/key-value/key-value-client.ts";
 import { OwnedProcess } from "../../examples/owned-process.ts";
 import { publicCertificate } from "../../runtime/security/certificate.ts";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
+import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { eventually } from "../support/until.ts";
 

@@ -261,7 +261,7 @@ test("a program in strict TypeScript compiles against it and runs", () => {
   writeFileSync(
     join(consumer, "program.ts"),
     `import { connect } from "hawser";
-import { generateKeyPair } from "hawser/keys";
+import type { KeyPair } from "hawser/keys";
 import { encodeClientMessage, decodeClientMessage, type ClientMessage } from "hawser/protocol";
 import { startServer, type StateMachine } from "hawser/server";
 import { clientMessage } from "hawser/protocol/arbitraries";
@@ -293,7 +293,7 @@ try {
 }
 await etcdEngine({ endpoints: ["http://127.0.0.1:2379"], memberId: "a" }).stop();
 await connect({ members: { a: server.address }, transport: "zeromq" }).catch((error: Error) => console.log(error.message));
-const keys = generateKeyPair();
+const keys: KeyPair = { publicKey: "rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7", secretKey: "JTKVSB%%)wK0E.X)V>+}o?pNmC{O&4W4b!Ni{Lh6" };
 const curve = { keys, serverKey: keys.publicKey };
 await connect({ members: { a: server.address }, curve }).catch((error: Error) => console.log(error.message));
 `,

@@ -1,8 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { generateKeyPair } from "../../runtime/security/index.ts";
-import { keyBytes } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair, keyBytes } from "../../runtime/security/key-pair.ts";
 import { boxKey, newTransientKeys } from "../../runtime/transport/zmtp/curve/boxes.ts";
 import { CurveClient } from "../../runtime/transport/zmtp/curve/client-mechanism.ts";
 import { CookieJar } from "../../runtime/transport/zmtp/curve/cookie-jar.ts";

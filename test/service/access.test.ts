@@ -1,6 +1,6 @@
 import { createConnection } from "node:net";
 import { type Client, type ConnectOptions, isSessionError } from "hawser/client";
-import { generateKeyPair, type KeyPair } from "hawser/keys";
+import type { KeyPair } from "hawser/keys";
 import { decodeServerMessage, encodeClientMessage, type ServerMessage } from "hawser/protocol";
 import {
   type AuthorizationRequest,
@@ -15,6 +15,7 @@ import {
 import { createMemoryTransport } from "hawser/transport/memory";
 import { createZmtpTransport, zmtp } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, test } from "vitest";
+import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { ClientEnd } from "../support/ends.ts";
 import { until } from "../support/until.ts";
 import { zmtpFrame, zmtpGreeting, zmtpReady } from "../support/zmtp-bytes.ts";

@@ -2,11 +2,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, connect } from "hawser/client";
-import { ClientKeys, generateKeyPair, type KeyPair, readPublicKeys } from "hawser/keys";
+import { ClientKeys, type KeyPair, readPublicKeys } from "hawser/keys";
 import { type Server, type ServerReport, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { afterEach, expect, test } from "vitest";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
+import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { Happenings } from "../support/ends.ts";
 import { Notebook } from "../support/notebook.ts";
 

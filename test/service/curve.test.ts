@@ -1,9 +1,9 @@
 import { type Client, type ConnectOptions, connect } from "hawser/client";
-import { generateKeyPair } from "hawser/keys";
 import { type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { createZmtpTransport, zmtp } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, test } from "vitest";
+import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { Happenings } from "../support/ends.ts";
 import { Notebook } from "../support/notebook.ts";
 

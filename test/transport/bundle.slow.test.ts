@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { build } from "esbuild";
 import { describe, expect, test } from "vitest";
+import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { newDirectory } from "../support/directories.ts";
 import { describeWithEtcd, newPrefix, startEtcd } from "../support/real-etcd.ts";
 
@@ -48,10 +49,10 @@ describe.each(["cjs", "esm"] as const)("a bundle in the format %s", (format) => 
   });
 
   test("finds lmdb, sodium-native and zeromq beside it", async () => {
+    const { publicKey, secretKey } = generateKeyPair();
     const program = echoing(
-      `import { generateKeyPair } from "hawser/keys";
-       import { lmdbEngine } from "hawser/server/lmdb";
-       const keys = generateKeyPair();`,
+      `import { lmdbEngine } from "hawser/server/lmdb";
+       const keys = ${JSON.stringify({ publicKey, secretKey })};`,
       `{ address: "tcp://127.0.0.1:0", engine: lmdbEngine({ directory: "data" }), curve: { keys, clientKeys: [keys.publicKey] } }`,
       `{ transport: "zeromq", curve: { keys, serverKey: keys.publicKey } }`,
     );

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
-import { keyPairOf } from "../../runtime/security/index.ts";
+import { keyPairOf } from "../../runtime/security/key-pair.ts";
 import { encodeZ85 } from "../../runtime/security/z85.ts";
 import { loadSodium, type Sodium } from "../../runtime/transport/zmtp/curve/sodium.ts";
 import { flag } from "../../runtime/transport/zmtp/framing.ts";

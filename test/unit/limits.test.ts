@@ -2,9 +2,10 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
 import { limits as limitsOfClient } from "hawser/client";
-import { ClientSession, limits as limitsOfProtocol } from "hawser/protocol";
+import { limits as limitsOfProtocol } from "hawser/protocol";
 import { limits } from "hawser/server";
 import { expect, onTestFinished, test } from "vitest";
+import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
 
 const runtime = join(import.meta.dirname, "../../runtime");
 // The limits of codecs are options of each call, and captures are read only by commands.

@@ -1,8 +1,8 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
-import type { AdminStatus } from "hawser/admin";
 import { freePorts } from "../../examples/free-ports.ts";
 import { OwnedProcess } from "../../examples/owned-process.ts";
+import type { AdminStatus } from "../../runtime/admin/answers.ts";
 
 /** One machine with its volume, over all starts of its server. */
 export class Machine {

@@ -2,12 +2,14 @@ import type { Capabilities, History } from "../../../generated/protocol/messages
 import type { AccessReviews } from "../../access/access-reviews.ts";
 import type { Gate, IdentifiedClient } from "../../access/gate.ts";
 import type { IsAttemptOver } from "../../protocol/client/gateway-jobs.ts";
-import type { Member, ServerReport, StateMachine } from "../../protocol/index.ts";
+import type { Member } from "../../protocol/index.ts";
 import type { Answers } from "../../protocol/member/member-events.ts";
 import { guardOf } from "../../protocol/replicated/migrator.ts";
+import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
 import type { Charge } from "../../protocol/server/client-accounts.ts";
 import type { QuotaSwitch } from "../../protocol/server/quotas/quotas.ts";
 import type { Rates } from "../../protocol/server/rates.ts";
+import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { gatewayClient } from "../../protocol/shared/negotiation.ts";
 import type { Overload } from "../../protocol/shared/overload.ts";

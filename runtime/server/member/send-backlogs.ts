@@ -1,4 +1,4 @@
-import type { ServerReport } from "../../protocol/index.ts";
+import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { limits as transportLimits } from "../../transport/limits.ts";
 import type { RoutingId, SendQueue } from "../../transport/transport.ts";
 import { limits } from "../limits.ts";

@@ -1,6 +1,6 @@
 import { connect } from "hawser/client";
 import { type HttpApiOptions, httpApi, type Visitor } from "hawser/http";
-import { ClientKeys, generateKeyPair } from "hawser/keys";
+import { ClientKeys } from "hawser/keys";
 import { prometheus } from "hawser/prometheus";
 import { type Application, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
@@ -8,6 +8,7 @@ import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { connectGateway } from "../../../runtime/client/gateway.ts";
+import { generateKeyPair } from "../../../runtime/security/key-pair.ts";
 import { createServer } from "../../../runtime/server/server.ts";
 import { deferred } from "../../../runtime/shell/deferred.ts";
 import { buildOffice, office, rules, SENT } from "../../support/office.ts";

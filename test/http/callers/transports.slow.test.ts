@@ -1,11 +1,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "hawser/client";
-import { generateKeyPair } from "hawser/keys";
 import { webSocket } from "hawser/transport/websocket";
 import { exportJWK, generateKeyPair as generateSigningKeys, SignJWT } from "jose";
 import { expect, onTestFinished, test } from "vitest";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
+import { generateKeyPair } from "../../../runtime/security/key-pair.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
 import { ServiceProcess } from "../../support/running-service.ts";

@@ -1,6 +1,5 @@
 import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { generateKeyPair } from "hawser/keys";
 import type { SettingValues, StartServiceOptions } from "hawser/run";
 import { service } from "hawser/service";
 import { describe, expect, test } from "vitest";
@@ -11,6 +10,7 @@ import { logEndpoints } from "../../../runtime/run/open-listeners.ts";
 import { DEFAULTS } from "../../../runtime/run/options.ts";
 import { Settings } from "../../../runtime/run/settings.ts";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
+import { generateKeyPair } from "../../../runtime/security/key-pair.ts";
 import { useLimits } from "../../support/use-limits.ts";
 import { bank } from "../bank.ts";
 import { api } from "../generated/http.ts";

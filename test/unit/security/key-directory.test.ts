@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { generateKeyPair } from "hawser/keys";
 import { expect, onTestFinished, test } from "vitest";
 import { Credentials } from "../../../runtime/run/credentials.ts";
 import type { Settings } from "../../../runtime/run/settings.ts";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
+import { generateKeyPair } from "../../../runtime/security/key-pair.ts";
 
 /** The credentials of a server whose directory of clients has the keys of ann and bob. */
 function start() {

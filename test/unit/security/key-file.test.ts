@@ -16,15 +16,10 @@ import { inspect } from "node:util";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { publicCertificate, secretCertificate } from "../../../runtime/security/certificate.ts";
-import {
-  generateKeyPair,
-  keyPairOf,
-  readKeyPair,
-  readPublicKey,
-  readPublicKeys,
-} from "../../../runtime/security/index.ts";
+import { readKeyPair, readPublicKey, readPublicKeys } from "../../../runtime/security/index.ts";
 import { isExposed } from "../../../runtime/security/key-file.ts";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
+import { generateKeyPair, keyPairOf } from "../../../runtime/security/key-pair.ts";
 import { tries } from "../../support/effort.ts";
 import { sampleSecretKeys } from "../../support/sample-secrets.ts";
 

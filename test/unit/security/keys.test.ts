@@ -6,7 +6,8 @@ import {
   clientKeysOf,
   serverKeyFor,
 } from "../../../runtime/security/curve-options.ts";
-import { generateKeyPair, keyPairFromEnvironment, keyPairOf, publicKeyOf } from "../../../runtime/security/index.ts";
+import { keyPairFromEnvironment } from "../../../runtime/security/index.ts";
+import { generateKeyPair, keyPairOf, publicKeyOf } from "../../../runtime/security/key-pair.ts";
 import { decodeZ85, encodeZ85 } from "../../../runtime/security/z85.ts";
 import { loadSodium } from "../../../runtime/transport/zmtp/curve/sodium.ts";
 
