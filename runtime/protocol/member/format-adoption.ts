@@ -158,7 +158,7 @@ export class FormatAdoption {
   }
 }
 
-export const NO_WAY_BACK = `A log never goes back to an earlier format: for an older hawser, restore the backup before-log-format-${newestLogFormat}, as UPGRADING.md says`;
+export const NO_WAY_BACK: string = `A log never goes back to an earlier format: for an older hawser, restore the backup before-log-format-${newestLogFormat}, as UPGRADING.md says`;
 
 const WITHOUT_BACKUP = `To go on with a backup of your own, run hawser upgrade --log-format ${newestLogFormat} --accept-loss`;
 const POLL_MS = 1_000;
