@@ -10,7 +10,9 @@ const modules = builtinModules.filter((name) => !/^(_|node:)|^(domain|punycode|r
 /** The globals, the built-in modules and their ES exports, with the members and prototypes that they hold. */
 async function platformProperties(): Promise<Properties> {
   const properties: Properties = new Map();
-  const seen = new Set<unknown>([require.cache, process.env, Reflect.get(process, "moduleLoadList")]);
+  // These hold the state of the process, which changes by itself.
+  const states = [require.cache, process.env, process.stdin, Reflect.get(process, "moduleLoadList")];
+  const seen = new Set<unknown>(states);
   let level: (readonly [string, unknown])[] = [["globalThis", globalThis]];
   for (const name of modules) level.push([name, require(name)], [`import ${name}`, await import(`node:${name}`)]);
   // Node defines some globals when they are first read.
