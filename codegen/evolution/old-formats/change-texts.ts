@@ -1,10 +1,9 @@
 import type { Change } from "../../../runtime/release/record.ts";
-import type { Lock } from "../lock.ts";
 
 /** Format 3 of the lock has each release's changes as texts, such as `migration lowerMails`. */
 export type ChangeTexts = Readonly<Record<string, readonly string[]>>;
 
-export function recordsOfTexts(texts: ChangeTexts): NonNullable<Lock["records"]> {
+export function recordsOfTexts(texts: ChangeTexts): Record<string, { readonly changes: readonly Change[] }> {
   return Object.fromEntries(Object.entries(texts).map(([release, own]) => [release, { changes: own.map(changeOf) }]));
 }
 
