@@ -27,7 +27,7 @@ async function commandsOf(members: Record<string, string>): Promise<string> {
 
 test("a state that this code could not start is not restored, and the error names the ways out", async () => {
   for (const version of [1, 2]) {
-    const { ship, stop } = await start("data", { stateMachine: desk({ version }) });
+    const { ship, stop } = await start("data", { stateMachine: desk({ version }), snapshotAtStop: true });
     await ship(`v${version}`);
     await stop();
   }

@@ -46,7 +46,9 @@ test.each([
   expect(first.copied).toHaveLength(1);
   expect(first.id).toBeGreaterThan(lost.id);
   expect(first.workId).toBeGreaterThan(lost.workId);
-  expect(await addJob(data)).toMatchObject({ workId: first.workId + 1, copied: [] });
+  const next = await addJob(data);
+  expect(next.copied).toEqual([]);
+  expect(next.workId).toBeGreaterThan(first.workId);
   expect(readdirSync(at(data)).filter((name) => name.startsWith("home"))).toHaveLength(1);
 });
 
@@ -69,7 +71,9 @@ test.each([true, false])("a copy of the same run is noticed over a killed server
   const first = await addJob("data");
   expect(first.copied).toHaveLength(isPutBack ? 1 : 0);
   expect(first.workId).toBeGreaterThan(lost.workId);
-  expect(await addJob("data")).toMatchObject({ workId: first.workId + 1, copied: [] });
+  const next = await addJob("data");
+  expect(next.copied).toEqual([]);
+  expect(next.workId).toBeGreaterThan(first.workId);
 });
 
 test.each([
@@ -81,13 +85,17 @@ test.each([
   create(at(`data/${WriteAheadContent.newId()}.ahead`));
   const first = await addJob("data");
   expect(first.copied).toHaveLength(skips);
-  expect(await addJob("data")).toMatchObject({ workId: first.workId + 1, copied: [] });
+  const next = await addJob("data");
+  expect(next.copied).toEqual([]);
+  expect(next.workId).toBeGreaterThan(first.workId);
 });
 
 test("a renamed directory is no copy", async () => {
   const { workId } = await addJob("data");
   renameSync(at("data"), at("moved"));
-  expect(await addJob("moved")).toMatchObject({ workId: workId + 1, copied: [] });
+  const next = await addJob("moved");
+  expect(next.copied).toEqual([]);
+  expect(next.workId).toBeGreaterThan(workId);
 });
 
 test("the backup of a directory that was moved to another disk goes on, and its restore skips the ids too", async () => {

@@ -260,7 +260,9 @@ test("old chains are removed, but not the one that a restore to the oldest kept 
   for (const daysAgo of [30, 20, 13, 5]) {
     const clock = vi.spyOn(Date, "now").mockImplementation(() => real() - daysAgo * 86_400_000);
     cleanup(() => clock.mockRestore());
-    const { ship, stop } = await start("data", { continuousBackup: { to: at("archive"), keepDays: 100 } });
+    const { ship, stop } = await start("data", {
+      continuousBackup: { to: at("archive"), keepDays: 100, verifyBytesPerSecond: 0 },
+    });
     await ship(`${daysAgo}`);
     await stop();
     clock.mockRestore();

@@ -52,7 +52,7 @@ test("an archive without origins is continued with a snapshot", async () => {
 
 test("entries that the archive has missed need a snapshot", async () => {
   await run("a");
-  const blind = await start("data", { continuousBackup: undefined });
+  const blind = await start("data", { continuousBackup: undefined, snapshotAtStop: true });
   await order(blind.client, "b");
   await blind.stop();
   await run("c");

@@ -133,10 +133,10 @@ describe("hawser restore --verify", () => {
 });
 
 describe("the leader", () => {
-  const watchful = (more = {}) => {
+  const watchful = (more = {}, snapshotAtStop = false) => {
     Object.assign(limits, { archiveLookMs: 10, archiveVerifyEveryMs: 10 });
     const continuousBackup = { to: at("archive"), verifyBytesPerSecond: 2 ** 30, allowSameDisk: true, ...more };
-    return start("data", { continuousBackup });
+    return start("data", { continuousBackup, snapshotAtStop });
   };
   const kindsOf = ({ server }: Running) => server.status().continuousBackup?.warnings?.map(({ kind }) => kind) ?? [];
 
@@ -175,7 +175,7 @@ describe("the leader", () => {
   });
 
   test("warns of an archive that is suddenly empty, but not of the first one of a new store", async () => {
-    const first = await watchful();
+    const first = await watchful({}, true);
     await first.ship("a");
     expect(kindsOf(first)).toEqual([]);
     await first.stop();
