@@ -113,7 +113,7 @@ test.each(["at-start", "manual"] as const)("jobs in every state survive a rename
   if (upgrade === "manual") await office.server.upgrade();
   await office.add(8);
   await office.add(9, "bob");
-  await office.server.order({ type: "ChangeJobs", action: "Retry", workIds: [1] }, "ann");
+  await office.server.order({ type: "ChangeJobs", action: "Retry", workIds: [office.jobs()[0].workId] }, "ann");
   expect(await office.post("/work/v2/SendMail?waitMs=50")).toMatchObject({ status: 204 });
   await office.server.order({ type: "ResumeJobs", capabilities: ["SendMail"] }, "ann");
   await office.worker(second, { SendMail() {} });

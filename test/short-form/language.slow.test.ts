@@ -194,7 +194,12 @@ describe("imports", () => {
   test("an imported alias may replace a plain type with the same bytes", async () => {
     const project = await Project.released("service: s\ncommands: { Put: { args: { to: u16 } } }\n");
     project.write("doc: Ports.\ntypes: { Port: { type: u16, example: 1, doc: A port. } }\n", "shared.yaml");
-    project.edit("to: u16", "to: Port", "commands:", "imports: { ./shared.yaml: [Port] }\ncommands:");
+    project.edit(
+      "to: u16",
+      "to: { type: Port, sameAs: u16 }",
+      "commands:",
+      "imports: { ./shared.yaml: [Port] }\ncommands:",
+    );
     expect(await project.run("check")).toMatchObject({ exitCode: 0 });
   });
 

@@ -102,9 +102,9 @@ test("a store is refused if the unit of an unreleased field has changed", async 
 
   expect(await project.run("recover", project.path("data"))).toMatchObject({ exitCode: 0 });
   expect((await project.run("release", "--yes")).stderr).toContain("was released with the unit min");
-  await project.edit(", unit: s", "").release("--bump");
+  await project.edit("unit: s", "unit: min").release("--bump");
   await (await start(project, await project.build())).stop();
-  await project.edit("type: int?", "type: int?, unit: minutes").release();
+  await project.edit("unit: min", "unit: minutes, sameAs: min").release();
   const build = await project.build();
   const client = await build.connect((await start(project, build)).server.address);
   expect((await client.list()).issues).toEqual([row]);

@@ -11,6 +11,7 @@ commands: { Add: { args: { euros: int } } }
 }
 
 const [EUROS, CENTS] = ["{ type: int, unit: EUR }", "{ type: int, unit: cent }"];
+const IN_CENTS = `Euros: { type: int, unit: cent, sameAs: int }, Cents: ${CENTS}`;
 
 test.each([
   ["a field", shop(`price: ${EUROS}`), shop(`price: ${CENTS}`)],
@@ -28,8 +29,8 @@ test.each([
 test("a unit can be converted, removed and added", async () => {
   const project = await Project.released(shop(`price: ${EUROS}`));
   await project.edit(`price: ${EUROS}`, "cents: { type: int, unit: cent, from: price, via: toCents }").release();
-  await project.edit("unit: cent, ", "").release();
-  await project.edit("from: price", "unit: ct, from: price").release();
+  await project.edit("unit: cent, ", "sameAs: cent, ").release();
+  await project.edit("sameAs: cent", "unit: ct, sameAs: int").release();
 });
 
 test("a release cannot convert a field in one record, and only rename it in another", async () => {
@@ -61,13 +62,14 @@ test.each([false, true])("a number cannot get another named type, even with --ye
   const project = await Project.released(shop(isRenamed ? "cost: int" : "price: Euros", "Euros: int, Cents: int"));
   if (isRenamed) {
     await project.edit("cost: int", "price: { type: int, was: cost }").release();
-    await project.edit("{ type: int, was: cost }", "Euros").release();
+    await project.edit("{ type: int, was: cost }", "{ type: Euros, sameAs: int }").release();
+    project.edit("{ type: Euros, sameAs: int }", "Euros");
   }
   expect(await project.edit("price: Euros", "price: Cents").run("release", "--yes")).toMatchObject({
     exitCode: 1,
     stderr: expect.stringContaining("Item.price was released as Euros, so its old values could be misread as Cents"),
   });
-  project.rewrite(shop("price: Euros", `Euros: ${CENTS}, Cents: ${CENTS}`));
+  project.rewrite(shop("price: Euros", IN_CENTS));
   await project.release();
   await project.edit("price: Euros", "price: Cents").release();
 });
@@ -84,7 +86,7 @@ test.each([
   project.rewrite(withPrice(inCents));
   expect((await project.run("release", "--yes")).stderr).toContain("could be misread as Cents");
   for (const type of [grown, inCents]) {
-    project.rewrite(withPrice(type, `Euros: ${CENTS}, Cents: ${CENTS}`));
+    project.rewrite(withPrice(type, IN_CENTS));
     await project.release();
   }
   expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
@@ -93,8 +95,8 @@ test.each([
 test("a type that a field gets after it has grown is protected too", async () => {
   const project = await Project.released(shop("price: int", "Euros: int, Cents: int"));
   await project.edit("price: int", "price: int?").release();
-  await project.edit("int?", "Euros?").release();
-  project.edit("Euros?", "Cents?");
+  await project.edit("int?", "{ type: Euros?, sameAs: int }").release();
+  project.edit("{ type: Euros?, sameAs: int }", "Cents?");
   expect((await project.run("release", "--yes")).stderr).toContain("could be misread as Cents");
 });
 
@@ -107,18 +109,17 @@ test("a renamed type is the same type", async () => {
 test("a renamed field can lose the unit of its named type", async () => {
   const project = await Project.released(shop("price: Euros", `Euros: ${EUROS}, Cents: ${CENTS}`));
   await project.edit("price: Euros", "cost: { type: Euros, was: price }").release();
-  await project.edit("{ type: Euros, was: price }", "int").release();
-  await project.edit("cost: int", "cost: Cents").release();
+  await project.edit("{ type: Euros, was: price }", "{ type: int, sameAs: EUR }").release();
+  await project.edit("{ type: int, sameAs: EUR }", "{ type: Cents, sameAs: int }").release();
   expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
 });
 
 test("a renamed field keeps the unit that a named type has given it", async () => {
   const project = await Project.released(shop("price: int", `Euros: ${EUROS}, Cents: ${CENTS}`));
   await project.edit("price: int", "cost: { type: int, was: price }").release();
-  await project.edit("{ type: int, was: price }", "Euros").release();
-  const { exitCode, stderr } = await project.edit("cost: Euros", "cost: Cents").run("release", "--yes");
+  await project.edit("{ type: int, was: price }", "{ type: Euros, sameAs: int }").release();
+  const { exitCode, stderr } = await project.edit("{ type: Euros, sameAs: int }", "Cents").run("release", "--yes");
   expect(stderr).toContain("Item.cost was released with the unit EUR");
   expect(exitCode).toBe(1);
-  await project.edit("cost: Cents", "cost: int").release();
-  await project.edit("cost: int", "cost: Cents").release();
+  await project.edit("cost: Cents", "cost: { type: Cents, sameAs: EUR }").release();
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { startAdminEndpoint } from "hawser/admin";
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
-import type { Passes, ServiceCatalog } from "hawser/service";
+import type { Passes } from "hawser/service";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { jobsCommand } from "../../cli/state/jobs-and-timers.ts";
 import { type AnyMessage, writeService } from "../support/build-service.ts";
@@ -18,17 +18,11 @@ import { runHawser } from "../support/run-hawser.ts";
 import { SharedLog } from "../support/shared-log.ts";
 import { type ServedClub, serve, TOKEN, withoutProgress } from "./served-club.ts";
 
-// Tests hawser rows, work and timers, and what hawser log, upgrade and compact say about system tables.
+// Tests hawser rows, jobs and timers, and what hawser log, upgrade and compact say about system tables.
 
 const built = await build(schemaOf(1));
-/** As 0.2.0 has generated it. A new store of this code gets no snapshot at its first entry. */
-const withoutCommandLayouts = {
-  ...built,
-  definition: {
-    ...built.definition,
-    catalog: { ...(built.definition.catalog as ServiceCatalog), commands: undefined },
-  },
-};
+/** In format 5, a new store of a schema without `systemTables` gets no snapshot at its first entry. */
+const serveWithoutSnapshot = async () => serve(await build(schemaOf(1, 0)), {}, {}, undefined, { logFormatMax: 5 });
 const hawser = (...args: string[]) => runHawser(args).then(withoutProgress);
 const users = (length: number) => Array.from({ length }, (_, id) => ({ id, mail: `user${id}@example.com` }));
 const linesOf = (rows: readonly object[]) => rows.map((row) => `${JSON.stringify(row)}\n`).join("");
@@ -92,8 +86,8 @@ describe("hawser rows", () => {
   });
 
   test("says what a directory or a backup cannot show", async () => {
-    const club = await serve(withoutCommandLayouts);
-    expect((await hawser("rows", club.directory)).stderr).toContain("has no snapshot yet");
+    expect((await hawser("rows", (await serveWithoutSnapshot()).directory)).stderr).toContain("has no snapshot yet");
+    const club = await serve(built);
     await club.server.snapshot();
     for (const row of users(2)) await club.run(({ tables }) => tables.users.put(row));
     const later = expect.stringContaining("2 later entries are left out");
@@ -262,7 +256,7 @@ describe("a service with failures", () => {
       codec: built.clientCodec(1),
       jobs: { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) },
     });
-    await expect.poll(() => listed("work", club.url, "--failed"), patiently).toHaveLength(2);
+    await expect.poll(() => listed("jobs", club.url, "--failed"), patiently).toHaveLength(2);
     await expect.poll(() => listed("timers", club.url, "--failed"), patiently).toHaveLength(2);
     await worker.close();
     return { ...club, state };
@@ -274,24 +268,24 @@ describe("a service with failures", () => {
     await run(({ work }) => work.cancel(["ann", "bob", "cleo"].map((to) => work.inOrder("x", mail(to)))[0] ?? 0));
     const work = { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) };
     const worker = await connect({ members: { a: server.address }, codec: built.clientCodec(1), jobs: work });
-    await expect.poll(() => listed("work", url, "--failed"), patiently).toMatchObject([{ piece: mail("both") }]);
+    await expect.poll(() => listed("jobs", url, "--failed"), patiently).toMatchObject([{ piece: mail("both") }]);
     await worker.close();
-    expect((await hawser("work", url, "--split", "--failed")).printed).toBe("1 job split\n");
-    expect(await listed("work", url)).toMatchObject([{ piece: mail("bob") }, { piece: mail("cleo") }]);
+    expect((await hawser("jobs", url, "--split", "--failed")).printed).toBe("1 job split\n");
+    expect(await listed("jobs", url)).toMatchObject([{ piece: mail("bob") }, { piece: mail("cleo") }]);
   });
 
   test("hawser jobs lists, retries, cancels and drops", async () => {
     const club = await failing();
     const { url } = club;
-    const jobs = await listed("work", url);
+    const jobs = await listed("jobs", url);
     expect(jobs).toMatchObject([
       { state: "failed", piece: mail("ann"), problem: expect.stringContaining("no post") },
       { state: "failed", piece: mail("bob") },
       { state: "queued", piece: mail("cleo"), line: "x" },
     ]);
-    expect(await listed("work", await backupOf(club))).toEqual(jobs);
+    expect(await listed("jobs", await backupOf(club))).toEqual(jobs);
     const [ann = "", bob = "", cleo = ""] = jobs.map(({ workId }) => String(workId));
-    expect(await hawser("work", url, "--drop", bob, cleo)).toMatchObject({
+    expect(await hawser("jobs", url, "--drop", bob, cleo)).toMatchObject({
       exitCode: 1,
       stdout: "1 job dropped\n",
       stderr: expect.stringContaining("hawser jobs URL, without --drop, shows the jobs"),
@@ -304,11 +298,11 @@ describe("a service with failures", () => {
       ["--retry", "x"],
       [ann],
     ])
-      expect(await hawser("work", url, ...wrong)).toMatchObject({ exitCode: 2, stdout: "" });
-    expect((await hawser("work", url, "--retry", "--failed")).printed).toBe("1 job retried\n");
-    expect(await listed("work", await backupOf(club))).toMatchObject([{ state: "waiting" }, { state: "queued" }]);
-    expect((await hawser("work", url, "--cancel", cleo, ann)).printed).toBe("2 jobs cancelled\n");
-    expect(await listed("work", url)).toEqual([]);
+      expect(await hawser("jobs", url, ...wrong)).toMatchObject({ exitCode: 2, stdout: "" });
+    expect((await hawser("jobs", url, "--retry", "--failed")).printed).toBe("1 job retried\n");
+    expect(await listed("jobs", await backupOf(club))).toMatchObject([{ state: "waiting" }, { state: "queued" }]);
+    expect((await hawser("jobs", url, "--cancel", cleo, ann)).printed).toBe("2 jobs cancelled\n");
+    expect(await listed("jobs", url)).toEqual([]);
   });
 
   test("hawser timers lists, cancels and retries", async () => {
@@ -348,15 +342,16 @@ test("hawser jobs --retry --failed says that it leaves handled jobs alone", asyn
   await club.run(({ work }) => work.add(mail("ann")));
   const work = { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) };
   await using _ = await connect({ members: { a: club.server.address }, codec: built.clientCodec(1), jobs: work });
-  await expect.poll(() => listed("work", club.url), patiently).toMatchObject([{ state: "handled" }]);
+  await expect.poll(() => listed("jobs", club.url), patiently).toMatchObject([{ state: "handled" }]);
   const stderr = expect.stringContaining("1 job not retried: a job in the state handled has finished");
-  expect(await hawser("work", club.url, "--retry", "--failed")).toMatchObject({ exitCode: 0, stderr });
+  expect(await hawser("jobs", club.url, "--retry", "--failed")).toMatchObject({ exitCode: 0, stderr });
 });
 
 test("hawser log names --schema once, until a snapshot has the schema", async () => {
-  const club = await serve(withoutCommandLayouts);
-  for (const row of users(2)) await club.run(({ tables }) => tables.users.put(row));
-  expect((await hawser("log", club.directory)).stderr).toMatch(/^payloads are not decoded.*give --schema FILE\n$/);
+  const plain = await serveWithoutSnapshot();
+  for (const row of users(2)) await plain.run(({ tables }) => tables.users.put(row));
+  expect((await hawser("log", plain.directory)).stderr).toMatch(/^payloads are not decoded.*give --schema FILE\n$/);
+  const club = await serve(built);
   await club.server.snapshot();
   await club.run(() => {});
   expect(await hawser("log", club.directory)).toMatchObject({ stdout: expect.stringContaining('"Run"'), stderr: "" });
@@ -399,7 +394,7 @@ test("the commands say that a migration has stopped in the middle, and cannot be
   await club.stop();
   const stderr = expect.stringContaining("during the migration from version 1 to 2");
   for (const source of [backup, club.directory])
-    for (const command of ["rows", "work", "timers"])
+    for (const command of ["rows", "jobs", "timers"])
       expect(await hawser(command, source)).toMatchObject({ exitCode: 0, stderr });
 });
 

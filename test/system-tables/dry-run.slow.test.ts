@@ -14,7 +14,11 @@ async function served(own: Own, length: number, more = {}) {
   const migrations = { 2: { up: own.migrations?.[2]?.up ?? {}, down: {} } };
   const club = await serve(built, { ...own, migrations }, { oldestVersion: 1 }, newDirectory(), more);
   await club.server.upgrade({ version: 1 });
-  await club.run(({ tables }) => Array.from({ length }, (_, id) => tables.users.put({ id, mail: `m${id}` })));
+  // Each command stays within its budget, also with the writes of `changed`.
+  for (let from = 0; from < length; from += 5_000)
+    await club.run(({ tables }) => {
+      for (let id = from; id < Math.min(length, from + 5_000); id++) tables.users.put({ id, mail: `m${id}` });
+    });
   return club;
 }
 

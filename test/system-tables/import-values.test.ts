@@ -25,7 +25,6 @@ function reported(text: string) {
   return {
     schema: storedSchemaText(document),
     shapes: annotatedShapes(lowerSchema(document), document),
-    isStrict: document.strict !== undefined,
   };
 }
 

@@ -203,20 +203,33 @@ describe("unique values", () => {
   });
 });
 
+/** Ids that follow the clock reach this in 2053. */
+const AHEAD_OF_CLOCK = 900_000_000_000_000;
+
 describe("context.id", () => {
   const nextId = ({ run }: Pick<ServedClub, "run">) => run(({ id }) => id);
 
-  test("moves past imported keys, also over a restart, and the output says so", async () => {
+  /** Only a log in format 5 has small ids. */
+  const serveSmallIds = (directory?: string) => serve(first, {}, {}, directory, { logFormatMax: 5 });
+
+  test("is above ordinary keys already, and moves past a key that is ahead of the clock", async () => {
     const club = await serve(first);
+    expect((await put(club, [count(8000), count(1767225600000)])).stderr).toBe("");
+    expect((await put(club, [count(AHEAD_OF_CLOCK)])).stderr).toContain("context.id is moved");
+    expect(await nextId(club)).toBeGreaterThan(AHEAD_OF_CLOCK);
+  });
+
+  test("moves past imported keys, also over a restart, and the output says so", async () => {
+    const club = await serveSmallIds();
     expect((await put(club, [count(8000), count(17)])).stderr).toBe("context.id is moved: new ids are above 8000\n");
     expect(await nextId(club)).toBeGreaterThan(8000);
     expect(await post(club, "", [count(9000)])).toMatchObject({ changed: 1, lastId: 9000 });
     await club.stop();
-    expect(await nextId(await serve(first, {}, {}, club.directory))).toBeGreaterThan(9000);
+    expect(await nextId(await serveSmallIds(club.directory))).toBeGreaterThan(9000);
   });
 
   test("stays below a key that may be a timestamp, unless it is told", async () => {
-    const club = await serve(first);
+    const club = await serveSmallIds();
     expect((await put(club, [count(500), count(1767225600)])).stderr).toContain("with --last-id 1767225600");
     await put(club, [count(70_000)], "--last-id", "0");
     expect(await nextId(club)).toSatisfy((id: number) => id > 500 && id < 510);
@@ -234,17 +247,15 @@ describe("context.id", () => {
     expect(lastIdAbove(lastId, ids)).toBe(expected);
   });
 
-  test("moves in a test too, for each part of a key, and for numbers in texts", async () => {
+  test.each([
+    ["acme", AHEAD_OF_CLOCK, true],
+    [`${AHEAD_OF_CLOCK}`, 1, true],
+    [`INV-2026-${AHEAD_OF_CLOCK}`, 1, true],
+    [`9f83a${AHEAD_OF_CLOCK}`, 1, false],
+  ])("in a test too, the key [%j, %d] moves it: %s", async (mail, id, moves) => {
     const club = await begin(await build(schemaOf(1).replace("row: User, key: [id]", "row: User, key: [mail, id]")));
-    for (const [mail, id, last] of [
-      ["acme", 100, 100],
-      ["200", 1767225600000, 200],
-      ["INV-2026-000300", 1, 300],
-      ["9f83a17462", 1, 300],
-    ] as const) {
-      await club.operator.put("users", { mail, id });
-      expect(await nextId(club)).toSatisfy((next: number) => next > last && next < last + 10);
-    }
+    await club.operator.put("users", { mail, id });
+    expect((await nextId(club)) > AHEAD_OF_CLOCK).toBe(moves);
   });
 });
 
@@ -291,7 +302,7 @@ describe("the version of rows", () => {
     expect((await hawser(await backupOf(club), "counts", "--with-version")).stdout).toBe(present);
     expect((await put(club, present)).printed).toBe("1 row read, 0 changed\n");
     expect((await put(club, versioned, "--rows-version", "2")).printed).toBe("1 row read, 1 changed\n");
-    expect(await put(club, plain.stdout)).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(/^warning: /) });
+    expect(await put(club, plain.stdout)).toMatchObject(refused("does not say which version"));
   });
 
   test("of an empty store is the one that its first entry will have", async () => {
@@ -341,7 +352,7 @@ test.each(["restore", "copy"])(
   "an import that is repeated after a %s gives none of the lost ids again",
   async (way) => {
     const idAfterImport = async (club: ServedClub) => {
-      await put(club, [count(900_000_000)]);
+      await put(club, [count(AHEAD_OF_CLOCK)]);
       let last = 0;
       await club.run(({ id }) => {
         last = id;
@@ -354,6 +365,6 @@ test.each(["restore", "copy"])(
     await old.stop();
     if (way === "copy") cpSync(original, directory, { recursive: true });
     const lost = await idAfterImport(await serve(first, {}, {}, original));
-    expect(await idAfterImport(await serve(first, {}, {}, directory))).toBeGreaterThan(lost + 99_000_000);
+    expect(await idAfterImport(await serve(first, {}, {}, directory))).toBeGreaterThan(lost);
   },
 );

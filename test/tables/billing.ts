@@ -28,6 +28,7 @@ versions:
   ${from2("2: { status: draft, packing: byte, doc: Second. }")}
 frame: { version: u8, tag: u8 }
 types:
+  Id: { type: u53, example: 1, doc: An id. }
   N: { type: u32, example: 1, doc: A number. }
   Name: { type: string<u8>, example: ann, doc: A name. }
   State: { doc: A state., enum: u8, values: { Open: { tag: 1, doc: Unpaid. }${from2(", Void: { tag: 2, since: 2, doc: Void. }")} } }
@@ -47,8 +48,8 @@ messages:
     Remind: { tag: 4, doc: Sets a timer., fields: { n: N } }
     ${from2("Cancel: { tag: 5, since: 2, doc: Adds new work., fields: { n: N } }")}
   result:
-    Done: { tag: 1, doc: Done., fields: { id: N } }
-    Billed: { tag: 2, doc: Billed., fields: { id: N } }
+    Done: { tag: 1, doc: Done., fields: { id: Id } }
+    Billed: { tag: 2, doc: Billed., fields: { id: Id } }
     ${from2("Cancelled: { tag: 3, since: 2, doc: Cancelled. }")}
   query: { Count: { tag: 1, doc: Counts. } }
   queryResult: { Counts: { tag: 1, doc: Rows., fields: { subs: N, plans: N, invoices: N } } }

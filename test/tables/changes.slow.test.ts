@@ -108,6 +108,8 @@ test("a trial leaves no timer, work, id or row behind", async () => {
       copyRows(from, context);
     }),
   );
+  // The first entry after a start moves the ids to the clock.
+  await running.submit({ type: "Subscribe", sub: { id: 0, mail: "ann" } });
   await running.server.upgrade();
   expect(ids.slice(2)).toEqual(ids.slice(0, 2));
   expect(running.server.serviceStatus()).toMatchObject({ timers: 1, work: [{ waiting: 1 }] });
@@ -146,8 +148,11 @@ test("a table is simply removed by a version that adds none", async () => {
 });
 
 test("rows that an earlier hawser has kept after a throw are reported, and no later version deletes them unread", async () => {
-  const start = await storeWith("ann", "bob", "cy");
-  const failed = await start(untried(release(second, {}, throwsAtBob)));
+  const start = newStore();
+  const old = await start(release(first), { logFormatMax: 5 });
+  for (const [id, mail] of ["ann", "bob", "cy"].entries()) await old.submit({ type: "Subscribe", sub: { id, mail } });
+  await old.stop();
+  const failed = await start(untried(release(second, {}, throwsAtBob)), { logFormatMax: 5 });
   expect(failed.reports).toContainEqual(
     expect.objectContaining({ type: "stateMachineError", event: "versionChanged" }),
   );

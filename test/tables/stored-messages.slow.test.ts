@@ -41,7 +41,7 @@ describe("waiting work", () => {
     await expect(back()).rejects.toMatchObject(refused("1 of the type Refund does not fit version 1"));
     await running.work("Refund");
     await expect(back()).rejects.toMatchObject(refused("2 of the type Refund"));
-    cancelled = 2;
+    cancelled = [...(running.server.inspect()?.jobs() ?? [])][0]?.workId ?? 0;
     await back();
     expect(running.server.serviceStatus().work).toEqual([]);
   });
