@@ -623,7 +623,7 @@ export class ClientSession {
     const outcome = type === "SessionContinued" ? "unknown" : "not-applied";
     const isWorker = this.#work !== undefined;
     if (isWorker && !hasServices(version))
-      return new SessionError("ERR_UNSUPPORTED", outcome, tooOldText("the option work", version));
+      return new SessionError("ERR_UNSUPPORTED", outcome, tooOldText("the option jobs", version));
     if (identity && this.#identity && isOtherCaller(identity, this.#identity))
       return new SessionError("ERR_UNAUTHORIZED", "unknown", OTHER_CALLER);
     this.#schemaChanged(schema);
