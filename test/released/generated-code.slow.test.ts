@@ -36,7 +36,7 @@ describe("the project of hawser init", () => {
   test("of e0564ad, which has only a codec, serves with its generated code", async () => {
     const project = unpackProject("e0564ad");
     const settings = await settingsIn(project);
-    await serverOf(project, settings).start();
+    await startServerOf(project, settings);
     const options = { env: { ...process.env, ...settings }, encoding: "utf8" } as const;
     const args = [...sourceFlags, join(project, "src/client.ts"), "apples", "5"];
     expect(execFileSync(process.execPath, args, options)).toBe("apples: 5\n");
@@ -47,7 +47,7 @@ describe("the project of hawser init", () => {
     async (name) => {
       const project = unpackProject(name);
       const settings = await settingsIn(project);
-      await expect(serverOf(project, settings).start()).rejects.toThrow(ADVICE);
+      await expect(startServerOf(project, settings)).rejects.toThrow(ADVICE);
       expect(existsSync(settings.DATA)).toBe(false);
     },
   );
@@ -75,8 +75,9 @@ async function settingsIn(project: string) {
   return { ...anywhere, ADDRESS: `tcp://127.0.0.1:${await freePort()}`, DATA: join(project, "data") };
 }
 
-function serverOf(project: string, settings: NodeJS.ProcessEnv): ChildServer {
+/** Rejects with the server's output if it does not start. */
+async function startServerOf(project: string, settings: NodeJS.ProcessEnv): Promise<void> {
   const server = new ChildServer(pathToFileURL(join(project, "src/server.ts")), [], settings);
+  await server.start();
   onTestFinished(async () => void (await server.end("SIGKILL")));
-  return server;
 }
