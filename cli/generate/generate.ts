@@ -52,7 +52,8 @@ Outputs:
 ${outputList}
 
 The command only writes files that differ, each atomically. In DIR it only replaces files that hawser has generated, and
-only removes files that hawser has generated from a schema of this name. It generates nothing if the schema's lock refuses a change.
+only removes files that hawser has generated from a schema of this name.
+It generates nothing if the schema's lock refuses a change.
 
 Example:
   hawser generate schema/orders.yaml --out src/generated
