@@ -143,7 +143,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     nemesis: ["an error of a handler reaches its caller", "no process fails"],
   },
   "The exceptions are": { nemesis: ["no process fails"] },
-  "A strict command that does not end": notAGuarantee,
+  "A command that does not end": notAGuarantee,
   "An error of work that a handler has left behind": notAGuarantee,
   "Buffers are never shared": { nemesis: ["a call fails only for its own bad input"], simulator: ["honest outcome"] },
 
@@ -153,11 +153,10 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "a flipped bit": { nemesis: [refusedStart] },
   "a second process": { nemesis: [kept, "a displaced server answers nothing"] },
 
-  "In edition 2, a value crosses a release": {
+  "A value crosses a release": {
     releases: ["right answers", "right access", "right jobs", "right events"],
   },
   "Otherwise the call or the upgrade": { releases: ["confirmed refusals", "right rows"] },
-  "Releases that were made in an earlier edition": notAGuarantee,
   "An answered command keeps its outcome": { nemesis: [kept], simulator: ["divergence found"] },
   "The log has a digest": { simulator: ["divergence found", "equal outcomes pass"] },
   "Every follower and every restart": {

@@ -409,7 +409,7 @@ test.each(["python", "go"] as const)("a job whose result %s cannot encode has no
 test("Python ignores the value of a job that declares no result", async () => {
   const office = join(folder, "office");
   mkdirSync(office);
-  writeFileSync(join(office, "schema.yaml"), "service: office\nedition: 2\njobs: { Mail: {} }\n");
+  writeFileSync(join(office, "schema.yaml"), "service: office\njobs: { Mail: {} }\n");
   const generate = ["generate", join(office, "schema.yaml"), "--out", office, "--emit", "python"];
   await runStep(root, [process.execPath, ...sourceFlags, "cli/main.ts", ...generate]);
   const program = `import office

@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Document, parseDocument } from "yaml";
 import { runHawser } from "../../test/support/run-hawser.ts";
-import { hasConversion, isStrict } from "./code-under-test.ts";
+import { hasConversion } from "./code-under-test.ts";
 import type { clientCodec } from "./generated/world/codec.ts";
 
 interface Release {
@@ -20,7 +20,7 @@ export async function makeReleases(): Promise<Releases> {
   const folder = mkdtempSync(join(import.meta.dirname, "generated/.run-"));
   process.once("exit", () => rmSync(folder, { recursive: true }));
   copyFileSync(join(import.meta.dirname, "world.yaml"), join(folder, "world.yaml"));
-  const old = await release(folder, "old", (schema) => isStrict() && schema.set("strict", true));
+  const old = await release(folder, "old", () => {});
   return { old, new: await release(folder, "new", changeSchema) };
 }
 

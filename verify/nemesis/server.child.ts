@@ -2,7 +2,7 @@
 
 import { limits } from "hawser/server";
 import type { ServiceDefinition } from "hawser/service";
-import { hasApp, hasConversion } from "./code-under-test.ts";
+import { hasConversion } from "./code-under-test.ts";
 import { appOptions } from "./features/app.ts";
 import { PLANNED_FAULT } from "./features/faulty-handlers.ts";
 import { features } from "./features/index.ts";
@@ -51,7 +51,7 @@ export async function serve(
   if (release === "new" && hasConversion()) sections["conversions"] = convertRegisters();
   // `service` refuses the start if a handler is missing.
   await run(service(sections as unknown as Handlers, { upgrade: "manual" }), {
-    ...(hasApp() && appOptions),
+    ...appOptions,
     snapshotEntries,
     args: [],
     onReport(report) {

@@ -14,7 +14,7 @@ export interface Finished {
 }
 
 export class Ledger {
-  /** Whether the sources are those of 0.4.0, which lacks edition 2, and the flags `--take-over` and `--on-disk`. */
+  /** Whether the sources are those of 0.4.0, which needs `strict`, and lacks the flags `--take-over` and `--on-disk`. */
   isOld = false;
   readonly #sources: string;
   readonly #folder: string;
@@ -38,7 +38,7 @@ export class Ledger {
     const { dependencies, peerDependencies } = JSON.parse(readFileSync(join(this.#sources, "package.json"), "utf8"));
     this.isOld = !(await this.hawser(["restore", "--help"])).printed.includes("--take-over");
     for (const release of [1, 2]) {
-      writeFileSync(schema, schemaOf(release, this.isOld ? "strict: true" : "edition: 2"));
+      writeFileSync(schema, schemaOf(release, this.isOld ? "strict: true" : ""));
       const generate = ["generate", schema, "--out", join(this.#folder, "generated"), "--import-extension", ".ts"];
       for (const args of [["release", schema, "--yes"], generate]) {
         const { isOk, printed } = await this.hawser(args);
@@ -69,9 +69,9 @@ export function runNode(args: readonly string[], env: NodeJS.ProcessEnv): Promis
   });
 }
 
-function schemaOf(release: number, edition: string): string {
+function schemaOf(release: number, rules: string): string {
   return `service: ledger
-${edition}
+${rules}
 tables:
   payments: { row: Payment, fields: { name: string, id: id, workId: id, cents: int }, key: name }
 commands:

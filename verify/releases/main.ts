@@ -8,7 +8,7 @@ import { runNodeForDisk } from "../runs/on-disk.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
 import { events } from "./events/index.ts";
 import type { Plan } from "./history/history.ts";
-import { dialects, randomPlan } from "./history/random-plan.ts";
+import { randomPlan } from "./history/random-plan.ts";
 import { runWorlds } from "./run.ts";
 import { Violation } from "./world/violation.ts";
 
@@ -20,7 +20,6 @@ const help = `npm run verify -- releases [OPTIONS]
 --world N          runs only this world of each history
 --steps N          the events in each world. Default: 120
 --only A,B         draws only these events
---dialect VERSION  writes only the keys that 0.3.0 or 0.4.0 knows, to test its sources
 --disk             keeps the state on disk
 --sources FOLDER   tests another checkout of hawser
 
@@ -40,7 +39,6 @@ function parseOptions() {
       steps: text,
       only: text,
       sources: text,
-      dialect: text,
       disk: flag,
       help: flag,
     },
@@ -49,8 +47,6 @@ function parseOptions() {
   const only = values.only?.split(",");
   const unknown = only?.find((name) => !Object.hasOwn(events, name));
   if (unknown !== undefined) throw new Error(`there is no event "${unknown}"`);
-  const dialect = dialects.find((known) => known === values.dialect);
-  if (dialect !== values.dialect) throw new Error(`--dialect must be ${dialects.join(" or ")}`);
   const allWorlds = Array.from({ length: wholeNumber("--worlds", values.worlds, 4, 1) }, (_, index) => index + 1);
   return {
     firstSeed: wholeNumber("--seed", values.seed, randomInt(1e9)),
@@ -60,7 +56,6 @@ function parseOptions() {
     only,
     isOnDisk: values.disk,
     sources: resolve(values.sources ?? join(import.meta.dirname, "../..")),
-    dialect,
   };
 }
 
@@ -84,7 +79,7 @@ if (options?.isOnDisk && process.env["NODE_PATH"] !== (await diskEnvironment()).
 } else if (options !== undefined) {
   const counts = new Map<string, number>();
   for (let seed = options.firstSeed; seed < options.firstSeed + options.seeds; seed++) {
-    const plan = randomPlan(seed, options.dialect);
+    const plan = randomPlan(seed);
     try {
       for await (const { number, checked, trace, error } of runWorlds({ ...options, plan, seed })) {
         if (error !== undefined) {

@@ -9,7 +9,7 @@ interface PlantedBug extends Edit {
 }
 
 function migrated(kind: "scale" | "enum", slot: string, skipsChanged = true): Plan {
-  return { editions: [1, 1], skipsChanged, edits: [{ release: 2, kind, slot, by: "migration" }] };
+  return { skipsChanged, edits: [{ release: 2, kind, slot, by: "migration" }] };
 }
 
 /** Handlers of this kind read tables that a migration has yet to fill. */

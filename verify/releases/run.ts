@@ -59,10 +59,10 @@ export async function* runWorlds(options: RunOptions): AsyncGenerator<WorldResul
 async function runWorld(
   world: World,
   seeds: Random,
-  { steps, plan, only = Object.keys(events) }: RunOptions,
+  { steps, only = Object.keys(events) }: RunOptions,
 ): Promise<undefined> {
   const { deployment } = world;
-  const chosen = only.filter((name) => name !== "try-upgrade" || !plan.isFor040).flatMap((name) => events[name] ?? []);
+  const chosen = only.flatMap((name) => events[name] ?? []);
   world.random = new Random(seeds.below(2 ** 32));
   await openShop(world);
   let formerVersion = 1;

@@ -131,8 +131,6 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/readme": [...projects, ...toolkit, "README.md", "examples"],
   "test/released/": [...product, "api"],
   "test/released/recovery-bugs": ["verify/recovery"],
-  "test/released/slips": ["verify/releases"],
-  "test/released/stand-ins": ["verify/releases"],
   "test/runtimes/": [...http, "test/service"],
   "test/rust-guide": [...generator, "codegen/emit/rust"],
   "test/service/": [...services, ...etcd, "runtime/telemetry"],

@@ -4,7 +4,7 @@
  * was converted twice or never stands out.
  */
 
-import { hasConversion, needsSecondStart } from "../code-under-test.ts";
+import { hasConversion } from "../code-under-test.ts";
 import type { EventContext } from "../events.ts";
 import { type Context, type Feature, record } from "../feature.ts";
 import type { Account, Memo, Named } from "../generated/world/messages.ts";
@@ -356,9 +356,7 @@ async function stopAndDeploy(testbed: Testbed, release: "old" | "new"): Promise<
     server.release = release;
     server.start();
   }
-  if (needsSecondStart()) for (const server of followers) server.mayFailWith = "ERR_STATE_MACHINE_VERSION";
   await testbed.recover();
-  for (const server of followers) server.mayFailWith = undefined;
 
   // No code replays the entries of both releases, so a restore past a damaged snapshot needs two from after the deploy.
   const snapshotAfter = (former: string | undefined) =>

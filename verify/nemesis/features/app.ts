@@ -1,6 +1,5 @@
 /** Workers and routes within the servers: a route adds a job, which sends a command. Both use the app's client and keys. */
 import { setTimeout as delay } from "node:timers/promises";
-import { hasApp } from "../code-under-test.ts";
 import { type Feature, record } from "../feature.ts";
 import type { AppOptions } from "../generated/world/server.ts";
 import { entriesOf, finding, groupBy } from "../history.ts";
@@ -45,7 +44,6 @@ export const app: Feature = {
 
   // The checks of commands.ts and access.ts judge these calls too.
   async start(world) {
-    if (!hasApp()) return;
     world.caller(800, async () => {
       const call = Object.assign(world.newCall(undefined, { type: "Hook" }), { by: APP });
       for (let delivery = 0; delivery < 2; delivery++)

@@ -1,7 +1,6 @@
 /** Handlers with the mistakes of an ordinary programmer. Each must fail its own call, and the other features must notice nothing. */
 import { randomUUID } from "node:crypto";
-import type { Random } from "hawser/service";
-import { isStrict } from "../code-under-test.ts";
+import { holdsFormat } from "../code-under-test.ts";
 import type { Event, EventContext } from "../events.ts";
 import type { Context, Feature } from "../feature.ts";
 import type { Said } from "../generated/world/messages.ts";
@@ -38,8 +37,7 @@ const mistakes = {
   },
   platformUuid: () => randomUUID(),
   date: ({ atUnixMs }: Context) => `${Date.now() - atUnixMs} ms from the entry`,
-  // The schema has no key `strict`, because `--commit` gives it to earlier generators.
-  uuid: (context: Context) => (context as Context & { random: Random }).random.uuid(),
+  uuid: (context: Context) => context.random.uuid(),
 };
 
 const EXPECTED: Readonly<Record<Outcome["mistake"], { text: RegExp; hasRow?: true; skipped?: string }>> = {
@@ -82,7 +80,8 @@ export const faultyHandlers: Feature<Seen> = {
       event("endless-query", (context) => endlessQuery(context, seen)),
       event("careless-commands", (context) => carelessCommands(context, seen)),
     ];
-    return isStrict() ? events : [];
+    // In format 5 this schema has no rules for handlers.
+    return holdsFormat() ? [] : events;
   },
 
   summary: ({ outcomes }) => `faulty handlers: ${outcomes.length} calls`,

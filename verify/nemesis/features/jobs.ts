@@ -3,7 +3,7 @@
  * `context.id` of the call that added it, so it is unique even across restores.
  */
 
-import { hasJobOptions, newestFormat } from "../code-under-test.ts";
+import { holdsFormat, releaseFormat } from "../code-under-test.ts";
 import type { Event } from "../events.ts";
 import { swapEntries } from "../example.ts";
 import { type Context, type Feature, record } from "../feature.ts";
@@ -31,8 +31,8 @@ interface Seen {
   readonly pauses: { readonly from: number; readonly to: number }[];
   /** How many changes of accounts must have been exported at the end. */
   changes: number | undefined;
-  /** The concurrency of tasks, if jobs have the options of format 3. */
-  concurrency: number | undefined;
+  /** The concurrency of tasks. */
+  concurrency: number;
 }
 
 const ATTEMPTS_MAX = 3;
@@ -41,14 +41,16 @@ const CONCURRENCY = 5;
 const changeFormat: Event = {
   name: "change-format",
   kind: "migration",
-  times: 2,
   async run({ testbed, strikes, last, another }) {
-    await resumeTasks(testbed);
-    for (const format of ["2", String(newestFormat())]) {
-      strikes(`to format ${format}`);
-      const change = testbed.hawserUntilOk(["upgrade", testbed.urls, "--log-format", format]);
-      await Promise.all([change, last(500, 3_000).then(() => another("fault", "gentle"))]);
+    releaseFormat();
+    strikes("to format 6");
+    for (const server of testbed.servers) {
+      await server.end("SIGTERM");
+      await testbed.recover();
     }
+    // The leader does this by itself, and the command only waits for it.
+    const change = testbed.hawserUntilOk(["upgrade", testbed.urls, "--log-format", "6"]);
+    await Promise.all([change, last(0, 1_000).then(() => another("fault", "gentle"))]);
   },
 };
 
@@ -58,8 +60,6 @@ function pauseTasks({ pauses }: Seen): Event {
     // Like a migration, it must not overlap a change of the format.
     kind: "migration",
     async run({ testbed, strikes, last, another }) {
-      // A restore may have brought an earlier format back.
-      await testbed.hawserUntilOk(["upgrade", testbed.urls, "--log-format", String(newestFormat())]);
       strikes("tasks");
       await testbed.hawserUntilOk(["jobs", testbed.urls, "--pause", "--type", "Task"]);
       const from = now();
@@ -73,7 +73,7 @@ function pauseTasks({ pauses }: Seen): Event {
 
 /** Other events call this too, because a restore can bring a pause back. */
 async function resumeTasks(testbed: Testbed): Promise<void> {
-  if (newestFormat() > 3) await testbed.hawserUntilOk(["jobs", testbed.urls, "--resume", "--type", "Task"]);
+  await testbed.hawserUntilOk(["jobs", testbed.urls, "--resume", "--type", "Task"]);
 }
 
 const jobHandler = {
@@ -92,12 +92,12 @@ export const jobs: Feature<Seen> = {
     commands: {
       Add({ op, plan, line, isCharge, readsAccounts }, context) {
         const job = { type: isCharge ? "Charge" : "Task", name: context.id, plan, readsAccounts } as const;
-        const options = hasJobOptions() && isCharge ? { key: ownKey(job.name) } : {};
+        const options = isCharge ? { key: ownKey(job.name) } : {};
         const { jobs } = context;
         return record(context, "Add", op, line === 0 ? jobs.add(job, options) : jobs.inOrder(`${line}`, job, options));
       },
       Cancel({ op, workId }, context) {
-        const unlessStarted = hasJobOptions() && cancelsUnlessStarted(workId);
+        const unlessStarted = cancelsUnlessStarted(workId);
         return record(context, "Cancel", op, Number(context.jobs.cancel(workId, { unlessStarted })));
       },
       Bill({ op, isOn }, context) {
@@ -109,12 +109,12 @@ export const jobs: Feature<Seen> = {
     timers: {
       billing(_, context) {
         const job = { type: "Charge", name: context.id, plan: "succeeds", readsAccounts: false } as const;
-        record(context, "Billed", 0, context.jobs.add(job, hasJobOptions() ? { key: ownKey(job.name) } : {}));
+        record(context, "Billed", 0, context.jobs.add(job, { key: ownKey(job.name) }));
       },
     },
     jobs: {
-      Task: { ...jobHandler, ...(hasJobOptions() && { concurrency: CONCURRENCY, priority: ({ name }) => name % 3 }) },
-      Charge: { ...jobHandler, ...(hasJobOptions() && { attemptsPerSecond: 30 }) },
+      Task: { ...jobHandler, concurrency: CONCURRENCY, priority: ({ name }) => name % 3 },
+      Charge: { ...jobHandler, attemptsPerSecond: 30 },
       Export: {
         attemptsMax: 1_000,
         timeoutMs: TIMEOUT_MS,
@@ -129,7 +129,7 @@ export const jobs: Feature<Seen> = {
     runs: [],
     pauses: [],
     changes: undefined,
-    concurrency: hasJobOptions() ? CONCURRENCY : undefined,
+    concurrency: CONCURRENCY,
   }),
 
   async start(world, { runs }) {
@@ -150,8 +150,8 @@ export const jobs: Feature<Seen> = {
   },
 
   events: (seen) => [
-    ...(newestFormat() > 3 ? [pauseTasks(seen)] : []),
-    ...(seen.concurrency === undefined ? [changeFormat] : []),
+    pauseTasks(seen),
+    ...(holdsFormat() ? [changeFormat] : []),
     {
       name: "misleading-failure",
       kind: "operation",
@@ -289,9 +289,9 @@ export const jobs: Feature<Seen> = {
       corrupt: ({ runs }) => Object.assign(runs[3]!.job, { changes: [2, 1] }),
     },
     "a job has one workKey, and no other job has it": {
-      *find({ runs, concurrency }) {
+      *find({ runs }) {
         const named = runs.filter((run) => nameOf(run) !== undefined);
-        for (const run of concurrency === undefined ? [] : named)
+        for (const run of named)
           if (run.job.type === "Charge" && run.workKey !== ownKey(run.job.name)) yield finding(run.beganAt, "", run);
         for (const same of [...groupBy(named, nameOf).values(), ...groupBy(named, ({ workKey }) => workKey).values()]) {
           for (const [run, next] of pairs(same))
@@ -302,7 +302,7 @@ export const jobs: Feature<Seen> = {
       corrupt: ({ runs }) => Object.assign(runs[2]!, { workKey: "key 1" }),
     },
     "a job type keeps to its concurrency": {
-      *find({ runs, concurrency = Number.POSITIVE_INFINITY }, history) {
+      *find({ runs, concurrency }, history) {
         // Only attempts with an accepted report count, because the report proves that they ran until then.
         const sure = runs.filter(({ job, acceptedAt }) => job.type === "Task" && acceptedAt !== undefined);
         for (const own of groupBy(sure, ({ beganAt }) => epochAt(history, beganAt)).values()) {
@@ -329,10 +329,7 @@ export const jobs: Feature<Seen> = {
     "a job that is cancelled as not started has never run": {
       find: (seen, history) =>
         added(seen, history)
-          .filter(
-            ({ add, ends }) =>
-              seen.concurrency !== undefined && cancelsUnlessStarted(add.n) && ends[0]?.kind === "Cancel",
-          )
+          .filter(({ add, ends }) => cancelsUnlessStarted(add.n) && ends[0]?.kind === "Cancel")
           .flatMap(({ runs }) => runs.map((run) => finding(run.beganAt, "", run))),
       corrupt: ({ runs }) =>
         runs.push({ ...runs[0]!, job: { ...runs[0]!.job, name: 6 } as Task, workId: 4, workKey: "4" }),
@@ -356,7 +353,6 @@ export const jobs: Feature<Seen> = {
     example.command({ type: "Add", plan: "succeeds", line: 0, isCharge: false, readsAccounts: false }, 4);
     example.command({ type: "Cancel", workId: 4 }, 1);
     seen.changes = 2;
-    seen.concurrency = CONCURRENCY;
   },
 };
 

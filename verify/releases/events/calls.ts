@@ -57,7 +57,7 @@ function checkNothingLost(
   const lost = [
     ...history
       .editsBetween(name, release, code)
-      .filter((edit) => edit.kind === "remove" && history.edition(edit.release) > 0)
+      .filter((edit) => edit.kind === "remove")
       .filter(({ slot }) => history.misfits(name, args, code).includes(slot)),
     ...history
       .editsBetween(`${name}Result`, release, code)

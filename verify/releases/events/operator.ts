@@ -1,4 +1,3 @@
-import { tables } from "../history/records.ts";
 import { needsStop, rollbackObstacle, upgradeObstacle } from "../world/reasons.ts";
 import type { Code, Reply } from "../world/server-process.ts";
 import { Violation } from "../world/violation.ts";
@@ -70,11 +69,7 @@ export async function killAndDeploy(world: World): Promise<void> {
   const error = await deployment.start(code);
   world.log(`kill -9, and deploy release ${release}, upgrade ${code.upgrade}`);
   const mayRefuseLog = code.upgrade === "at-start" || needsStop(world.history, release);
-  // Without an edition such code is not marked as exclusive, so only the digests of the log show the difference.
-  const isUnmarked =
-    world.history.edition(release) === 0 && tables.some((table) => world.history.isMigrated(table, release));
-  if (mayRefuseLog && isUnmarked && error?.code === "ERR_DIVERGED") world.checked.push("diverged deploys after a kill");
-  else judgeChange(world, "deploys after a kill", error, mayRefuseLog ? "the log has calls of other code" : undefined);
+  judgeChange(world, "deploys after a kill", error, mayRefuseLog ? "the log has calls of other code" : undefined);
   if (error !== undefined) await restart(world);
 }
 

@@ -62,7 +62,6 @@ function isImportable(
   if (version < history.oldest(code.release)) return false;
   if (version > code.release || orders.some((order) => isTooRich(history, "Order", order, active))) return false;
   const edits = history.editsBetween("Order", version, active);
-  // Unlike a call, a file may not lose a removed value even without an edition.
   if (edits.some(({ kind }) => kind === "remove")) return false;
   const isConverted = edits.some(({ by }) => by === "conversion");
   return isConverted && !hasGap(history, "Order", version, active);

@@ -56,7 +56,7 @@ export function faultsOfNextRelease(world: World): readonly Fault[] {
       if (by === "conversion") return facts.map((fact): Fault => ({ release, slot, kind: "throwing up", fact }));
       // A row whose optional field is absent has nothing to lose.
       const hasValue = (fact: Fact) => Object.values(history.form(slot, release - 1).write(fact))[0] !== undefined;
-      const kinds = facts.some(hasValue) && history.edition(release) > 0 ? stepFaultsOf(edit) : [];
+      const kinds = facts.some(hasValue) ? stepFaultsOf(edit) : [];
       return kinds.map((kind): Fault => ({ release, slot, kind, key: row[keyOf[table]] }));
     });
   });
@@ -74,7 +74,7 @@ export async function killAndEditUp(world: World, after: "upgrade" | "command"):
   const release = deployment.active + 1;
   const edits = history.editsBetween("Order", deployment.active, release);
   const edit = edits.find(({ kind, by }) => kind === "scale" && by === "conversion");
-  if (edit === undefined || history.edition(release) === 0) return;
+  if (edit === undefined) return;
   const code: Code = { release, upgrade: "at-start" };
   await deploy(world, code);
   if (deployment.active !== release) return;
@@ -107,9 +107,7 @@ export async function switchBranch(world: World): Promise<void> {
   if (branch === undefined || deployment.active !== branch.release) return;
   await finishRewrite(world);
   const { slot, release, differsIn } = branch;
-  // Clients are compared once every served release has the rule.
-  const comparesUnits = history.edition(history.oldest(deployment.code.release)) >= 2;
-  if (differsIn === "unit" && comparesUnits) await callFromBranch(world, slot, release);
+  if (differsIn === "unit") await callFromBranch(world, slot, release);
   // A store is refused only for the units of data that it has.
   const table = tables.find((table) => table === tableWith(slot) && world.reference.rows(table).length > 0);
   if (differsIn === "unit" && table === undefined) return;

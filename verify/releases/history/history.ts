@@ -4,10 +4,6 @@ import { records, rowOf, slotNamed, slotsWithin, type Table } from "./records.ts
 
 /** A history as plain data. Its edits are in the order of their releases. */
 export interface Plan {
-  /** The edition of each release, from the first. Default: 0, which is none. */
-  readonly editions?: readonly number[];
-  /** Whether the schemas do without `edition`, `sameAs` and `fills`, and have `strict` for both editions. */
-  readonly isFor040?: boolean;
   /** Whether migrations say what they fill. */
   readonly declaresFills?: boolean;
   /** The marks of the amounts in release 1, by their slots. */
@@ -19,7 +15,7 @@ export interface Plan {
   readonly branch?: Branch;
   /** Whether the events also do what docs/reference/known-bugs.md advises against. A search would find only those bugs. */
   readonly meetsKnownBugs?: boolean;
-  /** Whether migrations say that `changed` is not called for them. A project of 0.3.0 cannot say that. */
+  /** Whether migrations say that `changed` is not called for them. */
   readonly skipsChanged?: boolean;
   readonly edits: readonly Edit[];
   /** The release that renames the job `Charge`. */
@@ -57,10 +53,6 @@ export class History {
   differs({ release, slot }: Edit, fact: Branch["differsIn"]): boolean {
     const { branch } = this.plan;
     return branch?.isTaken === true && branch.release === release && branch.slot === slot && branch.differsIn === fact;
-  }
-
-  edition(release: number): number {
-    return this.plan.editions?.[release - 1] ?? 0;
   }
 
   /** The oldest release that the code of a release serves. */

@@ -1,5 +1,5 @@
 /** The units and named types of amounts. They change no byte, so only the schemas and the verdicts of hawser show them. */
-import type { Edit, Mark } from "./edits.ts";
+import type { Mark } from "./edits.ts";
 import type { History } from "./history.ts";
 
 export interface Meaning {
@@ -18,14 +18,6 @@ export function meaningOf(history: History, slot: string, release: number): Mean
   const meaning = newMeaning(edit.mark ?? former.mark, slot, suffix);
   // The named type stays, and only its unit is respelt.
   return edit.mark === "both" && former.mark === "both" ? { ...meaning, typeName: former.typeName } : meaning;
-}
-
-/** Whether the edition of a respelling demands its `sameAs`. */
-export function needsSameAs(history: History, { slot, release }: Edit): boolean {
-  const [before, after] = [meaningOf(history, slot, release - 1), meaningOf(history, slot, release)];
-  const changes = (key: "unit" | "typeName") => before[key] !== undefined && after[key] !== undefined;
-  const edition = history.edition(release);
-  return edition >= 2 || (edition === 1 && (changes("unit") || changes("typeName")));
 }
 
 function newMeaning(mark: Mark, slot: string, suffix: string): Meaning {

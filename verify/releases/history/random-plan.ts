@@ -1,22 +1,14 @@
 import { Random } from "../../shared/random.ts";
 import { computedKinds, type Edit, formAfter, type Mark, migrates, movesRows, otherKinds } from "./edits.ts";
 import { type Branch, History, type Plan } from "./history.ts";
-import { meaningOf, needsSameAs } from "./meanings.ts";
+import { meaningOf } from "./meanings.ts";
 import { slotNamed, slots, tableWith } from "./records.ts";
 
-/** The releases of hawser whose keys a plan can be limited to. */
-export const dialects = ["0.3.0", "0.4.0"] as const;
-export type Dialect = (typeof dialects)[number];
-
 /** Draws three to five releases. */
-export function randomPlan(seed: number, dialect?: Dialect): Plan {
+export function randomPlan(seed: number): Plan {
   const random = new Random(seed);
-  if (dialect === "0.3.0") {
-    const kinds = [...computedKinds, "add", "rename", "remove", "move"] as const;
-    return { edits: drawEdits(random, {}, { kinds, newest: random.wholeBetween(3, 5), conversionShare: 0 }) };
-  }
   const newest = random.wholeBetween(3, 5);
-  const start = { editions: drawEditions(random, newest), marks: drawMarks(random), isFor040: dialect === "0.4.0" };
+  const start = { marks: drawMarks(random) };
   const conversionShare = random.oneOf(0.2, 0.6, 0.8, 1);
   const edits = drawEdits(random, start, { kinds: [...computedKinds, ...otherKinds], newest, conversionShare });
   const history = new History({ ...start, edits });
@@ -33,13 +25,6 @@ export function randomPlan(seed: number, dialect?: Dialect): Plan {
     ...(random.oneIn(2) && { jobRenamedIn: random.wholeBetween(2, newest) }),
     ...(random.oneIn(2) && { retirement }),
   };
-}
-
-function drawEditions(random: Random, newest: number): readonly number[] {
-  const editions = [random.oneOf(0, 0, 1, 2, 2)];
-  for (let edition = editions[0] ?? 0; editions.length < newest; editions.push(edition))
-    if (random.oneIn(4)) edition = random.wholeBetween(edition, 2);
-  return editions;
 }
 
 function drawMarks(random: Random): Readonly<Record<string, Mark>> {
@@ -77,7 +62,7 @@ function drawEdits(random: Random, start: Omit<Plan, "edits">, { kinds, newest, 
 
 function isPossible(edit: Edit, history: History): boolean {
   const { kind, slot, release, by } = edit;
-  const { edits, editions } = history.plan;
+  const { edits } = history.plan;
   const others = edits.filter((other) => other.release === release);
   if (others.some((other) => other.slot === slot)) return false;
   // A table cannot have a conversion and a migration in one release.
@@ -88,10 +73,7 @@ function isPossible(edit: Edit, history: History): boolean {
   // The table that stays after a copy is the first one, and keeps its fields.
   const earlier = edits.filter((other) => other.slot === slot);
   if (earlier.some((other) => other.kind === "copy") || (kind === "copy" && earlier.some(movesRows))) return false;
-  // Without an edition, a migration works as in 0.3.0: callers and handlers can get its stand-ins.
-  const isStrict = history.edition(release) > 0;
-  if (editions !== undefined && !isStrict && by === "migration") return false;
-  // A respelling that needs no `sameAs` is no release of its own.
+  // A respelling that changes nothing is no release of its own.
   if (kind === "respell" && !isAsked(edit, history.plan)) return false;
   return formAfter(edit, history.form(slot, release - 1)) !== undefined;
 }
@@ -118,7 +100,7 @@ function branchesAt(edit: Edit, history: History): readonly Branch[] {
     table: kind === "touch",
     conversion: by === "conversion",
     dropped: kind === "drop" && history.form(slot, release).read({}) !== undefined,
-    unit: hasUnit && history.edition(release) > 0,
+    unit: hasUnit,
   };
   const branches = Object.entries(differences).filter(([, isPossible]) => isPossible);
   // Conversions are frequent, so the other differences get more turns.
@@ -140,11 +122,10 @@ function drawSlips(random: Random, history: History): readonly Edit[] {
   return slips;
 }
 
-/** Whether a respelling after the plan's edits changes something, and needs `sameAs` for that. */
+/** Whether a respelling after the plan's edits changes something, and so needs `sameAs`. */
 function isAsked(edit: Edit, plan: Plan): boolean {
   const history = new History({ ...plan, edits: [...plan.edits, edit] });
-  const isChange = edit.mark !== "none" || meaningOf(history, edit.slot, edit.release - 1).mark !== "none";
-  return isChange && needsSameAs(history, edit);
+  return edit.mark !== "none" || meaningOf(history, edit.slot, edit.release - 1).mark !== "none";
 }
 
 const MARKS: readonly Mark[] = ["none", "unit", "type", "both"];

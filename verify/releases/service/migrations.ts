@@ -125,8 +125,7 @@ function withFault({ history, table }: Site, up: (row: Fields) => Fields, fault:
 
 /** The tables and fields that a migration fills, if the plan declares them and they are not within records. */
 function fillsOf({ history, table, edit, code }: Site): readonly string[] | undefined {
-  if (!history.plan.declaresFills || history.plan.isFor040 || history.edition(code) === 0 || code > edit.release)
-    return undefined;
+  if (!history.plan.declaresFills || code > edit.release) return undefined;
   const name = history.tableName(table, edit.release);
   if (movesRows(edit)) return [name];
   const edits = history.editsBetween(rowOf[table], edit.release - 1, edit.release).filter(migrates);

@@ -27,7 +27,6 @@ export function schemaText(history: History, release: number): string {
   const schema = {
     service: "shop",
     release: release > 1 ? release - 1 : undefined,
-    ...editionOf(history, release),
     oldest: history.oldest(release) > 1 ? history.oldest(release) : undefined,
     caller: { isStaff: "boolean" },
     types: {
@@ -60,12 +59,6 @@ function section(entries: readonly Entry[]): object | undefined {
   return entries.length > 0 ? Object.fromEntries(entries) : undefined;
 }
 
-function editionOf(history: History, release: number): object {
-  const edition = history.edition(release);
-  if (edition === 0) return {};
-  return edition === 1 || history.plan.isFor040 ? { strict: true } : { edition };
-}
-
 function typesOf(history: History, release: number, slot: string): Entry[] {
   const former = namedTypesOf(history, release - 1, slot);
   const types = Object.entries(namedTypesOf(history, release, slot));
@@ -81,9 +74,7 @@ function namedTypesOf(history: History, release: number, slot: string): Readonly
   const sameAs =
     typeName === meaningOf(history, slot, release - 1).typeName ? sameAsOf(history, release, slot) : undefined;
   const type = numberTypeOf(history, release, slot);
-  // A field that was released without an edition may hold NaN, and a new named type must still allow that.
-  const finite = type === "number" && history.edition(1) === 0 && history.edition(release) > 0 ? false : undefined;
-  return { ...types, [typeName]: { type, unit, sameAs, finite } };
+  return { ...types, [typeName]: { type, unit, sameAs } };
 }
 
 /** Gives the number among a slot's fields its unit or named type. */
@@ -105,7 +96,7 @@ function withMeanings(
 
 function sameAsOf(history: History, release: number, slot: string): string | undefined {
   const edit = history.plan.edits.find((edit) => edit.slot === slot && edit.release === release);
-  if (edit?.kind !== "respell" || edit.isSlip || history.plan.isFor040) return undefined;
+  if (edit?.kind !== "respell" || edit.isSlip) return undefined;
   const { unit, typeName } = meaningOf(history, slot, release - 1);
   return unit ?? typeName ?? numberTypeOf(history, release, slot);
 }

@@ -29,7 +29,6 @@ function expectedFields({ history, deployment }: World, slot: string, fact: Fact
     const mayBeLost = edit.release <= deployment.newestDeployed;
     if (edit.kind === "drop" && mayBeLost) return or(history.form(slot, edit.release).read({}));
     if (edit.kind === "remove" && mayBeLost && Object.values(form.fields).includes("string?")) return or(undefined);
-    if (edit.kind === "remove" && mayBeLost && history.edition(edit.release) === 0) return or("");
     // JSON leaves out the fields that are newer than the version of an answer.
     if (edit.kind === "add" && fact === EXTRA_FALLBACK) return or(undefined);
   }

@@ -10,15 +10,8 @@ import type { World } from "./world.ts";
 
 /** Whether a message has a field between two releases for which the author has written no way across. */
 export function hasGap(history: History, record: string, from: number, to: number): boolean {
-  const lacksWay = (edit: Edit) =>
-    edit.by === "migration" || (edit.kind === "remove" && !hasPlaceholder(history, edit));
+  const lacksWay = (edit: Edit) => edit.by === "migration" || edit.kind === "remove";
   return history.editsBetween(record, from, to).some(lacksWay);
-}
-
-/** Whether a removal certainly works as in 0.3.0: old callers read an empty value, and what they send is lost. */
-function hasPlaceholder(history: History, { release }: Edit): boolean {
-  const converts = (other: Edit) => other.release === release && other.by === "conversion";
-  return history.edition(release) === 0 && !history.plan.edits.some(converts);
 }
 
 /** Whether an `up` between two releases throws for one of these facts. */

@@ -1,29 +1,26 @@
-/** 0.4.0 lets an author's ordinary slips reach the data. The oracle must find each in the released code, and none today. */
+/** An author's ordinary slips do not reach the data. */
 import { test } from "vitest";
-import { expectNoViolation, expectViolation } from "../../verify/releases/expect-violation.ts";
-import type { Edit } from "../../verify/releases/history/edits.ts";
-import type { Branch, Plan } from "../../verify/releases/history/history.ts";
-import { root } from "../support/run-program.ts";
-import { describeWithReleasedSources, release040 } from "./released-code.ts";
+import { root } from "../../test/support/run-program.ts";
+import { expectNoViolation, expectViolation } from "./expect-violation.ts";
+import type { Edit } from "./history/edits.ts";
+import type { Branch, Plan } from "./history/history.ts";
 
 interface Bug {
   readonly name: string;
   readonly plan: Plan;
   /** A world ends at its first violation, so these events keep the other bugs out of the way. */
   readonly only: readonly string[];
-  readonly violation: RegExp;
 }
 
 function planOf(edit: Omit<Edit, "release">, more: Partial<Plan> = {}): Plan {
-  return { editions: [2, 2], skipsChanged: true, edits: [{ ...edit, release: 2 }], ...more };
+  return { skipsChanged: true, edits: [{ ...edit, release: 2 }], ...more };
 }
 
 function filledBy(style: NonNullable<Edit["style"]>, kind: "copy" | "backfill"): Bug {
   return {
     name: `a banned user gets in before a ${kind} in the style ${style}`,
-    plan: planOf({ kind, slot: "debt", by: "migration", style }, { editions: [1, 1] }),
+    plan: planOf({ kind, slot: "debt", by: "migration", style }),
     only: ["deploy-manual", "place"],
-    violation: /^right access: PlaceResult is {}, the reference has "Forbidden"/,
   };
 }
 
@@ -36,8 +33,8 @@ function slipping(mark: NonNullable<Edit["mark"]>, marks: NonNullable<Plan["mark
   return planOf({ kind: "add", slot: "age" }, { marks, slips: [slip] });
 }
 
-const migratedPrice = planOf({ kind: "scale", slot: "price", by: "migration" }, { editions: [1, 1] });
-const touch = branching({ kind: "touch", slot: "sum" }, "table", { editions: [0, 0] });
+const migratedPrice = planOf({ kind: "scale", slot: "price", by: "migration" });
+const touch = branching({ kind: "touch", slot: "sum" }, "table");
 const otherUnit = branching({ kind: "scale", slot: "tip", by: "conversion" }, "unit", { marks: { tip: "unit" } });
 
 const bugs: readonly Bug[] = [
@@ -45,56 +42,48 @@ const bugs: readonly Bug[] = [
   filledBy("defaulted", "copy"),
   filledBy("versionChanged", "copy"),
   filledBy("versionChanged", "backfill"),
-  { name: "a step misspells a field", plan: migratedPrice, only: ["fault"], violation: /fault "typo" has passed/ },
-  { name: "a step lacks its return", plan: migratedPrice, only: ["fault"], violation: /fault "no return" has passed/ },
+  { name: "a step misspells a field", plan: migratedPrice, only: ["fault"] },
+  { name: "a step lacks its return", plan: migratedPrice, only: ["fault"] },
   {
     name: "an edited up changes an answered value",
-    plan: planOf({ kind: "scale", slot: "price", by: "conversion" }, { editions: [1, 1] }),
+    plan: planOf({ kind: "scale", slot: "price", by: "conversion" }),
     only: ["edit-up"],
-    violation: /^right rows: Order.priceR2 is /,
   },
   {
     name: "an edited up changes the last command before a kill",
-    plan: planOf({ kind: "scale", slot: "price", by: "conversion" }, { editions: [1, 1] }),
+    plan: planOf({ kind: "scale", slot: "price", by: "conversion" }),
     only: ["place-and-edit-up"],
-    violation: /^right rows: Order.priceR2 is /,
   },
   {
     name: "a branch whose migration has another table is served",
     plan: touch,
     only: ["deploy", "branch"],
-    violation: /a branch with another table serves the store/,
   },
   {
     name: "a branch with another dropped value is served",
     plan: branching({ kind: "drop", slot: "comment" }, "dropped"),
     only: ["deploy", "branch"],
-    violation: /a branch with another dropped serves the store/,
   },
-  { name: "a merged history is accepted", plan: touch, only: ["get"], violation: /check accepts a merge/ },
+  { name: "a merged history is accepted", plan: touch, only: ["get"] },
   {
     name: "a client with another unit is served",
     plan: otherUnit,
     only: ["deploy", "branch"],
-    violation: /a client with another unit is served/,
   },
   {
     name: "a named type becomes int without a question",
     plan: slipping("none", { tips: "type" }),
     only: ["get"],
-    violation: /tips is released from {"mark":"type".* to {"mark":"none"}/,
   },
   {
     name: "int becomes time without a question",
     plan: slipping("time", {}),
     only: ["get"],
-    violation: /tips is released from {"mark":"none"} to {"mark":"time"}/,
   },
   {
     name: "a unit cannot be respelt",
-    plan: planOf({ kind: "respell", slot: "tips", mark: "unit" }, { editions: [1, 1], marks: { tips: "unit" } }),
+    plan: planOf({ kind: "respell", slot: "tips", mark: "unit" }, { marks: { tips: "unit" } }),
     only: ["deploy", "export"],
-    violation: /hawser release refuses release 2:\n.*unit/,
   },
   {
     name: "oldest cannot pass a release that has replaced all fields of a list's items",
@@ -106,11 +95,10 @@ const bugs: readonly Bug[] = [
       retirement: { release: 3, oldest: 2 },
     },
     only: ["deploy"],
-    violation: /refuses release 3:\n.*A001/,
   },
 ];
 
-const knownBugs: readonly Bug[] = [
+const knownBugs: readonly (Bug & { readonly violation: RegExp })[] = [
   {
     name: "a newer caller's retry gets an answer without the replaced value",
     plan: planOf({ kind: "scale", slot: "due", by: "migration" }, { meetsKnownBugs: true }),
@@ -123,12 +111,6 @@ test.each(knownBugs)("it is a known bug that $name", async ({ plan, only, violat
   await expectViolation({ sources: root, plan, only, steps: 20 }, violation);
 });
 
-test.each(bugs)("with today's code it is no longer true that $name", async ({ plan, only }) => {
+test.each(bugs)("it is not true that $name", async ({ plan, only }) => {
   await expectNoViolation({ sources: root, plan, only, worlds: [1, 2], steps: 20 });
-});
-
-describeWithReleasedSources(release040, "the oracle on 0.4.0", (sources) => {
-  test.each(bugs)("finds that $name", async ({ plan, only, violation }) => {
-    await expectViolation({ sources: sources(), plan: { ...plan, isFor040: true }, only, steps: 20 }, violation);
-  });
 });
