@@ -10,7 +10,6 @@ import { eventually } from "../support/until.ts";
 import { knownBug } from "./known-bug.ts";
 
 const schema = `service: shop
-edition: 2
 caller: { id: id }
 tables:
   users: { fields: { id: id, isBanned: boolean } }
@@ -42,7 +41,7 @@ knownBug("unfilled-rule", "fills leaves the table out", async () => {
 });
 
 knownBug("unfilled-rule", "0.4.0 has made the release, and the step is wrapped", async () => {
-  const { project } = await twoReleases(schema.replace("edition: 2", "strict: true"), ...withBans("users"));
+  const { project } = await twoReleases(schema, ...withBans("users"));
   project.write(project.read("schema.history.yaml").replace("  guardedSince: 2\n", ""), "schema.history.yaml");
   await project.release();
   const wrapped = (row: Untyped, ...rest: [Untyped]) => fill(row, ...rest);

@@ -1,45 +1,47 @@
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
+import { jobState } from "hawser/service";
 import { expect } from "vitest";
 import { newDirectory } from "../support/directories.ts";
-import { type Build, Project, type Untyped } from "../support/short-project.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { undetectableCopy } from "../support/undetectable-copy.ts";
 import { knownBug } from "./known-bug.ts";
 
-async function tillOf(edition: number, idType: string): Promise<Build> {
+knownBug("copied-job", "a snapshot of the disk is put back", async () => {
   const project = await Project.released(`service: till
-edition: ${edition}
-tables: { sales: { fields: { id: ${idType} } } }
-commands: { Sell: { returns: { id: id } } }
+tables: { sales: { fields: { id: id } } }
+commands:
+  Add: { returns: { workId: id } }
+  Look: { args: { workId: id }, returns: { mayHaveRun: boolean } }
+jobs: { Print: {} }
 `);
-  return project.build();
-}
+  const till = await project.build();
+  const commands = {
+    Add: (_: Untyped, { jobs }: Untyped) => ({ workId: jobs.add({ type: "Print" }) }),
+    Look: ({ workId }: Untyped, { jobs }: Untyped) => ({ mayHaveRun: jobState(jobs, workId)?.mayHaveRun }),
+  };
+  async function serving(directory: string, act: (address: string) => Promise<Untyped>): Promise<Untyped> {
+    const own = { memberId: "a", address: "tcp://127.0.0.1:0", onReport() {} };
+    const stateMachine = till.service({ commands, jobs: { Print: {} } });
+    await using server = await startServer({ ...own, stateMachine, engine: lmdbEngine({ directory }) });
+    return await act(server.address);
+  }
+  const calling = (name: string, args?: object) => async (address: string) => {
+    await using client = await till.connect(address);
+    return await client[name](args);
+  };
 
-function Sell(_: Untyped, { tables, id }: Untyped): object {
-  tables.sales.put({ id });
-  return { id };
-}
-
-/** Starts a server for one sale, and returns its id. */
-async function sellOnce(till: Build, directory: string): Promise<number> {
-  const own = { memberId: "a", address: "tcp://127.0.0.1:0", onReport() {} };
-  const stateMachine = till.service({ commands: { Sell } });
-  await using server = await startServer({ ...own, stateMachine, engine: lmdbEngine({ directory }) });
-  await using client = await till.connect(server.address);
-  return (await client.sell()).id;
-}
-
-knownBug("repeated-ids", "a snapshot of the disk is put back", async () => {
-  const [till, directory] = [await tillOf(1, "id"), newDirectory()];
-  await sellOnce(till, directory);
+  const directory = newDirectory();
+  const job = await serving(directory, calling("add"));
   const snapshot = undetectableCopy(directory);
-  const [lostId, nextId] = [await sellOnce(till, directory), await sellOnce(till, snapshot)];
-  return () => expect(nextId).not.toBe(lostId);
-});
-
-knownBug("narrow-ids", "a row has its id in a u32", async () => {
-  const [till, directory] = [await tillOf(2, "u32"), newDirectory()];
-  const sells = () => sellOnce(till, directory).then(Boolean, () => false);
-  const [before, after] = [await sells(), await sells()];
-  return () => expect(after).toBe(before);
+  await serving(directory, async (address) => {
+    let hasRun = false;
+    function Print(): void {
+      hasRun = true;
+    }
+    await using _worker = await till.connect(address, { jobs: { Print } });
+    await expect.poll(() => hasRun).toBe(true);
+  });
+  const { mayHaveRun } = await serving(snapshot, calling("look", { workId: job.workId }));
+  return () => expect(mayHaveRun).toBe(true);
 });

@@ -18,7 +18,6 @@ const handlers = {
       tables.payments.put({ id });
     },
     Leave({ what }: Untyped) {
-      if (what === "a promise") void sendMail();
       if (what === "a second promise") void Promise.resolve().then(() => void sendMail());
       if (what === "a timer") setTimeout(() => JSON.parse("{"));
     },
