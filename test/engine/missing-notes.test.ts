@@ -16,11 +16,7 @@ import { until } from "../support/until.ts";
 const REFUSAL = { code: "ERR_MEMBERS_NOT_READY", message: expect.stringContaining("the engine has no notes") };
 const WARNING = { type: "engineProblem", problem: expect.stringContaining("the engine has no notes") };
 
-const [older, newer] = [await strictBuild(1), await strictBuild(2)];
-
-function strictBuild(versions: 1 | 2) {
-  return build(`${schemaOf(versions)}strict: { since: 1 }`);
-}
+const [older, newer] = [await build(schemaOf(1)), await build(schemaOf(2))];
 
 /** An upgrade ends with a snapshot, which `SharedLog` would refuse. */
 function engineOf(log: SharedLog, memberId: string) {
@@ -42,7 +38,7 @@ async function startPair(ofA: Partial<ServerOptions>, ofB: Partial<ServerOptions
 }
 
 test.each([true, false])(
-  "a strict service refuses an upgrade, and the old member keeps running (members named: %s)",
+  "a service refuses an upgrade, and the old member keeps running (members named: %s)",
   async (namesMembers) => {
     const { log, reports, a, b } = await startPair(
       { stateMachine: clubOf(older) },
@@ -60,17 +56,13 @@ test.each([true, false])(
   },
 );
 
-test("a program without strict is warned, and upgrades", async () => {
+test("so does a state machine that is no service", async () => {
   const options = () => ({ stateMachine: desk({ version: 2, oldestVersion: 1 }) });
-  const { reports, a, b } = await startPair(options(), options());
-  for (const version of [1, 2]) {
-    await a.upgrade({ version });
-    await expect.poll(() => b.status()).toMatchObject({ phase: "serving", version });
-  }
-  expect(reports).toContainEqual({ ...WARNING, problem: expect.stringContaining("can stop members with older code") });
+  const { a } = await startPair(options(), options());
+  await expect(a.upgrade({ version: 1 })).rejects.toMatchObject(REFUSAL);
 });
 
-test("a strict leader whose code lacks the active version stops, and the old member keeps running", async () => {
+test("a leader whose code lacks the active version stops, and the old member keeps running", async () => {
   const { log, a, b } = await startPair({ stateMachine: clubOf(older) }, { stateMachine: clubOf(newer) });
   await log.lead("b");
   await expect(b.stopped).rejects.toMatchObject(REFUSAL);

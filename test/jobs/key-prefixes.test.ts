@@ -32,7 +32,7 @@ test("copies that run at once agree on the keys of stored jobs, and give new job
   const directory = await twoEpochs();
   const start = async () => {
     const office = await startPostOffice(jobs, { directory: undetectableCopy(directory) });
-    expect(await add(office)).toBe(3);
+    await add(office);
     return office;
   };
   const keysByCopy: unknown[][] = [];
@@ -52,7 +52,7 @@ test("copies that run at once agree on the keys of stored jobs, and give new job
   await expect.poll(() => oldKeys.length).toBe(3);
   keysByCopy.push(oldKeys);
   expect([0, 1, 2].map((job) => new Set(keysByCopy.map((keys) => keys[job])).size)).toEqual([1, 1, 4]);
-  for (const key of keysByCopy.flat()) expect(key).toMatch(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}-[123]$/);
+  for (const key of keysByCopy.flat()) expect(key).toMatch(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}-\d+$/);
 });
 
 test("a machine that is resumed with its memory takes a new prefix, and its sessions continue", async () => {
@@ -67,23 +67,23 @@ test("a machine that is resumed with its memory takes a new prefix, and its sess
 
 describe("the parts of a combined job", () => {
   const queue = ({ run }: PostOffice, length: number) =>
-    run(({ work }) => Array.from({ length }, () => work.inOrder("x", mail(""))).length);
+    run(({ work }) => Array.from({ length }, () => work.inOrder("x", mail(""))));
 
   test("have the prefixes of their own epochs", async () => {
     const first = await startPostOffice(jobs);
-    await queue(first, 2);
+    const [running = 0, second] = await queue(first, 2);
     const office = await restarted(first);
-    await queue(office, 1);
-    await office.run(({ work }) => work.cancel(1));
+    const [third] = await queue(office, 1);
+    await office.run(({ work }) => work.cancel(running));
     const { partKeys, workKey } = await (await workerKinds.native(office)).next();
-    expect(partKeys).toEqual([`${storeIdOf(office)}-2`, workKey?.replace(/4$/, "3")]);
+    expect(partKeys).toEqual([`${storeIdOf(office)}-${second}`, `${workKey?.slice(0, 36)}-${third}`]);
     expect(workKey).not.toContain(storeIdOf(office));
   });
 
   test("are still left out of a header that they do not fit", async () => {
     const office = await restarted(await startPostOffice(jobs));
-    await queue(office, 100);
-    await office.run(({ work }) => work.cancel(1));
+    const [running = 0] = await queue(office, 100);
+    await office.run(({ work }) => work.cancel(running));
     const { status, headers } = await post(`${office.url}/work/Mail`);
     expect([status, headers.get("work-part-keys")]).toEqual([200, null]);
   });

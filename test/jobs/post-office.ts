@@ -7,6 +7,7 @@ import { onTestFinished } from "vitest";
 import type { AnyMessage, BuiltService } from "../support/build-service.ts";
 import { build, type Club, clubOf, type Own, runner, schemaOf, type Types } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
+import { positionOf } from "../support/ids.ts";
 
 /** The club, with a second job type. */
 export const built: BuiltService<Types> = await build(withSms(schemaOf(1)));
@@ -35,7 +36,7 @@ export interface PostOffice {
   readonly url: string;
   readonly reports: readonly ServerReport[];
   readonly run: Club["run"];
-  /** The unfinished jobs, such as "1 running". */
+  /** The unfinished jobs by their positions, such as "1 running". */
   jobs(): readonly string[];
   stop(): Promise<void>;
 }
@@ -67,6 +68,7 @@ export async function startPostOffice(
     await server.stop();
   };
   onTestFinished(stop);
-  const jobs = () => Array.from(server.inspect()?.jobs() ?? [], ({ workId, state }) => `${workId} ${state}`);
+  const jobs = () =>
+    Array.from(server.inspect()?.jobs() ?? [], ({ workId, state }) => `${positionOf(workId)} ${state}`);
   return { server, url, reports, directory, run: runner((command) => client.submit(command)), jobs, stop };
 }

@@ -4,8 +4,7 @@ import { Database } from "../../runtime/service/tables/database.ts";
 import { begin, build, type Club, type Context, count, mail, schemaOf } from "../support/club.ts";
 import { built, sms, withJobs, withSms } from "./post-office.ts";
 
-/** Strict from version 2 on. */
-const strict = await build(`${withSms(schemaOf(2))}strict: { since: 2 }`);
+const twoVersions = await build(withSms(schemaOf(2)));
 const LONG = "x".repeat(400);
 
 /** Queues jobs until one is refused, and returns the refusal. */
@@ -30,26 +29,23 @@ test("failed jobs far beyond their limit leave another type its reserve", async 
   await expect(club.run(({ work }) => work.add(sms(LONG)))).rejects.toThrow("Sms has no reserve");
 });
 
-test("under strict, a type's failed jobs follow the free memory", async () => {
-  const club = await begin(strict, withJobs(), { limits: { workPendingBytesMax: 50_000, tablesBytesMax: 1_000 } });
+test("a type's failed jobs follow the free memory", async () => {
+  const club = await begin(twoVersions, withJobs(), { limits: { workPendingBytesMax: 50_000, tablesBytesMax: 1_000 } });
   await failMails(club, 5);
-  await club.run(({ work }) => work.add(mail("a")));
-  await club.machine.upgrade();
   await expect(club.run(({ work }) => work.add(mail("a")))).rejects.toThrow("jobs of the type Mail have failed");
   await club.run(({ work }) => work.add(sms("a")));
 });
 
-test("an ordered queue can fill the tables only before strict", async () => {
+test("an ordered queue cannot fill the tables", async () => {
   const limits = { tablesBytesMax: 10_000 };
-  expect(await (await begin(strict, withJobs(), { limits })).run(fillQueue)).toContain("the tables are full");
-  const { run } = await begin(strict, withJobs(), { limits, inForce: 2 });
+  const { run } = await begin(twoVersions, withJobs(), { limits, inForce: 2 });
   expect(await run(fillQueue)).toContain("too many jobs of the type Mail wait in ordered queues");
   await run(({ work, tables }) => [work.inOrder("mails", sms(LONG)), tables.counts.put(count(1, { mail: LONG }))]);
 });
 
 test("a queue at its quota drains, even if each job adds its own successor", async () => {
   const own = withJobs({ done: ({ to }, _, { work }) => to === LONG && work.inOrder("mails", mail(`${LONG}!`)) });
-  const { run, drain, jobs } = await begin(strict, own, { limits: { tablesBytesMax: 5_000 }, inForce: 2 });
+  const { run, drain, jobs } = await begin(twoVersions, own, { limits: { tablesBytesMax: 5_000 }, inForce: 2 });
   await run(fillQueue);
   await drain();
   expect(jobs()).toEqual([]);
@@ -61,7 +57,7 @@ test("a migration may queue more than the quota", async () => {
     return row;
   };
   const own = { ...withJobs(), migrations: { 2: { up: { counts } } } };
-  const { run, machine, jobs } = await begin(strict, own, { limits: { tablesBytesMax: 10_000 } });
+  const { run, machine, jobs } = await begin(twoVersions, own, { limits: { tablesBytesMax: 10_000 } });
   await run(({ tables }) => tables.counts.put(count(1)));
   await machine.upgrade();
   expect(await run(fillQueue)).toContain("of the type Mail");
@@ -69,9 +65,9 @@ test("a migration may queue more than the quota", async () => {
 });
 
 test("the copy of a dry run starts with the sizes of the job types, and changes only its own", async () => {
-  const database = new Database(strict.definition);
+  const database = new Database(twoVersions.definition);
   const { queued } = database.system!;
-  const row = { line: "x", workId: 1, piece: strict.definition.codecs.work!.encode(mail("a"), 1) };
+  const row = { line: "x", workId: 1, piece: twoVersions.definition.codecs.work!.encode(mail("a"), 1) };
   const text = Buffer.from(queued.stored.encode(row, 2)).toString("latin1");
   queued.stored.replace(queued.stored.keyOf(row), undefined, text);
   const copy = database.copy().system!.queued;

@@ -5,7 +5,7 @@ import { connect } from "hawser/client";
 import { restoreBackup } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { jobState } from "hawser/service";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { mail } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
 import { post } from "../support/post.ts";
@@ -18,70 +18,68 @@ async function restored({ server }: PostOffice): Promise<string> {
   return directory;
 }
 
-describe("a store", () => {
-  test("refuses the report of a worker from before a restore, by its receipt", async () => {
-    const before = await startPostOffice(withJobs());
-    await before.run(({ work }) => work.add(mail(1)));
-    const directory = await restored(before);
-    const receiptAt = async ({ url }: PostOffice) => (await post(`${url}/work/Mail`)).headers.get("work-receipt");
-    const old = await receiptAt(before);
-    const after = await startPostOffice(withJobs(), { directory });
-    const receipt = await receiptAt(after);
-    const failed = async (receipt: unknown) =>
-      (await post(`${after.url}/work/Mail/1/1/failed`, { problem: "no", receipt })).status;
-    const reports = [{ workId: 1, attempt: 1, result: SENT, receipt: old }];
-    expect((await post(`${after.url}/work/Mail/report`, { reports })).body).toMatchObject({
-      outcomes: [{ status: 409 }],
-    });
-    const done = await post(`${after.url}/work/Mail/1/1/done`, SENT, { "work-receipt": old ?? "" });
-    expect(done.status).toBe(409);
-    expect([await failed(old), await failed(7), await failed(receipt)]).toEqual([409, 400, 204]);
+test("a store refuses the report of a worker from before a restore, by its receipt", async () => {
+  const before = await startPostOffice(withJobs());
+  const workId = await before.run(({ work }) => work.add(mail(1)));
+  const directory = await restored(before);
+  const receiptAt = async ({ url }: PostOffice) => (await post(`${url}/work/Mail`)).headers.get("work-receipt");
+  const old = await receiptAt(before);
+  const after = await startPostOffice(withJobs(), { directory });
+  const receipt = await receiptAt(after);
+  const failed = async (receipt: unknown) =>
+    (await post(`${after.url}/work/Mail/${workId}/1/failed`, { problem: "no", receipt })).status;
+  const reports = [{ workId, attempt: 1, result: SENT, receipt: old }];
+  expect((await post(`${after.url}/work/Mail/report`, { reports })).body).toMatchObject({
+    outcomes: [{ status: 409 }],
   });
+  const done = await post(`${after.url}/work/Mail/${workId}/1/done`, SENT, { "work-receipt": old ?? "" });
+  expect(done.status).toBe(409);
+  expect([await failed(old), await failed(7), await failed(receipt)]).toEqual([409, 400, 204]);
+});
 
-  test("keeps all keys through a restore, after which every job may have run", async () => {
-    const own = withJobs(combining);
-    const before = await startPostOffice(own);
-    await before.run(({ work }) => [1, 2, 3].map((to) => work.inOrder("x", mail(to), to === 2 ? { key: "k" } : {})));
-    const after = await startPostOffice(own, { directory: await restored(before) });
-    const unstarted = (office: PostOffice) =>
-      office.run(({ work }) => [1, 3].map((id) => !jobState(work, id)?.mayHaveRun));
-    expect([await unstarted(before), await unstarted(after)]).toEqual([
-      [true, true],
-      [false, false],
-    ]);
-    const keysOf = async (office: PostOffice) => {
-      const worker = await workerKinds.native(office);
-      (await worker.next()).done();
-      return (await worker.next()).partKeys;
-    };
-    const keys = await keysOf(before);
-    expect([keys?.[0], await keysOf(after)]).toEqual(["k", keys]);
-  });
+test("a store keeps all keys through a restore, after which every job may have run", async () => {
+  const own = withJobs(combining);
+  const before = await startPostOffice(own);
+  const ids = await before.run(({ work }) =>
+    [1, 2, 3].map((to) => work.inOrder("x", mail(to), to === 2 ? { key: "k" } : {})),
+  );
+  const after = await startPostOffice(own, { directory: await restored(before) });
+  const unstarted = (office: PostOffice) =>
+    office.run(({ work }) => ids.map((id) => jobState(work, id)?.mayHaveRun === false));
+  expect([await unstarted(before), await unstarted(after)]).toEqual([
+    [true, true, true],
+    [false, false, false],
+  ]);
+  const keysOf = async (office: PostOffice) => {
+    const worker = await workerKinds.native(office);
+    (await worker.next()).done();
+    return (await worker.next()).partKeys;
+  };
+  const keys = await keysOf(before);
+  expect([keys?.[0], await keysOf(after)]).toEqual(["k", keys]);
+});
 
-  test("gives a job with its own key to no worker of protocol 3, which would use another key", async () => {
-    const office = await startPostOffice(withJobs());
-    const seen: unknown[] = [];
-    const work = { Mail: ({ to }: { readonly to?: unknown }) => seen.push(to) && SENT } as never;
-    const members = { a: office.server.address };
-    const old = await connect({ members, codec: built.clientCodec(1), protocolVersionMax: 3, jobs: work });
-    onTestFinished(() => old.close());
-    await office.run(({ work }) => [work.add(mail("own"), { key: "k" }), work.add(mail("usual"))]);
-    await expect.poll(office.jobs).toEqual(["1 waiting"]);
-    expect(office.reports).toContainEqual(
-      expect.objectContaining({ type: "workUnreadable", workId: 1, hasOwnKey: true }),
-    );
-    expect(office.server.problemFacts().strandedJobs).toEqual([{ jobType: "Mail", cause: "unreadable" }]);
-    expect([seen, (await (await workerKinds.native(office)).next()).workKey]).toEqual([["usual"], "k"]);
-  });
+test("a leader gives a job with its own key to no worker of protocol 3, which would use another key", async () => {
+  const office = await startPostOffice(withJobs());
+  const seen: unknown[] = [];
+  const work = { Mail: ({ to }: { readonly to?: unknown }) => seen.push(to) && SENT } as never;
+  const members = { a: office.server.address };
+  const old = await connect({ members, codec: built.clientCodec(1), protocolVersionMax: 3, jobs: work });
+  onTestFinished(() => old.close());
+  const [workId] = await office.run(({ work }) => [work.add(mail("own"), { key: "k" }), work.add(mail("usual"))]);
+  await expect.poll(office.jobs).toEqual(["1 waiting"]);
+  expect(office.reports).toContainEqual(expect.objectContaining({ type: "workUnreadable", workId, hasOwnKey: true }));
+  expect(office.server.problemFacts().strandedJobs).toEqual([{ jobType: "Mail", cause: "unreadable" }]);
+  expect([seen, (await (await workerKinds.native(office)).next()).workKey]).toEqual([["usual"], "k"]);
 });
 
 test("a job may have run after an older file of the store was put back", async () => {
   const directory = newDirectory();
   const file = join(directory, "data.mdb");
   const start = () => startPostOffice(withJobs(), { directory });
-  const mayHaveRun = ({ run }: PostOffice) => run(({ work }) => jobState(work, 1)?.mayHaveRun);
   const first = await start();
-  await first.run(({ work }) => work.add(mail(1)));
+  const workId = await first.run(({ work }) => work.add(mail(1)));
+  const mayHaveRun = ({ run }: PostOffice) => run(({ work }) => jobState(work, workId)?.mayHaveRun);
   await first.stop();
   const older = readFileSync(file);
   const second = await start();

@@ -6,8 +6,7 @@ import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 
-const schemaOf = (edition: number) => `service: office
-edition: ${edition}
+const SCHEMA = `service: office
 tables: { ends: { fields: { id: id, text: string } } }
 commands: { Add: { args: { job: string } } }
 queries: { Ends: { returns: { texts: list<string> } } }
@@ -32,8 +31,8 @@ const handlers = {
   jobs: { Mail: ending, Scan: ending, Book: ending },
 };
 
-async function office(edition: number) {
-  const build = await (await Project.released(schemaOf(edition))).build();
+async function office() {
+  const build = await (await Project.released(SCHEMA)).build();
   const deployment = new Deployment();
   const deploy = () => deployment.deploy(build.service(handlers), { api: build.api });
   await deploy();
@@ -57,14 +56,14 @@ async function office(edition: number) {
   return { deployment, deploy, ends, run };
 }
 
-test.each([1, 2])("in edition %i, a job without a result ignores its worker's value", async (edition) => {
-  const { run } = await office(edition);
+test("a job without a result ignores its worker's value", async () => {
+  const { run } = await office();
   for (const value of [null, 7, "queued", false, new Response(), { type: "email" }, [1]])
     expect(await run("Mail", () => value)).toEqual({ runs: 1, end: "MailResult" });
 });
 
 test("an invalid result fails its job at once, and the log replays that", async () => {
-  const { run, ends, deploy } = await office(2);
+  const { run, ends, deploy } = await office();
   const invalid = [
     ["Scan", { pages: "two" }, /the workResult cannot be encoded.*pages/],
     ["Scan", { pages: 1, image: new Uint8Array(3 << 20) }, /limit/],
@@ -82,27 +81,24 @@ test("an invalid result fails its job at once, and the log replays that", async 
 
 test("an older worker retries an invalid result, because it cannot say that its failure is final", async () => {
   const retried = { runs: 3, end: expect.stringContaining("cannot be encoded") };
-  const { run, deploy, ends } = await office(2);
+  const { run, deploy, ends } = await office();
   expect(await run("Scan", () => ({}), { protocolVersionMax: 5 })).toEqual(retried);
   await deploy();
   expect(await ends()).toHaveLength(1);
 });
 
-test.each([
-  [1, 10],
-  [2, 20],
-])("in edition %i, a job has %i attempts by default", async (edition, attempts) => {
-  const build = await (await Project.released(schemaOf(edition))).build();
+test("a job has 20 attempts by default", async () => {
+  const build = await (await Project.released(SCHEMA)).build();
   const machine = await testService(() => build.service({ ...handlers, jobs: { Mail: {}, Scan: {}, Book: {} } }));
   const session: Untyped = await machine.session();
   await session.submit({ type: "Add", job: "Mail" });
   let count = 0;
   for (; await (await session.takeJob("Mail"))?.fail("the provider is down"); count++) await machine.advance(3_600_000);
-  expect(count).toBe(attempts);
+  expect(count).toBe(20);
 });
 
 test("a worker over HTTP says that its result is invalid", async () => {
-  const { deployment, ends } = await office(2);
+  const { deployment, ends } = await office();
   const send = (path: string, body?: object) => post(deployment.url + path, body);
   const take = async () => {
     await send("/commands/Add", { job: "Scan" });

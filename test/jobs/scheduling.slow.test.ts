@@ -4,6 +4,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
 import type { AnyMessage } from "../support/build-service.ts";
 import { begin, clubOf, mail, runner } from "../support/club.ts";
+import { positionOf, testId } from "../support/ids.ts";
 import { built, combining, type Options, SENT, sms, startPostOffice, withJobs } from "./post-office.ts";
 
 /** The first letters of the types of a backlog, in the order in which a worker with one slot gets them. */
@@ -106,7 +107,9 @@ test("a priority that throws is reported, and its job runs with the priority 0",
   });
   onTestFinished(() => worker.close());
   await expect.poll(() => order).toEqual(["0", "1", "2"]);
-  const failed = office.reports.flatMap((report) => (report.type === "jobPriorityFailed" ? [report.workId] : []));
+  const failed = office.reports.flatMap((report) =>
+    report.type === "jobPriorityFailed" ? [positionOf(report.workId)] : [],
+  );
   expect(failed).toEqual([2, 3]);
 });
 
@@ -137,9 +140,9 @@ describe("hawser/testing", () => {
     await run(({ work }) => [1, 2, 3, 4].map((to) => work.add(mail(to))));
     const [first, , third] = [await take(), await take(), await take()];
     await first?.done(SENT);
-    expect([third, (await take())?.workId, await take()]).toEqual([undefined, 3, undefined]);
+    expect([third, (await take())?.workId, await take()]).toEqual([undefined, testId(3), undefined]);
     await machine.advance(1_000);
-    expect((await take())?.workId).toBe(4);
+    expect((await take())?.workId).toBe(testId(4));
   });
 
   test.each([

@@ -4,16 +4,17 @@ import { restoreBackup } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
-import { type Context, mail } from "../support/club.ts";
+import { type Context, count, mail } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
+import { positionOf } from "../support/ids.ts";
 import { operatorToken } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { built, combining, type PostOffice, sms, startPostOffice, withJobs } from "./post-office.ts";
 import { workerKinds } from "./worker-kinds.ts";
 
 const bytesOfJob = built.definition.codecs.work!.encode(mail("a"), 1).length;
-const adding = (count: number, job: ReturnType<typeof mail>) => (context: Context) => {
-  for (let added = 0; added < count; added++) context.work.add(job);
+const adding = (total: number, job: ReturnType<typeof mail>) => (context: Context) => {
+  for (let added = 0; added < total; added++) context.work.add(job);
 };
 
 /** Runs `hawser jobs` against the server. */
@@ -31,14 +32,15 @@ describe("the reserve of a job type", () => {
       const first = await startPostOffice(withJobs(), { limits });
       await first.run(adding(50, mail("a")));
       await expect(first.run(adding(6, sms("a")))).rejects.toThrow("The job type Sms has no reserve left");
-      await first.run(adding(4, sms("a")));
+      const cancelled = await first.run(({ work }) => work.add(sms("a")));
+      await first.run(adding(3, sms("a")));
       await first.stop();
 
       const { run, jobs } = await startPostOffice(withJobs(), { limits, directory: first.directory });
       await run(({ work }) => work.inOrder("x", sms("a")));
       await expect(run(adding(1, mail("a")))).rejects.toThrow("The job type Mail has no reserve left");
       await expect(run(({ work }) => work.inOrder("y", sms("a")))).rejects.toThrow("Sms has no reserve left");
-      await run(({ work }) => work.cancel(51));
+      await run(({ work }) => work.cancel(cancelled));
       await run(adding(1, sms("a")));
       expect(jobs()).toHaveLength(55);
     },
@@ -82,16 +84,16 @@ describe("a pause", () => {
 test("jobs are listed and cancelled by type, also in an ordered queue that combines them", async () => {
   const office = await startPostOffice(withJobs(combining));
   const hawserJobs = await operatorOf(office);
-  await office.run(({ work }) => {
-    for (let count = 0; count < 600; count++) work.inOrder("x", mail(count));
-    work.inOrder("x", sms("last"));
+  const workId = await office.run(({ work }) => {
+    for (let to = 0; to < 600; to++) work.inOrder("x", mail(to));
     work.add(mail("later"), { delayMs: 600_000 });
+    return work.inOrder("x", sms("last"));
   });
-  expect(JSON.parse((await hawserJobs("--type Sms")).stdout)).toMatchObject({ workId: 601, state: "queued" });
+  expect(JSON.parse((await hawserJobs("--type Sms")).stdout)).toMatchObject({ workId, state: "queued" });
   expect(await hawserJobs("--cancel --type Mail")).toMatchObject({ exitCode: 0, stdout: "601 jobs cancelled\n" });
-  expect(office.jobs()).toEqual(["601 waiting"]);
+  expect(office.jobs()).toEqual([`${positionOf(workId)} waiting`]);
   await office.stop();
-  expect(JSON.parse((await runHawser(["jobs", office.directory, "--type", "Sms"])).stdout).workId).toBe(601);
+  expect(JSON.parse((await runHawser(["jobs", office.directory, "--type", "Sms"])).stdout).workId).toBe(workId);
 });
 
 test("a retry of more failed jobs than fit retries those that do", async () => {
@@ -110,10 +112,11 @@ test("a retry of more failed jobs than fit retries those that do", async () => {
   });
 });
 
-test("tables that an ordered queue has filled name its jobs", async () => {
-  const { run, server } = await startPostOffice(withJobs(), { limits: { tablesBytesMax: 1_000 } });
+test("full tables name the jobs in ordered queues", async () => {
+  const { run, server } = await startPostOffice(withJobs(), { limits: { tablesBytesMax: 3_000 } });
+  await run(({ work }) => ["a", "b"].map((to) => work.inOrder("x", mail(to))));
   const fill = async () => {
-    for (;;) await run(({ work }) => work.inOrder("x", mail("a")));
+    for (let id = 1; ; id++) await run(({ tables }) => tables.counts.put(count(id)));
   };
   await expect(fill()).rejects.toThrow("jobs in ordered queues count as rows");
   expect(problemsOf(server.problemFacts())[0]?.text).toContain("jobs in ordered queues count as rows");

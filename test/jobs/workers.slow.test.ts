@@ -5,6 +5,7 @@ import { jobState } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import type { AnyMessage } from "../support/build-service.ts";
 import { mail } from "../support/club.ts";
+import { positionOf } from "../support/ids.ts";
 import { until } from "../support/until.ts";
 import { combining, type PostOffice, sms, startPostOffice, withJobs } from "./post-office.ts";
 import { type StartWorker, workerKinds } from "./worker-kinds.ts";
@@ -132,8 +133,8 @@ const cases: readonly Case[] = [
       const office = await startPostOffice(withJobs());
       const worker = await startWorker(office);
       await office.run(({ work }) => work.add(mail("ann")));
-      const { signal } = await worker.next();
-      await office.run(({ work }) => work.cancel(1));
+      const { signal, workId } = await worker.next();
+      await office.run(({ work }) => work.cancel(workId));
       await expect.poll(() => signal?.aborted).toBe(true);
     },
   },
@@ -208,5 +209,5 @@ async function passes(office: PostOffice, startWorker: StartWorker): Promise<voi
   const other = await startWorker(office, { type: "Sms" });
   const workId = await office.run(({ work }) => work.add(sms("x")));
   (await other.next()).done();
-  await until(() => !office.jobs().some((job) => job.startsWith(`${workId} `)));
+  await until(() => !office.jobs().some((job) => job.startsWith(`${positionOf(workId)} `)));
 }

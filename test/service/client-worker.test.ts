@@ -1,6 +1,7 @@
 import { type Client, connect, limits, type WorkAttempt } from "hawser/client";
 import type { WorkOptions } from "hawser/server";
 import { expect, test } from "vitest";
+import { positionOf } from "../support/ids.ts";
 import { until } from "../support/until.ts";
 import { bytesOf, openWorkshop, textOf } from "./workshop.ts";
 
@@ -24,7 +25,7 @@ test("a handler's result reaches the state machine, and a throw fails one attemp
     jobs: {
       async job(piece, { attempt, workId }) {
         if (attempt < 3) throw new Error("not yet");
-        return bytesOf(`${textOf(piece)} ${workId} ${worker.sessionId.length > 0}`);
+        return bytesOf(`${textOf(piece)} ${positionOf(workId)} ${worker.sessionId.length > 0}`);
       },
     },
   });
@@ -36,14 +37,23 @@ test.each<[string, () => unknown, string | RegExp]>([
   ["nothing", () => Promise.reject(undefined), "undefined"],
   ["an object without a text", () => Promise.reject(Object.create(null)), "no reason was given"],
   ["a long and broken text", () => Promise.reject(`\ud800${"😀".repeat(9_999)}`), /: \ufffd(😀){255}$/u],
-  ["a result that is no bytes", () => "text", 'the payload is "text", it must be a Uint8Array'],
-  ["a result that is too long", () => new Uint8Array(limits.payloadBytesMax + 1), "the limit is 1048576"],
 ])("the state machine learns why the last attempt failed: %s", async (_, job, problem) => {
   const { open, machine } = await openWorkshop();
   await addWork(await open({ jobs: { job: job as () => void } }), "a", { attemptsMax: 2 });
   await until(() => machine.ends.length > 0);
   expect(machine.ends[0]).toContain("a failed in attempt 2");
   expect(machine.ends[0]).toMatch(problem);
+});
+
+test.each<[string, () => unknown, string]>([
+  ["is no bytes", () => "text", 'the payload is "text", it must be a Uint8Array'],
+  ["is too long", () => new Uint8Array(limits.payloadBytesMax + 1), "the limit is 1048576"],
+])("a job whose result %s is not done again", async (_, job, problem) => {
+  const { open, machine } = await openWorkshop();
+  await addWork(await open({ jobs: { job: job as () => void } }), "a", { attemptsMax: 2 });
+  await until(() => machine.ends.length > 0);
+  expect(machine.ends[0]).toContain("a failed in attempt 1");
+  expect(machine.ends[0]).toContain(problem);
 });
 
 test.each([undefined, 3, 1_000])("a worker with a jobConcurrency of %s runs that many jobs", async (jobConcurrency) => {
@@ -64,7 +74,7 @@ test("the successor of a cancelled job waits for its handler", async () => {
   const worker = await open({ jobs: work });
   await Promise.all([addWork(worker, "a"), addWork(worker, "b")]);
   await until(() => started.length === 1);
-  await worker.submit(bytesOf("cancel 1"));
+  await worker.submit(bytesOf(`cancel ${started[0]?.workId}`));
   await worker.query(bytesOf("count"));
   expect(texts()).toEqual(["a"]);
   started[0]?.finish();
@@ -77,7 +87,7 @@ test("a cancel fires the signal, and the next job goes to a worker with a free p
   const busy = await open({ jobs: work });
   await Promise.all([addWork(busy, "a"), addWork(busy, "b", { attemptsMax: 1 })]);
   await until(() => started.length === 1);
-  await busy.submit(bytesOf("cancel 1"));
+  await busy.submit(bytesOf(`cancel ${started[0]?.workId}`));
   await open({ jobs: { job: (piece) => piece } });
   await expect.poll(() => machine.ends).toEqual(["b done in attempt 1: b"]);
   expect(started[0]?.signal.reason).toMatchObject({ code: "ERR_ABORTED", message: "the job was cancelled" });
@@ -139,7 +149,7 @@ test("drain() lets the handlers end, and leaves the other jobs their attempts", 
   await drained;
   expect([texts(), sessionCount()]).toEqual([["a"], 1]);
   await open({ jobs: { job() {} } });
-  await expect.poll(() => machine.ends).toEqual(["a", "b", "c"].map((text) => `${text} done in attempt 1: `));
+  await expect.poll(() => machine.ends).toEqual(["a", "b", "c"].map((text) => `$textdone in attempt 1: `));
 });
 
 test("the end of its session stops a handler, and the renewed session gets the next attempt", async () => {

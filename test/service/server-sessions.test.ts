@@ -70,10 +70,10 @@ test("sessions and their work outlive the server, also by way of a snapshot", as
   const other = await open(second.address, { capabilities: { resize: 1, nobody: 1 } });
   const texts: string[] = [];
   for await (const { payload } of other.serverRequests) {
-    texts.push(Buffer.from(payload).toString());
+    texts.push(Buffer.from(payload).toString().replace(/^\d+ /, ""));
     if (texts.length === 5) break;
   }
-  expect(texts.toSorted()).toEqual(["17 17", "18 18", "19 19", "20 20", "21 waits"]);
+  expect(texts.toSorted()).toEqual(["17", "18", "19", "20", "waits"]);
 });
 
 test("a client that gives up waiting and asks again gets the session that it asked for first", async () => {

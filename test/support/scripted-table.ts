@@ -34,7 +34,7 @@ export class ScriptedTable {
   readonly machine: StateMachine;
   replicated: ReplicatedState;
   now = 1_000;
-  format: 1 | 2 = 2;
+  format: 1 | 2 | 5 = 2;
   #lastRequestId = 0;
 
   constructor(limits: Partial<ReplicatedLimits> = {}, hooks: Partial<StateMachine> = {}) {

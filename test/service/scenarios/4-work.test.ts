@@ -9,10 +9,11 @@ test("work goes to the client with its capability, which acknowledges it at once
   await submit(submitter, "work data-processor report.csv");
 
   const { value: request } = await worker.serverRequests[Symbol.asyncIterator]().next();
-  expect(Buffer.from(request.payload).toString()).toBe("1 report.csv");
+  const [workId, file] = Buffer.from(request.payload).toString().split(" ");
+  expect(file).toBe("report.csv");
   const idle = { serverRequestsPending: 0, workHeld: 0 };
   await expect.poll(() => a.sessions()).toMatchObject([idle, { serverRequestsPending: 0, workHeld: 1 }]);
 
-  await submit(worker, "done 1");
+  await submit(worker, `done ${workId}`);
   expect(a.sessions()).toMatchObject([idle, idle]);
 });

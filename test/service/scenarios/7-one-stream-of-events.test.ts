@@ -11,7 +11,7 @@ test("calls go on while their events are read, and a server request comes on its
   const calls = Promise.all([submit(client, "add one"), submit(client, "add two")]);
   await submit(other, "work test-worker report.csv");
   const { value: request } = await client.serverRequests[Symbol.asyncIterator]().next();
-  expect(Buffer.from(request.payload).toString()).toBe("1 report.csv");
+  expect(Buffer.from(request.payload).toString()).toMatch(/^\d+ report.csv$/);
   expect(await calls).toEqual(["1", "2"]);
   expect(events.filter(({ event }) => event.type === "submit")).toHaveLength(2);
 });

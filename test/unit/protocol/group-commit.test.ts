@@ -41,10 +41,10 @@ test("a batch that waits for earlier decisions writes no entry if the leadership
   expect(stage.entries).toEqual([]);
 });
 
-test("a full store gets a second entry with the records of sessions that neither work nor have commands", () => {
+test("a full store gets a second entry with the records of sessions that have no commands", () => {
   const stage = new Stage();
-  const reserved = [creation(1, { a: "1" }), end("s2")];
-  const others = [command(1), end("s1"), creation(2, { "zraft-work-max": "1" })];
+  const reserved = [creation(1, { "zraft-work-max": "1" }), end("s2")];
+  const others = [command(1), end("s1")];
   for (const record of [...others, ...reserved]) stage.add(record);
   stage.settle(new UnavailableError("full", { isStorageFull: true }));
   expect(stage.entries.slice(1).map(({ records }) => records)).toEqual([reserved]);
@@ -152,7 +152,7 @@ class Stage {
       newEpoch: () => 1,
       newSeed: () => testSeed(1),
       limits: { ...limits, ...lowered },
-      logFormatMax: 1,
+      logFormatMax: 6,
     } as unknown as MemberOptions;
     this.#member = new MemberContext(options, (event) => "record" in event && this.failed.push(event.record));
     const maker = new EntryMaker(
@@ -165,7 +165,7 @@ class Stage {
   }
 
   get lengths(): readonly number[] {
-    return this.entries.map((entry) => encodeLogMessage(entry, 1).length);
+    return this.entries.map((entry) => encodeLogMessage(entry, 6).length);
   }
 
   add(record: LogRecord, now = 0): void {

@@ -9,8 +9,9 @@ function opened() {
   const { timersBytesMax } = limits;
   onTestFinished(() => void Object.assign(limits, { timersBytesMax }));
   const stage = new ScriptedTable(limits);
-  stage.entry(session("a"));
-  const service = () => entryHead(stage.replicated, versionsOf({}), 2, undefined).service;
+  stage.format = 5;
+  stage.replicated.applyEntry(stage.next([session("a")], [{ type: "Format", format: 5 }]));
+  const service = () => entryHead(stage.replicated, versionsOf({}), 5, undefined).service;
   const setTimer = (name: string) => stage.next([stage.command("a", [["set", name, 100]])], service());
   return { stage, service, setTimer };
 }
@@ -35,15 +36,4 @@ test("a leader with the defaults writes no limits, and a member with a lower one
   Object.assign(limits, { timersBytesMax: 1 });
   stage.replicated.applyEntry(entry);
   expect([entry.service, stage.replicated.figures.timers]).toEqual([undefined, 1]);
-});
-
-test("limits do not begin format 2", () => {
-  const stage = new ScriptedTable(limits);
-  const { workPendingMax } = limits;
-  onTestFinished(() => void Object.assign(limits, { workPendingMax }));
-  Object.assign(limits, { workPendingMax: 0 });
-  stage.format = 1;
-  stage.entry(session("a"), stage.command("a", [["add", "mail"]]));
-  expect(entryHead(stage.replicated, versionsOf({}), 1, undefined)).toEqual({ format: 1 });
-  expect(stage.replicated.figures.work.size).toBe(0);
 });
