@@ -74,14 +74,6 @@ groups:
         annotations:
           description: This member (self), or a follower of this leader (other), has diverged from what clients were told. Restart that member, and fix the cause. The entry is {{ $value | printf "%.0f" }}.
           runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#ERR_DIVERGED'
-      - alert: OutcomesAreUnchecked
-        expr: min by (job) (hawser_server_log_format and hawser_server_log_applied > 0) == 1
-        for: 6h
-        labels:
-          severity: info
-        annotations:
-          description: The log is in format 1, so a member that diverges is not noticed. hawser upgrade changes the format.
-          runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#{{ $labels.problem }}'
       - alert: UpgradeIsPending
         expr: min by (job) (hawser_server_state_machine_version{which="newest"}) > max by (job) (hawser_server_state_machine_version{which="in_force"}) and max by (job) (hawser_server_log_applied) > 0
         for: 6h

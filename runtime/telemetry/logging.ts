@@ -49,12 +49,7 @@ export interface ServerLog {
   (report: ServerReport): void;
   /** Logs the counts of suppressed lines. Called when the server stops. */
   flush(): void;
-  /**
-   * Logs that the service has no system tables and so does not retain failures. This is neither a report nor a warning,
-   * because released programs may fail on either.
-   */
-  lacksSystemTables(): void;
-  /** Logs why a transport has ended a connection. This too is neither a report nor a warning. */
+  /** Logs why a transport has ended a connection. Any peer can cause that, so it is neither a report nor a warning. */
   droppedConnection(reason: string): void;
   stateMoves(progress: { readonly to: string; readonly doneBytes: number }): void;
 }
@@ -79,14 +74,12 @@ export function serverLog(options: LoggingOptions): ServerLog {
     },
   );
   const droppedConnection = (reason: string) => write({ type: "connectionDropped", reason });
-  const lacksSystemTables = () =>
-    safeLogger(options.logger).info({ ...options.fields, event: "systemTablesMissing" }, SYSTEM_TABLES_MISSING);
   const stateMoves: ServerLog["stateMoves"] = (progress) =>
     safeLogger(options.logger).info(
       { ...options.fields, event: "stateMoves", ...progress },
       `the rows and idempotency keys move to ${progress.to}`,
     );
-  return Object.assign(write, { flush, lacksSystemTables, stateMoves, droppedConnection });
+  return Object.assign(write, { flush, stateMoves, droppedConnection });
 }
 
 /** Creates a function that logs a client's statuses, with the same restrictions. */
@@ -650,9 +643,6 @@ const clientLines: Lines<ClientStatus> = {
   },
   closed: { level: "info", message: "the application closed the client" },
 };
-
-const SYSTEM_TABLES_MISSING =
-  "this service loses timers and jobs that fail, because its schema has no systemTables; see docs/reference/old-peers.md#services-without-system-tables";
 
 function hasCaller({ call }: ServerReport & { readonly type: "stateMachineError" }): boolean {
   return call === "apply" || call === "query";

@@ -44,7 +44,7 @@ export const serviceMetrics = {
     kind: "gauge",
     unit: "{row}",
     description:
-      "Rows in the system tables of a service with systemTables. failed_timers: timers and other events whose handlers throw; failed_jobs: they wait for an operator, or their handler throws; handled_jobs: the latest that the handler failed has dealt with; queued_jobs: behind the first job of their ordered queue; errors: the stored texts of what handlers have thrown.",
+      "Rows in the system tables of a service. failed_timers: timers and other events whose handlers throw; failed_jobs: they wait for an operator, or their handler throws; handled_jobs: the latest that the handler failed has dealt with; queued_jobs: behind the first job of their ordered queue; errors: the stored texts of what handlers have thrown.",
     attributes: {
       table: [
         "failed_timers",

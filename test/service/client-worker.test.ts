@@ -149,7 +149,7 @@ test("drain() lets the handlers end, and leaves the other jobs their attempts", 
   await drained;
   expect([texts(), sessionCount()]).toEqual([["a"], 1]);
   await open({ jobs: { job() {} } });
-  await expect.poll(() => machine.ends).toEqual(["a", "b", "c"].map((text) => `$textdone in attempt 1: `));
+  await expect.poll(() => machine.ends).toEqual(["a", "b", "c"].map((text) => `${text} done in attempt 1: `));
 });
 
 test("the end of its session stops a handler, and the renewed session gets the next attempt", async () => {

@@ -1,6 +1,7 @@
 /** A log gets the newest format without its owner, and keeps a way back. */
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
 import { connect } from "hawser/client";
 import { type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -136,7 +137,7 @@ test("a cluster waits for its last member", async () => {
   const members = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
   const kept: string[] = [];
   async function keep(name: string, frames: AsyncIterable<Uint8Array>): Promise<string> {
-    await Array.fromAsync(frames);
+    await buffer(frames);
     kept.push(name);
     return name;
   }

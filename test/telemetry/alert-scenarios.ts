@@ -482,19 +482,6 @@ export const alertScenarios: readonly AlertScenario[] = [
     silentAt: [9, 72],
   },
   {
-    alert: "OutcomesAreUnchecked",
-    title: "one service stays in format 1; another one has no entry yet",
-    series: {
-      'hawser_server_log_format{job="kv",member="a"}': level([365, 1], [5, 2]),
-      'hawser_server_log_applied{job="kv",member="a"}': level([370, 9]),
-      'hawser_server_log_format{job="other",member="a"}': level([370, 1]),
-      'hawser_server_log_applied{job="other",member="a"}': level([370, 0]),
-    },
-    labels: { job: "kv" },
-    heardAt: [362],
-    silentAt: [350, 367],
-  },
-  {
     alert: "UpgradeIsPending",
     title: "the second member gets the new code ten minutes after the first",
     series: {

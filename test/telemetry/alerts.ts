@@ -102,14 +102,6 @@ export const alerts: readonly Alert[] = [
     detail: 'The entry is {{ $value | printf "%.0f" }}.',
   },
   {
-    name: "OutcomesAreUnchecked",
-    severity: "info",
-    metric: "hawser.server.log.format",
-    expression: "min by (job) (hawser_server_log_format and hawser_server_log_applied > 0) == 1",
-    for: "6h",
-    meaning: "The log is in format 1, so a member that diverges is not noticed. hawser upgrade changes the format.",
-  },
-  {
     name: "UpgradeIsPending",
     severity: "info",
     metric: "hawser.server.state_machine.version",

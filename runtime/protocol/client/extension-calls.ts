@@ -65,4 +65,4 @@ export function attemptOver(): RequestError {
 }
 
 const UNSUPPORTED =
-  "this service cannot extend time limits, and the attempt keeps its own: the active version of its schema needs systemTables";
+  "this service cannot extend time limits, and the attempt keeps its own: it must be made by service(), and its log needs format 6";

@@ -22,7 +22,7 @@ export interface ServiceStatus extends WatchLoad {
   readonly keyBytes: number;
   /** The memory of the rows, and its limit. Only the state machine of `service()` has tables. */
   readonly tables: { readonly bytes: number; readonly bytesMax: number } | undefined;
-  /** @internal Only a service whose schema has `systemTables` has them. */
+  /** @internal Only a state machine that `service()` has made has them. */
   readonly systemTables?: SystemMeasurements | undefined;
   /** @internal Whether the last batch of the running migration has thrown. */
   readonly isMigrationStalled?: boolean | undefined;

@@ -3,8 +3,9 @@
  * removed field and read a placeholder. Generated again, the same release refuses both. So its codecs follow the former
  * rules while the log has a format before 6, and afterwards still read what was stored by them.
  */
-import { editionInLog } from "../../protocol/replicated/format-features.ts";
+
 import type { LogState } from "../../protocol/replicated/migrator.ts";
+import { editionInLog } from "../../protocol/replicated/old-formats/editions.ts";
 import type { RemovalSite } from "../conversions/plan.ts";
 import type { FormerKeys } from "./former-rules.ts";
 
