@@ -128,7 +128,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     simulator: ["ordered queues"],
   },
   "A granted extension holds": { nemesis: ["an extension holds"] },
-  "With system tables, a timer": { simulator: ["events kept"] },
+  "A timer, `done` or `failed` that throws": { simulator: ["events kept"] },
   "A job whose last attempt fails": { simulator: ["events kept"] },
 
   "Invalid bytes": {
