@@ -38,10 +38,14 @@ const fill = {
   down: ({ cents, ...row }: Untyped) => ({ ...row, euros: cents / 100 }),
 };
 const PRICES = "prices: { was: null, row: Cost, fields: { id: id, cents: int } }";
-const inPrices = {
+const inPrices = (isMoved: boolean) => ({
   migrations: {
     fill: {
-      up: ({ id, euros }: Untyped, { tables }: Untyped) => tables.prices.put({ id, cents: euros * 100 }),
+      up(row: Untyped, { tables }: Untyped) {
+        tables.prices.put({ id: row.id, cents: row.euros * 100 });
+        // A row that stays in its table confirms that it may lose the field.
+        return isMoved ? undefined : row;
+      },
       down() {},
     },
     back: {
@@ -53,7 +57,7 @@ const inPrices = {
     },
   },
   price: (tables: Untyped) => tables.prices.get(1)?.cents ?? 0,
-};
+});
 
 export const changes: Readonly<Record<string, Change>> = {
   "a replaced field": {
@@ -76,10 +80,10 @@ export const changes: Readonly<Record<string, Change>> = {
     },
     price: (tables) => [...tables.items.iterate({ limit: 1 })][0].parts[0].cents,
   },
-  "a moved table": { edits: [ITEMS, PRICES, ...declared("fill: items, back: prices")], ...inPrices },
+  "a moved table": { edits: [ITEMS, PRICES, ...declared("fill: items, back: prices")], ...inPrices(true) },
   "a field that moves to a new table": {
     edits: [ITEMS, `${ITEMS}\n  ${PRICES}`, "euros: int, ", "", ...declared("fill: items, back: prices")],
-    ...inPrices,
+    ...inPrices(false),
   },
   "a filled field": {
     edits: ["euros: int", "euros: int, cents: int?", ...declared()],
@@ -90,7 +94,7 @@ export const changes: Readonly<Record<string, Change>> = {
   "a filled table": {
     edits: [ITEMS, `${ITEMS}\n  ${PRICES}`, ...declared("fill: items, back: prices")],
     onlyAdds: true,
-    ...inPrices,
+    ...inPrices(false),
   },
 };
 

@@ -148,8 +148,8 @@ test("a result of the newer release reaches its handler when the migration that 
   await deploy(second, { commands, migrations: { count }, jobs: { Mail: { done } } }, MANUAL);
   const { server, url } = deployment;
   await expect(server.upgrade()).rejects.toThrow("its migration is incomplete");
-  await post(`${url}/work/v2/Mail`);
-  expect((await post(`${url}/work/v2/Mail/1/1/done`, { ok: true, fee: 9 })).status).toBe(204);
+  const workId = (await post(`${url}/work/v2/Mail`)).headers.get("work-id");
+  expect((await post(`${url}/work/v2/Mail/${workId}/1/done`, { ok: true, fee: 9 })).status).toBe(204);
   await expect(server.upgrade({ version: 1 })).rejects.toThrow("repair the migration so that it can end");
   await server.upgrade({ version: 1, acceptLoss: true });
   expect((await (await connect(first)).list()).issues).toEqual([{ ...issue, points: 9 }]);
@@ -265,7 +265,7 @@ test("a command erases no field that the migration of an inactive release still 
   const { deployment, old, deploy, connect, next } = await deployed();
   const second = await next(
     "note: string?",
-    "notes: list<string>?",
+    "notes: { type: list<string>?, was: null }",
     "timers:",
     "migrations: { wrap: issues }\n\ntimers:",
   );

@@ -239,7 +239,7 @@ test("the types have today's shape, and a migration has those before and after",
   const project = await Project.released(tracker.replace("\ntypes:", "caller: { isAdmin: boolean }\ntypes:"));
   project.edit(
     "      note: string?\n",
-    "      size: { type: int, fallback: 0 }\n",
+    "      size: { type: int, was: null, fallback: 0 }\n",
     "Open, Doing",
     "Open: { replaces: Doing }",
   );

@@ -343,6 +343,6 @@ test("a manual upgrade that loses values on purpose is tried with --accept-loss"
   const project = await served();
   await releaseSplit(project);
   await writeServer(project, splitting("() => {}"), '{ upgrade: "manual" }');
-  expect(await attempt(project)).toMatchObject(ending(1, /returns and writes nothing/));
+  expect(await attempt(project)).toMatchObject(ending(1, /returns nothing for a row whose/));
   expect(await runServer(project, ["--try-upgrade", "club.backup", "--accept-loss"])).toMatchObject(PASSES);
 });
