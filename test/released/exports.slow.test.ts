@@ -94,7 +94,7 @@ for (const { release, cases } of releases)
         // Only the CSV for spreadsheets is marked as an export. Any program could have written the others.
         const isMarked = options === "--csv";
         if (!isMarked) expect(await put(file, ...format), options).toMatchObject({ exitCode: 1 });
-        const stated = isMarked ? [] : ["--time-unit", "ms", ...args.filter((arg) => arg === "--raw")];
+        const stated = isMarked ? [] : ["--time-unit", "ms", ...(args.includes("--raw") ? ["--dialect", "raw"] : [])];
         expect(await put(file, ...format, ...stated), `${options}\n${file}`).toMatchObject({ exitCode: 0 });
         expect(await stored()).toEqual(rows);
       }

@@ -48,9 +48,13 @@ async function hawser(project: string, command: string, ...args: readonly string
   expect(exitCode, printed).toBe(0);
 }
 
-async function listToday(project: string, request: object = {}): Promise<string> {
+function listToday(project: string, request: object = {}): Promise<string> {
+  return runToday(project, `console.log(String((await client.list(${JSON.stringify(request)})).rows))`);
+}
+
+async function runToday(project: string, calls: string): Promise<string> {
   await hawser(project, "generate", "--out", join(project, "generated"), "--import-extension", ".ts");
-  return runIn(project, program(`console.log(String((await client.list(${JSON.stringify(request)})).rows))`));
+  return runIn(project, program(calls));
 }
 
 describeWithReleasedSources(release030, "a project of 0.3.0 with a stored NaN", (sources) => {
@@ -86,6 +90,11 @@ describeWithReleasedSources(release030, "a project of 0.3.0 with a stored NaN", 
     ["the last command of its log", true],
   ])("without a release, loses no NaN in %s", async (_, isKilled) => {
     const { project } = oldProject(program("await client.put({ id: 1, price: NaN })", isKilled), false);
-    expect(await listToday(project)).toMatch(/^NaN$/m);
+    const calls = `console.log("stored", String([...server.inspect().rows("items")].map(({ price }) => price)));
+      console.log("answer", await client.list({}).catch(({ message }) => message))`;
+    const printed = await runToday(project, calls);
+    expect(printed).toMatch(/^stored NaN$/m);
+    // No release has allowed NaN in this answer.
+    expect(printed).toMatch(/^answer .*is NaN, expected a finite number$/m);
   });
 });
