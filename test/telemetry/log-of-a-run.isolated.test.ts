@@ -103,14 +103,16 @@ test("a log names each timer and job that has failed, and counts what it has lef
   await Promise.allSettled(["x", "y", "z"].map((command) => client.submit(Buffer.from(command))));
   await client.close();
   await server.stop();
+  const workId = of("attemptFailed")[0]?.["workId"];
+  expect(workId).toBeGreaterThan(0);
   expect(of("stateMachineError")).toMatchObject([
     { timer: "a", error: { message: "no hold for a" } },
     { timer: "b", error: { message: "no hold for b" } },
-    { call: "workFailed", capability: "job", workId: 1, error: { message: "no such job" } },
+    { call: "workFailed", capability: "job", workId, error: { message: "no such job" } },
   ]);
   const problem = expect.stringContaining("the hook answered 500");
   expect(of("attemptFailed")).toMatchObject([
-    { workId: 1, problem },
+    { workId, problem },
     { isLast: true, problem },
   ]);
   expect(of("requestRefused")).toMatchObject([{ call: "apply" }, { leftOut: 2 }]);

@@ -59,12 +59,13 @@ test("work of a client that vanishes goes to another one, also under a new leade
   const relay = await relayTo(a);
   const cutOff = await open(relay.address, { capabilities: { resize: 1 }, sessionTimeoutMs: 1_000 });
   await submit(boss, "work resize dog.png");
-  expect(await nextWork(cutOff)).toEqual({ workId: "1", text: "dog.png" });
+  const job = await nextWork(cutOff);
+  expect(job.text).toBe("dog.png");
   relay.cut();
   const other = await open(a.address, { capabilities: { resize: 1 } });
   await log.lead("b");
-  expect(await nextWork(other)).toEqual({ workId: "1", text: "dog.png" });
+  expect(await nextWork(other)).toEqual(job);
   expect(reports).toContainEqual({ type: "sessionEnded", sessionId: cutOff.sessionId, reason: "Expired" });
-  await submit(other, "done 1");
+  await submit(other, `done ${job.workId}`);
   expect(statusOf(b, other)).toMatchObject({ workHeld: 0 });
 });
