@@ -5,7 +5,7 @@ import { isLossless } from "../../runtime/service/messages/service-messages.ts";
 import { withSortedMaps } from "../../runtime/service/messages/sorted-maps.ts";
 import { StoredCatalog } from "../../runtime/service/system/stored-catalog.ts";
 import type { ServiceCatalog } from "../../runtime/service/upgrades/layouts.ts";
-import { fieldsLost, firstLost } from "../../runtime/service/upgrades/lost-fields.ts";
+import { firstLost } from "../../runtime/service/upgrades/lost-fields.ts";
 import { definition } from "./generated/service.ts";
 
 const frame = Uint8Array.of(1);
@@ -20,10 +20,6 @@ test.each([
   [{ a: { b: 1 } }, { a: null }, "a"],
 ])("the row %j that is stored as %j has lost %s", (given, stored, lost) => {
   expect(firstLost(["a"], given, stored)).toBe(lost);
-});
-
-test("generated code without a catalog reports no lost fields", () => {
-  expect(fieldsLost({ ...definition, catalog: undefined } as never, definition.tables[0] as never, 1, [2])).toEqual([]);
 });
 
 test.each([

@@ -25,6 +25,7 @@ async function step(
     address: "tcp://127.0.0.1:0",
     engine: engineOf(store),
     stateMachine: { apply: (command) => command, query: (query) => query, snapshot: () => [], restore: async () => {} },
+    onReport() {},
     ...options,
   });
   await using client = await connect({ members: { a: server.address } });

@@ -30,9 +30,10 @@ export class RawClient {
       client.#send({ type: "ContinueSession", sessionId, nonce: 1n });
       const answer = await client.#next();
       if (answer.type === "SessionContinued") return client;
-      const isEarly = answer.type === "SessionRejected" && answer.reason === "ClusterUnavailable"; // Nobody leads yet.
+      // Nobody leads yet, or the leader still prepares.
+      const isEarly = answer.type === "SessionRejected" && ["ClusterUnavailable", "NotLeader"].includes(answer.reason);
       if (!isEarly) throw new Error(`the session was refused: ${inspect(answer)}`);
-      await delay(answer.retryAfter);
+      await delay(answer.retryAfter ?? 50);
     }
   }
 

@@ -14,9 +14,7 @@ export class HandlerWarnings {
   readonly pending: (readonly [HandlerName, PendingWarning])[] = [];
   readonly #watchers: readonly CallWatcher[];
   readonly #counts: Record<HandlerWarning["topic"], number[]> = {
-    budget: [],
     clock: [],
-    randomness: [],
     fetch: [],
     migration: [],
   };

@@ -106,8 +106,9 @@ export class ServiceMigrator implements Migrator {
 
   get ahead(): Migrator["ahead"] {
     const plans = this.#code.definition.migrationPlans;
+    if (plans === undefined) return undefined;
     const former = this.#log && formerPlanIn(this.#log.format, plans, this.#database.formerKeys);
-    return (former ?? plans)?.ahead;
+    return (former ?? plans).ahead;
   }
 
   get rowBytes(): number {

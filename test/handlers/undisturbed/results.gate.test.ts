@@ -22,7 +22,7 @@ describe.each([
   test("a handler that is measured, named and warned of keeps its results, and the logger waits for its end", async () => {
     const { wrong, linesInHandlers, events } = await run();
     expect({ wrong, linesInHandlers }).toEqual({ wrong: noneWrong, linesInHandlers: 0 });
-    expect(events).toEqual(expect.arrayContaining(["handlerStuck", "handlerWarning"]));
+    expect(events).toEqual(expect.arrayContaining(["handlerStuck", "handlerLeftover"]));
   });
 
   test("thousands of interruptions change no result", async () => {

@@ -7,7 +7,6 @@ import { Worker } from "node:worker_threads";
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
-import { built, Probe } from "../probe.ts";
 import { overwriteLastMatch, workloads } from "./workloads.ts";
 
 const isOften = process.argv[2] === "often";
@@ -21,6 +20,10 @@ function log({ event }: { readonly event?: string }): void {
   events.push(String(event));
   if (isInHandler) linesInHandlers += 1;
 }
+
+// The real one runs regular expressions of its own, which would hide those of its trap.
+globalThis.fetch = (() => undefined) as never;
+const { built, Probe } = await import("../probe.ts");
 
 const probe = Object.assign(new Probe(undefined), { path: "commands.Run" });
 const server = await startServer({

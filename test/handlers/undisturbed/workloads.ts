@@ -54,7 +54,7 @@ export const workloads: Record<string, () => unknown> = {
     for (let round = 0; round < 20; round++) spin();
     return hasRun;
   },
-  // These two cause warnings.
   clock: () => lastMatch(() => Date.now()),
-  randomness: () => lastMatch(() => Math.random()),
+  // This one causes a warning.
+  fetch: () => lastMatch(() => fetch("data:,")),
 };

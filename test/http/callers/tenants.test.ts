@@ -284,12 +284,9 @@ test("abandoned sessions count against their tenant's quota after a restart", as
   await next.open(() => "eve.globex");
 });
 
-test("a class of handlers keeps a helper method that is called tenantOf, and gets a warning", async () => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  const tenantOf = vi.fn();
+test("a method tenantOf of a class of handlers counts, as a property does", async () => {
+  const tenantOf = vi.fn(() => "acme");
   const { open } = await start({ stateMachine: counter(built, Object.create({ tenantOf })) });
   expect(await (await open(() => "ann.acme")).submit(ADD)).toMatchObject({ text: "1 for ann of acme" });
-  expect(tenantOf).not.toHaveBeenCalled();
-  expect(String(warn.mock.calls)).toContain("make it a property");
+  expect(tenantOf).toHaveBeenCalledWith({ tenant: "acme" });
 });

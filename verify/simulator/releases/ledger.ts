@@ -171,6 +171,7 @@ export class Ledger implements StateMachine {
  * A migrator without rows. It makes the leader ask for dry runs, which the member answers from the flaws of its code.
  */
 const EMPTY_MIGRATOR: Partial<Migrator> = {
+  follow() {},
   handlersIn: () => [],
   rowBytes: 0,
   unreadable: () => [],
