@@ -64,18 +64,21 @@ describe("a body that comes after the token was revoked", () => {
     ["queries/GetMine", {}],
     ["work/Letter", {}],
     ["work/Letter/reserve?count=1", {}],
-    ["work/Letter/begin", { reservation: "any", workIds: [2] }],
-    ["work/Letter/1/1/done", { postage: 1 }],
-    ["work/Letter/1/1/failed", { problem: "none" }],
-    ["work/Letter/1/1/extend?timeoutMs=1000", {}],
-    ["work/Letter/report", { reports: [{ workId: 1, attempt: 1, result: { postage: 1 } }] }],
+    ["work/Letter/begin", { reservation: "any", workIds: ["WAITING"] }],
+    ["work/Letter/RUNNING/1/done", { postage: 1 }],
+    ["work/Letter/RUNNING/1/failed", { problem: "none" }],
+    ["work/Letter/RUNNING/1/extend?timeoutMs=1000", {}],
+    ["work/Letter/report", { reports: [{ workId: "RUNNING", attempt: 1, result: { postage: 1 } }] }],
   ])("has no effect at %s", async (route, body) => {
     const { ann, revoke, begin } = await start();
     for (const _ of [1, 2]) await ann("commands/Post", { account: "ann" });
-    await ann("work/Letter");
-    const finish = await begin(route);
+    const running = Number((await ann("work/Letter")).headers.get("work-id"));
+    const finish = await begin(route.replace("RUNNING", `${running}`));
     await revoke();
-    expect(await finish(body)).toMatchObject(REFUSED);
+    const json = JSON.stringify(body)
+      .replace('"RUNNING"', `${running}`)
+      .replace('"WAITING"', `${running + 1}`);
+    expect(await finish(JSON.parse(json))).toMatchObject(REFUSED);
     expect((await ann("queries/List", { order: "Up", limit: 9 })).body?.["accounts"]).toEqual([]);
   });
 

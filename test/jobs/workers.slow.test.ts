@@ -5,7 +5,6 @@ import { jobState } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import type { AnyMessage } from "../support/build-service.ts";
 import { mail } from "../support/club.ts";
-import { positionOf } from "../support/ids.ts";
 import { until } from "../support/until.ts";
 import { combining, type PostOffice, sms, startPostOffice, withJobs } from "./post-office.ts";
 import { type StartWorker, workerKinds } from "./worker-kinds.ts";
@@ -114,14 +113,16 @@ const cases: readonly Case[] = [
     async run(startWorker) {
       const office = await startPostOffice(withJobs({ concurrency: 1 }));
       const worker = await startWorker(office);
-      await office.run(({ work }) => ["ann", "bob", "eve"].map((to) => work.add(mail(to))));
+      const ids = await office.run(({ work }) => ["ann", "bob", "eve"].map((to) => work.add(mail(to))));
       const first = await worker.next();
-      expect(await office.run(({ work }) => jobState(work, 1))).toEqual({
+      expect(await office.run(({ work }) => jobState(work, first.workId))).toEqual({
         state: "running",
         attempts: 1,
         mayHaveRun: true,
       });
-      const cancels = await office.run(({ work }) => [1, 2].map((id) => work.cancel(id, { unlessStarted: true })));
+      const cancels = await office.run(({ work }) =>
+        ids.slice(0, 2).map((id) => work.cancel(id, { unlessStarted: true })),
+      );
       first.done();
       expect([cancels, (await worker.next()).to]).toEqual([[false, true], "eve"]);
     },
@@ -209,5 +210,5 @@ async function passes(office: PostOffice, startWorker: StartWorker): Promise<voi
   const other = await startWorker(office, { type: "Sms" });
   const workId = await office.run(({ work }) => work.add(sms("x")));
   (await other.next()).done();
-  await until(() => !office.jobs().some((job) => job.startsWith(`${positionOf(workId)} `)));
+  await until(() => [...(office.server.inspect()?.jobs() ?? [])].every((job) => job.workId !== workId));
 }

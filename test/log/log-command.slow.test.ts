@@ -77,8 +77,8 @@ describe("of a data directory", () => {
         ),
         expect.stringMatching(new RegExp(` Format format=${newestLogFormat}$`)),
         expect.stringMatching(/ BeginAttempts .* room=1 workIds=\[\] offers=\["job"\]$/),
-        expect.stringMatching(/ ExtendWork .* workId=1 attempt=1 timeoutMs=9000$/),
-        expect.stringMatching(/ FinishWork .* workId=1 attempt=1 outcome="Done" text="paid"$/),
+        expect.stringMatching(/ ExtendWork .* workId=\d+001 attempt=1 timeoutMs=9000$/),
+        expect.stringMatching(/ FinishWork .* workId=\d+001 attempt=1 outcome="Done" text="paid"$/),
       ]),
     );
     expect((await log(await backupOf(server))).lines).toEqual(

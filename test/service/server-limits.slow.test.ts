@@ -84,11 +84,11 @@ describe.each(versions)("in version %d", (version) => {
     expect(of(worker)).toMatchObject({ serverRequestsPending: 2, workHeld: 2 });
     const seen: string[] = [];
     for await (const request of worker.serverRequests) {
-      seen.push(Buffer.from(request.payload).toString());
+      seen.push(Buffer.from(request.payload).toString().replace(/^\d+ /, ""));
       request.ack();
       if (seen.length === 5) break;
     }
-    expect(seen).toEqual(["1 1", "2 2", "3 3", "4 4", "5 5"]);
+    expect(seen).toEqual(["1", "2", "3", "4", "5"]);
   });
 
   test("payloads", async () => {

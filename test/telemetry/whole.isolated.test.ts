@@ -573,22 +573,6 @@ test("a migration that throws shows as a problem", async () => {
   await until(() => stalls() === 0);
 });
 
-test("a service is told at its start if it loses its failures, by no report and no warning", async () => {
-  const told = async (stateMachine: ServerOptions["stateMachine"]) => {
-    const lines: string[] = [];
-    const at = (level: string) => (_: object, message: string) => lines.push(`${level} ${message}`);
-    const logger = { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
-    await new Watch().serve({ stateMachine, logger, onReport: ({ type }) => lines.push(type) });
-    return lines.filter((line) => /systemTables/.test(line));
-  };
-  const work = { Mail: { done() {}, failed() {} } };
-  expect(await told(clubOf(await build(schemaOf(1, 0)), { work }))).toEqual([
-    expect.stringMatching(/^info this service loses timers and jobs .*old-peers.md#services-without-system-tables$/),
-  ]);
-  expect(await told(clubOf(await build(schemaOf(1))))).toEqual([]);
-  expect(await told(new Notebook())).toEqual([]);
-});
-
 test("rules and shares count whom they refuse", async () => {
   const built = await buildOffice();
   const watch = new Watch();

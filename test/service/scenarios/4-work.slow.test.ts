@@ -42,7 +42,7 @@ test("capable clients take turns, and nobody else is given anything", async () =
   for (const text of ["1", "2", "3", "4", "5", "6"]) {
     const worker = workers[(Number(text) - 1) % 3];
     if (worker === undefined) throw new Error("there are three workers");
-    expect(await nextWork(worker)).toEqual({ workId: text, text });
+    expect(await nextWork(worker)).toMatchObject({ text });
   }
   expect(statusOf(server, boss)).toMatchObject({ workHeld: 0, serverRequestsPending: 0 });
 });
