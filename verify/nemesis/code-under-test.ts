@@ -15,6 +15,11 @@ export function holdsFormat(): boolean {
   return process.env[FORMAT_MAX] === "5";
 }
 
+/** Also true before the choice, so that the help lists every event. */
+export function mayChangeFormat(): boolean {
+  return process.env[FORMAT_MAX] !== "";
+}
+
 /** Lets the servers that start from now on adopt the newest format. */
 export function releaseFormat(): void {
   process.env[FORMAT_MAX] = "";

@@ -3,7 +3,7 @@
  * `context.id` of the call that added it, so it is unique even across restores.
  */
 
-import { holdsFormat, releaseFormat } from "../code-under-test.ts";
+import { mayChangeFormat, releaseFormat } from "../code-under-test.ts";
 import type { Event } from "../events.ts";
 import { swapEntries } from "../example.ts";
 import { type Context, type Feature, record } from "../feature.ts";
@@ -151,7 +151,7 @@ export const jobs: Feature<Seen> = {
 
   events: (seen) => [
     pauseTasks(seen),
-    ...(holdsFormat() ? [changeFormat] : []),
+    ...(mayChangeFormat() ? [changeFormat] : []),
     {
       name: "misleading-failure",
       kind: "operation",
