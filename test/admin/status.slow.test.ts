@@ -7,6 +7,7 @@ import { startService } from "hawser/run";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { reportOf, type StatusAnswer } from "../../cli/cluster/service-report.ts";
+import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { ask, cleanup, serve, token } from "../support/admin-stage.ts";
 import { Certificates } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
@@ -68,7 +69,8 @@ test("the newest leader speaks for the service, and lag counts from its entry", 
   const said = (memberId: string, term: number | null, appliedIndex: number, more = {}) => {
     const role = term === null ? "follower" : "leader";
     const member = { memberId, role, term, appliedIndex, leader: term ? memberId : "b", ...more };
-    return { url: memberId, answer: { member, readiness: { ready: true } } as StatusAnswer };
+    const problems = problemsOf({ ...member, leadership: { role, term, leader: "b" }, nowUnixMs: 0 } as never);
+    return { url: memberId, answer: { member, problems, readiness: { ready: true } } as StatusAnswer };
   };
   const follower = said("c", null, 9);
   expect(
@@ -88,7 +90,7 @@ test("the newest leader speaks for the service, and lag counts from its entry", 
       text: expect.stringContaining("while c leads"),
     },
   ]);
-  expect(reportOf([follower])).toMatchObject({ timeAheadMs: null, problems: [{ code: "noLeader" }] });
+  expect(reportOf([follower])).toMatchObject({ timeAheadMs: 0, problems: [{ code: "noLeader" }] });
 });
 
 test("a certificate that ends soon and a full room for keys are problems", async () => {

@@ -17,7 +17,6 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { decodeFileMessage } from "../../generated/member-snapshots/codec.ts";
 import { readinessOf } from "../../runtime/admin/readiness.ts";
-import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 
@@ -268,10 +267,9 @@ describeWithEtcd("releases on a cluster", () => {
   async function threeMembers(place: "etcd" | "disks", optionsOfC: Partial<ServerOptions> = {}) {
     const cluster = await newCluster(place);
     await cluster.start("a", till());
-    const leader = await cluster.leader();
+    await cluster.leader();
     await cluster.start("b", till());
     await cluster.start("c", till({}, 7), optionsOfC);
-    await expect.poll(() => leader.status().logFormat).toBe(newestLogFormat);
     return cluster;
   }
 

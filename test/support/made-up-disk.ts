@@ -1,5 +1,5 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 
 /** What `test/engine/note-writes.c` has noted. */
 interface Note {
@@ -54,7 +54,11 @@ export class MadeUpDisk {
       }
       files.set(name, file);
     }
-    for (const [name, file] of files) if (!missing.has(name)) writeFileSync(join(directory, name), file);
+    for (const [name, file] of files) {
+      if (missing.has(name)) continue;
+      mkdirSync(dirname(join(directory, name)), { recursive: true });
+      writeFileSync(join(directory, name), file);
+    }
   }
 }
 
