@@ -51,7 +51,7 @@ export class TestJobs {
 
   /** When the next time limit ends, or a rate allows another job. */
   get nextUnixMs(): number {
-    return Math.min(this.#timeLimits.first?.atUnixMs ?? NEVER, this.#scheduler.nextDeadline ?? NEVER);
+    return Math.min(this.#timeLimits.first?.atUnixMs ?? NEVER, this.#scheduler.slowed.next ?? NEVER);
   }
 
   /** Whether another entry would begin an attempt. */

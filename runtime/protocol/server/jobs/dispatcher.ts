@@ -78,12 +78,12 @@ export class Dispatcher {
   }
 
   get nextDeadline(): number | undefined {
-    if (!this.#isDeciding) return this.#delivery.nextDeadline;
+    if (!this.#isDeciding) return this.#delivery.paused.next;
     const at = Math.min(
-      this.#delivery.nextDeadline ?? NEVER,
+      this.#delivery.paused.next ?? NEVER,
       this.#leases.nextDeadline ?? NEVER,
       this.#readers.retries.next ?? NEVER,
-      this.#scheduler.nextDeadline ?? NEVER,
+      this.#scheduler.slowed.next ?? NEVER,
       this.#restsUntil ?? NEVER,
     );
     return at === NEVER ? undefined : at;

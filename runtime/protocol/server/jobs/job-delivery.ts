@@ -36,16 +36,12 @@ export type JobToSend = (now: number) => JobContent | undefined;
 export class JobDelivery {
   readonly #parts: DeliveryParts;
   readonly #queues = new Map<SessionId, SendQueue>();
-  readonly #paused = new Deadlines<SessionId>();
+  readonly paused: Deadlines<SessionId> = new Deadlines();
   /** The queues that have sent in the present step. */
   readonly #used = new Set<SendQueue>();
 
   constructor(parts: DeliveryParts) {
     this.#parts = parts;
-  }
-
-  get nextDeadline(): number | undefined {
-    return this.#paused.next;
   }
 
   /** Returns false if the session has no connection that takes jobs. */
@@ -69,11 +65,11 @@ export class JobDelivery {
 
   /** Stops sending to a session whose connection has ended. */
   end(sessionId: SessionId): void {
-    if (this.#queues.delete(sessionId)) this.#paused.delete(sessionId);
+    if (this.#queues.delete(sessionId)) this.paused.delete(sessionId);
   }
 
   deadline(now: number): void {
-    for (let id = this.#paused.takeDue(now); id !== undefined; id = this.#paused.takeDue(now)) {
+    for (let id = this.paused.takeDue(now); id !== undefined; id = this.paused.takeDue(now)) {
       const line = this.#queues.get(id);
       if (line !== undefined) this.#send(line, now);
     }
@@ -94,7 +90,7 @@ export class JobDelivery {
     for (let first = waiting.first; first !== undefined; waiting.shift(), first = waiting.first) {
       if (line.stepBytes >= limits.serverRequestBytesInFlightMax || isSending(connection.connectionId)) {
         line.pauseMs = nextPauseMs(line.pauseMs, limits);
-        this.#paused.set(session.sessionId, now + line.pauseMs);
+        this.paused.set(session.sessionId, now + line.pauseMs);
         return;
       }
       line.pauseMs = 0;

@@ -44,7 +44,7 @@ export class Scheduler {
    */
   readonly #offeredUntil = new Map<JobType, number>();
   /** When each type that has used up its rate may start jobs again. */
-  readonly #slowed = new Deadlines<JobType>();
+  readonly slowed: Deadlines<JobType> = new Deadlines();
   /** The slots and types that the present choice has touched. */
   readonly #touched = new Set<Slots | JobType>();
   /** The job types that were paused at the last call of `followPauses`. */
@@ -53,11 +53,6 @@ export class Scheduler {
 
   constructor(parts: SchedulerParts) {
     this.#parts = parts;
-  }
-
-  /** When a rate allows another job, in monotonic milliseconds. */
-  get nextDeadline(): number | undefined {
-    return this.#slowed.next;
   }
 
   hasType(capability: string): boolean {
@@ -160,7 +155,7 @@ export class Scheduler {
   }
 
   deadline(now: number): void {
-    for (let type = this.#slowed.takeDue(now); type !== undefined; type = this.#slowed.takeDue(now))
+    for (let type = this.slowed.takeDue(now); type !== undefined; type = this.slowed.takeDue(now))
       this.#markReady(type);
   }
 
@@ -285,7 +280,7 @@ export class Scheduler {
     const unixMs = Math.floor(entryUnixMs());
     if (rates.room(capability, perSecond, unixMs) > type.chosen.length) return true;
     // An operator may set the service's time, so the wait is capped and then checked again.
-    this.#slowed.set(type, now + Math.min(rates.waitMs(capability, perSecond, unixMs), RATE_WAIT_MAX_MS));
+    this.slowed.set(type, now + Math.min(rates.waitMs(capability, perSecond, unixMs), RATE_WAIT_MAX_MS));
     return false;
   }
 
