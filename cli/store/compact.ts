@@ -10,7 +10,7 @@ export const compactCommand: Command = {
   summary: "remove the bytes of deleted rows from a stopped server's directory",
   usage: `Rewrites the store of a stopped server, with only its snapshot and the log after it. This removes free pages,
 write-ahead files and the remains of older snapshots, which can all contain deleted rows, and frees their space. The
-disk needs space for a second copy. It also deletes the backups in kept/, which are the way back to an older hawser.
+disk needs space for a second copy. It also deletes the backups in kept/, which a rollback to an older hawser needs.
 After a kill or a failure the store is intact, and you can repeat the command.
 
 Stop the server cleanly first, because that replaces the log by a snapshot. Stored answers, idempotency keys, jobs and

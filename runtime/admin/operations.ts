@@ -1,6 +1,6 @@
 import type { ServerResponse } from "node:http";
 import { EngineError, NotLeaderError, UnavailableError } from "../engine/consensus.ts";
-import { NO_WAY_BACK } from "../protocol/member/format-adoption.ts";
+import { ROLLBACK_ADVICE } from "../protocol/member/format-adoption.ts";
 import { newestLogFormat } from "../protocol/replicated/log-formats.ts";
 import { AdminCommandError } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError, messageOf } from "../protocol/shared/errors.ts";
@@ -106,7 +106,7 @@ function upgradeOf(parameters: URLSearchParams): UpgradeOptions {
   const logFormat = parameters.get("log-format");
   if (version !== null && !/^\d{1,10}$/.test(version)) throw new InvalidArgumentError("version must be a whole number");
   if (logFormat !== null && logFormat !== String(newestLogFormat))
-    throw new InvalidArgumentError(`log-format must be ${newestLogFormat}. ${NO_WAY_BACK}`);
+    throw new InvalidArgumentError(`log-format must be ${newestLogFormat}. ${ROLLBACK_ADVICE}`);
   return {
     ...(version !== null && { version: Number(version) }),
     ...(logFormat !== null && { logFormat: newestLogFormat }),

@@ -118,7 +118,7 @@ export interface ConsensusEngine {
   readonly home?: StoreHome | undefined;
   /** @internal Where a service can keep its rows and keys on disk. */
   readonly stateHome?: StateHome | undefined;
-  /** @internal Without it, only an operator can switch the log to a newer format. */
+  /** The leader stores a backup here before it adopts a newer format of the log. Without it, only an operator can do that. */
   readonly keptStates?: KeptStates | undefined;
   /**
    * One short note of each member, outside the log. The leader learns from them what the other members can run, so a
@@ -131,7 +131,7 @@ export interface ConsensusEngine {
   stop(): Promise<void>;
 }
 
-/** @internal A place for the backups that a leader takes by itself, before a change that cannot be undone. */
+/** A place for the backups that a leader takes by itself, before a change that cannot be undone. */
 export interface KeptStates {
   /** Stores the frames of a backup durably, in place of an earlier one of that name. Resolves with where an operator finds it. */
   keep(name: string, frames: AsyncIterable<Uint8Array>): Promise<string>;

@@ -407,7 +407,7 @@ const serverLines: Lines<ServerReport> = {
   },
   stateKept: {
     level: "info",
-    message: "a backup is kept as the way back to an older hawser",
+    message: "a backup is kept for a rollback to an older hawser",
     fields: ({ index, place }) => ({ index, place }),
   },
   snapshotSkipped: {

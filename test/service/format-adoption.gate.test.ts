@@ -1,4 +1,4 @@
-/** A log gets the newest format without its owner, and keeps a way back. */
+/** A log gets the newest format without its owner, and keeps a backup for a rollback. */
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -79,7 +79,7 @@ describe("logFormatMax", () => {
     expect(formatOf(served)).toBe(5);
   });
 
-  test("refuses the start on a store in format 6, and names the way back", async () => {
+  test("refuses the start on a store in format 6, and names the backup", async () => {
     const directory = await oldStore();
     await (await start(directory)).server.stop();
     await expect(start(directory, { logFormatMax: 5 })).rejects.toMatchObject({

@@ -189,7 +189,7 @@ test("a version begins at upgrade, and can be taken back", async () => {
   expect(await buy(await start(shop(() => -40, { version: 1 })), "back")).toBe("60 old,new,back");
 });
 
-test("with typed, the codec of answers changes with the version in force, also in a replay", async () => {
+test("with typed, the codec of answers changes with the active version, also in a replay", async () => {
   const codecOf = (version: number) => {
     const encoder = { encode: (answer: Uint8Array) => bytes(`v${version} ${text(answer)}`) };
     return { result: encoder, queryResult: encoder };

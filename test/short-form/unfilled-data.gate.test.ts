@@ -77,8 +77,8 @@ test("new entries of a release that hawser 0.4.0 has made get the same rules", a
 });
 
 test.each([
-  ["edition: 2", { mode: "Shared", onlyAdds: true }],
-  ["strict: true", { mode: "Shared", onlyAdds: true }],
+  ["edition: 2", { mode: "Shared" }],
+  ["strict: true", { mode: "Shared" }],
   ["", undefined],
 ])("with '%s', entries of format 5 say that the code is ahead as those of 0.5.0 do", async (edition, ahead) => {
   const { second } = await twoReleases(schema + edition, ...additions);
@@ -87,7 +87,7 @@ test.each([
   migrator?.follow(log);
   expect(migrator?.ahead).toEqual(ahead);
   log.format = 6;
-  expect(migrator?.ahead).toEqual({ mode: "Shared", onlyAdds: true });
+  expect(migrator?.ahead).toEqual({ mode: "Shared" });
 });
 
 test("fills is checked, and follows renames in the history", async () => {

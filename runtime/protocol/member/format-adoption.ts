@@ -56,7 +56,7 @@ export class FormatAdoption {
     if (replicated.service.format <= logFormatMax) return undefined;
     return new EngineError(
       "ERR_STORE_VERSION",
-      `the log has format ${replicated.service.format}, so remove LOG_FORMAT_MAX, or the option logFormatMax. ${NO_WAY_BACK}`,
+      `the log has format ${replicated.service.format}, so remove LOG_FORMAT_MAX, or the option logFormatMax. ${ROLLBACK_ADVICE}`,
     );
   }
 
@@ -158,7 +158,7 @@ export class FormatAdoption {
   }
 }
 
-export const NO_WAY_BACK: string = `A log never goes back to an earlier format: for an older hawser, restore the backup before-log-format-${newestLogFormat}, as UPGRADING.md says`;
+export const ROLLBACK_ADVICE: string = `A log never goes back to an earlier format: for an older hawser, restore the backup before-log-format-${newestLogFormat}, as UPGRADING.md says`;
 
 const WITHOUT_BACKUP = `To go on with a backup of your own, run hawser upgrade --log-format ${newestLogFormat} --accept-loss`;
 const POLL_MS = 1_000;

@@ -66,10 +66,6 @@ export function versionsIn(text: string): readonly number[] | undefined {
   return parts.every((part) => /^[1-9]\d{0,8}$/.test(part)) ? parts.map(Number) : undefined;
 }
 
-export function takesNotices(capabilities: Capabilities): boolean {
-  return capabilities[NOTICES_NAME] !== undefined;
-}
-
 /**
  * Describes the problem with the offer in a handshake of version `version`. An invalid offer must be refused: ignoring
  * it would silently keep a client at version 1.

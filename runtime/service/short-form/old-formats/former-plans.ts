@@ -42,7 +42,7 @@ function aheadCodeOf(
   if (awaited === undefined) return undefined;
   const { movesData } = awaited;
   const mayRefuse = movesData || refuses === "all" || (refuses === "rules" && definition.callerSince !== undefined);
-  return mayRefuse ? { mode: "Shared", onlyAdds: !movesData } : undefined;
+  return mayRefuse ? { mode: "Shared" } : undefined;
 }
 
 /** hawser 0.4.0 guessed from the number of a migration's parameters which tables it fills. */
