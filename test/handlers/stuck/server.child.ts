@@ -62,6 +62,8 @@ if (lacksProc) {
   syncBuiltinESMExports();
 }
 const program = { stateMachine, api: built.api };
-if (isEmbedded) await startService({ ...program, settings });
-else await runService({ ...program, defaults: settings, args: [] });
+if (isEmbedded) {
+  const running = await startService({ ...program, settings });
+  process.once("SIGTERM", () => void running.stop().then(() => process.exit(0)));
+} else await runService({ ...program, defaults: settings, args: [] });
 console.log("serving");
