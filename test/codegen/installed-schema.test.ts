@@ -1,5 +1,5 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import { generateCommand } from "../../cli/generate/generate.ts";
 import { plain } from "../../codegen/paint.ts";
@@ -13,7 +13,9 @@ test("code from an installed schema with functions needs no TypeScript file of t
     string,
     string,
   ];
-  cpSync(join(import.meta.dirname, "../../schema/protocols"), join(installed, "protocols"), { recursive: true });
+  // Other tests load these schemas meanwhile, and the loader puts a hidden file beside them for a moment.
+  const options = { recursive: true, filter: (path: string) => !basename(path).startsWith(".") };
+  cpSync(join(import.meta.dirname, "../../schema/protocols"), join(installed, "protocols"), options);
   const output = { print: () => {}, printError: (line: string) => expect.fail(line), paint: plain, paintError: plain };
   const generate = (path: string) => generateCommand.run([path, "--out", out, "--import-extension", ".ts"], output);
   writeFileSync(
