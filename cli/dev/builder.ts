@@ -77,7 +77,8 @@ export class Builder {
       throw new CommandError(`${this.#entry} does not call runService, so hawser dev cannot give it a store`);
     const services = this.#generator.tasks.map(({ out }) => resolve(out, "service.ts"));
     const definitions = Object.keys(compiled.modules).filter((path) => services.includes(resolve(path)));
-    return { ...compiled, definitions };
+    const generated = Object.keys(compiled.modules).filter((path) => this.isGenerated(resolve(path)));
+    return { ...compiled, generated, definitions };
   }
 }
 

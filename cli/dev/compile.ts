@@ -6,7 +6,10 @@ import { textIfAny } from "./file-watch.ts";
 import type { Program } from "./program.ts";
 
 /** Compiles a module and all of its project that it imports, without a check of types. Returns the errors as a text if it cannot. */
-export async function compile(entry: string, isColourful: boolean): Promise<Omit<Program, "definitions"> | string> {
+export async function compile(
+  entry: string,
+  isColourful: boolean,
+): Promise<Omit<Program, "generated" | "definitions"> | string> {
   const target = `node${process.versions.node}`;
   const common = { platform: "node", format: "esm", target, write: false, metafile: true, logLevel: "silent" } as const;
   try {

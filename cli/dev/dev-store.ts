@@ -18,7 +18,7 @@ import { type Carried, type CarryTarget, carrySnapshot } from "./carry-snapshot.
 import { devFolder } from "./dev-folder.ts";
 import { loaderOf, serviceDefinitionOf } from "./load-program.ts";
 import { keepAsPrevious, type Previous } from "./previous-stores.ts";
-import { type Program, storedProgram, storeProgram } from "./program.ts";
+import { type Program, storedProgram, storeProgram, withGeneratedCode } from "./program.ts";
 import { removedValuesIn, storeRemovedValues } from "./removed-values.ts";
 import { type ChangedMessage, changedMessages, conversionsOnlyIn } from "./schema-changes.ts";
 import { OpenQuestion } from "./short-form-words.ts";
@@ -26,7 +26,8 @@ import { type Stalled, serviceNameIn, stalledIn, versionIn } from "./snapshot-fa
 
 /** What a store needs before a program can start on it. */
 export type Preparation =
-  | { readonly type: "needsReplay" }
+  /** `program` must first apply the end of the log. */
+  | { readonly type: "needsReplay"; readonly program: Program }
   | { readonly type: "refused"; readonly misfits: readonly string[] }
   /** The short form must say whether a change is a rename. */
   | { readonly type: "question"; readonly text: string }
@@ -57,7 +58,10 @@ export async function prepareStore(
   const from = former && service && (await changedDefinition(former, program, service.definition));
   const stored = former && (await readStore(from !== undefined));
   // An unchanged program needs the replay too, because the last entry may be the one that crashed it.
-  if (stored?.lastChange !== undefined) return { type: "needsReplay" };
+  if (former !== undefined && stored?.lastChange !== undefined) {
+    const isOutdated = from !== undefined && service !== undefined && needsNewCodeFormat(from, service.definition);
+    return { type: "needsReplay", program: isOutdated ? withGeneratedCode(former, program) : former };
+  }
   const version = versionIn(stored?.records ?? []);
   const isDraftGone = from?.shortForm?.isReleased === false && version === (service?.version ?? 0) + 1;
   if (service !== undefined && version > service.version && !isDraftGone) return { type: "tooNew", version };
@@ -94,6 +98,15 @@ export async function prepareStore(
   return { ...ready, changes, misfits, stalled: stalledIn(records) };
 }
 
+/** Whether this hawser refuses the former generated code, and the current code describes the same release. */
+function needsNewCodeFormat(former: ServiceDefinition, current: ServiceDefinition): boolean {
+  return (
+    former.codeFormat !== current.codeFormat &&
+    isDeepStrictEqual(former.versions, current.versions) &&
+    changedMessages(former, current).length === 0
+  );
+}
+
 function upgradeText({ definition, version }: CarryTarget): string {
   if (!definition.migrationPlans?.runsPrevious) return `the store is upgraded to release ${version}`;
   const advice = `run hawser upgrade with the admin address and --token-file ${devFolder.token}, or leave out that option`;
@@ -127,7 +140,7 @@ export async function lastChangeInStore(): Promise<number | undefined> {
   return (await readStore(false))?.lastChange;
 }
 
-/** The definition of the former program, unless it has the same schema. */
+/** The definition of the former program, unless it has the same schema and code format. */
 async function changedDefinition(
   former: Program,
   program: Program,
@@ -141,7 +154,7 @@ async function changedDefinition(
     former.definitions.map(async (path) => (await load(path))["definition"] as ServiceDefinition),
   );
   const from = all.find(({ name }) => name === own.name) ?? all[0];
-  return isDeepStrictEqual(from?.catalog, own.catalog) ? undefined : from;
+  return isDeepStrictEqual(from?.catalog, own.catalog) && from?.codeFormat === own.codeFormat ? undefined : from;
 }
 
 async function readStore(needsRows: boolean) {

@@ -12,7 +12,7 @@ import { claimDevFolder, devFolder, untilStoreIsFree } from "./dev-folder.ts";
 import { FileWatch } from "./file-watch.ts";
 import { siblingModule } from "./load-program.ts";
 import { LoopCore, type LoopEffect, type LoopEvent, type ProgramId } from "./loop-core.ts";
-import { type Program, storedProgram } from "./program.ts";
+import type { Program } from "./program.ts";
 import { Reporter } from "./reporter.ts";
 import { seedFiles, seedStore } from "./seed.ts";
 import type { ServerNotice, ServerRequest, Serving } from "./server-messages.ts";
@@ -80,6 +80,8 @@ class Loop {
   readonly #token = process.env["HAWSER_OPERATOR_TOKEN"] || ownToken();
   readonly #programs = new Map<ProgramId, Program>();
   #programCount = 0;
+  /** The program that can replay the log of the store. */
+  #replaying: Program | undefined;
   readonly #processes = new Map<number, ChildProcess>();
   /** A spare process that has already loaded hawser, because that takes longer than the rest of a server's startup. */
   #spare: ChildProcess | undefined;
@@ -194,7 +196,7 @@ class Loop {
   }
 
   #launch(id: number, programId: ProgramId | "stored"): void {
-    const program = programId === "stored" ? storedProgram(devFolder.data) : this.#programs.get(programId);
+    const program = programId === "stored" ? this.#replaying : this.#programs.get(programId);
     const child = this.#spare ?? this.#fork();
     this.#spare = undefined;
     this.#processes.set(id, child);
@@ -214,6 +216,7 @@ class Loop {
     this.#reporter.hear(news);
     const { type } = news;
     if (type === "serving") this.#serving = news;
+    if (type === "needsReplay") this.#replaying = news.program;
     if (type === "loaded" || type === "needsReplay" || type === "serving" || type === "alive")
       this.#step({ type, process });
     if (type === "serving") this.#spare ??= this.#fork();

@@ -8,6 +8,8 @@ export interface Program {
   readonly modules: Readonly<Record<string, string>>;
   /** For each file of the project: the files that its imports mean, by their specifiers. */
   readonly imports: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** The modules that `hawser generate` has written. */
+  readonly generated: readonly string[];
   /** The generated modules that export the `definition` of a service. */
   readonly definitions: readonly string[];
   /** Stands for the imported files that are not compiled, such as JSON, so that a change of them gives another program. */
@@ -26,6 +28,17 @@ export function storeProgram(directory: string, program: Program): void {
   const path = join(directory, PROGRAM_FILE);
   writeFileSync(`${path}.new`, JSON.stringify(program), { flush: true });
   renameSync(`${path}.new`, path);
+}
+
+/** The handlers of `former` with the generated code of `current`. */
+export function withGeneratedCode(former: Program, current: Program): Program {
+  const generatedIn = <Value>(byPath: Readonly<Record<string, Value>>) =>
+    Object.fromEntries(Object.entries(byPath).filter(([path]) => current.generated.includes(path)));
+  return {
+    ...former,
+    modules: { ...former.modules, ...generatedIn(current.modules) },
+    imports: { ...former.imports, ...generatedIn(current.imports) },
+  };
 }
 
 const PROGRAM_FILE = "program.json";

@@ -125,5 +125,7 @@ const TEXTS: Readonly<Record<News, string>> = {
   crashesOften: `The server exited{code}. After ${CRASHES_MAX} crashes in a minute, hawser dev waits for the next save.`,
   hangs: `The server has been silent for ${SILENCE_MAX_MS / 1_000} s, and is killed.`,
   replays: "The store had no clean shutdown, so the code that wrote it replays its log first.",
-  cannotReplay: "That code cannot replay its log, so no server is running. hawser dev --reset starts with a new store.",
+  cannotReplay:
+    "That code cannot replay its log, so no server is running. After an upgrade of hawser, start once with the unchanged schema. " +
+    "hawser dev --reset starts with a new store.",
 };

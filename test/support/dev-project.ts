@@ -13,6 +13,7 @@ export class DevProject {
   readonly folder: string = mkdtempSync(join(tmpdir(), "hawser dev ü-"));
   readonly settings: Record<"ADDRESS" | "HTTP_ADDRESS" | "ADMIN_ADDRESS", string>;
   readonly #runs: DevRun[] = [];
+  #hawser = root;
 
   /** The project and its processes end with the test. The files in `overlay` replace those of the template. */
   static async create(overlay?: string): Promise<DevProject> {
@@ -39,6 +40,13 @@ export class DevProject {
     });
   }
 
+  /** Replaces the project's hawser by the sources in this folder. */
+  install(hawser: string): void {
+    this.#hawser = hawser;
+    rmSync(this.path("node_modules/hawser"));
+    symlinkSync(hawser, this.path("node_modules/hawser"));
+  }
+
   path(name: string): string {
     return join(this.folder, name);
   }
@@ -63,7 +71,7 @@ export class DevProject {
   }
 
   dev(args: readonly string[] = [], env: NodeJS.ProcessEnv = {}): DevRun {
-    const command = [...sourceFlags, join(root, "cli/main.ts"), "dev", ...args];
+    const command = [...sourceFlags, join(this.#hawser, "cli/main.ts"), "dev", ...args];
     const options = {
       cwd: this.folder,
       env: { ...process.env, ...this.settings, URLS: this.settings.HTTP_ADDRESS, ...env },
