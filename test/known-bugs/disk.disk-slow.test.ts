@@ -34,7 +34,7 @@ async function start(build: Build, directory: string, options: Partial<ServerOpt
     memberId: "a",
     address: "tcp://127.0.0.1:0",
     engine: lmdbEngine({ directory }),
-    stateMachine: build.service({ commands }),
+    stateMachine: build.service({ commands, budgets: { "commands.Fill": { rowsWritten: 20_000 } } }),
     stateStorage: "disk",
     onReport: ({ type }) => reports.push(type),
     ...options,
