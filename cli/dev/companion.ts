@@ -66,7 +66,7 @@ export class Companion {
       this.#output.printError(this.#running ? `The last good ${entry} keeps running.` : `${entry} is not running.`);
       return;
     }
-    const program: Program = { ...compiled, definitions: [] };
+    const program: Program = { ...compiled, generated: [], definitions: [] };
     const addresses = { ADDRESS: this.#serving?.address, HTTP_ADDRESS: this.#serving?.httpAddress };
     const setup = { program, addresses };
     if (isDeepStrictEqual(setup, this.#running?.setup)) return;

@@ -1,4 +1,4 @@
-import { type CallOptions, type Client, type ConnectOptions, connect } from "hawser";
+import { type CallOptions, type Client, type ConnectOptions, connect } from "hawser/client";
 import { clientCodec, notificationMessageCodec } from "./generated/codec.ts";
 import type { Notification } from "./generated/messages.ts";
 

@@ -6,7 +6,7 @@
  *     npm run kv -- watch greeting
  */
 import { parseArgs } from "node:util";
-import { InvalidArgumentError, isSessionError } from "hawser";
+import { InvalidArgumentError, isSessionError } from "hawser/client";
 import { readKeyPair, readPublicKey } from "hawser/keys";
 import { exitWithUsage, onInterrupt } from "./command-line.ts";
 import { KeyValueClient } from "./key-value-client.ts";

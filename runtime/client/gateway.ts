@@ -30,7 +30,7 @@ export async function connectGateway(
   onWork: (job: TakenJob) => void,
   isAttemptOver?: IsAttemptOver,
 ): Promise<Gateway> {
-  const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, seen, isNew }) => {
+  const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, seen }) => {
     const { workId, attempt, capability, timeout } = request;
     const keys = keysOf(request, storeId);
     const payload = copyOut(request.payload);
@@ -44,7 +44,6 @@ export async function connectGateway(
       seen,
       ...keys,
       ...parts,
-      hasNotices: isNew !== undefined,
     };
     // Without an answer the attempt ends at its time limit.
     const handBack = () =>
@@ -77,8 +76,6 @@ export interface TakenJob extends Pick<WorkRequest, "workId" | "attempt" | "capa
   readonly hasOwnPartKeys?: boolean;
   /** The newest entry that the gateway had seen when the job arrived. */
   readonly seen?: Position | undefined;
-  /** Whether the leader understands job notices. */
-  readonly hasNotices: boolean;
 }
 
 /** The answer to a command. */

@@ -86,8 +86,7 @@ export interface WorkAttempt {
 /**
  * Asks for more time: the attempt's time limit ends no sooner than `timeoutMs` from now, and its `signal` follows.
  * Resolves with the milliseconds that are left. `attempt` is the second argument of a handler, or an attempt of
- * `hawser/testing`. This is a function and not a method of `WorkAttempt`, so that programs that build their own
- * attempts still compile.
+ * `hawser/testing`.
  *
  * Rejects with `ERR_ATTEMPT_OVER` if the attempt has ended, and with `ERR_UNSUPPORTED` if the service cannot extend
  * time limits.

@@ -39,12 +39,6 @@ export const httpMetrics = {
     description: "Time until the certificate of HTTP_CERT or ETCD_CERT expires.",
     attributes: { use: ["http", "etcd"] },
   },
-} as const;
-
-/**
- * The metrics that 0.2.0 lacks. They are optional in `Catalogue`, so that programs which build a `Catalogue` still compile.
- */
-export const laterHttpMetrics = {
   "hawser.server.http.unsent": {
     kind: "updowncounter",
     unit: "By",

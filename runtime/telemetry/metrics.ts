@@ -1,7 +1,7 @@
 import { clientMetrics } from "./client-metrics.ts";
-import { httpMetrics, laterHttpMetrics } from "./http-metrics.ts";
-import { laterServerMetrics, processMetrics, serverMetrics } from "./server-metrics.ts";
-import { laterServiceMetrics, serviceMetrics } from "./service-metrics.ts";
+import { httpMetrics } from "./http-metrics.ts";
+import { processMetrics, serverMetrics } from "./server-metrics.ts";
+import { serviceMetrics } from "./service-metrics.ts";
 
 /**
  * The kind of a metric, in OpenTelemetry's terms. A `counter` only grows. An `updowncounter` goes up and down, and its
@@ -34,7 +34,7 @@ export type HistogramName = NameOfKind<"histogram">;
 
 /** One value for each attribute of a metric. */
 export type AttributesOf<Name extends MetricName> = {
-  readonly [Key in keyof Required<Catalogue>[Name]["attributes"]]: Required<Catalogue>[Name]["attributes"][Key] extends readonly (infer Value)[]
+  readonly [Key in keyof Catalogue[Name]["attributes"]]: Catalogue[Name]["attributes"][Key] extends readonly (infer Value)[]
     ? Value
     : never;
 };
@@ -42,11 +42,8 @@ export type AttributesOf<Name extends MetricName> = {
 /** Every metric of hawser, by its OpenTelemetry name. */
 export const metrics: Readonly<Record<MetricName, Metric>> = {
   ...serverMetrics,
-  ...laterServerMetrics,
   ...serviceMetrics,
-  ...laterServiceMetrics,
   ...httpMetrics,
-  ...laterHttpMetrics,
   ...clientMetrics,
   ...processMetrics,
 };
@@ -77,13 +74,12 @@ export interface Catalogue extends MetricTables {}
 type MetricTables = typeof serverMetrics &
   typeof serviceMetrics &
   typeof httpMetrics &
-  Partial<typeof laterServerMetrics & typeof laterServiceMetrics & typeof laterHttpMetrics> &
   typeof clientMetrics &
   typeof processMetrics;
 
 /** The names of the metrics of some kinds. */
 export type NameOfKind<Kind extends MetricKind> = {
-  [Name in MetricName]: Required<Catalogue>[Name]["kind"] extends Kind ? Name : never;
+  [Name in MetricName]: Catalogue[Name]["kind"] extends Kind ? Name : never;
 }[MetricName];
 
 const UNIT_WORDS: Readonly<Record<string, string>> = { s: "seconds", By: "bytes" };

@@ -416,12 +416,6 @@ export const serverMetrics = {
     description: "Connections from which the server does not read, because their clients do not read their answers.",
     attributes: {},
   },
-} as const;
-
-/**
- * The metrics that 0.2.0 lacks. They are optional in `Catalogue`, so that programs which build a `Catalogue` still compile.
- */
-export const laterServerMetrics = {
   "hawser.server.status.problems": {
     kind: "gauge",
     unit: "{problem}",

@@ -135,10 +135,6 @@ export const serviceMetrics = {
       "The size at which new timers, idempotency keys, watches or rows are refused. failed_jobs: new jobs are refused. heap: 70 % of Node's heap; near it the leader lowers the other limits.",
     attributes: { part: ["timers", "idempotency_keys", "watches", "tables", "failed_jobs", "heap"] },
   },
-} as const;
-
-/** These are optional in the types, because a released program may have a table with every metric of its release. */
-export const laterServiceMetrics = {
   "hawser.server.other_handlers.calls": {
     kind: "counter",
     unit: "{call}",

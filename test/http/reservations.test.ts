@@ -258,7 +258,7 @@ describe("by the clock", () => {
     const returned: number[] = [];
     const handBack = (jobs: readonly Job[]) => void returned.push(...jobs.map(({ workId }) => workId));
     const reservations = new Reservations({ handBack, released() {} });
-    const job = { attempt: 1, capability: "Letter", payload: new Uint8Array(), workKey: undefined, hasNotices: true };
+    const job = { attempt: 1, capability: "Letter", payload: new Uint8Array(), workKey: undefined };
     const jobs = timeouts.map((timeout, at) => ({ ...job, workId: at + 1, timeout }));
     reservations.add("r", "ann", jobs, 0);
     const beginAt = (now: number, workId: number) => {

@@ -44,8 +44,6 @@ export class JobPolls {
   #asked: number | undefined = 0;
   /** What the leader knows about the versions that the polls read; `undefined` if that is not known. */
   #declared: string | undefined;
-  /** The jobs that are held back for a while from a leader of an earlier release. */
-  readonly #kept = new Set<TakenJob>();
   /**
    * Whether a poll for several jobs has returned with fewer. The cluster still sends the others, and its worker polls
    * again soon.
@@ -128,19 +126,7 @@ export class JobPolls {
     }
     const isWanted = this.#give(job) || this.#keepSpare(job);
     this.#asked = !isWanted || !this.#asked ? undefined : this.#asked - 1;
-    if (isWanted) return;
-    if (job.hasNotices || this.#polls.size === 0) {
-      void this.handBack([job]);
-      return;
-    }
-    // A leader of an earlier release would send the job straight back, so it is held here while the leader sends the jobs
-    // behind it.
-    this.#kept.add(job);
-    setTimeout(
-      () => this.#kept.delete(job) && this.handBack([job]),
-      Math.min(UNREAD_KEPT_MS, (job.timeout ?? 0) / 2),
-    ).unref();
-    void this.#ask();
+    if (!isWanted) void this.handBack([job]);
   }
 
   /** Returns jobs that no worker has started to the cluster. This does not count as an attempt. Never rejects. */
@@ -172,9 +158,7 @@ export class JobPolls {
    * that no poll took.
    */
   async stop(gateway: Gateway): Promise<void> {
-    if (this.#kept.size > 0) void this.handBack([...this.#kept]);
     this.#handBackSpare();
-    this.#kept.clear();
     // The jobs that were on their way arrive before the first answer, are confirmed before the second, and handed back before the third.
     await this.#tell(gateway);
     await this.#tell(gateway);
@@ -293,8 +277,6 @@ export class JobPolls {
 
 /** A worker that has got no job, or a quick one, polls again within this time. */
 const WITHDRAW_AFTER_MS = 1_000;
-/** How long a job that no poll reads stays here, if the leader cannot hold it back. */
-const UNREAD_KEPT_MS = 1_000;
 /** How long a job waits here for the next poll of a worker. Jobs with less time left than the next constant do not wait. */
 const SPARE_KEPT_MS = 50;
 const SPARE_TIMEOUT_MIN_MS = 1_000;

@@ -19,7 +19,7 @@ import type { AnswerHead, FrameLengths } from "../shared/message-head.ts";
 import type { Call } from "./call.ts";
 import type { CircuitState } from "./circuit-breaker.ts";
 import type { Extension } from "./extension-calls.ts";
-import type { Arrival, GatewayJobs } from "./gateway-jobs.ts";
+import type { GatewayJob, GatewayJobs } from "./gateway-jobs.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
 import type { RetryPolicy } from "./retry-policy.ts";
@@ -84,7 +84,7 @@ export interface ClientSessionOptions {
   /** @internal Whether the client is a gateway that understands job notices. It confirms each job by a keep-alive. */
   readonly takesNotices?: boolean | undefined;
   /** @internal Creates a gateway's job handling. The gateway supplies it, so that browser bundles leave it out. */
-  readonly gatewayWork?: ((start: (job: Arrival) => void) => GatewayJobs) | undefined;
+  readonly gatewayWork?: ((start: (job: GatewayJob) => void) => GatewayJobs) | undefined;
   /**
    * Whether the shell performs the effects `ask` and `stopAsking`. Without them the client needs half a minute to give
    * up on a silent leader.
@@ -246,11 +246,6 @@ export type ClientEffect =
       readonly storeId?: string | undefined;
       /** @internal For a gateway: the newest entry that it has seen, which tells this history of the store from others. */
       readonly seen?: Position | undefined;
-      /**
-       * @internal For a gateway: the server has shown that this job is not a duplicate that was resent after a
-       * handshake.
-       */
-      readonly isNew?: boolean | undefined;
     }
   /** Tell the handler of a job that the job was cancelled, or that the cluster has ended the attempt. `workEnded` or `stopWork` still follows. */
   | { readonly type: "cancelWork"; readonly request: WorkRequest; readonly error: RequestError }

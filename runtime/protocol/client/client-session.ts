@@ -44,7 +44,7 @@ import {
 } from "./client-state.ts";
 import type { ClientFigures } from "./client-tally.ts";
 import { ClientWatches } from "./client-watches.ts";
-import type { Arrival, GatewayJobs } from "./gateway-jobs.ts";
+import type { GatewayJob, GatewayJobs } from "./gateway-jobs.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import { type ClientSessionLimits, limits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
@@ -94,8 +94,8 @@ export class ClientSession {
    * waiting call runs as another caller.
    */
   #identity: Identity | undefined;
-  /** The last log entry before the current connection began, and whether its server sends job notices. */
-  #welcome = { index: 0, hasNotices: false };
+  /** The last log entry before the current connection began. */
+  #welcomeIndex = 0;
   readonly #gatewayWork: GatewayJobs | undefined;
   /** Whether the current frame delivered a job to a gateway, which must confirm it with a keep-alive. */
   #owesConfirmation = false;
@@ -128,7 +128,7 @@ export class ClientSession {
     this.#search = new LeaderSearch(options, this.#limits, this.#route, this.#output);
     this.#watches = new ClientWatches(this.#output, this.#limits, this.#fit, options.consistentWatches);
     this.#work = workMax === undefined ? undefined : new ClientJobs(workMax, this.#calls, this.#output, this.#limits);
-    const start = (job: Arrival) => this.#output.add({ type: "startWork", ...job, seen: this.#seen });
+    const start = (job: GatewayJob) => this.#output.add({ type: "startWork", ...job, seen: this.#seen });
     this.#gatewayWork = options.gatewayWork?.(start);
     this.#inbox = new ServerRequestInbox(resumed !== undefined, this.#output, this.#limits);
   }
@@ -519,22 +519,20 @@ export class ClientSession {
     // A server that sends notices names its store before the first job of each connection.
     if (storeId !== undefined) {
       this.#storeId = storeId;
-      this.#welcome.hasNotices = true;
       return;
     }
     if (this.#work !== undefined) {
       this.#work.arrived(request, this.#storeId, this.#now);
       return;
     }
-    // An attempt that began after this connection cannot have arrived over an earlier one.
-    const { index, hasNotices } = this.#welcome;
-    const isNew = hasNotices ? request.logIndex > index : undefined;
     if (this.#gatewayWork === undefined) {
-      this.#output.add({ type: "startWork", request, storeId: this.#storeId, isNew });
+      this.#output.add({ type: "startWork", request, storeId: this.#storeId });
       return;
     }
     // A timeout of 0 says that the attempt is over, which needs no confirmation.
     if (request.timeout !== 0) this.#owesConfirmation = true;
+    // An attempt that began after this connection cannot have arrived over an earlier one.
+    const isNew = request.logIndex > this.#welcomeIndex;
     this.#gatewayWork.arrived({ request, isNew, storeId: this.#storeId }, keepAlives.nextNumber, this.#now);
   }
 
@@ -598,7 +596,7 @@ export class ClientSession {
     if (!continued) this.#gatewayWork?.renewed();
     this.#isGranted = true;
     this.#failedAttempts = 0;
-    this.#welcome = { index: answer.history?.index ?? 0, hasNotices: false };
+    this.#welcomeIndex = answer.history?.index ?? 0;
     if (hasHistory(version) && answer.history !== undefined) this.#seen = positionOf(answer.history);
     this.#search.stop();
     const { sessionTimeout } = answer;

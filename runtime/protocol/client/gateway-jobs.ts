@@ -1,14 +1,17 @@
 import type { FinishWork, WorkId, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { Deadlines } from "../collections/deadlines.ts";
 
-/**
- * A job as it has reached a gateway. `isNew`: it is not a duplicate; `undefined` if the leader is too old to show that.
- */
-export interface Arrival {
+/** A job for one of a gateway's workers. */
+export interface GatewayJob {
   readonly request: WorkRequest;
-  readonly isNew: boolean | undefined;
   /** What the last notice before the job has named. */
   readonly storeId?: string | undefined;
+}
+
+/** A job as it has reached a gateway. */
+interface Arrival extends GatewayJob {
+  /** The job is certainly no duplicate. */
+  readonly isNew: boolean;
 }
 
 /** Says whether an attempt has certainly ended. */
@@ -27,7 +30,7 @@ export type IsAttemptOver = (attempt: Pick<WorkRequest, "workId" | "attempt" | "
  * Units: instants are monotonic milliseconds.
  */
 export class GatewayJobs {
-  readonly #start: (arrival: Arrival) => void;
+  readonly #start: (job: GatewayJob) => void;
   readonly #isOver: IsAttemptOver;
   readonly #taken = new Map<WorkId, Taken>();
   /** When to check whether an attempt has ended elsewhere: by its time limit, or by a report at another member. */
@@ -40,7 +43,7 @@ export class GatewayJobs {
    */
   readonly #repeated = new Map<WorkId, Received>();
 
-  constructor(start: (arrival: Arrival) => void, isOver: IsAttemptOver = () => true) {
+  constructor(start: (job: GatewayJob) => void, isOver: IsAttemptOver = () => true) {
     this.#start = start;
     this.#isOver = isOver;
   }
@@ -59,10 +62,10 @@ export class GatewayJobs {
       return;
     }
     // After an outage the leader resends attempts even after their timeouts.
-    if (isNew !== false) this.#forgetEnded(now);
-    const received = { request, isNew, storeId, keepAlive, at: now };
+    if (isNew) this.#forgetEnded(now);
+    const received = { request, storeId, keepAlive, at: now };
     const known = this.#taken.get(workId);
-    if (isNew === true || known === undefined || known.attempt < attempt) this.#take(received);
+    if (isNew || known === undefined || known.attempt < attempt) this.#take(received);
     else if (known.attempt === attempt) this.#repeated.set(workId, received);
   }
 
@@ -71,11 +74,11 @@ export class GatewayJobs {
    * answered on this connection.
    */
   confirmed(answeredCount: number, now: number): void {
-    for (const [workId, { request, isNew, storeId, keepAlive, at }] of this.#unconfirmed) {
+    for (const [workId, { request, storeId, keepAlive, at }] of this.#unconfirmed) {
       if (keepAlive > answeredCount) return;
       this.#unconfirmed.delete(workId);
       const timeout = request.timeout && Math.max(0, Math.floor(request.timeout - (now - at)));
-      this.#start({ request: { ...request, timeout }, isNew, storeId });
+      this.#start({ request: { ...request, timeout }, storeId });
     }
   }
 
@@ -89,7 +92,7 @@ export class GatewayJobs {
     const repeated = this.#repeated.get(workId);
     this.#forget(workId);
     if (repeated === undefined || repeated.request.logIndex < index) return false;
-    this.#take({ ...repeated, isNew: true, keepAlive });
+    this.#take({ ...repeated, keepAlive });
     return true;
   }
 
@@ -123,7 +126,7 @@ export class GatewayJobs {
     const waiting = this.#unconfirmed.get(notice.workId)?.request;
     const isWaiting = waiting?.attempt === notice.attempt;
     if (isWaiting) this.#forget(notice.workId);
-    this.#start({ request: isWaiting ? { ...waiting, timeout: 0 } : notice, isNew: true });
+    this.#start({ request: isWaiting ? { ...waiting, timeout: 0 } : notice });
   }
 
   /**
@@ -145,7 +148,7 @@ export class GatewayJobs {
 
 type Taken = Pick<WorkRequest, "attempt" | "logIndex">;
 
-interface Received extends Arrival {
+interface Received extends GatewayJob {
   /** The number of the keep-alive that confirms it. */
   readonly keepAlive: number;
   readonly at: number;

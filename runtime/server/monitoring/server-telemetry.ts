@@ -5,7 +5,7 @@ import type { ServerLoad } from "../../protocol/server/server-load.ts";
 import type { ServerTally } from "../../protocol/server/server-tally.ts";
 import type { Traffic } from "../../shell/traffic.ts";
 import type { AttributesOf } from "../../telemetry/metrics.ts";
-import { laterServerMetrics, serverMetrics } from "../../telemetry/server-metrics.ts";
+import { serverMetrics } from "../../telemetry/server-metrics.ts";
 import type { Observe, Recorder, Telemetry } from "../../telemetry/telemetry.ts";
 import type { ListenerLoad } from "../../transport/transport.ts";
 import type { OwnLimits } from "../limit-option.ts";
@@ -164,7 +164,7 @@ export class ServerTelemetry {
       observe("hawser.server.backup.age", status.continuousBackup.ageMs / 1e3, { kind: "continuous" });
       observe("hawser.server.backup.problem", status.continuousBackup.problem === undefined ? 0 : 1);
       const kinds = status.continuousBackup.warnings?.map(({ kind }) => kind) ?? [];
-      for (const kind of laterServerMetrics["hawser.server.backup.warnings"].attributes.kind)
+      for (const kind of serverMetrics["hawser.server.backup.warnings"].attributes.kind)
         observe("hawser.server.backup.warnings", kinds.includes(kind) ? 1 : 0, { kind });
     }
     observe("hawser.server.loading", status.loading === undefined ? 0 : 1);

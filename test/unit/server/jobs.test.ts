@@ -1,4 +1,4 @@
-import { type CommandContext, jobsOf, type StateMachine, typed, type Work } from "hawser/server";
+import { type CommandContext, jobsOf, type StateMachine, typed } from "hawser/server";
 import { expect, test } from "vitest";
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 
@@ -30,13 +30,6 @@ test("a job has counted attempts without any options, and other work has none", 
   expect(after(adding(({ work }) => work.add("a", piece))).work.get(1)).toMatchObject({ policy: undefined });
 });
 
-test.each([{}, { timeoutMs: 5 }])("work.add with the options %o gives the same state as a job", (options) => {
-  const job = after(adding((context) => jobsOf(context).add("a", piece, options)));
-  const old = after(adding(({ work }) => work.add("a", piece, options)));
-  expect(job.attempt(1)?.endsAtUnixMs).toBe(options.timeoutMs ?? 300_000);
-  expect([...old.snapshot()]).toEqual([...job.snapshot()]);
-});
-
 test("a typed job is a message of the codec's part work", () => {
   const work = { encode: (value: number) => Uint8Array.of(value), decode: (bytes: Uint8Array) => Number(bytes[0]) };
   const serverRequest = { encode: (text: string) => Buffer.from(text) };
@@ -53,16 +46,4 @@ test("a typed job is a message of the codec's part work", () => {
     },
   );
   expect(after(machine).attempt(1)?.payload).toEqual(Uint8Array.of(10));
-});
-
-test("a program's own Work receives a job as a call with options", () => {
-  const calls: unknown[] = [];
-  const work: Work = {
-    add: (capability, _payloadOf, options) => calls.push([capability, options]),
-    complete: () => false,
-    cancel: () => false,
-  };
-  const wrapped: Work = { ...work, add: (...all) => work.add(...all) };
-  expect(jobsOf({ work: wrapped }).add("a", piece)).toBe(1);
-  expect(calls).toEqual([["a", {}]]);
 });

@@ -10,8 +10,7 @@ export interface Jobs<Payload = Uint8Array> {
 }
 
 /**
- * The jobs of a state machine's context. This is a function and not a member of the context, so that programs that
- * build their own contexts still compile.
+ * The jobs of a state machine's context.
  *
  * @example
  * ```ts
