@@ -63,7 +63,7 @@ function ownerGroups(
         today: today.calls.filter((call) => call.kind === kind),
         released: messages[kind],
         ...(kind === "work" && {
-          isAlike: () => next.asksAll,
+          isAlike: () => next.isReleasing,
           loss: ", and keep the old handler until its jobs have ended",
         }),
       },
@@ -131,7 +131,7 @@ function fieldGroups(history: SchemaDocument, today: Declarations, next: NextRel
       const alike = gone.filter((name) => isAlike(field, name));
       // Without an answer such a field counts as unrelated.
       const isComplete = field.fallback !== undefined || field.form.type.endsWith("?");
-      if (alike.length > 0 || (gone.length > 0 && (next.asksAll || !isComplete)))
+      if (alike.length > 0 || (gone.length > 0 && (next.isReleasing || !isComplete)))
         askAboutField(owner, field, { gone, alike }, next);
     };
     return { owner, today: fields, released, ask };

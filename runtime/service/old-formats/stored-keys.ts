@@ -23,7 +23,10 @@ export function takeStoredKeys(database: Database, schema: string, logFormat: nu
   };
 }
 
-/** The catalog for a snapshot. Before format 6 its schema also has the keys that were taken from the store. */
+/**
+ * The catalog for a snapshot. Before format 6 its schema also has the keys that were taken from the store, and lacks those
+ * that the tools of 0.5.0 cannot read.
+ */
 export function catalogWithKeys({ definition, formerKeys }: Database, logFormat: number | undefined): ServiceCatalog {
   const { catalog } = definition;
   if (logFormat === undefined || hasCommonRules(logFormat)) return catalog;
@@ -33,7 +36,11 @@ export function catalogWithKeys({ definition, formerKeys }: Database, logFormat:
     ...(strictSince !== definition.strictSince && { strict: { since: strictSince } }),
     ...(editionsSince !== definition.editionsSince && { editions: { 2: { since: editionsSince?.[2] } } }),
   };
-  if (Object.keys(taken).length === 0) return catalog;
-  // The schema is joined as text, because it may have values that JSON cannot write.
-  return { ...catalog, schema: `${JSON.stringify(taken).slice(0, -1)},${catalog.schema.slice(1)}` };
+  // The schema is changed as text, because it may have values that JSON cannot write.
+  const own = catalog.schema.replace(LATER_KEYS, "");
+  const schema = Object.keys(taken).length === 0 ? own : `${JSON.stringify(taken).slice(0, -1)},${own.slice(1)}`;
+  return schema === catalog.schema ? catalog : { ...catalog, schema };
 }
+
+/** `storedSchemaText` writes these keys first. */
+const LATER_KEYS = /(?<="shortForm":\{)"checkedSince":\d+,("statesFinite":true,)?(?="format":1)/;
