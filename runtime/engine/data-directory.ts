@@ -69,7 +69,7 @@ export async function makeDirectory(directory: string): Promise<void> {
     return undefined;
   });
   if (found?.isDirectory()) return;
-  if (found !== undefined) throw new Error("EEXIST: it is not a directory");
+  if (found !== undefined) throw new Error(`EEXIST: ${directory} is not a directory`);
   const parent = dirname(directory);
   if (parent !== directory) await makeDirectory(parent);
   try {

@@ -1,20 +1,23 @@
 /** A log gets the newest format without its owner, and keeps a backup for a rollback. */
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buffer } from "node:stream/consumers";
 import { connect } from "hawser/client";
 import { type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { LocalCluster } from "../../examples/own-engine/local-cluster.ts";
+import { readBackup } from "../../runtime/server/backup/backup-file.ts";
 import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { open, type Served, serve } from "../support/admin-stage.ts";
 import { altered } from "../support/altered-engine.ts";
 import { freePort } from "../support/child-server.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { newDirectory } from "../support/directories.ts";
+import { pretendFreeSpace } from "../support/free-space.ts";
 import { operator, operatorToken, order } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
+import { eventually } from "../support/until.ts";
 
 async function start(directory: string, options: Partial<ServerOptions> = {}) {
   const reports: ServerReport[] = [];
@@ -113,10 +116,55 @@ describe("if the backup fails", () => {
     expect([formatOf(served), reasonOf(served), existsSync(keptIn(served.directory))]).toEqual([6, undefined, true]);
   });
 
+  test("for lack of space, it leaves no file, and the next attempt also removes that of a killed process", async () => {
+    const directory = await oldStore();
+    const [folder, freeMiB] = [join(directory, "kept"), { kept: 64 }];
+    pretendFreeSpace(() => folder, freeMiB);
+    const served = await start(directory);
+    expect([formatOf(served), reasonOf(served)]).toEqual([5, expect.stringContaining("half of the free space")]);
+    expect(readdirSync(folder)).toEqual([]);
+
+    writeFileSync(join(folder, "killed.partial"), "");
+    freeMiB.kept = 65;
+    await served.server.upgrade({ logFormat: 6 });
+    expect([formatOf(served), readdirSync(folder)]).toEqual([6, ["before-log-format-6.backup"]]);
+  });
+
   test("an operator can go on without it", async () => {
     const served = await startBlocked();
     const ran = await operator().upgrade(served.admin.address, "--log-format", "6", "--accept-loss");
     expect([ran.code, formatOf(served), await commandsOf(served)]).toEqual([0, 6, "old"]);
+  });
+});
+
+describe("a start whose upgrade is refused", () => {
+  async function refusedStart(step: () => unknown) {
+    const project = await Project.released(
+      "service: notes\ntables: { notes: { fields: { id: id } } }\ncommands: { Add: {} }\n",
+    );
+    const commands = { Add: (_: unknown, { id, tables }: Untyped) => void tables.notes.put({ id }) };
+    const [directory, former] = [newDirectory(), await project.build()];
+    const startFormer = () => start(directory, { stateMachine: former.service({ commands }), logFormatMax: 5 });
+    const { server } = await startFormer();
+    const client = await former.connect(server.address);
+    await client.add();
+    await client.$close();
+    await server.stop();
+    await project.edit("commands:", "migrations: { check: notes }\ncommands:").release();
+    const check = (note: unknown) => (step() === undefined ? undefined : note);
+    const stateMachine = (await project.build()).service({ commands, migrations: { check } });
+    return { refusal: await start(directory, { stateMachine }).then(String, String), startFormer };
+  }
+
+  test("keeps format 5, so the former build starts again", async () => {
+    const { refusal, startFormer } = await refusedStart(() => JSON.parse("{"));
+    expect(refusal).toMatch(/version 2 cannot be activated.*first deploy the active version with this hawser/s);
+    expect(formatOf(await startFormer())).toBe(5);
+  });
+
+  test("only by the new rules names the ways back", async () => {
+    const { refusal } = await refusedStart(() => Math.random());
+    expect(refusal).toMatch(/Math\.random.*The log has got format 6.*before-log-format-6/s);
   });
 });
 
@@ -132,30 +180,76 @@ test("hawser upgrade takes no log back", async () => {
   expect(ran).toMatchObject({ code: 2, printed: expect.stringContaining("before-log-format-6") });
 });
 
-test("a cluster waits for its last member", async () => {
-  const cluster = new LocalCluster(["a", "b"]);
-  const members = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
-  const kept: string[] = [];
-  async function keep(name: string, frames: AsyncIterable<Uint8Array>): Promise<string> {
-    await buffer(frames);
-    kept.push(name);
-    return name;
+describe("a cluster", () => {
+  /** Three members in format 5, of which only c lacks format 6. a leads, and its snapshots wait for `beforeSnapshot`. */
+  async function mixedCluster(beforeSnapshot = async () => {}) {
+    const cluster = new LocalCluster(["a", "b", "c"]);
+    const address = async () => `tcp://127.0.0.1:${await freePort()}`;
+    const members = { a: await address(), b: await address(), c: await address() };
+    const kept: string[] = [];
+    const running: Record<string, Pick<Served, "server">> = {};
+    async function restart(memberId: keyof typeof members, logFormatMax: 5 | 6) {
+      await running[memberId]?.server.stop();
+      const engine = cluster.engine(memberId);
+      const save = engine.saveSnapshot.bind(engine);
+      if (memberId === "a") engine.saveSnapshot = (...all) => beforeSnapshot().then(() => save(...all));
+      async function keep(name: string, frames: AsyncIterable<Uint8Array>): Promise<string> {
+        let format: number | undefined;
+        for await (const progress of readBackup(frames)) format = progress.format;
+        kept.push(`${memberId} keeps ${name} in format ${format}`);
+        return name;
+      }
+      // With a view the member goes on applying entries during a snapshot.
+      const machine = desk();
+      const stateMachine = Object.assign(machine, { snapshotView: () => [...(machine.snapshot() as Uint8Array[])] });
+      const own = { memberId, members, address: members[memberId], stateMachine, logFormatMax, onReport() {} };
+      const server = await startServer({ ...own, engine: Object.assign(engine, { keptStates: { keep } }) });
+      onTestFinished(() => server.stop());
+      running[memberId] = { server };
+      return { server };
+    }
+    await Promise.all([restart("a", 5), restart("b", 5), restart("c", 5)]);
+    await (await connect({ members })).close();
+    const [a, b] = [await restart("a", 6), await restart("b", 6)];
+    await eventually(async () => {
+      const leader = Object.values(running).find(({ server }) => server.leadership.role === "leader");
+      if (leader?.server !== a.server) await leader?.server.moveLeadership({ to: "a" });
+      expect(a.server.leadership.role).toBe("leader");
+    });
+    await expect.poll(() => reasonOf(a)).toContain("it waits until c can read it");
+    return { cluster, members, kept, restart, a, b };
   }
-  async function startMember(memberId: "a" | "b", logFormatMax: 5 | 6) {
-    const engine = Object.assign(cluster.engine(memberId), { keptStates: { keep } });
-    const own = { memberId, members, address: members[memberId], stateMachine: desk(), onReport() {} };
-    const server = await startServer({ ...own, engine, logFormatMax });
-    onTestFinished(() => server.stop());
-    return { server };
-  }
-  const [older, first] = await Promise.all([startMember("a", 5), startMember("b", 5)]);
-  await (await connect({ members })).close();
-  await first.server.stop();
-  const b = await startMember("b", 6);
-  await expect.poll(() => reasonOf(older) ?? reasonOf(b)).toMatch(/LOG_FORMAT_MAX is 5|it waits until a can read it/);
-  expect([formatOf(b), kept]).toEqual([5, []]);
-  await older.server.stop();
-  const a = await startMember("a", 6);
-  await expect.poll(() => [formatOf(a), formatOf(b)]).toEqual([6, 6]);
-  expect(kept).toEqual(["before-log-format-6"]);
+
+  test("waits for its last member", async () => {
+    const { kept, restart, a, b } = await mixedCluster();
+    expect([formatOf(a), kept]).toEqual([5, []]);
+    const c = await restart("c", 6);
+    await expect.poll(() => [a, b, c].map(formatOf)).toEqual([6, 6, 6]);
+    expect(kept).toEqual([expect.stringContaining("keeps before-log-format-6 in format 5")]);
+  });
+
+  test("whose leader is deposed while its backup waits for a snapshot keeps no state in format 6", async () => {
+    let [held, release] = [Promise.resolve(), () => {}];
+    const { cluster, members, kept, restart, a, b } = await mixedCluster(() => held);
+    await (await connect({ members })).close();
+    held = new Promise((resolve) => (release = resolve));
+    const snapshot = a.server.snapshot().catch(() => {});
+    await restart("c", 6);
+    // An attempt fails quickly until the leader has read that c is ready. Then it waits for the snapshot.
+    let attempt: Promise<unknown> | undefined;
+    await eventually(async () => {
+      attempt = a.server.upgrade({ logFormat: 6 }).catch(String);
+      const roundTrips = async () => {
+        for (let count = 0; count < 3; count++) await (await connect({ members })).close();
+      };
+      expect(await Promise.race([attempt, roundTrips()])).toBeUndefined();
+    });
+    cluster.block("a", "both");
+    await expect.poll(() => formatOf(b)).toBe(6);
+    cluster.block("a", "none");
+    await expect.poll(() => formatOf(a)).toBe(6);
+    release();
+    await Promise.all([snapshot, attempt]);
+    expect(kept).toEqual([expect.stringMatching(/^[bc] keeps before-log-format-6 in format 5$/)]);
+  });
 });

@@ -135,7 +135,8 @@ export class EtcdEngine implements ConsensusEngine {
       : keptKeys({
           ...noting,
           authority: () => this.#core?.authority,
-          freeBytes: () => storageQuotaBytes - (this.#storageMonitor.storageBytes ?? 0),
+          // Some versions of etcd tell their size only to root. A state that fits then still has space for two snapshots.
+          freeBytes: () => storageQuotaBytes - (this.#storageMonitor.storageBytes ?? storageQuotaBytes / 2),
         });
     this.#logWindow = new LogWindow(storageQuotaBytes * limits.etcdLagQuotaFraction);
     const client = this.#client;

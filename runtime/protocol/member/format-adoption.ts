@@ -36,7 +36,7 @@ export class FormatAdoption {
   #attempt: Pending<Obstacle | undefined> | undefined;
   /** Number of version changes between the start of their dry run and their record. */
   #changeCount = 0;
-  #failedBackupCount = 0;
+  #failureCount = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -99,10 +99,26 @@ export class FormatAdoption {
     }
   }
 
+  /**
+   * Runs an upgrade without which this code cannot serve. If it is refused, the operator wants to start the former build,
+   * which may lack the newest format. So a dry run under the present rules comes before the switch.
+   */
+  *atStart(dryRun: () => Procedure<unknown>, upgrade: Procedure<unknown>): Procedure {
+    const wouldSwitch = this.isDue && this.#parts.member.options.logFormatMax >= newestLogFormat;
+    try {
+      if (wouldSwitch) yield* dryRun();
+      yield* upgrade;
+    } catch (error) {
+      if (!wouldSwitch || !(error instanceof EngineError) || error.code !== "ERR_STATE_MACHINE_VERSION") throw error;
+      const advice = this.isDue ? BEFORE_SWITCH_ADVICE : AFTER_SWITCH_ADVICE;
+      throw new EngineError(error.code, `${error.message}. ${advice}`, { cause: error.cause });
+    }
+  }
+
   *#tryAndReport(keepsBackup: boolean): Procedure<Obstacle | undefined> {
     const { member } = this.#parts;
     const outcome = yield* outcomeOf(this.#try(keepsBackup));
-    const obstacle = "value" in outcome ? outcome.value : { text: textOfThrown(outcome.error), retryAfterMs: POLL_MS };
+    const obstacle = "value" in outcome ? outcome.value : this.#failure(textOfThrown(outcome.error));
     if (obstacle !== undefined && obstacle.text !== this.obstacle && member.isLeader && !member.isStopping)
       member.report({ type: "logFormatHeld", logFormat: member.replicated.service.format, problem: obstacle.text });
     this.obstacle = obstacle?.text;
@@ -148,20 +164,27 @@ export class FormatAdoption {
     // Only a service can write the state of a version that its code lacks.
     if (replicated.service.version < versions.oldestVersion && migratorOf(stateMachine) === undefined)
       return { text: "it waits for the end of a change of version", retryAfterMs: POLL_MS };
-    const outcome = yield* outcomeOf(snapshots.keep(`before-log-format-${newestLogFormat}`));
+    const outcome = yield* outcomeOf(
+      snapshots.keep(`before-log-format-${newestLogFormat}`, () => member.isLeader && this.isDue),
+    );
     if ("value" in outcome) {
       member.report({ type: "stateKept", ...outcome.value });
       return undefined;
     }
-    const retryAfterMs = Math.min(BACKUP_RETRY_MS * 2 ** this.#failedBackupCount++, BACKUP_RETRY_MAX_MS);
-    return { text: `its backup has failed: ${textOfThrown(outcome.error)}. ${WITHOUT_BACKUP}`, retryAfterMs };
+    return this.#failure(`its backup has failed: ${textOfThrown(outcome.error)}. ${WITHOUT_BACKUP}`);
+  }
+
+  #failure(text: string): Obstacle {
+    return { text, retryAfterMs: Math.min(RETRY_MS * 2 ** this.#failureCount++, RETRY_MAX_MS) };
   }
 }
 
 export const ROLLBACK_ADVICE: string = `A log never goes back to an earlier format: for an older hawser, restore the backup before-log-format-${newestLogFormat}, as UPGRADING.md says`;
 
+const BEFORE_SWITCH_ADVICE = `If the upgrade needs the rules of log format ${newestLogFormat}, first deploy the active version with this hawser`;
+const AFTER_SWITCH_ADVICE = `The log has got format ${newestLogFormat}: to go back, build the active version with this hawser, or restore the backup before-log-format-${newestLogFormat}`;
 const WITHOUT_BACKUP = `To go on with a backup of your own, run hawser upgrade --log-format ${newestLogFormat} --accept-loss`;
 const POLL_MS = 1_000;
-/** A failed backup may have written gigabytes, so the pauses grow. */
-const BACKUP_RETRY_MS = 10_000;
-const BACKUP_RETRY_MAX_MS = 3_600_000;
+/** A failed attempt may have written gigabytes, so the pauses grow. */
+const RETRY_MS = 10_000;
+const RETRY_MAX_MS = 3_600_000;

@@ -150,18 +150,19 @@ export class Snapshots {
     return (yield* this.#copy({ type: "copyState", copyId })).index;
   }
 
-  /** Lets the engine keep a backup under a name. */
-  *keep(name: string): Procedure<{ readonly index: number; readonly place: string }> {
-    const { index, result } = yield* this.#copy({ type: "keepState", name });
+  /** Lets the engine keep a backup under a name, if the state `isWanted` once it is free to be read. */
+  *keep(name: string, isWanted: () => boolean): Procedure<{ readonly index: number; readonly place: string }> {
+    const { index, result } = yield* this.#copy({ type: "keepState", name }, isWanted);
     return { index, place: result };
   }
 
   *#copy<Request extends MemberRequest>(
     request: Request,
+    isWanted = () => true,
   ): Procedure<{ readonly index: number; readonly result: ResultOf<Request["type"]> }> {
     const isOnDisk = this.#member.options.disk !== undefined;
     yield* until(isOnDisk ? () => !this.#isCopying : this.#isIdle);
-    if (!this.#maySave) throw new UnavailableError("this member cannot copy its state now");
+    if (!this.#maySave || !isWanted()) throw new UnavailableError("this member cannot copy its state now");
     const index = this.#member.replicated.appliedIndex;
     this.#isCopying = true;
     try {

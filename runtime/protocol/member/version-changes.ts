@@ -138,7 +138,9 @@ export class VersionChanges {
     // if they return with old code.
     const roll = yield* callRoll(this.#parts, version, ABSENT_AFTER_MS);
     refuseUnless({ ...roll, silent: [] }, `version ${version}`);
-    yield* this.#activate({ to: version, acceptsLoss: false });
+    const change = { to: version, acceptsLoss: false };
+    const dryRun = () => this.#withDryRun({ ...change, mode: this.#modeOf(version) }, undefined);
+    yield* this.#parts.formats.atStart(dryRun, this.#activate(change));
     this.#follow();
   }
 
