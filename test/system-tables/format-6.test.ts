@@ -73,3 +73,15 @@ test("a snapshot has a catalog only from format 6 on, because 0.5.0 would refuse
     expect(firstChunk()).toBe("Catalog");
   });
 });
+
+test("the first entry of a new store can be an admin command", async () => {
+  await using server = await startServer({
+    memberId: "a",
+    address: "tcp://127.0.0.1:0",
+    engine: lmdbEngine({ directory: newDirectory() }),
+    stateMachine: clubOf(built, {}, { version: 1, schemaVersionOf: () => 1 }),
+  });
+  await expect(server.order({ type: "ChangeTimers", action: "Retry", names: [] }, "operator")).resolves.toMatchObject({
+    changed: 0,
+  });
+});
