@@ -143,7 +143,7 @@ test("data that does not fit is named and kept, until the user accepts its loss"
   expect(await listed(project, "rows", "shelves")).toBe('{"item":"plums","count":5}\n');
   await second.pressCtrlC();
 
-  project.edit("src/server.ts", '"9"', '"2"');
+  project.edit("src/server.ts", '"9"', '"6"');
   await project.dev(["--reset"]).prints(READY);
   expect(await read(project, "plums")).toBe(0);
 });
@@ -197,8 +197,7 @@ test("answered commands survive a crash, an endless loop and a kill of the comma
   await first.prints("commands.Add does not end");
   // The new handler would give the old commands other results.
   project.edit(HANDLERS, faults, `${faults} count *= 10;`);
-  // This service is not strict, so the call gets a second run before it is skipped.
-  expect(await first.prints(READY)).toMatch(/The next start skips this call.*Entry \d+ of the log .* is skipped/s);
+  expect(await first.prints(READY)).toMatch(/The next start skips this call.*"event":"callSkipped"/s);
   expect(await add(project, "apples", 1)).toEqual({ type: "Done", count: 16 });
 
   first.child.kill("SIGKILL");
@@ -215,7 +214,7 @@ test("the server comes back after handlers that end it, and the command says wha
   const project = await DevProject.create(LONG_FORM);
   const TIMER = "const reservation = reservations.get(id);";
   project.edit(HANDLERS, ADD, `${ADD} if (item === "exit") process.exit(3);`);
-  project.edit(HANDLERS, TIMER, `${TIMER} if (id) Promise.reject(new Error("late"));`);
+  project.edit(HANDLERS, TIMER, `${TIMER} if (id) process.exit(4);`);
   project.edit(HANDLERS, "60_000", "300");
   // The output closes only when this child has ended.
   const child = 'spawn(process.execPath, ["-e", "setTimeout(() => {}, 600_000)"], { stdio: "inherit" });';
@@ -231,7 +230,7 @@ test("the server comes back after handlers that end it, and the command says wha
   expect(await dev.prints("The last good server runs again.")).toContain("exited with code 3, and is restarting");
   await project.call("commands/Reserve", { item: "apples", count: 2 }).catch(() => {});
   await dev.prints("The last good server runs again.");
-  project.edit(HANDLERS, 'if (id) Promise.reject(new Error("late"));', "");
+  project.edit(HANDLERS, "if (id) process.exit(4);", "");
   await dev.prints(READY);
   await expect
     .poll(() => dev.printed.match(/\n {2}\["reservationEnds",\d+\]\n.*hawser timers .* --retry --failed\n/g))

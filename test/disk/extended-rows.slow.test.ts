@@ -13,7 +13,7 @@ test.for<[string, string[], boolean]>([
   ["a field with a fallback", ["id: id, euros", "id: id, sold: { type: bool, fallback: false }, euros"], true],
   ["a nested field", ["grams: int", "grams: int, color: string?"], true],
   ["an enum value", ["Book, Toy", "Book, Toy, Game: { fallback: Toy }"], true],
-  ["one field in place of another", ["euros: int", "about: string?"], false],
+  ["one field in place of another", ["euros: int", "about: { type: string?, was: null }"], false],
 ])("the short form gains %s", async ([, edits, onlyAdds]) => {
   const project = await Project.released(schema);
   await project.edit(...edits).release("--yes");

@@ -49,7 +49,11 @@ function countOrZero({ entries }: ReadTables<Types>): number {
 export function ledger(): Service<Types> {
   const bulk = { rowsRead: 2 ** 30, bytesRead: 2 ** 40, rowsWritten: 2 ** 30, bytesWritten: 2 ** 40 };
   return service(definition, {
-    budgets: { "commands.Add": bulk, "commands.Delete": bulk },
+    budgets: {
+      "commands.Add": bulk,
+      "commands.Delete": bulk,
+      "queries.Count": { rowsRead: 2 ** 30, bytesRead: 2 ** 40 },
+    },
     commands: {
       Add({ count, memo }, { tables: { entries } }) {
         const last = Number(entries.range({ reverse: true, limit: 1 })[0]?.["id"] ?? 0);

@@ -15,6 +15,7 @@ function countPriced({ tables: { items } }: Untyped, price: number): number {
 const note = (by: string, context: Untyped) => context.tables.notes.put({ by, count: countPriced(context, 1) });
 
 export const shelfHandlers: Untyped = {
+  budgets: { "queries.Priced": { bytesRead: 2 ** 30 } },
   commands: {
     Fill({ first, count, name }: Untyped, { tables }: Untyped) {
       for (let id = first; id < first + count; id++)

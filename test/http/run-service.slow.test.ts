@@ -63,11 +63,10 @@ test("over WebSocket too, only the named users may be workers", async () => {
   await Promise.all([open("a", { page: 1 }), open("m", { Letter: 1 })]);
 });
 
-test("it starts although the program has its own variables with the names of later settings", async () => {
-  const server = run([], { STATE_STORAGE: "redis://:secret@cache", SKIP_CALLS: "true" });
-  expect(await deposit((await server.serving()).httpAddress)).toMatchObject({ balance: 5 });
-  expect(JSON.stringify(server.log)).toMatch(/STATE_STORAGE is ignored.*SKIP_CALLS is ignored/);
-  expect(JSON.stringify(server.log)).not.toContain(":secret@");
+test("a setting with a value for another purpose refuses the start, and does not show it", async () => {
+  const refusal = await run([], { STATE_STORAGE: "redis://:secret@cache" }).serving().catch(String);
+  expect(refusal).toContain("STATE_STORAGE");
+  expect(refusal).not.toContain("secret");
 });
 
 test("HTTP_LOG logs each request", async () => {

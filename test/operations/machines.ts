@@ -119,7 +119,9 @@ export class Machines implements AsyncDisposable {
     const process = new OwnedProcess({ program: "bash", args: ["-c", command], onOutput: keep, onError: keep });
     this.#units.set(`${machine} ${name}`, { lastLines, process });
     const isReady = name === "etcd" ? this.#untilHealthy(machine) : spoke;
-    const hasEnded = process.ended.then(() => Promise.reject(new Error(`${machine}: ${name} has ended`)));
+    const hasEnded = process.ended.then(() =>
+      Promise.reject(new Error(`${machine}: ${name} has ended\n${lastLines.slice(-5).join("\n")}`)),
+    );
     await Promise.race([isReady, hasEnded]);
     hasEnded.catch(() => {});
   }

@@ -13,15 +13,18 @@ commands:
 `;
 const MIGRATION = "migrations: { shorten: notes }\ncommands:";
 
-/** `pid` is the source of the command's answer. With `COUNT` in its environment, the server adds so many rows before it stops. */
+/**
+ * `pid` is the source of the command's answer. With `COUNT` in its environment, the server adds so many rows. They
+ * are only in the archive's log, because the server is then killed.
+ */
 async function writeServer(project: Project, pid = "0", migrations = "{}"): Promise<void> {
   const folder = await project.generate();
   const program = `import { existsSync, readdirSync } from "node:fs";
     import { setTimeout as delay } from "node:timers/promises";
     import { connect } from "${folder}/client.ts";
     import { run, service } from "${folder}/server.ts";
-    function Add({ count }, { tables, id }) {
-      for (let at = 0; at < count; at++) tables.notes.put({ id: id * 10_000 + at, text: "x".repeat(1000) });
+    function Add({ count }, { tables, newId }) {
+      for (let at = 0; at < count; at++) tables.notes.put({ id: newId(), text: "x".repeat(1000) });
       return { pid: ${pid} };
     }
     const snapshotCount = () =>
@@ -31,7 +34,12 @@ async function writeServer(project: Project, pid = "0", migrations = "{}"): Prom
     const client = process.env.COUNT && (await connect(server.address));
     while (snapshotCount() === before) await delay(20);
     for (let left = Number(process.env.COUNT); left > 0; left -= 500) await client.add({ count: 500 });
-    await client?.$client.close();
+    if (client) {
+      const isArchived = (path) => path.includes("log-") && path.includes("-" + server.appliedIndex + "-") && !path.endsWith("new");
+      while (!readdirSync("archive", { recursive: true }).some(isArchived)) await delay(20);
+      console.error("killed");
+      process.kill(process.pid, "SIGKILL");
+    }
     await server.stop();`;
   project.write(program, "server.ts");
 }
@@ -60,7 +68,7 @@ const ending = (status: number, text: RegExp) => ({ status, lastLine: expect.str
 async function served(count: number, pid?: string): Promise<Project> {
   const project = await Project.released(schema);
   await writeServer(project, pid);
-  expect(runServer(project, [], { COUNT: String(count) })).toMatchObject({ status: 0 });
+  expect(runServer(project, [], { COUNT: String(count) })).toEqual({ status: null, lastLine: "killed" });
   return project;
 }
 
