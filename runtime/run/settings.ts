@@ -112,11 +112,6 @@ export class Settings {
     this.#defaults = { ...this.#defaults, ...values };
   }
 
-  /** Discards the given value, so that the default applies. */
-  ignore(name: SettingName): void {
-    this.#given.delete(name);
-  }
-
   /** Whether the setting is given, and does not come from the defaults. */
   has(name: SettingName): boolean {
     return this.#given.has(name);

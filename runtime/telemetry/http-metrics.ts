@@ -1,8 +1,4 @@
-/**
- * The metrics of a server's HTTP API and of its certificates. They have the attribute `member` too. Times are counters,
- * because a new histogram would change the type `HistogramName`, on which the telemetry implementations of released programs
- * depend.
- */
+/** The metrics of a server's HTTP API and of its certificates. They have the attribute `member` too. */
 export const httpMetrics = {
   "hawser.server.http.requests": {
     kind: "counter",

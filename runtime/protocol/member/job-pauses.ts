@@ -15,7 +15,7 @@ export function* changePauses(
   yield* member.ask({ type: "readBarrier" });
   member.assertLeader();
   const { service, work, scheduled, jobPort } = member.replicated;
-  const capabilities = names.map((name) => jobPort?.names?.capability(name) ?? name);
+  const capabilities = names.map((name) => jobPort?.names.capability(name) ?? name);
   if (service.isRetired) throw new AdminCommandError("the service has moved to another store");
   const known = migratorOf(member.options.stateMachine)?.inspect(scheduled).jobTypes() ?? [];
   // A type that the code has lost since its pause can still be resumed.

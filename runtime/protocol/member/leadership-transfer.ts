@@ -50,7 +50,7 @@ export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<Mem
       // successor.
       if (successor !== undefined && (move.to ?? successor) === successor) return successor;
       assertLeading();
-      problems.set(memberId, obstacle ?? "has not taken over, because it is slow or runs an earlier hawser");
+      problems.set(memberId, obstacle ?? "has not taken over in time");
     }
     if (problems.size === candidates.length || member.now >= endsAt) {
       const told = candidates.map((id) => `${id} ${problems.get(id) ?? obstacleIn(notes.get(id), member) ?? SILENT}`);

@@ -25,7 +25,7 @@ export type StateMachineReport =
       readonly type: "stateMachineError";
       /** Reports of a server always contain `index`, and `call` or `event`. */
       readonly call?: "apply" | "query" | "sessionCreated" | "sessionEnded";
-      /** Set instead of `call` for newer events, because released programs may depend on the exact values of `call`. */
+      /** Set instead of `call` for these events. */
       readonly event?: "versionChanged" | "timerFired" | "workDone" | "workFailed";
       /** In a service: the name of the command or query. */
       readonly request?: string;

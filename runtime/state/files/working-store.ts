@@ -77,7 +77,7 @@ export class WorkingStore {
       fault: this.#fault,
       memoryBytes: options.memoryBytes,
       program: options.program,
-      // This runs within a handler, which `strict` would blame for the random name.
+      // This runs within a handler, which would be blamed for the random name.
       openScratch: () => unobserved(() => this.#openScratch()),
       onFrozen: () => this.#write(),
     };

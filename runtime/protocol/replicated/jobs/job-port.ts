@@ -30,8 +30,7 @@ export type UnhandledJobs = ReadonlyMap<string, { readonly lacksRule: boolean }>
 
 /** What the leader and the replicated state need to know about a service's jobs. */
 export interface JobPort {
-  /** A service from an earlier copy of hawser has none. */
-  readonly names: JobNames | undefined;
+  readonly names: JobNames;
   readonly unhandled: UnhandledJobs | undefined;
   /** Whether an unfinished job has a custom idempotency key. Only checks read it, because the getter scans the jobs. */
   readonly hasCustomKeys: boolean;
