@@ -31,7 +31,9 @@ describe("schemas of this repository", () => {
     expect(Object.keys(lock.versions).map(Number)).toEqual(frozen);
     expect(compareSchemas(lockBaseline(lock), { document, source })).toEqual([]);
     expect(frozen.reduce((before, number) => withVersion(before, document, number, []), lock)).toEqual(lock);
-    expect(lockText(lock)).toBe(read(path));
+    // These locks stay as their releases have written them.
+    if (path.startsWith("test/released/")) expect(parseLock(lockText(lock), document.protocol)).toEqual(lock);
+    else expect(lockText(lock)).toBe(read(path));
   });
 
   const protocols = readdirSync(join(root, "schema/protocols")).filter((name) => name.endsWith(".yaml"));
@@ -42,7 +44,7 @@ describe("schemas of this repository", () => {
       if (!loaded.ok) throw new Error(`${schema} is no schema`);
       const { document } = loaded;
       const lock = withVersion(undefined, document, versionNumbers(document).at(-1) ?? 1, []);
-      const sorted = canonicalJson(lock);
+      const sorted = canonicalJson(JSON.parse(lockText(lock)));
       expect(parseLock(sorted, document.protocol, document)).toEqual(lock);
       const edited = sorted.replace(
         /"trailing":"(\w+)"/,

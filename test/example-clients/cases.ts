@@ -44,12 +44,13 @@ export function testExampleClient(start: StartClient, afterSilence: "ends" | "co
   });
 
   test("is a worker, which submits while it handles a server request", async (context) => {
-    const { server, port, commands } = await serve();
+    const { server, port, commands, workIds } = await serve();
     await using customer = await connect({ members: { a: server.address } });
     const jobs = Array.from({ length: 40 }, (_, number) => `piece ${number + 1}`);
     await Promise.all(jobs.map((job) => customer.submit(Buffer.from(job))));
+    expect(workIds).toHaveLength(40);
     run(context, port, "work");
-    await expect.poll(() => commands.slice(40)).toEqual(jobs.map((_, number) => `done ${number + 1}`));
+    await expect.poll(() => commands.slice(40)).toEqual(workIds.map((id) => `done ${id}`));
     await expect
       .poll(() => server.sessions().map(({ serverRequestsPending }) => serverRequestsPending))
       .toEqual([0, 0]);
@@ -131,6 +132,7 @@ flows: { count: { ask: Count, answer: [Counted] } }
 /** A service that notes its commands. "piece" adds work, and "done ID" completes it. */
 async function serve(beforeProposal: () => Promise<void> = async () => {}) {
   const commands: string[] = [];
+  const workIds: (number | undefined)[] = [];
   const engine: ConsensusEngine = slowed(memoryEngine(), beforeProposal);
   const server = await startServer({
     memberId: "a",
@@ -142,7 +144,7 @@ async function serve(beforeProposal: () => Promise<void> = async () => {}) {
       apply(command, { work }) {
         const text = Buffer.from(command).toString();
         commands.push(text);
-        if (text.startsWith("piece")) work.add("work", (id) => Buffer.from(`${id}`));
+        if (text.startsWith("piece")) workIds.push(work.add("work", (id) => Buffer.from(`${id}`)));
         if (text.startsWith("done")) work.complete(Number(text.slice(5)));
         return command;
       },
@@ -152,5 +154,5 @@ async function serve(beforeProposal: () => Promise<void> = async () => {}) {
     },
   });
   onTestFinished(() => server.stop());
-  return { server, port: Number(new URL(server.address).port), commands };
+  return { server, port: Number(new URL(server.address).port), commands, workIds };
 }
