@@ -149,7 +149,7 @@ describeWithBrowser("the page of a service", () => {
     expect(await timer.textContent()).toMatch(/^tick 7.*no user <img src=x/);
     expect(await page.locator("img").count()).toBe(0);
     served.world.isMended = true;
-    await job.getByRole("button", { name: "Retry Mail 1" }).click();
+    await job.getByRole("button", { name: /^Retry Mail \d+$/ }).click();
     await job.waitFor({ state: "detached" });
     await expect.poll(() => served.world.sent).toEqual(["ann", "bob"]);
     await timer.getByRole("button", { name: "Retry tick 7" }).click();
