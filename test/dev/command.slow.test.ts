@@ -60,7 +60,7 @@ test("a client and its watch go on while handlers and rows change, and errors le
   await expect
     .poll(() => listed(project, "rows", "shelves", "plums").catch(String))
     .toBe('{"count":7,"item":"plums"}\n');
-  await expect.poll(() => listed(project, "work").catch(String)).toContain('{"type":"Fetch","count":3,"item":"figs"}');
+  await expect.poll(() => listed(project, "jobs").catch(String)).toContain('{"type":"Fetch","count":3,"item":"figs"}');
   await dev.prints(READY);
   await expect.poll(() => dev.printed).toContain("that still run:\n  work Fetch\nStart those programs again.");
   await client.submit({ type: "Add", item: "plums", count: 1 });

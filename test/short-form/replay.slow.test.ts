@@ -15,11 +15,11 @@ const MIGRATION = "migrations: { shorten: notes }\ncommands:";
 
 /**
  * `pid` is the source of the command's answer. With `COUNT` in its environment, the server adds so many rows. They
- * are only in the archive's log, because the server is then killed.
+ * are only in the archive's log, because the archive is put back to its state before the stop.
  */
 async function writeServer(project: Project, pid = "0", migrations = "{}"): Promise<void> {
   const folder = await project.generate();
-  const program = `import { existsSync, readdirSync } from "node:fs";
+  const program = `import { cpSync, readdirSync, renameSync, rmSync } from "node:fs";
     import { setTimeout as delay } from "node:timers/promises";
     import { connect } from "${folder}/client.ts";
     import { run, service } from "${folder}/server.ts";
@@ -27,20 +27,21 @@ async function writeServer(project: Project, pid = "0", migrations = "{}"): Prom
       for (let at = 0; at < count; at++) tables.notes.put({ id: newId(), text: "x".repeat(1000) });
       return { pid: ${pid} };
     }
-    const snapshotCount = () =>
-      existsSync("archive") ? readdirSync("archive", { recursive: true }).filter((path) => /snapshot-(?!.*new$)/.test(path)).length : 0;
-    const before = snapshotCount();
     const { server } = await run(service({ commands: { Add }, migrations: ${migrations} }));
     const client = process.env.COUNT && (await connect(server.address));
-    while (snapshotCount() === before) await delay(20);
+    while (server.status().continuousBackup?.ageMs !== 0) await delay(20);
     for (let left = Number(process.env.COUNT); left > 0; left -= 500) await client.add({ count: 500 });
     if (client) {
       const isArchived = (path) => path.includes("log-") && path.includes("-" + server.appliedIndex + "-") && !path.endsWith("new");
       while (!readdirSync("archive", { recursive: true }).some(isArchived)) await delay(20);
-      console.error("killed");
-      process.kill(process.pid, "SIGKILL");
+      cpSync("archive", "before-stop", { recursive: true });
+      await client.$client.close();
     }
-    await server.stop();`;
+    await server.stop();
+    if (client) {
+      rmSync("archive", { recursive: true });
+      renameSync("before-stop", "archive");
+    }`;
   project.write(program, "server.ts");
 }
 
@@ -68,7 +69,7 @@ const ending = (status: number, text: RegExp) => ({ status, lastLine: expect.str
 async function served(count: number, pid?: string): Promise<Project> {
   const project = await Project.released(schema);
   await writeServer(project, pid);
-  expect(runServer(project, [], { COUNT: String(count) })).toEqual({ status: null, lastLine: "killed" });
+  expect(runServer(project, [], { COUNT: String(count) })).toMatchObject({ status: 0 });
   return project;
 }
 
