@@ -51,7 +51,10 @@ types:
         example: 3
         doc: The code's own version, if it awaits its upgrade and cannot run beside the code of the active version.
       keyId: { type: "string<u8>?", example: 5f1c2a0e3f5b4d0c, doc: "That of the chain's encrypted files, in hex." }
-      program: { type: "string<u8>?", example: e3b0c44298fc1c14, doc: "A digest that earlier releases wrote. It is ignored." }
+      program:
+        type: "string<u8>?"
+        example: e3b0c44298fc1c14
+        doc: A digest that earlier releases wrote. It is ignored.
 
 messages:
   origin:

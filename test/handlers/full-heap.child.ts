@@ -2,10 +2,13 @@
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
+import { InterruptionPolicy } from "../../runtime/protocol/member/stuck-calls.ts";
 import { collectGarbage, heapLimitBytes, heapUsedBytes } from "../../runtime/shell/heap-gauge.ts";
 import { built, Probe, type Untyped } from "./probe.ts";
 
-const probe = new Probe(undefined);
+// The watchdog does not interrupt the queries of a busy handler, so only the count of rows protects them.
+InterruptionPolicy.prototype.covers = () => false;
+const probe = new Probe(undefined, { "queries.Ask": { rowsRead: 2 ** 30, bytesRead: 2 ** 40 } });
 const engine = lmdbEngine({ directory: process.argv[2] as string });
 const address = "tcp://127.0.0.1:0";
 const server = await startServer({ memberId: "a", address, engine, stateMachine: probe.service(), onReport() {} });

@@ -55,7 +55,7 @@ export const memberMutations: readonly Mutation[] = [
     name: "start-without-trial",
     doc: "a start activates a version although its migration throws",
     file: "member/version-changes.ts",
-    original: "yield* this.#activate({ to: version, acceptsLoss: false });",
+    original: "yield* this.#parts.formats.atStart(dryRun, this.#activate(change));",
     mutated: 'yield* this.#parts.commits.commit({ type: "Version", version });',
   },
   {

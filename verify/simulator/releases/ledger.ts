@@ -2,7 +2,7 @@ import type { MachineVersions } from "../../../runtime/protocol/replicated/machi
 import { MIGRATOR, type Migrator } from "../../../runtime/protocol/replicated/migrator.ts";
 import type { ApplyContext, CommandContext, StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 import { check, Violation } from "../violation.ts";
-import type { Facts, LedgerState } from "./store.ts";
+import { type Facts, type LedgerState, lostIds } from "./store.ts";
 
 /** One release of the application. */
 export interface Code extends MachineVersions {
@@ -115,7 +115,7 @@ export class Ledger implements StateMachine {
       check(version === this.#facts.version && version >= oldestVersion && version <= newest, "active version", () => {
         return `code of ${oldestVersion} to ${newest} is called in version ${version}; entry ${index} has ${this.#facts.version}`;
       });
-      const floor = Math.max(lastId, this.#facts.lost.lastId);
+      const floor = Math.max(lastId, lostIds(this.#facts).lastId);
       check(id > floor, "unique ids", () => `a call of entry ${index} has the id ${id}, after ${floor}`);
       check(!this.#facts.isRetired, "retired", () => `entry ${index} reaches the state machine after the move`);
     });
@@ -150,7 +150,7 @@ export class Ledger implements StateMachine {
   #add(text: string, { work }: ApplyContext): void {
     const workId = work.add(WORKER, () => Buffer.from(`work ${text}`));
     if (workId === undefined) return;
-    const floor = Math.max(this.state.lastWorkId, this.#facts.lost.lastWorkId);
+    const floor = Math.max(this.state.lastWorkId, lostIds(this.#facts).lastWorkId);
     check(workId > floor, "unique ids", () => `a new job has the id ${workId}, after ${floor}`);
     this.state = { ...this.state, lastWorkId: workId, workIds: [...this.state.workIds, workId] };
     this.#entryEffects.outcomes.push(`work ${text}`);

@@ -1,5 +1,6 @@
 import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry } from "../../../generated/log/messages.ts";
+import { hasCommonRules } from "../../../runtime/protocol/replicated/format-features.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
 
 export interface LedgerState {
@@ -22,7 +23,30 @@ export interface Facts {
   /** The last entry whose outcomes a leader has written into the log. */
   readonly checkedIndex: number;
   /** The greatest ids that were given out before a restore. */
-  readonly lost: Pick<LedgerState, "lastId" | "lastWorkId">;
+  readonly lost: GivenIds;
+}
+
+type Ids = Pick<LedgerState, "lastId" | "lastWorkId">;
+
+/** A store that is restored in format 5 counts its ids again, far below those that format 6 has taken from the clock. */
+export interface GivenIds {
+  readonly all: Ids;
+  readonly counted: Ids;
+}
+
+export const NO_IDS: GivenIds = { all: { lastId: 0, lastWorkId: 0 }, counted: { lastId: 0, lastWorkId: 0 } };
+
+/** The ids that a new one must exceed. */
+export function lostIds({ format, lost }: Facts): Ids {
+  return hasCommonRules(format) ? lost.all : lost.counted;
+}
+
+export function withIds(given: GivenIds, ids: Ids, format: LogFormat): GivenIds {
+  const greater = ({ lastId, lastWorkId }: Ids) => ({
+    lastId: Math.max(lastId, ids.lastId),
+    lastWorkId: Math.max(lastWorkId, ids.lastWorkId),
+  });
+  return { all: greater(given.all), counted: hasCommonRules(format) ? given.counted : greater(given.counted) };
 }
 
 /** The outcomes of each entry that has some, as one member's application saw them. */
@@ -94,7 +118,7 @@ export const noFacts: Facts = {
   owesEnd: false,
   isRestoring: false,
   checkedIndex: 0,
-  lost: { lastId: 0, lastWorkId: 0 },
+  lost: NO_IDS,
 };
 
 /** The first entry up to `lastIndex` that has other outcomes in one list than in the other. */

@@ -8,7 +8,7 @@ import type { Random } from "../../shared/random.ts";
 import { check } from "../violation.ts";
 import { type Code, flaws, type LedgerCommand, WORKER } from "./ledger.ts";
 import { ReleaseMember, type ReleaseMemberWorld } from "./release-member.ts";
-import { type Snapshot, Store } from "./store.ts";
+import { NO_IDS, type Snapshot, Store, withIds } from "./store.ts";
 
 /** Where a world's events go. */
 export type Observer = Pick<ReleaseMemberWorld, "count" | "note">;
@@ -37,7 +37,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
   /** The last upgrade, with the members that have run code with its version since it was requested. */
   #upgrade: { readonly version: number; readonly able: Set<string> } | undefined;
   /** The greatest ids that any leader has given out. */
-  #given = { lastId: 0, lastWorkId: 0 };
+  #given = NO_IDS;
   #lastNumber = 0;
   readonly #usesFollowers: boolean;
   /**
@@ -91,11 +91,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
       if (this.#random.happens(share)) member.work();
       if (member !== this.#leader) continue;
       if (this.#random.happens(share)) member.applyUpTo(this.store.lastIndex);
-      const { lastId, lastWorkId } = member.ledger.state;
-      this.#given = {
-        lastId: Math.max(this.#given.lastId, lastId),
-        lastWorkId: Math.max(this.#given.lastWorkId, lastWorkId),
-      };
+      this.#given = withIds(this.#given, member.ledger.state, this.store.facts.format);
     }
   }
 
