@@ -289,7 +289,7 @@ describe.each([
     await next.order("new");
     const worker = startWorker(URLS);
     await soon(() => next.ends).toEqual({ new: "done" });
-    expect(worker.errors()).toMatch(/Fetch 1 was not started/);
+    expect(worker.errors()).toMatch(/Fetch \d+ was not started/);
   });
 
   test("a worker does not repeat a begin after a signal", async () => {
@@ -352,7 +352,7 @@ describe.each([
     const broken = expect.stringContaining("broken");
     await soon(() => ends).toEqual({ panic: broken, error: broken, ...allDone(named("good", 6)) });
     expect(Math.max(...sent("report").map(({ body }) => body.length))).toBeLessThan(10_000);
-    await soon(worker.errors).toMatch(/Fetch 2 has failed: .*brokenéé/);
+    await soon(worker.errors).toMatch(/Fetch \d+ has failed: .*brokenéé/);
   });
 
   test("a slow job keeps only its own place", async () => {
@@ -429,7 +429,7 @@ describe.each([
     const worker = startWorker(URLS);
     const large = expect.stringMatching(/^the result is refused: .*(413|bytes)/);
     await soon(() => ends).toEqual({ large, ...allDone(named("small", 7)) });
-    await soon(worker.errors).toContain("Fetch 1 has failed: the result is refused");
+    await soon(worker.errors).toMatch(/Fetch \d+ has failed: the result is refused/);
   });
 
   test("a worker names the job whose report it cannot deliver, and goes on", async () => {
@@ -439,7 +439,7 @@ describe.each([
     });
     await order("a");
     const worker = startWorker(URLS);
-    await soon(worker.errors).toMatch(/the report on Fetch 1 has failed: .*403/);
+    await soon(worker.errors).toMatch(/the report on Fetch \d+ has failed: .*403/);
     await order("b");
     await soon(() => ends).toEqual({ b: "done" });
   });

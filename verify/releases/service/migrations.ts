@@ -126,6 +126,9 @@ function withFault({ history, table }: Site, up: (row: Fields) => Fields, fault:
 /** The tables and fields that a migration fills, if the plan declares them and they are not within records. */
 function fillsOf({ history, table, edit, code }: Site): readonly string[] | undefined {
   if (!history.plan.declaresFills || code > edit.release) return undefined;
+  // The lists of a release must also cover what its `versionChanged` fills, and no migration here knows that.
+  if (history.plan.edits.some(({ release, style }) => release === edit.release && style === "versionChanged"))
+    return undefined;
   const name = history.tableName(table, edit.release);
   if (movesRows(edit)) return [name];
   const edits = history.editsBetween(rowOf[table], edit.release - 1, edit.release).filter(migrates);
