@@ -7,9 +7,9 @@ import { readTree } from "../../runtime/server/archive/read-tree.ts";
 import { withIntactFiles } from "../../runtime/server/archive/restore-run.ts";
 import { ArchiveModel } from "../support/archive-model.ts";
 import { tries } from "../support/effort.ts";
+import { describeWithReleasedSources, release020, release030, release040 } from "../support/released-code.ts";
 import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
-import { describeWithReleasedSources, release020, release030, release040 } from "./released-code.ts";
 
 for (const release of [release020, release030, release040])
   describeWithReleasedSources(release, `the archives of ${release.name}`, (sources) =>

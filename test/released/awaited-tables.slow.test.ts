@@ -2,9 +2,9 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { describeWithReleasedSources, release030 } from "../support/released-code.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { Shop, type ShopServer } from "../support/shop-releases.ts";
-import { describeWithReleasedSources, release030 } from "./released-code.ts";
 
 const OLD_OUTCOMES = ["0", "the table items gets its fields at the upgrade to release 2: run hawser upgrade"];
 

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { Child } from "../support/child-process.ts";
+import { describeWithReleasedSources, release050 } from "../support/released-code.ts";
 import { root } from "../support/run-program.ts";
-import { describeWithReleasedSources, release050 } from "./released-code.ts";
 
 describeWithReleasedSources(release050, "the typed calls of 0.5.0", (sources) => {
   function start(code: "its" | "today's", ...args: readonly string[]): Child {

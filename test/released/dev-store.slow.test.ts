@@ -3,8 +3,8 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { DevProject } from "../support/dev-project.ts";
+import { describeWithReleasedSources, release050 } from "../support/released-code.ts";
 import { root } from "../support/run-program.ts";
-import { describeWithReleasedSources, release050 } from "./released-code.ts";
 
 const READY = "Ready in";
 

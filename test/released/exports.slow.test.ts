@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { service } from "hawser/service";
 import { expect, test } from "vitest";
 import { buildService } from "../support/build-service.ts";
+import { describeWithReleasedSources, release020, release030, runReleased } from "../support/released-code.ts";
 import { serveThings } from "../support/served-things.ts";
-import { describeWithReleasedSources, release020, release030, runReleased } from "./released-code.ts";
 
 const long = `protocol: things
 doc: A.

@@ -7,11 +7,16 @@ import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { operatorToken } from "../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import {
+  describeWithReleasedSources,
+  generateReleased,
+  release050,
+  runReleasedAsync,
+} from "../support/released-code.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { type Addresses, ServiceProcess } from "../support/running-service.ts";
 import { library } from "./programs/tails/library/library.ts";
 import { clientOf, type TailContent } from "./programs/tails/program.ts";
-import { describeWithReleasedSources, generateReleased, release050, runReleasedAsync } from "./released-code.ts";
 import { prepareStore } from "./service-stores.ts";
 
 const KEPT_FILE = "kept/before-log-format-6.backup";

@@ -7,10 +7,10 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { ChildServer, freePort } from "../support/child-server.ts";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
+import { describeWithReleasedSources, releases, runReleasedAsync } from "../support/released-code.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 import { fixtures } from "./open-store.ts";
-import { describeWithReleasedSources, releases, runReleasedAsync } from "./released-code.ts";
 
 const ADVICE = "run hawser generate";
 

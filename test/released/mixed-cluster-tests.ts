@@ -6,10 +6,10 @@ import { freePort } from "../support/child-server.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { operator, operatorToken } from "../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import { generateReleased, runReleased } from "../support/released-code.ts";
 import { root } from "../support/run-program.ts";
 import { type Addresses, ServiceProcess } from "../support/running-service.ts";
 import { connect } from "./programs/wallet/generated/client.ts";
-import { generateReleased, runReleased } from "./released-code.ts";
 
 type Name = "old" | "new";
 type Storage = "memory" | "disk";

@@ -5,11 +5,11 @@ import { connect } from "hawser/client";
 import { expect, onTestFinished, test } from "vitest";
 import { ChildServer } from "../support/child-server.ts";
 import { newDirectory } from "../support/directories.ts";
+import { describeWithReleasedSources, e0564ad, fcb8afe, releases, runReleasedAsync } from "../support/released-code.ts";
 import { copyKeys } from "./keys.ts";
 import { converse, type Talk } from "./programs/conversation.ts";
 import { bytesOf, textOf } from "./programs/ledger.ts";
 import { type Service, serve } from "./programs/serving.ts";
-import { describeWithReleasedSources, e0564ad, fcb8afe, releases, runReleasedAsync } from "./released-code.ts";
 
 const inAllVersions = ["the same session: true", "server request 1: hello", "server request 2: job N wall", "notes: 3"];
 /** What `converse` returns with every server, by the version of the protocol. */

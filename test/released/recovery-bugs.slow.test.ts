@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { runNode } from "../../verify/recovery/ledger.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
-import { describeWithReleasedSources, release040 } from "./released-code.ts";
+import { describeWithReleasedSources, release040 } from "../support/released-code.ts";
 
 describeWithReleasedSources(release040, "in 0.4.0 the search finds that", (sources) => {
   async function finds(_: string, event: string, seed: number, violation: RegExp): Promise<void> {

@@ -8,10 +8,10 @@ import { overloadRefusal } from "../../runtime/protocol/shared/overload.ts";
 import { refusalOf } from "../../runtime/protocol/shared/refusal.ts";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
+import { describeWithReleasedSources, generateReleased, release030 } from "../support/released-code.ts";
 import { ServiceProcess } from "../support/running-service.ts";
 import { misleadingTexts, thrownTexts } from "../support/thrown-texts.ts";
 import { clientOf, rowsOf } from "./programs/stock/stock-client.ts";
-import { describeWithReleasedSources, generateReleased, release030 } from "./released-code.ts";
 
 describeWithReleasedSources(release030, "refusals beside 0.3.0", (sources) => {
   const released = (path: string) => import(pathToFileURL(join(sources(), path)).href);

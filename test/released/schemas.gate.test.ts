@@ -2,8 +2,8 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
+import { describeWithReleasedSources, fcb8afe, runReleased } from "../support/released-code.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { describeWithReleasedSources, fcb8afe, runReleased } from "./released-code.ts";
 
 /** Schemas that were locked by the released `hawser freeze` have the same protection today. */
 const locked = [

@@ -1,12 +1,11 @@
 /** In 0.3.0 a `number` of the short form took NaN, and cursors depended on the names of fields. */
-import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
-import { sourceFlags } from "../support/node-flags.ts";
+import { runIn } from "../support/old-project.ts";
+import { describeWithReleasedSources, release030, runReleased } from "../support/released-code.ts";
 import { runHawser } from "../support/run-hawser.ts";
-import { describeWithReleasedSources, release030, runReleased } from "./released-code.ts";
 
 const schema = `service: shop
 tables:
@@ -31,16 +30,6 @@ function program(calls: string, isKilled = false): string {
     const client = await connect(server.address);
     ${calls};
     ${isKilled ? 'process.kill(process.pid, "SIGKILL")' : "await client.$client.close(); await server.stop()"};`;
-}
-
-function runIn(cwd: string, main: string): string {
-  writeFileSync(join(cwd, "main.ts"), main);
-  const { stdout, stderr } = spawnSync(process.execPath, [...sourceFlags, "main.ts"], {
-    cwd,
-    encoding: "utf8",
-    timeout: 60_000,
-  });
-  return (stdout + stderr).trim();
 }
 
 async function hawser(project: string, command: string, ...args: readonly string[]): Promise<void> {

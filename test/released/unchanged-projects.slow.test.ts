@@ -1,14 +1,12 @@
 /** A project without edition 2 goes from 0.5.0 to today with the same files, which today's tools check by other rules. */
-import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { claimsTypeOf } from "../../runtime/run/claims-type.ts";
 import { ClaimMapping } from "../../runtime/run/jwt/claim-mapping.ts";
 import { Deployment } from "../support/deployment.ts";
-import { sourceFlags } from "../support/node-flags.ts";
-import { Project, type Untyped } from "../support/short-project.ts";
-import { describeWithReleasedSources, release050, runReleased } from "./released-code.ts";
+import { OldProject, runIn } from "../support/old-project.ts";
+import { describeWithReleasedSources, release050 } from "../support/released-code.ts";
+import type { Project, Untyped } from "../support/short-project.ts";
 
 const KEYS = ["", "strict: true"];
 
@@ -41,44 +39,6 @@ const agendaProgram = (statements: string) => `import { startServer } from "haws
   const client = await connect(server.address);
   ${statements};
   process.kill(process.pid, "SIGKILL");`;
-
-/** A folder in which the hawser of these sources works. */
-class OldProject {
-  readonly folder: string;
-  readonly #sources: string;
-  readonly #schema: string;
-
-  constructor(sources: string, schema: string) {
-    this.#sources = sources;
-    this.folder = mkdtempSync(join(sources, "project-"));
-    this.#schema = join(this.folder, "schema.yaml");
-    writeFileSync(this.#schema, schema);
-  }
-
-  hawser(...args: string[]): string {
-    return runReleased(this.#sources, "cli/main.ts", ...args);
-  }
-
-  edit(old: string, text: string): void {
-    writeFileSync(this.#schema, readFileSync(this.#schema, "utf8").replace(old, text));
-  }
-
-  release(): void {
-    this.hawser("release", this.#schema, "--yes");
-  }
-
-  generate(): void {
-    this.hawser("generate", this.#schema, "--out", join(this.folder, "generated"), "--import-extension", ".ts");
-  }
-
-  /** A copy that finds today's hawser. */
-  upgraded(): Project {
-    const project = new Project("");
-    cpSync(this.folder, project.folder, { recursive: true, filter: (path) => !path.endsWith(".sock") });
-    rmSync(project.path("generated"), { recursive: true, force: true });
-    return project;
-  }
-}
 
 describeWithReleasedSources(release050, "a project of 0.5.0", (sources) => {
   /** Kills the agenda after one command, and starts it with today's code. */
@@ -160,10 +120,3 @@ describeWithReleasedSources(release050, "a project of 0.5.0", (sources) => {
     expect([...(deployment.server.inspect()?.rows("notes") ?? [])]).toMatchObject([{ at: 6 }]);
   });
 });
-
-function runIn(cwd: string, main: string): string {
-  writeFileSync(join(cwd, "main.ts"), main);
-  const options = { cwd, encoding: "utf8", timeout: 120_000 } as const;
-  const { stdout, stderr } = spawnSync(process.execPath, [...sourceFlags, "main.ts"], options);
-  return (stdout + stderr).trim();
-}

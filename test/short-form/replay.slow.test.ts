@@ -34,13 +34,13 @@ async function writeServer(project: Project, pid = "0", migrations = "{}"): Prom
     if (client) {
       const isArchived = (path) => path.includes("log-") && path.includes("-" + server.appliedIndex + "-") && !path.endsWith("new");
       while (!readdirSync("archive", { recursive: true }).some(isArchived)) await delay(20);
-      cpSync("archive", "before-stop", { recursive: true });
+      cpSync("archive", "archive-copy", { recursive: true });
       await client.$client.close();
     }
     await server.stop();
     if (client) {
       rmSync("archive", { recursive: true });
-      renameSync("before-stop", "archive");
+      renameSync("archive-copy", "archive");
     }`;
   project.write(program, "server.ts");
 }

@@ -36,7 +36,7 @@ export class FormatAdoption {
   #attempt: Pending<Obstacle | undefined> | undefined;
   /** Number of version changes between the start of their dry run and their record. */
   #changeCount = 0;
-  #failureCount = 0;
+  #backupCount = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -164,9 +164,8 @@ export class FormatAdoption {
     // Only a service can write the state of a version that its code lacks.
     if (replicated.service.version < versions.oldestVersion && migratorOf(stateMachine) === undefined)
       return { text: "it waits for the end of a change of version", retryAfterMs: POLL_MS };
-    const outcome = yield* outcomeOf(
-      snapshots.keep(`before-log-format-${newestLogFormat}`, () => member.isLeader && this.isDue),
-    );
+    this.#backupCount += 1;
+    const outcome = yield* outcomeOf(snapshots.keep(`before-log-format-${newestLogFormat}`, () => this.isDue));
     if ("value" in outcome) {
       member.report({ type: "stateKept", ...outcome.value });
       return undefined;
@@ -175,7 +174,8 @@ export class FormatAdoption {
   }
 
   #failure(text: string): Obstacle {
-    return { text, retryAfterMs: Math.min(RETRY_MS * 2 ** this.#failureCount++, RETRY_MAX_MS) };
+    if (this.#backupCount === 0) return { text, retryAfterMs: POLL_MS };
+    return { text, retryAfterMs: Math.min(RETRY_MS * 2 ** (this.#backupCount - 1), RETRY_MAX_MS) };
   }
 }
 
@@ -185,6 +185,6 @@ const BEFORE_SWITCH_ADVICE = `If the upgrade needs the rules of log format ${new
 const AFTER_SWITCH_ADVICE = `The log has got format ${newestLogFormat}: to go back, build the active version with this hawser, or restore the backup before-log-format-${newestLogFormat}`;
 const WITHOUT_BACKUP = `To go on with a backup of your own, run hawser upgrade --log-format ${newestLogFormat} --accept-loss`;
 const POLL_MS = 1_000;
-/** A failed attempt may have written gigabytes, so the pauses grow. */
+/** Each backup may write gigabytes, so the pauses grow with their number. */
 const RETRY_MS = 10_000;
 const RETRY_MAX_MS = 3_600_000;

@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buildOnce } from "../support/build-once.ts";
-import { sourceFlags } from "../support/node-flags.ts";
-import { root } from "../support/run-program.ts";
+import { buildOnce } from "./build-once.ts";
+import { sourceFlags } from "./node-flags.ts";
+import { root } from "./run-program.ts";
 
 /** Returns a cached folder with the commit's `sources`, including what its `generator` writes. */
 export function buildRelease(commit: string, generator: string | undefined): Promise<string> {

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, test } from "vitest";
-import { sourceFlags } from "../support/node-flags.ts";
-import { root } from "../support/run-program.ts";
 import { buildRelease } from "./build-release.ts";
+import { sourceFlags } from "./node-flags.ts";
+import { root } from "./run-program.ts";
 
 /** A release that docs/reference/compatibility.md lists. */
 export interface Release {
@@ -99,6 +99,6 @@ function copySources(built: string, folder: string): string {
   const sources = join(folder, "sources");
   cpSync(join(built, "sources"), sources, { recursive: true, verbatimSymlinks: true });
   const filter = (path: string) => basename(path) !== "generated";
-  cpSync(join(import.meta.dirname, "programs"), join(sources, "programs"), { recursive: true, filter });
+  cpSync(join(root, "test/released/programs"), join(sources, "programs"), { recursive: true, filter });
   return sources;
 }
