@@ -47,7 +47,7 @@ function clientOf(name: string): string {
 function sizeOf(entry: string, platform: "node" | "browser"): Size {
   const { outputFiles } = buildSync({
     platform,
-    target: platform === "node" ? "node20" : "es2022",
+    target: platform === "node" ? "node26" : "es2022",
     entryPoints: [entry],
     bundle: true,
     minify: true,

@@ -31,7 +31,7 @@ export const compilers: Readonly<Record<CompiledLibrary, Compile>> = {
     writeFileSync(join(folder, "buf.yaml"), "version: v2\n");
     const plugin = "{ local: protoc-gen-es, out: ., opt: target=js }";
     writeFileSync(join(folder, "buf.gen.yaml"), `version: v2\nplugins: [${plugin}]\n`);
-    npx(folder, ["@bufbuild/buf@1.75.0", "@bufbuild/protoc-gen-es@2.17.0"], ["buf", "generate"]);
+    npx(folder, ["@bufbuild/buf@1.76.0", "@bufbuild/protoc-gen-es@2.17.0"], ["buf", "generate"]);
     copyFileSync(join(folder, "messages_pb.js"), module);
   }),
 
@@ -61,6 +61,6 @@ function npx(folder: string, packages: readonly string[], command: readonly stri
 }
 
 function toJavaScript(entry: string, module: string): void {
-  const target = { format: "esm", platform: "node", target: "node20" } as const;
+  const target = { format: "esm", platform: "node", target: "node26" } as const;
   buildSync({ entryPoints: [entry], outfile: module, bundle: true, packages: "external", ...target });
 }

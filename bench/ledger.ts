@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePorts } from "../examples/cluster/etcd-process.ts";
 import { removeWithThisProcess } from "../examples/owned-process.ts";
-import { diskEnvironment } from "../test/support/disk-environment.ts";
 import { HawserLedger } from "./ledger/hawser.ts";
 import { coldGetUs, measureReads, saturate, settle, steadily } from "./ledger/loads.ts";
 import { postgresLedger } from "./ledger/postgres.ts";
@@ -57,8 +56,7 @@ async function open(storage: "disk" | "memory" | "postgres"): Promise<Ledger> {
   if (storage === "postgres")
     return postgresLedger({ directory, shortKeyMs: undefined, nodeFlags, defer: (stop) => stops.push(stop) });
   const [port = 0] = await freePorts(1);
-  const environment = { ...process.env, ...(await diskEnvironment()) };
-  const ledger = new HawserLedger({ storage, directory, port, nodeFlags, environment });
+  const ledger = new HawserLedger({ storage, directory, port, nodeFlags });
   stops.push(() => ledger.stop());
   await ledger.start();
   return ledger;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { benchmarks, type Name, names } from "./benchmarks.ts";
 import { writePages } from "./recording/pages.ts";
 import { RecordingError, record } from "./recording/record.ts";
-import { build, installPackages, repeatOnNode24, runBenchmark } from "./run.ts";
+import { build, installPackages, runBenchmark } from "./run.ts";
 
 const usage = `npm run bench -- NAME [--help] …   prints the figures of one of: ${names.join(", ")}
 npm run bench -- all               runs them all, and writes bench/figures.json and the pages that show it
@@ -15,11 +15,8 @@ const root = join(import.meta.dirname, "..");
 const [command = "", ...args] = process.argv.slice(2);
 const name = names.find((each) => each === command);
 const chosen = names.filter((each) => args.includes(each));
-const measures = name !== undefined || command === "all" || (command === "record" && chosen.length > 0);
 
-if (measures && !process.versions.node.startsWith("24.")) {
-  process.exitCode = await repeatOnNode24();
-} else if (name !== undefined) {
+if (name !== undefined) {
   installPackages();
   if (benchmarks[name].runsBuild) build();
   process.exitCode = runBenchmark(name, args);

@@ -1,14 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { pathWithNode24 } from "../test/support/disk-environment.ts";
 import { benchmarks, type Name } from "./benchmarks.ts";
-
-/** Runs this process's command again, so that hawser, its rivals and all clients get the same Node. Returns the exit code. */
-export async function repeatOnNode24(): Promise<number> {
-  const env = { ...process.env, PATH: await pathWithNode24() };
-  return spawnSync("node", ["--import", "tsx", ...process.argv.slice(1)], { stdio: "inherit", env }).status ?? 1;
-}
 
 /** Installs the compared libraries in bench/node_modules, and hawser as a link to this clone. */
 export function installPackages(): void {

@@ -4,12 +4,12 @@ import { context } from "@opentelemetry/api";
 import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
 import {
-  BasicTracerProvider,
   BatchSpanProcessor,
   ParentBasedSampler,
   type SpanExporter,
   TraceIdRatioBasedSampler,
-} from "@opentelemetry/sdk-trace-base";
+  TracerProvider,
+} from "@opentelemetry/sdk-trace";
 import { type Client, connect, type Telemetry } from "hawser/client";
 import { openTelemetry } from "hawser/opentelemetry";
 import { prometheus } from "hawser/prometheus";
@@ -59,9 +59,9 @@ const forgetful: SpanExporter = { export: (_spans, done) => done({ code: 0 }), s
 function telemetries(): readonly (readonly [TelemetryCase, Telemetry | undefined])[] {
   const meterProvider = new MeterProvider({ readers: [] });
   const tracing = (share: number) => {
-    const spanProcessors = [new BatchSpanProcessor(forgetful, { scheduledDelayMillis: 100 })];
+    const spanProcessors = [new BatchSpanProcessor({ exporter: forgetful, scheduledDelayMillis: 100 })];
     const sampler = new ParentBasedSampler({ root: new TraceIdRatioBasedSampler(share) });
-    return openTelemetry({ meterProvider, tracerProvider: new BasicTracerProvider({ spanProcessors, sampler }) });
+    return openTelemetry({ meterProvider, tracerProvider: new TracerProvider({ spanProcessors, sampler }) });
   };
   return [
     ["none", undefined],

@@ -18,7 +18,6 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest]
-        node: ["20", "lts/*"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     steps:
@@ -29,13 +28,17 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: "26"
           cache: npm
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
       - run: .ci/run
-      # The gate runs these tests on Node 24.
-      - if: matrix.node == '20'
-        run: source .ci/install gate && npx vitest run --project gate

@@ -20,10 +20,9 @@ jobs:
           - name: search
             arguments: search --minutes 60
     runs-on: ubuntu-latest
-    # The gate also runs on Node 20, the oldest supported version.
     # The tests use Debian's Chromium and compilers. Some mount small disks, and some capture packets.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged
     timeout-minutes: 180
     env:

@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: "20"
+          node-version: "26"
           cache: npm
           cache-dependency-path: |
             package-lock.json

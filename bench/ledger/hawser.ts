@@ -13,7 +13,6 @@ export interface HawserSetup {
   readonly directory: string;
   readonly port: number;
   readonly nodeFlags: readonly string[];
-  readonly environment: NodeJS.ProcessEnv;
 }
 
 /** A server in a process of its own, and its clients. */
@@ -35,14 +34,14 @@ export class HawserLedger implements Ledger {
 
   /** Returns the seconds from the start of Node until the server serves. */
   async start(): Promise<number> {
-    const { storage, directory, port, nodeFlags, environment } = this.#setup;
+    const { storage, directory, port, nodeFlags } = this.#setup;
     const address = `tcp://127.0.0.1:${port}`;
     const flags = ["--data", directory, "--address", address, "--state-storage", storage];
     const args = [...HEAP_FLAGS[storage], ...nodeFlags, join(import.meta.dirname, "server.child.ts"), ...flags];
     const startedAt = performance.now();
     await new Promise<void>((resolve, reject) => {
       const onOutput = (line: string) => (line === "hawser is ready" ? resolve() : console.error(line));
-      this.#server = new OwnedProcess({ program: "node", args, environment, onOutput, onError: console.error });
+      this.#server = new OwnedProcess({ program: process.execPath, args, onOutput, onError: console.error });
       void this.#server.ended.then(() => reject(new Error(`${this.name} has ended`)));
     });
     const seconds = (performance.now() - startedAt) / 1_000;

@@ -72,10 +72,8 @@ export class Companion {
     if (isDeepStrictEqual(setup, this.#running?.setup)) return;
     await this.#end();
     if (this.#isStopped) return;
-    const execArgv = [...process.execArgv, "--disable-warning=DEP0205"];
     // Only the loop reads the terminal.
     const child = fork(fileURLToPath(siblingModule("companion-process")), {
-      execArgv,
       env: { ...process.env, ...addresses },
       stdio: ["ignore", "inherit", "inherit", "ipc"],
     });

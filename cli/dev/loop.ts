@@ -223,9 +223,7 @@ class Loop {
   }
 
   #fork(): ChildProcess {
-    // Node 26 warns of `module.register`, and Node 20 lacks its successor.
-    const execArgv = [...process.execArgv, "--disable-warning=DEP0205"];
-    const child = fork(fileURLToPath(siblingModule("server-process")), { execArgv });
+    const child = fork(fileURLToPath(siblingModule("server-process")));
     return child.on("error", this.#fail).once("exit", () => {
       if (this.#spare === child) this.#spare = undefined;
     });

@@ -1,16 +1,12 @@
 /**
- * Kills a server whose `hawser dev` was killed, in case a handler is in an endless loop and the server cannot stop by
- * itself. This module is registered with Node's loader only so that it runs in the loader's thread.
+ * The program of a thread that kills a process whose `hawser dev` was killed, in case a handler is in an endless loop and
+ * the process cannot stop by itself.
  */
-import type { InitializeHook } from "node:module";
+import { workerData } from "node:worker_threads";
 
-export const initialize: InitializeHook<{ readonly parent: number; readonly graceMs: number }> = ({
-  parent,
-  graceMs,
-}) => {
-  const watch = setInterval(() => {
-    if (process.ppid === parent) return;
-    clearInterval(watch);
-    setTimeout(() => process.kill(process.pid, "SIGKILL"), graceMs);
-  }, 1_000);
-};
+const { parent, graceMs }: { readonly parent: number; readonly graceMs: number } = workerData;
+const watch = setInterval(() => {
+  if (process.ppid === parent) return;
+  clearInterval(watch);
+  setTimeout(() => process.kill(process.pid, "SIGKILL"), graceMs);
+}, 1_000);

@@ -5,7 +5,6 @@
 import type { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
 import { on } from "node:events";
-import { register } from "node:module";
 import { resolve } from "node:path";
 import { loadLmdb } from "../../runtime/engine/lmdb/lmdb-files.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
@@ -18,8 +17,7 @@ import type { Settings } from "../../runtime/run/settings.ts";
 import type { CarryTarget } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
 import { keepStore, lastChangeInStore, prepareStore, undoCarry } from "./dev-store.ts";
-import { loaderOf, siblingModule } from "./load-program.ts";
-import { SILENCE_MAX_MS } from "./loop-core.ts";
+import { loaderOf, watchParent } from "./load-program.ts";
 import type { LoadRequest, ServerNotice, ServerRequest } from "./server-messages.ts";
 
 // The build would drop an import declaration that binds no name.
@@ -30,7 +28,7 @@ const tell = (news: ServerNotice): unknown => process.connected && process.send?
 let stage: "waiting" | "serving" | "stopping" = "waiting";
 let changes: readonly string[] = [];
 
-register(siblingModule("orphan-watch"), { data: { parent: process.ppid, graceMs: SILENCE_MAX_MS } });
+watchParent();
 process.on("disconnect", stop).on("message", (order: ServerRequest) => order.type === "stop" && stop());
 setInterval(() => tell({ type: "alive" }), 1_000).unref();
 endChildrenAtExit();

@@ -35,7 +35,7 @@ export async function bundle(): Promise<void> {
     external: (specifier, _, isResolved) => !isResolved && !/^(\.|@oxc-project\/runtime\/)/.test(specifier),
     platform: "neutral",
     tsconfig: false,
-    transform: { target: "node20", define: { require: hiddenRequire } },
+    transform: { target: "node26", define: { require: hiddenRequire } },
     checks: { ineffectiveDynamicImport: false, pluginTimings: false },
     treeshake: { moduleSideEffects: false },
     // Sources hide the names of native packages from a user's bundler, so constants must stay where they are.

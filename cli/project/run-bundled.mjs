@@ -10,9 +10,8 @@ import { setFlagsFromString } from "node:v8";
 import { build } from "esbuild";
 
 // Most of the generator's code runs too briefly to repay its optimization, which would take a third of the processor time.
-// These flags make V8 wait ten times as long as usual.
-const isNode20 = process.versions.node.startsWith("20.");
-setFlagsFromString(isNode20 ? "--interrupt-budget=1350000" : "--invocation-count-for-turbofan=30000");
+// This flag makes V8 wait ten times as long as usual.
+setFlagsFromString("--invocation-count-for-turbofan=30000");
 
 /** Gives each module the URL of its source, by which it finds other files. */
 const sourceUrls = {
@@ -45,7 +44,7 @@ await build({
   platform: "node",
   conditions: ["hawser-source"],
   format: "esm",
-  target: "node20",
+  target: "node26",
   sourcemap: process.sourceMapsEnabled && "inline",
   define: { "import.meta": "SOURCE_META" },
   plugins: [sourceUrls],

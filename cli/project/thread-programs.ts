@@ -15,7 +15,7 @@ export async function bundleThreadProgram(folder: string): Promise<string> {
     platform: "node",
     conditions: ["hawser-source"],
     format: "cjs",
-    target: "node20",
+    target: "node26",
     minify: true,
     write: false,
     legalComments: "none",

@@ -53,7 +53,7 @@ Options:
   --dialect NAME      who wrote the file, or will read it: spreadsheet, raw, or postgres-text for PostgreSQL's COPY
   --null TEXT         reads raw CSV in which TEXT stands for no value, such as '\\N' or NULL
   --escape-text       prints CSV with escapes for the texts that a spreadsheet would still change, such as a CRLF
-  --sqlite FILE       writes all tables, or the named ones, into a SQLite file as of one entry. Needs Node 22.13.
+  --sqlite FILE       writes all tables, or the named ones, into a SQLite file as of one entry.
                       SOURCE can then also be an archive, whose key is in HAWSER_BACKUP_KEY or HAWSER_BACKUP_KEY_FILE
   --server PROGRAM    for an archive: the service's program, which applies the entries after the last snapshot
   --at TIME|ENTRY     for an archive: an earlier state. With --accept-end and --chain NAME, as in hawser restore

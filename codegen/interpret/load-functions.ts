@@ -8,8 +8,8 @@ import type { OwnFunctions } from "./functions.ts";
 /**
  * Loads the module with a schema's custom functions. `module` is its path from the schema's folder.
  *
- * Node 20 cannot run TypeScript, so a temporary JavaScript file is written beside the module, where its imports still
- * resolve.
+ * Node runs only part of TypeScript, for example no enums. So a temporary JavaScript file is written beside the module,
+ * where its imports still resolve.
  */
 export async function loadFunctions(schema: string, module: string): Promise<OwnFunctions> {
   const path = resolve(dirname(schema), module);

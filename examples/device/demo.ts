@@ -30,6 +30,7 @@ console.log(`The device is at ${path}.`);
 const port = new ReadStream(openSync(path, constants.O_RDWR | constants.O_NOCTTY));
 const [toDevice, toHost] = [new Noise(1), new Noise(2)];
 toDevice.pipe(port).pipe(toHost);
+// @ts-expect-error Node takes any streams here, but its types know only web streams.
 const host = new Host(Duplex.from({ writable: toDevice, readable: toHost }));
 
 const log = await host.readLog();

@@ -88,6 +88,5 @@ function headersOf(answer: Response, method: string | undefined): Headers {
   return headers;
 }
 
-const hasZstd = (process.versions["undici"] ?? "").localeCompare("7.11", "en", { numeric: true }) >= 0;
 /** `fetch` leaves a body as it is, unless it knows all of its codings. */
-const DECODED = ["gzip", "x-gzip", "deflate", "br", ...(hasZstd ? ["zstd"] : [])];
+const DECODED = ["gzip", "x-gzip", "deflate", "br", "zstd"];

@@ -1,8 +1,8 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 
 /**
- * The waiting functions of each signal. All share one listener, because Node 20 warns of a leak from the eleventh
- * listener on.
+ * The waiting functions of each signal. All share one listener, because adding and removing a listener takes time in
+ * proportion to the others, and thousands of calls may have one signal.
  */
 const waiting = new WeakMap<AbortSignal, Waiting>();
 

@@ -27,13 +27,9 @@ export function freeBytes(directory: string): number {
   return freeBytesOf(statfsSync(directory));
 }
 
-/**
- * Blocks are counted in units of `frsize`, which only recent versions of Node return. `bsize` is the same on most file
- * systems, but those that a virtual machine shares with its host give their transfer size there, such as 1 MiB.
- */
-export function freeBytesOf(stats: Pick<StatsFs, "type" | "bavail" | "bsize"> & { readonly frsize?: number }): number {
-  const { type, bavail, bsize, frsize } = stats;
-  return bavail * (frsize || (sharedFileSystems.has(type) ? Math.min(bsize, 4096) : bsize));
+/** Blocks are counted in units of `frsize`. A file system that a virtual machine shares with its host has a larger `bsize`. */
+export function freeBytesOf({ bavail, frsize }: Pick<StatsFs, "bavail" | "frsize">): number {
+  return bavail * frsize;
 }
 
 /**
@@ -85,13 +81,10 @@ export async function makeDirectory(directory: string): Promise<void> {
 export function errorCodeOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const code = "code" in error ? error.code : undefined;
-  // Node 20 has no name for this error, and calls it an unknown one.
+  // Node has no name for this error, and calls it an unknown one.
   if (code === `Unknown system error -${systemConstants.errno.EDQUOT}`) return "EDQUOT";
   return typeof code === "string" ? code : /^(E[A-Z]+)\b/.exec(error.message)?.[1];
 }
-
-/** The types of FUSE, which virtiofs has too, and of the shared folders of Docker Desktop. */
-const sharedFileSystems: ReadonlySet<number> = new Set([0x65735546, 0x6a656a63]);
 
 const shortages: ReadonlySet<unknown> = new Set(["EMFILE", "ENFILE", "ENOSPC", "EDQUOT", "ENOMEM", "EACCES", "EPERM"]);
 

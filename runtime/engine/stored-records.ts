@@ -174,13 +174,13 @@ export function decodeHead(bytes: Uint8Array): number {
 }
 
 export function encodeLeader({ memberId, claim }: LeaderClaim): Uint8Array {
-  // A resignation gets the checksum 0 in Node 20. Released members expect what zlib gives in their version of Node.
-  const checksum = crc32(textBytes(memberId ?? ""), checksumOf([claim]));
+  const checksum = checksumOf([claim], textBytes(memberId ?? ""));
   return encodeStoreMessage({ type: "StoredLeader", memberId, claim, checksum }, formatVersion);
 }
 
 export function decodeLeader(bytes: Uint8Array): LeaderClaim {
   const { memberId, claim, checksum } = decodeAs("StoredLeader", bytes);
+  // Releases up to 0.5.0 stored this checksum if they ran on Node 20, whose zlib returns 0 for an empty array.
   const isResignationOfNode20 = memberId === undefined && checksum === 0;
   if (!isResignationOfNode20) verify(checksum, checksumOf([claim], textBytes(memberId ?? "")));
   return { memberId, claim };
@@ -246,7 +246,6 @@ function checksumOf(numbers: readonly number[], bytes?: Uint8Array): number {
   // Calling zlib would take longer than summing these few bytes here.
   const checksum = continuedCrc32(scratchViews[numbers.length] as Uint8Array, 0);
   if (bytes === undefined) return checksum;
-  // Besides, zlib in Node 20 returns 0 instead of the sum so far for an empty array without memory.
   return bytes.length <= loopedBytesMax ? continuedCrc32(bytes, checksum) : crc32(bytes, checksum);
 }
 

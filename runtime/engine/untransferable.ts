@@ -5,8 +5,7 @@ let marked: ArrayBufferLike | undefined;
 
 /**
  * Marks a buffer as untransferable, because the application receives a part of it, which it may keep and change. Other parts
- * share the buffer, so it must not move to another thread. Node 20 copies a marked buffer instead, and later versions refuse
- * the transfer.
+ * share the buffer, so it must not move to another thread.
  * Log entries usually share their buffer with the previous entry, so a buffer is not marked twice in a row. Marking
  * every frame and every entry would take 3 % of a server's time for unbatched commands.
  */

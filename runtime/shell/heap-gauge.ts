@@ -36,9 +36,7 @@ export function heapUsedBytes(): number {
 /** Collects the garbage of the young generation, or all of it. A full collection blocks while it visits every object. */
 export function collectGarbage(type: "minor" | "major"): void {
   collect ??= (globalThis.gc as Collect | undefined) ?? exposedCollector();
-  // The V8 of Node 20 takes any argument as a request for a minor collection.
-  if (type === "minor") collect({ type });
-  else collect();
+  collect({ type });
 }
 
 /**
@@ -55,7 +53,7 @@ export function tolerateFullHeap(): void {
   });
 }
 
-type Collect = (options?: { readonly type: "minor" }) => void;
+type Collect = (options: { readonly type: "minor" | "major" }) => void;
 
 /** V8 gives the function only to contexts that are created while the flag is set. */
 function exposedCollector(): Collect {

@@ -111,10 +111,31 @@ function newFunctionTraps(): readonly Trap[] {
     new Trap(() => Date, "now", observedNow),
     new Trap(formats, "formatToParts", observedFormat),
     new Trap(formats, "format", observedFormatGetter),
+    ...temporalTraps(),
     ...randomTraps(Math, "Math", ["random"]),
     ...randomTraps(Object.getPrototypeOf(nodeCrypto.webcrypto), "crypto", ["randomUUID", "getRandomValues"]),
     ...randomTraps(nodeCrypto, "crypto", RANDOM_FUNCTIONS),
   ];
+}
+
+function temporalTraps(): readonly Trap[] {
+  const readings: Readonly<Record<string, (now: Temporal.ZonedDateTime) => unknown>> = {
+    instant: (now) => now.toInstant(),
+    zonedDateTimeISO: (now) => now,
+    plainDateTimeISO: (now) => now.toPlainDateTime(),
+    plainDateISO: (now) => now.toPlainDate(),
+    plainTimeISO: (now) => now.toPlainTime(),
+  };
+  return Object.entries(readings).map(([name, read]) => {
+    const wrap = (real: AnyFunction): AnyFunction =>
+      function wrapper(zone) {
+        if (!isObserved()) return real.call(this, zone);
+        const unixMs = observedTime(`Temporal.Now.${name}()`, unobserved(Date.now), wrapper);
+        const now = Temporal.Instant.fromEpochMilliseconds(unixMs);
+        return read(now.toZonedDateTimeISO((zone as Temporal.TimeZoneLike | undefined) ?? Temporal.Now.timeZoneId()));
+      };
+    return new Trap(() => globalThis.Temporal?.Now, name, wrap);
+  });
 }
 
 function randomTraps(owner: object, ownerName: string, names: readonly string[]): readonly Trap[] {

@@ -1,4 +1,4 @@
-import { type IntervalHistogram, monitorEventLoopDelay } from "node:perf_hooks";
+import { type ELDHistogram, monitorEventLoopDelay } from "node:perf_hooks";
 import { type CollectedName, metrics } from "./metrics.ts";
 import type { Attributes, MetricSource, Observe } from "./telemetry.ts";
 
@@ -67,7 +67,7 @@ function together(name: CollectedName, one: number, other: number): number {
  */
 class EventLoopDelay {
   /** The histogram that began first, then the other. */
-  #histograms: readonly IntervalHistogram[] = [];
+  #histograms: readonly ELDHistogram[] = [];
   #timer: NodeJS.Timeout | undefined;
 
   start(): void {

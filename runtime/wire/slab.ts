@@ -9,7 +9,7 @@ import { invalidValue, noRoom } from "./wire-error.ts";
  * need for a long time.
  *
  * Shared memory cannot be transferred to another thread, because the other results would go with it. The same applies
- * to small Buffers. Node 20 copies such memory instead, later versions refuse. A copy, `result.slice()`, can be
+ * to small Buffers. Node refuses the transfer. A copy, `result.slice()`, can be
  * transferred. A browser would transfer shared memory, so there each result is a copy.
  */
 const slabBytes = 64 * 1024;

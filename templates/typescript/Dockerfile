@@ -1,6 +1,6 @@
 # node_modules/hawser/docs/operating/one-machine.md says how to run this image.
 
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /app
 COPY package.json package-lock.json ./
 COPY vendor vendor
@@ -8,7 +8,7 @@ RUN npm ci
 COPY . .
 RUN npm run build && npm prune --omit=dev && mkdir /state
 
-FROM node:24-slim
+FROM node:26-slim
 COPY --from=build /app/package.json /app/package.json
 COPY --from=build /app/node_modules /app/node_modules
 COPY --from=build /app/dist /app/dist

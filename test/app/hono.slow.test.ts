@@ -39,7 +39,7 @@ shop.get("/letters/:text", (c) =>
 `;
 
 test("a Hono app gets the client as a binding, and streams a watch over HTTP/2", async () => {
-  const folder = await installPackages(["hono@5.0.5"]);
+  const folder = await installPackages(["hono@5.0.9"]);
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "shop.mjs"), PROGRAM);
   const { shop, ended } = await import(pathToFileURL(join(folder, "shop.mjs")).href);

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { get } from "node:http";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { InvalidArgumentError } from "hawser/server";
 import { expect, test, vi } from "vitest";
 import { RouteTable } from "../../runtime/app/route-table.ts";
@@ -68,11 +68,11 @@ test.each<[StageOptions, string]>([
   });
 });
 
-test("any pattern is refused or matches its own path, and no target leaves a prefix", () => {
+test("any pattern is refused or matches its own path, and no target leaves a prefix", async () => {
   const pieces = fc.constantFrom("/", "/", "/a", "..", ".", "%2e", "%2F", "%", "*", "\\", "?", "#", "ü", " ", ":");
   const paths = fc.array(pieces, { maxLength: 6 }).map((all) => `/${all.join("")}`);
   const prefixed = new RouteTable({ "/a/*": says("") });
-  fc.assert(
+  await fc.assert(
     fc.property(paths, (path) => {
       const isWithin = `${new URL(`http://host/a${path}`).pathname}/`.startsWith("/a/");
       expect(prefixed.find("GET", `/a${path}`) !== undefined).toBe(isWithin);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { restorableSpans } from "../../runtime/server/archive/history/restorable-spans.ts";
 import { planRestore } from "../../runtime/server/archive/history/restore-plan.ts";
@@ -27,7 +27,7 @@ test("the spans have exactly the times that a restore accepts, even if two histo
   const times = fc.uniqueArray(fc.nat(30), { minLength: 2 }).map((all) => all.toSorted((a, b) => a - b));
   const none = async () => undefined;
   await fc.assert(
-    fc.asyncProperty(times, times, async (old, restored) => {
+    fc.property(times, times, async (old, restored) => {
       const all = [history(2, restored), history(1, old)];
       const spans = restorableSpans(treeOf(all), new Set()).filter(({ refusal }) => refusal === undefined);
       for (let atUnixMs = 0; atUnixMs <= 31; atUnixMs++) {

@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Chain } from "../../runtime/calls/core/chain.ts";
 import type { Flow } from "../../runtime/calls/core/flows.ts";
 import { IdTable } from "../../runtime/calls/core/id-table.ts";
 
-test("a chain has the items of a set, in its order, also if a visit deletes others", () => {
+test("a chain has the items of a set, in its order, also if a visit deletes others", async () => {
   const step = fc.tuple(fc.constantFrom("add", "add", "delete", "visit"), fc.nat(20));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps): void => {
       const [chain, set] = [new Chain<number>(), new Set<number>()];
       const places: ReturnType<typeof chain.add>[] = [];
@@ -29,9 +29,9 @@ test("a chain has the items of a set, in its order, also if a visit deletes othe
 
 const flow: Flow = { method: "get", versions: [1], ask: "Get", answers: ["Got"], match: "id" };
 
-test("ids that share a slot stay apart", () => {
+test("ids that share a slot stay apart", async () => {
   const ids = [0, 256, 512, -256, 2 ** 32, 2 ** 53, 2n ** 53n + 1n, 0.5, "0256", "a", "", Uint8Array.of(0), { a: 0 }];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat(ids.length - 1), { maxLength: 60 }), (toggled): void => {
       const [table, used] = [new IdTable<number>(), new Set<number>()];
       for (const at of toggled) {

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encodeFragmentMessage } from "../../generated/packet-headers/codec.ts";
 import { decoded, numbersOf, piecesOf, publish } from "../support/decoded.ts";
@@ -67,7 +67,7 @@ describe.each([pcap, pcapng])("%o", (file) => {
     const bytes = file([...segments, fragment, ipv6(transport({ payload: publish(2) }))]);
     const change = fc.tuple(fc.integer({ min: 4, max: bytes.length - 1 }), fc.nat(255));
     await fc.assert(
-      fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 12 }), async (changes) => {
+      fc.property(fc.array(change, { minLength: 1, maxLength: 12 }), async (changes) => {
         const damaged = Buffer.from(bytes);
         for (const [at, byte] of changes) damaged[at] = byte;
         const { exitCode, notes } = await decoded(mqtt, damaged);

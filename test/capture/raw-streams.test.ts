@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type EncodeOptions, writeFrames } from "../../cli/frames/encode-lines.ts";
 import type { FamilyCodecs } from "../../cli/frames/family-codecs.ts";
@@ -36,7 +36,7 @@ describe("decode", () => {
     const noise = fc.uint8Array({ min: 1, maxLength: 40 });
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1 });
     await fc.assert(
-      fc.asyncProperty(fc.array(noise, { minLength: 1, maxLength: 4 }), cuts, async (noises, sizes) => {
+      fc.property(fc.array(noise, { minLength: 1, maxLength: 4 }), cuts, async (noises, sizes) => {
         const bytes = Buffer.concat([frame, ...noises.flatMap((other) => [other, frame])]);
         const result = await decoded(modbus, piecesOf(bytes, sizes), { family: "request" });
         const skipped = result.notes.map((note) => Number(/skipped (\d+) byte/.exec(note)?.[1] ?? 0));

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { writeFrames } from "../../cli/frames/encode-lines.ts";
 import { type FamilyCodec, FamilyCodecs } from "../../cli/frames/family-codecs.ts";
@@ -46,7 +46,7 @@ test("a reader with onSkip finds what decode finds, and accounts for every byte"
     fc.uint8Array({ maxLength: 9 }),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(pieces, { maxLength: 12 }), async (parts) => {
+    fc.property(fc.array(pieces, { maxLength: 12 }), async (parts) => {
       const bytes = Buffer.concat([publish(1), ...parts]);
       const [offsets, { encode }] = [[] as number[], mqtt.named("packet")];
       let at = 0;
@@ -232,7 +232,7 @@ test.each([
     fc.array(byte, { minLength: 1 }),
     fc.integer({ min: 252, max: 256 }).map((size) => new Array<number>(size).fill(1)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frames), cuts, (sent, sizes) => {
       const bytes = Buffer.concat(sent.map((one) => frameOnLine(codecs.model.line as Line, Uint8Array.from(one))));
       const decoder = stream.decoder();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type CaptureLimits, captureLimits } from "../../cli/capture/limits.ts";
 import { FamilyCodecs } from "../../cli/frames/family-codecs.ts";
@@ -33,10 +33,10 @@ test("segments that are cut, repeated, overlapping and out of order give the sam
     cuts: fc.array(fc.array(fc.integer({ min: 20, max: 400 }), { minLength: 1 }), { minLength: 1, maxLength: 2 }),
     first: fc.constantFrom(1, 2 ** 31 - 50, 2 ** 32 - 50, 2 ** 32),
     hasSyn: fc.boolean(),
-    order: fc.infiniteStream(fc.nat(1000)),
+    order: fc.iterator(fc.nat(1000), { minLength: Number.POSITIVE_INFINITY }),
   });
   await fc.assert(
-    fc.asyncProperty(anyStream, async ({ payloadSizes, cuts, first, hasSyn, order }) => {
+    fc.property(anyStream, async ({ payloadSizes, cuts, first, hasSyn, order }) => {
       const bytes = Buffer.concat(payloadSizes.map((size, index) => publish(index + 1, size)));
       const all = [
         ...(hasSyn ? [{ sequence: first - 1, flags: "S" }] : []),
@@ -44,7 +44,7 @@ test("segments that are cut, repeated, overlapping and out of order give the sam
         { sequence: first + bytes.length, flags: "F" },
         { isFromServer: true, sequence: 1, acknowledged: first + bytes.length },
       ];
-      const shuffled = all.map((sent) => ({ sent, rank: order.next().value })).sort((a, b) => a.rank - b.rank);
+      const shuffled = all.map((sent) => ({ sent, rank: order.next().value ?? 0 })).sort((a, b) => a.rank - b.rank);
       const result = await read(shuffled.map(({ sent }) => sent));
       expect([numbersOf(result), result.exitCode]).toEqual([payloadSizes.map((_, index) => index + 1), 0]);
     }),

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { manyMessages } from "../../bench/many-messages/many-messages.ts";
@@ -88,30 +88,30 @@ test("they compile under this project's own rules", () => {
   expect(status).toBe(0);
 });
 
-test.each(schemas)(`what they make of %s is written and read (HAWSER_SEED=${seed})`, (file) => {
-  expectSurvival(built.get(file) as Built, RUNS);
+test.each(schemas)(`what they make of %s is written and read (HAWSER_SEED=${seed})`, async (file) => {
+  await expectSurvival(built.get(file) as Built, RUNS);
 });
 
 test(`what they make of random schemas is written and read (HAWSER_SEED=${seed})`, async () => {
   const edits = new RandomEdits(seededRandom(seed));
   const sources = ["versions.yaml", "every-type.yaml", "text-tags.yaml", "signed.yaml"];
-  for (let count = 0; count < SCHEMAS; ) {
+  for (let count = 0; count < SCHEMAS;) {
     const text = readFileSync(join(import.meta.dirname, "emit", sources[count % sources.length] ?? ""), "utf8");
     const data: SchemaData = parse(text);
     for (let edit = 0; edit < 3; edit++) edits.edit(data);
     const loaded = loadSchema(stringify(data, { aliasDuplicateObjects: false }), "schema.yaml");
     if (!loaded.ok || !isEverythingPossible(lowerSchema(loaded.document))) continue;
     count++;
-    expectSurvival(await build(loaded.document, "schema.yaml"), 20);
+    await expectSurvival(await build(loaded.document, "schema.yaml"), 20);
   }
 });
 
-test(`a version that lacks a field gives its default, whatever the fields before it say (HAWSER_SEED=${seed})`, () => {
-  expectSurvival(built.get("late") as Built, 300);
+test(`a version that lacks a field gives its default, whatever the fields before it say (HAWSER_SEED=${seed})`, async () => {
+  await expectSurvival(built.get("late") as Built, 300);
 });
 
-test(`a case with a function of its own does not get the example of another case (HAWSER_SEED=${seed})`, () => {
-  expectSurvival(built.get("schema/protocols/dns.yaml") as Built, 150);
+test(`a case with a function of its own does not get the example of another case (HAWSER_SEED=${seed})`, async () => {
+  await expectSurvival(built.get("schema/protocols/dns.yaml") as Built, 150);
 });
 
 test("what a version lacks is refused by name", () => {
@@ -119,24 +119,24 @@ test("what a version lacks is refused by name", () => {
   expect(() => arbitraries["cancel"]?.(1)).toThrow(new RangeError("version 1 has no Cancel"));
 });
 
-test(`every case of a union and value of an enum comes up (HAWSER_SEED=${seed})`, () => {
+test(`every case of a union and value of an enum comes up (HAWSER_SEED=${seed})`, async () => {
   const { arbitraries } = built.get("test/codegen/emit/versions.yaml") as Built;
-  const states = (version: number) => {
+  const states = async (version: number) => {
     // Among few samples one of three values can be missing by chance.
-    const orders = fc.sample(arbitraries["order"]?.(version) ?? fc.constant({}), { seed, numRuns: 500 });
+    const orders = await fc.sample(arbitraries["order"]?.(version) ?? fc.constant({}), { seed, numRuns: 500 });
     return new Set(orders.map((order) => Reflect.get(order as object, "state")));
   };
-  expect(states(1)).toEqual(new Set(["Open", "Sent"]));
-  expect(states(2)).toEqual(new Set(["Open", "Sent", "Lost"]));
+  expect(await states(1)).toEqual(new Set(["Open", "Sent"]));
+  expect(await states(2)).toEqual(new Set(["Open", "Sent", "Lost"]));
 });
 
 /** Checks that messages of every family and version are unchanged after encoding and decoding. */
-function expectSurvival({ model, codecs, arbitraries }: Built, numRuns: number): void {
+async function expectSurvival({ model, codecs, arbitraries }: Built, numRuns: number): Promise<void> {
   for (const version of model.versions) {
     for (const family of version.families.filter(({ frame }) => sequencesOf(frame).length > 0)) {
       const codec = codecs.get(family.name) as BuiltCodec;
       const messages = arbitraries[camelCase(family.typeName)]?.(version.number) ?? fc.constant(undefined);
-      fc.assert(
+      await fc.assert(
         fc.property(messages, (message) => {
           expect(codec.decode(codec.encode(message, version.number))).toEqual(message);
         }),

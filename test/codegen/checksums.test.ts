@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { deflateSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { customFunctions } from "../../codegen/emit/custom-functions.ts";
 import { resolveProjection } from "../../codegen/evolution/projected-version.ts";
@@ -30,13 +30,13 @@ test.each(documented)("%s gives its check value, in the interpreter and in the r
   expect(computed(name, long)).toBe(interpreted(name, long));
 });
 
-test("the runtime computes any CRC as its definition says", () => {
+test("the runtime computes any CRC as its definition says", async () => {
   const crc = fc.integer({ min: 1, max: 64 }).chain((width) => {
     const number = fc.bigInt(0n, 2n ** BigInt(width) - 1n);
     const numbers = { width: fc.constant(width), poly: number, init: number, xorout: number };
     return fc.record({ ...numbers, refin: fc.boolean(), refout: fc.boolean() });
   });
-  fc.assert(
+  await fc.assert(
     fc.property(crc, fc.uint8Array({ maxLength: 40 }), (parameters, bytes) => {
       const name = crcText({ kind: "crc", ...parameters });
       expect(computed(name, bytes)).toBe(interpreted(name, bytes));

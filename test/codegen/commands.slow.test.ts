@@ -335,7 +335,7 @@ test("colours are there where somebody asks for them, and not where there is no 
     const [first = "", ...more] = withEnv({ FORCE_COLOR: "1" }).split("\u001b");
     expect(more.length).toBeGreaterThan(2);
     expect(first + more.map((part) => part.replace(/^\[[0-9;]*m/, "")).join("")).toBe(text);
-    // Node 24 itself warns of this combination.
+    // Node itself warns of this combination.
     expect(withEnv({ FORCE_COLOR: "1", NO_COLOR: "1", NODE_NO_WARNINGS: "1" })).toBe(text);
   }
 });

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { renderExplanation } from "../../codegen/explain/render-explanation.ts";
 import { shownContent } from "../../codegen/interpret/forms.ts";
@@ -174,8 +174,7 @@ describe("encodings", () => {
     "%s has the characters of the Encoding Standard",
     (encoding) => {
       for (const byte of all) {
-        // As a stream, because Node 20 otherwise takes windows-1252 for Latin-1.
-        const expected = new TextDecoder(encoding).decode(Uint8Array.of(byte), { stream: true });
+        const expected = new TextDecoder(encoding).decode(Uint8Array.of(byte));
         // The standard gives control characters to the bytes that Windows leaves unassigned.
         const isUnassigned = encoding.startsWith("windows") && /[\x80-\x9f]/.test(expected);
         expect(decodeText(Uint8Array.of(byte), encoding)).toBe(isUnassigned ? undefined : expected);
@@ -185,12 +184,12 @@ describe("encodings", () => {
 
   test.each(["latin1", "ibm437", "utf-8-escaped", "utf-16le", "utf-16be", "windows-1252"])(
     "what %s reads comes back as the same bytes",
-    (encoding) => {
+    async (encoding) => {
       const piece = fc.oneof(
         fc.uint8Array({ maxLength: 4 }),
         fc.constantFrom(bytes("f48fba80"), bytes("c3a9"), bytes("d83dde00")),
       );
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(piece), (pieces) => {
           const some = Buffer.concat(pieces);
           const text = decodeText(some, encoding);

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { HexError } from "../../codegen/hex/hex-error.ts";
 import { parseHex, resemblesHex, textOfFile } from "../../codegen/hex/parse-hex.ts";
@@ -156,17 +156,17 @@ describe("random frames", () => {
     (frame) => inspect(new Uint8Array(frame)),
   ];
 
-  test("come back from every form", () => {
-    fc.assert(
+  test("come back from every form", async () => {
+    await fc.assert(
       fc.property(frames, (frame) => {
         for (const print of printers) expect(hexOf(print(frame)), print(frame)).toBe(frame.toString("hex"));
       }),
     );
   });
 
-  test("give bytes or a HexError, however the text is damaged", () => {
+  test("give bytes or a HexError, however the text is damaged", async () => {
     const edit = fc.tuple(fc.nat(), fc.nat(3), fc.constantFrom("", ..."0f x*:\n\t\\\"'[]{}|/", "ffffffff", "\n*\n"));
-    fc.assert(
+    await fc.assert(
       fc.property(frames, fc.array(edit, { minLength: 1, maxLength: 3 }), (frame, edits) => {
         for (const print of printers) {
           let text = print(frame);

@@ -24,7 +24,7 @@ describe.each([
     expect(shapeErrorsOf(name, data)).toEqual([]);
   });
 
-  test("finds the same errors in a changed copy as Ajv does with the present JSON Schema", () => {
+  test("finds the same errors in a changed copy as Ajv does with the present JSON Schema", async () => {
     const validate = new Ajv2020({ strict: true, allowUnionTypes: true, ...options }).compile(schema);
     const places = placesIn(data);
     const key = fc.constantFrom(...new Set(places.map(([, key]) => key)), "", "constructor", "A b");
@@ -46,7 +46,7 @@ describe.each([
         expect(shapeErrorsOf(name, copy)).toEqual(validate.errors);
       },
     );
-    expect(fc.check(property, { numRuns: 300 })).toMatchObject({ failed: false, errorInstance: null });
+    await fc.assert(property, { numRuns: 300 });
   });
 });
 

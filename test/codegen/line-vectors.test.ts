@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { lineBytes } from "../../codegen/emit/vectors/line-bytes.ts";
@@ -15,10 +15,10 @@ describe.each(lines)("%s", (line, sent) => {
     expect(vectors.find(({ id }) => id === "packet.Data")).toMatchObject({ hex: "01007ec011", line: sent });
   });
 
-  test("the vectors and the runtime write the same, and refuse the same frames", () => {
+  test("the vectors and the runtime write the same, and refuse the same frames", async () => {
     const special = fc.array(fc.constantFrom(0, 10, 13, 0x11, 0x7d, 0x7e, 0xc0, 0xdb, 1), { maxLength: 4 });
     const run = fc.constantFrom(0, 252, 253, 254, 255, 508).map((size) => Array<number>(size).fill(1));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.tuple(special, run, special), (parts) => {
         const frame = Uint8Array.from(parts.flat());
         const expected = orWireError(() => frameOnLine(model.line as Line, frame));

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
@@ -97,7 +97,7 @@ describe("loadSchema", () => {
     );
   });
 
-  test("throws nothing, and points into the text, whatever is done to a schema", () => {
+  test("throws nothing, and points into the text, whatever is done to a schema", async () => {
     const sources = ownSchemas.map((path) => readFileSync(new URL(path, root), "utf8"));
     const pieces = [
       "{",
@@ -127,7 +127,7 @@ describe("loadSchema", () => {
       length: fc.nat({ max: 12 }),
       insert: fc.oneof(fc.constantFrom(...pieces), fc.constantFrom("type", "u8", "since: 2", "removed: 1", "example")),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...sources), fc.array(edit, { minLength: 1, maxLength: 3 }), (source, edits) => {
         const text = edits.reduce((before, { at, length, insert }) => {
           const start = at % before.length;
@@ -148,7 +148,7 @@ describe("loadSchema", () => {
     );
   });
 
-  test("a schema without errors has a model, whatever types its fields get", () => {
+  test("a schema without errors has a model, whatever types its fields get", async () => {
     const sources = protocolSchemas.map((path) => readFileSync(new URL(path, root), "utf8"));
     const types = fc.constantFrom(
       ...[
@@ -178,7 +178,7 @@ describe("loadSchema", () => {
       ],
       ...["sized<u8, string<rest>>", "null<-1, string<i16>>", "null<0, f32>", "check<u32, crc32>", "message<u16>"],
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...sources), fc.nat(), types, (source, at, type) => {
         const places = [...source.matchAll(/(?<=\{ type: )(?:"[^"]+"|[^",}]+)/g)];
         const place = places[at % places.length];

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { generate } from "../../codegen/generate.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
@@ -49,7 +49,7 @@ describe("the conversion", () => {
     expect(scaleOf(scale, offset).toRaw(value)).toBe(raw);
   });
 
-  test("gives the double of the exact decimal, and takes its halves away from 0", () => {
+  test("gives the double of the exact decimal, and takes its halves away from 0", async () => {
     const digits = fc.integer({ min: -99_999, max: 99_999 });
     const [places, raws] = [fc.integer({ min: 0, max: 12 }), fc.integer()];
     const property = fc.property(digits.filter(Boolean), digits, places, raws, (times, plus, place, raw) => {
@@ -59,7 +59,7 @@ describe("the conversion", () => {
       const half = Number(`${exact * 10n + 5n * BigInt(times)}e-${place + 1}`);
       expect(scale.toRaw(half)).toBe(raw >= 0 ? raw + 1 : raw);
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 
   test("takes a value beside a half to its own side", () => {
@@ -67,7 +67,7 @@ describe("the conversion", () => {
     expect([0.005, -0.005].map(scaleOf(0.01).toRaw)).toEqual([1, -1]);
   });
 
-  test("gives every raw number back that the rules allow", () => {
+  test("gives every raw number back that the rules allow", async () => {
     const sizes = fc.double({ min: 1e-30, max: 1e15, noNaN: true });
     const fractions = fc.tuple(fc.integer({ min: 1 }), fc.integer({ min: 1 }));
     const factors = fc.oneof(
@@ -80,7 +80,7 @@ describe("the conversion", () => {
       const last = stepsMax - Math.abs(shift) - back;
       for (const raw of [last, -last, back]) expect(scale.toRaw(scale.fromRaw(raw))).toBe(raw);
     });
-    fc.assert(property, { numRuns: 1000 });
+    await fc.assert(property, { numRuns: 1000 });
   });
 });
 

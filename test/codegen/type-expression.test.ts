@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   extents,
@@ -29,8 +29,8 @@ const { type: typeArbitrary } = fc.letrec<{ type: TypeExpression }>((tie) => {
 });
 
 describe("parseFieldType", () => {
-  test("reads back what is written", () => {
-    fc.assert(
+  test("reads back what is written", async () => {
+    await fc.assert(
       fc.property(typeArbitrary, fc.boolean(), (type, optional) => {
         expect(parseFieldType(typeText(type) + (optional ? "?" : ""))).toEqual({ type, optional });
       }),
@@ -51,7 +51,7 @@ describe("parseFieldType", () => {
     expect(parts).toEqual(["string<u8>", "MemberId", "list<u8, MemberId>", text.slice(0, -1)]);
   });
 
-  test("throws nothing but TypeSyntaxError, with a place in the text or right behind it", () => {
+  test("throws nothing but TypeSyntaxError, with a place in the text or right behind it", async () => {
     const token = fc.constantFrom(
       "u8",
       "list",
@@ -70,7 +70,7 @@ describe("parseFieldType", () => {
       "é",
       "👋",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(token, { maxLength: 12 }), (tokens) => {
         const text = tokens.join("");
         try {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { AdapterError, parseAnswer } from "../../cli/conform/answers.ts";
 import { KnownFailures, matches } from "../../cli/conform/known-failures.ts";
@@ -47,9 +47,9 @@ test("requests are ASCII, and need no conversion", () => {
   for (const { request } of cases) expect(request).not.toMatch(/[^ -~]|"\$(bigint|bytes|float)"/);
 });
 
-test("a random answer gives a difference or an AdapterError", () => {
+test("a random answer gives a difference or an AdapterError", async () => {
   const value = fc.oneof(fc.jsonValue(), fc.record({ type: fc.constant("Names"), map: fc.jsonValue() }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom("message", "hex", "error"), value, (key, json) => {
       try {
         expect(differences("v1/decode/m.Names", { [key]: json })?.length).toBeGreaterThan(0);
@@ -62,17 +62,17 @@ test("a random answer gives a difference or an AdapterError", () => {
 
 const textOf = (units: string) => fc.string({ unit: fc.constantFrom(...units), minLength: 1, maxLength: 5 });
 
-test("a pattern matches like its regular expression", () => {
-  fc.assert(
+test("a pattern matches like its regular expression", async () => {
+  await fc.assert(
     fc.property(textOf("ab*"), textOf("ab"), (pattern, id) => {
       expect(matches(pattern, id)).toBe(new RegExp(`^${pattern.replaceAll("*", ".*")}$`).test(id));
     }),
   );
 });
 
-test("an updated list has the failed tests, and the skipped ones that it had before", () => {
+test("an updated list has the failed tests, and the skipped ones that it had before", async () => {
   const results = fc.array(fc.tuple(textOf("ab"), fc.constantFrom("passed", "failed", "skipped")));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(textOf("ab* #")), results, (lines, entries) => {
       const statuses = new Map(entries);
       const before = new KnownFailures(lines.join("\n"));

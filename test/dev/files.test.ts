@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { linkedImports } from "../../cli/dev/compile.ts";
 import { FileWatch } from "../../cli/dev/file-watch.ts";
@@ -60,7 +60,7 @@ test("a link that gets another target counts as a save, and so does the removal 
   await expect.poll(() => saveCount).toBe(2);
 });
 
-test("removed values of every type are read as they were stored, and a damaged file is named", () => {
+test("removed values of every type are read as they were stored, and a damaged file is named", async () => {
   const path = newFolder();
   const text = fc.string({ unit: "grapheme" });
   const { record } = fc.letrec<{ value: unknown; record: Record<string, unknown> }>((tie) => ({
@@ -81,7 +81,7 @@ test("removed values of every type are read as they were stored, and a damaged f
     storeRemovedValues(path(), new Map([[key, fields]]));
     expect(removedValuesIn(path())).toEqual(new Map([[key, fields]]));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
   writeFileSync(path("removed-values"), readFileSync(path("removed-values")).subarray(0, -1));
   expect(() => removedValuesIn(path())).toThrow("removed-values cannot be read");
 });

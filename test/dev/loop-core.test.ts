@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LoopCore, type LoopEffect, type LoopEvent, SILENCE_MAX_MS } from "../../cli/dev/loop-core.ts";
 
@@ -188,9 +188,9 @@ class World {
 
 const NEXT: Readonly<Record<string, "loaded" | "serving">> = { loading: "loaded", starting: "serving" };
 
-test("after any saves and faults one process has the store, a good save is served, and no process outlives the loop", () => {
+test("after any saves and faults one process has the store, a good save is served, and no process outlives the loop", async () => {
   const move = fc.tuple(fc.nat(5), fc.constantFrom("saved", "ends", "needsReplay", "on", "on", "on", "on", "on"));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(move, { maxLength: 60, size: "max" }), fc.boolean(), (moves, quitsAtOnce) => {
       const world = new World();
       for (const [choice, what] of moves) {

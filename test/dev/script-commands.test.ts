@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { generateArguments, generatingScripts } from "../../cli/dev/script-commands.ts";
 
@@ -26,9 +26,9 @@ test("the scripts that generate runs count too, each once", () => {
   expect(generatingScripts(scripts)).toEqual(["generate", "generate:go", "gen", "docs"]);
 });
 
-test("quoted words come back as they are", () => {
+test("quoted words come back as they are", async () => {
   const word = fc.string({ unit: fc.constantFrom(..."ab ü&|;-/*") });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(word)), fc.constantFrom("'", '"'), (commands, quote) => {
       const lines = commands.map((words) => ["hawser generate", ...words.map((one) => quote + one + quote)].join(" "));
       expect(generateArguments(lines.join(" && "))).toEqual(commands);
@@ -36,9 +36,9 @@ test("quoted words come back as they are", () => {
   );
 });
 
-test("any script gives words that it contains, or is refused", () => {
+test("any script gives words that it contains, or is refused", async () => {
   const part = fc.constantFrom("hawser generate ", ..."ab \"'&;$\\\n");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: part, maxLength: 30 }), (script) => {
       const plain = (text: string) => text.replace(/["']/g, "");
       for (const word of generateArguments(script)?.flat() ?? []) expect(plain(script)).toContain(plain(word));

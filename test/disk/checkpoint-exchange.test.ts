@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { DiskEvent } from "../../runtime/engine/etcd/core/etcd-events.ts";
 import { copyCheckpoint } from "../../runtime/engine/etcd/snapshots/checkpoint-copies.ts";
@@ -149,7 +149,7 @@ describe("a member", () => {
 
 test("streamed chunks come back however they are split, and any flipped bit or early end is noticed", async () => {
   const read = (...pieces: Uint8Array[]) => Readable.from(unframedChunks(Readable.from(pieces))).toArray();
-  const property = fc.asyncProperty(fc.array(fc.uint8Array({ minLength: 1 })), fc.nat(), async (chunks, number) => {
+  const property = fc.property(fc.array(fc.uint8Array({ minLength: 1 })), fc.nat(), async (chunks, number) => {
     const bytes = Buffer.concat(await Readable.from(framedChunks(Readable.from(chunks))).toArray());
     const at = number % bytes.length;
     expect(await read(bytes.subarray(0, at), bytes.subarray(at))).toEqual(chunks.map((chunk) => Buffer.from(chunk)));

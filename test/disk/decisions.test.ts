@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { IdempotencyKeys } from "../../runtime/protocol/replicated/keys/idempotency-keys.ts";
 import { ReplicatedLimits } from "../../runtime/protocol/replicated/limits.ts";
 import { DiskBudget } from "../../runtime/protocol/server/disk-budget.ts";
-import { BINDING_VERSION, loadBinding } from "../../runtime/state/files/rocks-binding.ts";
+import { BINDING_VERSION } from "../../runtime/state/files/rocks-binding.ts";
 import { StateStore } from "../../runtime/state/state-store.ts";
 import { StoredKeys } from "../../runtime/state/stored-keys.ts";
 import { tries } from "../support/effort.ts";
@@ -140,8 +140,4 @@ test("a disk that fills up first stops growth, lets new rows replace deleted one
 test("the package pins the version of the binding that the code accepts", () => {
   const { peerDependencies } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"));
   expect(peerDependencies["@harperfast/rocksdb-js"]).toBe(BINDING_VERSION);
-});
-
-test.runIf(process.version.startsWith("v20."))("Node 20 gets the cause and the remedy", () => {
-  expect(loadBinding).toThrow(/needs Node 22.18.*npm install --save-exact/);
 });

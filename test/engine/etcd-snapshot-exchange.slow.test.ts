@@ -147,7 +147,7 @@ test("a broken transfer continues where it stopped, from another holder as well"
   expect(await other.check(file.digest, true)).toBe(true);
 });
 
-// Node 24's `pipeline` throws for a closed response, and then neither closes its source nor listens to its errors.
+// Node's `pipeline` throws for a closed response, and then neither closes its source nor listens to its errors.
 test.skipIf(!existsSync("/proc/self/fd"))(
   "a holder closes the file if the member has left before the answer",
   async () => {

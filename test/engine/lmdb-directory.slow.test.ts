@@ -52,14 +52,9 @@ describe("the data directory", () => {
     },
   );
 
-  test.each([
-    ["ext4", { type: 0xef53, bsize: 4096 }, 4096],
-    ["ZFS, whose blocks are long", { type: 0x2fc12fc1, bsize: 131_072 }, 131_072],
-    ["virtiofs", { type: 0x65735546, bsize: 1_048_576 }, 4096],
-    ["a shared folder of Docker Desktop", { type: 0x6a656a63, bsize: 1_048_576 }, 4096],
-    ["any file system, if Node tells the length of a block", { type: 0x65735546, bsize: 1_048_576, frsize: 512 }, 512],
-  ])("has its real free space on %s", (_where, stats, blockBytes) => {
-    expect(freeBytesOf({ ...stats, bavail: 1000 })).toBe(1000 * blockBytes);
+  test("has its real free space in a folder that a virtual machine shares with its host", () => {
+    const stats = { bsize: 1_048_576, frsize: 512, bavail: 1000 };
+    expect(freeBytesOf(stats)).toBe(512_000);
   });
 
   test.each([[""], ["a\0b"], [undefined], [7]])("must be a path: %j", (directory) => {

@@ -116,7 +116,7 @@ export function markedFiles(directory: string): readonly string[] {
     readdirSync(directory, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map((entry) => join(entry.parentPath, entry.name))
-      // Node 24 also lists what is behind a link to a folder.
+      // Node also lists what is behind a link to a folder.
       .filter((path) => realpathSync(path) === join(realpathSync(directory), relative(directory, path)))
       .filter((path) => readFileSync(path).includes(mark))
       .map((path) => relative(directory, path))

@@ -1,4 +1,4 @@
-import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-base";
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { openTelemetry } from "hawser/opentelemetry";
 import { prometheus } from "hawser/prometheus";
 import { describe, expect, test } from "vitest";
@@ -192,7 +192,7 @@ describe("a batch is no way round", () => {
 
   test("the traces", async () => {
     const exporter = new InMemorySpanExporter();
-    const tracerProvider = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
+    const tracerProvider = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] });
     const { url } = await startBank({}, { telemetry: openTelemetry({ tracerProvider }) });
     await submit(url, [deposit(1)], { traceparent: `00-${"ab".repeat(16)}-${"cd".repeat(8)}-00` });
     expect(exporter.getFinishedSpans()).toEqual([]);

@@ -1,6 +1,6 @@
 import { createPrivateKey, generateKeyPairSync, X509Certificate } from "node:crypto";
 import { writeFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Certificates as ServerCertificates } from "../../runtime/run/certificates.ts";
 import { Settings } from "../../runtime/run/settings.ts";
@@ -53,9 +53,9 @@ test("a pair that cannot work is refused with its cause and its setting", () => 
   expect(() => read(cert, cert)).toThrow("HTTP_KEY has a certificate, but no private key");
 });
 
-test("a chain that is cut short within a certificate is refused", () => {
+test("a chain that is cut short within a certificate is refused", async () => {
   const { cert, key, ca } = stage();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 27, max: ca.length - 30 }), (length) => {
       const chain = Buffer.from(cert + ca.slice(0, length));
       expect(() => parseTlsPair([chain, "it"], [Buffer.from(key), "key"])).toThrow("damaged or cut short");

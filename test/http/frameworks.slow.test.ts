@@ -51,7 +51,7 @@ let folder = "";
 let programs: Record<string, (http: HttpApi) => Server | Promise<Server>>;
 
 beforeAll(async () => {
-  const hono = ["hono@5.0.5", "@hono/node-server@2.2.0"];
+  const hono = ["hono@5.0.9", "@hono/node-server@2.2.0"];
   folder = await installPackages(["express@5.3.0", "compression@1.8.2", "fastify@5.12.10", ...hono]);
   writeFileSync(join(folder, "programs.mjs"), PROGRAMS);
   programs = {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { connect } from "hawser/client";
 import { describe, expect, test, vi } from "vitest";
 import { HandlerFault } from "../../runtime/protocol/replicated/handler-fault.ts";
@@ -137,7 +137,7 @@ test("any thrown text gives 409 and one run, and a plain error for clients of ea
   const options = { members: { a: server.address }, codec: plain.clientCodec };
   await using newest = await connect(options);
   await using older = await connect({ ...options, protocolVersionMax: 4 });
-  const property = fc.asyncProperty(thrownTexts(), async (fault) => {
+  const property = fc.property(thrownTexts(), async (fault) => {
     handle.mockClear();
     const refused = { status: 409, body: { code: "ERR_INVALID_REQUEST" } };
     expect(await post(`${url}/commands/Do`, { fault })).toMatchObject(refused);

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-base";
-import fc from "fast-check";
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
+import * as fc from "fast-check";
 import { openTelemetry } from "hawser/opentelemetry";
 import { prometheus } from "hawser/prometheus";
 import { memoryEngine } from "hawser/server/memory";
@@ -84,7 +84,7 @@ test("the log of requests has the caller and the outcome, and none of the caller
 
 test("a command continues the trace of its request, if the caller samples it", async () => {
   const exporter = new InMemorySpanExporter();
-  const tracerProvider = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
+  const tracerProvider = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] });
   const { url } = await startBank({}, { telemetry: openTelemetry({ tracerProvider }) });
   await post(`${url}/commands/Sign`, {}, { traceparent: `00-${traceId}-${spanId}-00` });
   expect(exporter.getFinishedSpans()).toEqual([]);
@@ -95,10 +95,10 @@ test("a command continues the trace of its request, if the caller samples it", a
   expect(named("hawser command")?.parentSpanContext).toMatchObject({ traceId, spanId: request?.spanContext().spanId });
 });
 
-test("traceparent gives its ids back, also in a later version with more fields", () => {
+test("traceparent gives its ids back, also in a later version with more fields", async () => {
   const id = (length: number) =>
     fc.uint8Array({ min: 1, minLength: length, maxLength: length }).map((a) => Buffer.from(a));
-  fc.assert(
+  await fc.assert(
     fc.property(id(16), id(8), id(1), (trace, span, flags) => {
       const fields = [trace, span, flags].map((bytes) => bytes.toString("hex")).join("-");
       for (const header of [`00-${fields}`, `01-${fields}-more`])

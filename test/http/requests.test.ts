@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { connect } from "hawser/client";
 import type { StateMachine } from "hawser/server";
 import { describe, expect, test } from "vitest";
@@ -93,7 +93,7 @@ test("a client that does not sort can repeat a command that came over HTTP", asy
   expect(await client.submit(command, { idempotencyKey: "k" })).toEqual({ type: "Tagged", count: 1 });
 });
 
-test("frames with the same entries get the same bytes, also with keys that JavaScript treats apart", () => {
+test("frames with the same entries get the same bytes, also with keys that JavaScript treats apart", async () => {
   const codec = api.definition.codecs.command ?? expect.unreachable();
   // No object can have the key 2 before the key 1, so this frame is written by hand.
   const frameOf = (keys: readonly string[]) =>
@@ -101,7 +101,7 @@ test("frames with the same entries get the same bytes, also with keys that JavaS
   const keys = ["1", "2", "10", "__proto__", "a", "B", ""];
   const hexOf = (frame: Uint8Array) => Buffer.from(frame).toString("hex");
   const expected = hexOf(frameOf(["1", "2", "10", "", "B", "__proto__", "a"]));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(keys, { minLength: keys.length }), (order) => {
       expect(hexOf(withSortedMaps(codec, frameOf(order)))).toBe(expected);
     }),
@@ -168,9 +168,9 @@ describe("a list in the URL of a watch", () => {
     expect(await (await fetch(`${url}/watch/Find?${parameters}`)).json()).toMatchObject({ status: 400, field });
   });
 
-  test("has any texts as they are", () => {
+  test("has any texts as they are", async () => {
     const lists = [{ name: "names", hasTexts: true, isRequired: true }];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.constantFrom("[]", "null", "1", '"é"'), fc.string())), (names) => {
         const parameters = new URLSearchParams(names.map((name): [string, string] => ["names[]", name]));
         expect(fieldsOfUrl(`/watch/Find?${parameters}`, [], lists)).toEqual({ names });

@@ -2,7 +2,7 @@
  * Mails flood a service in random ways, and after each step another job type and a row must still fit. The twin restarts from
  * a snapshot after each entry, so it diverges if the sizes of the job types depend on anything but the state.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { begin, build, type Club, type Context, count, mail, REFUSE, schemaOf } from "../support/club.ts";
 import { tries } from "../support/effort.ts";
@@ -64,7 +64,7 @@ function useOtherCapacity({ work, tables }: Context): symbol {
 }
 
 test("no backlog of one job type refuses another type or a row", async () => {
-  const property = fc.asyncProperty(fc.array(steps, { minLength: 15, maxLength: 30 }), async (all) => {
+  const property = fc.property(fc.array(steps, { minLength: 15, maxLength: 30 }), async (all) => {
     const club = await begin(strict, withJobs({ ...combining, combineMax: 2, splitOnFailure: true }), { limits });
     for (const step of all) {
       await perform(club, step);

@@ -238,7 +238,7 @@ test("publint has nothing to say", () => {
 
 test("types resolve for every consumer", () => {
   const schemas = ["./messages.yaml", "./meta-schema.json", "./model-schema.json", "./vectors-schema.json"];
-  const check = ["--yes", "@arethetypeswrong/cli@0.18.5", tarball, "--profile", "esm-only"];
+  const check = ["--yes", "@arethetypeswrong/cli@0.18.6", tarball, "--profile", "esm-only"];
   const args = [...check, "--exclude-entrypoints", "./etcd.proto", ...schemas, "./package.json"];
   const result = spawnSync("npx", args, { cwd: root, encoding: "utf8" });
   expect(result.stdout).toContain('"hawser/server/lmdb"');

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { connect } from "hawser/client";
 import { startServer, verifyBackup } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
@@ -34,7 +34,7 @@ test("a backup is read alike in pieces of any length, also from a buffer that is
     }
   }
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.nat(30), { size: "medium" }), async (lengths) => {
+    fc.property(fc.array(fc.nat(30), { size: "medium" }), async (lengths) => {
       expect(await verifyBackup(piecesOf(lengths))).toEqual(info);
     }),
   );
@@ -50,7 +50,7 @@ test("every cut, and a flipped bit in every byte, is refused", async () => {
 test("bytes that are put in anywhere are refused", async () => {
   await expect(verifyBackup([backup, backup])).rejects.toMatchObject(refused);
   await fc.assert(
-    fc.asyncProperty(fc.nat(backup.length), fc.uint8Array({ minLength: 1 }), async (at, extra) => {
+    fc.property(fc.nat(backup.length), fc.uint8Array({ minLength: 1 }), async (at, extra) => {
       await expect(verifyBackup([backup.subarray(0, at), extra, backup.subarray(at)])).rejects.toMatchObject(refused);
     }),
   );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { generateKeyPair, keyBytes } from "../../runtime/security/key-pair.ts";
@@ -183,8 +183,8 @@ describe("keys", () => {
 });
 
 describe("cookies", () => {
-  test("are good for half a lifetime at least, and never longer than one", () => {
-    fc.assert(
+  test("are good for half a lifetime at least, and never longer than one", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(limits.cookieKeyLifetimeMs * 2), { maxLength: 8 }),
         fc.nat(limits.cookieKeyLifetimeMs * 2),
@@ -248,10 +248,10 @@ describe("cookies", () => {
 });
 
 describe("messages", () => {
-  test("arrive as they were, whatever they are, both ways", () => {
+  test("arrive as they were, whatever they are, both ways", async () => {
     const { client, server } = shakeHands(curveClient(), curveServer());
     const message = fc.tuple(fc.boolean(), fc.boolean(), fc.string({ maxLength: 300 }));
-    fc.assert(
+    await fc.assert(
       fc.property(message, ([fromClient, isCommand, text]) => {
         const [from, to] = fromClient ? [client.seal, server.seal] : [server.seal, client.seal];
         const body = sealed(from, text, isCommand ? flag.command : 0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Fifo } from "../../runtime/protocol/collections/fifo.ts";
 
@@ -8,8 +8,8 @@ const run = fc.record({
   count: fc.oneof(fc.nat(3), fc.nat(3_000)),
 });
 
-test("a queue behaves like an array", () => {
-  fc.assert(
+test("a queue behaves like an array", async () => {
+  await fc.assert(
     fc.property(fc.array(run, { maxLength: 20 }), (runs) => {
       const fifo = new Fifo<number>();
       const array: number[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { beginningOf, commandItemOf, itemsOf, reportItemOf } from "../../runtime/http/calls/batch-bodies.ts";
 import { outcomeOf, replyWithOutcomes } from "../../runtime/http/calls/batch-replies.ts";
@@ -13,9 +13,9 @@ const content = fc.oneof(
   fc.uint8Array().map((bytes) => ({ format: "bytes", bytes }) as const),
 );
 
-test("commands come back in their order, with their keys", () => {
+test("commands come back in their order, with their keys", async () => {
   const key = fc.option(fc.string({ minLength: 1, maxLength: 255 }), { nil: undefined });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.record({ content, key }), { minLength: 1 }), (items) => {
       const commands = items.map(({ content, key = null }) => ({
         idempotencyKey: key,
@@ -26,13 +26,13 @@ test("commands come back in their order, with their keys", () => {
   );
 });
 
-test("reports come back with their attempts", () => {
+test("reports come back with their attempts", async () => {
   const attempt = fc.record({
     workId: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
     attempt: fc.integer({ min: 1, max: 2 ** 32 - 1 }),
   });
   const report = fc.oneof(fc.record({ result: content }), fc.record({ problem: text }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.record({ attempt, report }), { minLength: 1 }), (items) => {
       const reports = items.map(({ attempt, report }) => {
         if ("problem" in report) return { ...attempt, ...report };
@@ -44,7 +44,7 @@ test("reports come back with their attempts", () => {
   );
 });
 
-test("any other JSON is read, or refused with a problem of the caller", () => {
+test("any other JSON is read, or refused with a problem of the caller", async () => {
   const names = ["commands", "command", "frame", "idempotencyKey", "workId", "attempt", "result", "problem"];
   const name = fc.constantFrom(...names, "reservation", "workIds", "__proto__");
   const value = fc.oneof(fc.jsonValue({ maxDepth: 2 }), fc.nat(), fc.constantFrom("00", "0"));
@@ -54,7 +54,7 @@ test("any other JSON is read, or refused with a problem of the caller", () => {
     (json: unknown) => itemsOf(bodyOf(json), "commands"),
     (json: unknown) => beginningOf(bodyOf(json)),
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(value, fc.dictionary(name, value, { maxKeys: 3, noNullPrototype: true })), (json) => {
       for (const read of readers) {
         try {
@@ -67,8 +67,8 @@ test("any other JSON is read, or refused with a problem of the caller", () => {
   );
 });
 
-test("the answer is JSON that has each outcome", () => {
-  fc.assert(
+test("the answer is JSON that has each outcome", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(message, text), { minLength: 1 }), (pairs) => {
       const replies = pairs.flatMap(([answer, detail]) => [
         { status: 200, headers: { "content-type": "application/json" }, body: JSON.stringify(answer) },

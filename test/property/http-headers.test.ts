@@ -1,28 +1,30 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Problem } from "../../runtime/http/problem.ts";
 import { formatOfAnswer, idempotencyKeyOf } from "../../runtime/http/requests/headers.ts";
 import { parametersOf } from "../../runtime/http/requests/routes.ts";
 import { requestPath } from "../../runtime/network/request-path.ts";
 
-test("any key of printable ASCII comes back from its quoted form", () => {
-  fc.assert(
+test("any key of printable ASCII comes back from its quoted form", async () => {
+  await fc.assert(
     fc.property(fc.string({ minLength: 1, maxLength: 255, size: "max" }), (key) => {
       expect(idempotencyKeyOf(`"${key.replace(/["\\]/g, "\\$&")}"`)).toBe(key);
     }),
   );
 });
 
-test("parameters after a quoted key do not change it", () => {
+test("parameters after a quoted key do not change it", async () => {
   const value = fc.constantFrom("", "=1", "=-1.5", '="b;\\""', "=a/b:c", "=:YQ==:", "=?1", "=@17", '=%"%c3%a9"');
   const parameter = fc.tuple(fc.stringMatching(/^; ?[a-z*][a-z0-9_.*-]*$/), value).map((parts) => parts.join(""));
-  fc.assert(fc.property(fc.array(parameter), (all) => void expect(idempotencyKeyOf(`"a"${all.join("")}`)).toBe("a")));
+  await fc.assert(
+    fc.property(fc.array(parameter), (all) => void expect(idempotencyKeyOf(`"a"${all.join("")}`)).toBe("a")),
+  );
   expect(idempotencyKeyOf("a;x=1")).toBe("a;x=1");
 });
 
-test("a path means the same whichever unreserved characters are escaped, and other escapes stay", () => {
+test("a path means the same whichever unreserved characters are escaped, and other escapes stay", async () => {
   const escaped = (character: string) => `%${character.charCodeAt(0).toString(16)}`;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.constantFrom(..."aZ09-._~/?%+ "), fc.boolean())), (pairs) => {
       const isUnreserved = (character: string) => !"/?%+ ".includes(character);
       const written = pairs.map(([one, escapes]) => (escapes || !isUnreserved(one) ? escaped(one) : one));
@@ -41,9 +43,9 @@ test.each([...WRONG_PARAMETERS, "", '""', "x".repeat(256), "é", "a b", '"a", "b
   },
 );
 
-test("parameters are read as URLSearchParams writes them", () => {
+test("parameters are read as URLSearchParams writes them", async () => {
   const text = fc.string({ unit: "grapheme" });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.tuple(text, text), { selector: ([name]) => name }), (pairs) => {
       expect([...parametersOf(`/watch/X?${new URLSearchParams(pairs)}`)]).toEqual(pairs);
     }),

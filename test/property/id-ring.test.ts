@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { IdRing } from "../../runtime/protocol/collections/id-ring.ts";
 
@@ -28,8 +28,8 @@ const acts = fc.array(
 /** Possible answers of a server, including senseless ones. */
 const asked = fc.oneof(fc.maxSafeInteger(), fc.double(), fc.integer({ min: -1_000, max: 1_000 }));
 
-test("does what a Map does for ids that lie within a window, and takes no more places than they span", () => {
-  fc.assert(
+test("does what a Map does for ids that lie within a window, and takes no more places than they span", async () => {
+  await fc.assert(
     fc.property(starts, acts, fc.array(asked, { maxLength: 20 }), (start, list, strangers) => {
       const ring = new IdRing<Item>();
       const model = new Map<number, Item>();

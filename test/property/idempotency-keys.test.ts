@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { IdempotencyKeys } from "../../runtime/protocol/replicated/keys/idempotency-keys.ts";
 import type { KeyRecord } from "../../runtime/protocol/replicated/keys/key-records.ts";
@@ -63,8 +63,8 @@ const steps = fc.record({
   expiredMax: fc.constantFrom(0, 2, 100, 10_000),
 });
 
-test("keys in blocks of bytes behave like objects in a schedule, and a view keeps its moment", () => {
-  fc.assert(
+test("keys in blocks of bytes behave like objects in a schedule, and a view keeps its moment", async () => {
+  await fc.assert(
     fc.property(fc.array(steps, { maxLength: 20, size: "max" }), fc.nat(2 ** 32 - 1), (script, seed) => {
       const keys = new IdempotencyKeys(limits, undefined, seed);
       const plain = new PlainKeys();

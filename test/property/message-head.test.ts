@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { clientMessage, serverMessage } from "../../generated/protocol/arbitraries.ts";
 import { encodeClientMessage, encodeServerMessage } from "../../generated/protocol/codec.ts";
@@ -9,9 +9,9 @@ import { tries } from "../support/effort.ts";
 /** `schema/message-head.yaml` repeats a part of `schema/messages.yaml`. These tests compare the two. */
 const requestHead = (frame: Uint8Array) => requestHeadOf(frame.subarray(0, limits.frameHeadBytes));
 
-test("the beginning of a client's frame names every request of version 1, and nothing else", () => {
+test("the beginning of a client's frame names every request of version 1, and nothing else", async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(clientMessage(1), (message) => {
       seen.add(message.type);
       const head = requestHead(encodeClientMessage(message, 1));
@@ -24,9 +24,9 @@ test("the beginning of a client's frame names every request of version 1, and no
   expect([...seen]).toEqual(expect.arrayContaining(["ClientRequest", "Query", "KeepAlive"]));
 });
 
-test("the beginning of a server's frame names every answer with a result of version 1, and nothing else", () => {
+test("the beginning of a server's frame names every answer with a result of version 1, and nothing else", async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(serverMessage(1), (message) => {
       seen.add(message.type);
       const head = answerHeadOf(encodeServerMessage(message, 1));
@@ -40,8 +40,8 @@ test("the beginning of a server's frame names every answer with a result of vers
   expect([...seen]).toEqual(expect.arrayContaining(["ClientResponse", "QueryResponse", "ServerRequest"]));
 });
 
-test("a frame of version 2 is none of them", () => {
-  fc.assert(
+test("a frame of version 2 is none of them", async () => {
+  await fc.assert(
     fc.property(clientMessage(2), serverMessage(2), (request, answer) => {
       expect(requestHead(encodeClientMessage(request, 2))).toBeUndefined();
       expect(answerHeadOf(encodeServerMessage(answer, 2))).toBeUndefined();

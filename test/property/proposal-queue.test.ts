@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogRecord } from "../../generated/log/messages.ts";
 import { limits } from "../../runtime/limits.ts";
@@ -21,8 +21,8 @@ const step = fc.oneof(
   { weight: 2, arbitrary: fc.constant({ type: "take" as const }) },
 );
 
-test("every record comes out once, those of a session in their order, in batches that are within their bounds", () => {
-  fc.assert(
+test("every record comes out once, those of a session in their order, in batches that are within their bounds", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
       const queue = new ProposalQueue(limits);
       const sent = new Map<string, number>();

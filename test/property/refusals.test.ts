@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import { encodeServerMessage } from "../../generated/protocol/codec.ts";
@@ -22,7 +22,7 @@ const refusals = fc.record({
   detail: thrownTexts().map(refusalOf),
 });
 
-test("the released text of a refusal keeps its kind and fits its field, whatever the words", () => {
+test("the released text of a refusal keeps its kind and fits its field, whatever the words", async () => {
   const service = { saysAnswerTooNew: (text: string) => tooNewMessageIn(text) === "Mark" };
   const property = fc.property(refusals, (refusal) => {
     const text = printStoredRefusal(refusal, service);
@@ -30,15 +30,15 @@ test("the released text of a refusal keeps its kind and fits its field, whatever
     expect(Buffer.byteLength(text)).toBeLessThanOrEqual(1_024);
     if (refusal.kind === "Declined") expect(text.toLowerCase()).toBe(refusal.detail.toLowerCase());
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
-test.each([2, 3, 4] as const)("a snapshot in format %i keeps the kind of a refusal", (format) => {
-  fc.assert(fc.property(refusals, (refusal) => afterSnapshot(refusal, format).kind === refusal.kind));
+test.each([2, 3, 4] as const)("a snapshot in format %i keeps the kind of a refusal", async (format) => {
+  await fc.assert(fc.property(refusals, (refusal) => afterSnapshot(refusal, format).kind === refusal.kind));
 });
 
-test("a snapshot in format 4 keeps every field", () => {
-  fc.assert(fc.property(refusals, (refusal) => void expect(afterSnapshot(refusal, 4)).toEqual(refusal)));
+test("a snapshot in format 4 keeps every field", async () => {
+  await fc.assert(fc.property(refusals, (refusal) => void expect(afterSnapshot(refusal, 4)).toEqual(refusal)));
   const refusal = { kind: "Full", detail: "no", limit: "tablesBytesMax", retryAfter: 5, activeVersion: 2 } as const;
   expect(afterSnapshot(refusal, 4)).toEqual(refusal);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogRecord, SnapshotRecord } from "../../generated/log/messages.ts";
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
@@ -100,8 +100,8 @@ interface TwinSession {
   active: number;
 }
 
-test("says what the rules say, over any log, across snapshots at any point", () => {
-  fc.assert(
+test("says what the rules say, over any log, across snapshots at any point", async () => {
+  await fc.assert(
     fc.property(fc.array(record, { maxLength: 80 }), fc.nat(80), fc.nat(9), (records, snapshotAt, readAtOnce) => {
       const notebook = new Notebook();
       let snapshot: SnapshotRecord[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { RequestIdSet } from "../../runtime/protocol/collections/request-id-set.ts";
@@ -10,8 +10,8 @@ const step = fc.record({
   count: fc.integer({ min: 1, max: 4 }),
 });
 
-test("holds what a set would", () => {
-  fc.assert(
+test("holds what a set would", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const ids = new RequestIdSet();
       const model = new Set<number>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { type CachedResponse, KeptResponses } from "../../runtime/protocol/replicated/response-cache.ts";
@@ -48,8 +48,8 @@ class Model {
   }
 }
 
-test("keeps, finds, forgets and drops what a map would, in whatever order ids come", () => {
-  fc.assert(
+test("keeps, finds, forgets and drops what a map would, in whatever order ids come", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
       const kept = new KeptResponses(limits);
       const model = new Model();

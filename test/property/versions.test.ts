@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { baseOf, sequencesOf } from "../../codegen/model/measure.ts";
 import type { Part, Step, VersionModel } from "../../codegen/model/model.ts";
@@ -46,9 +46,9 @@ test("there are versions to compare", () => {
 describe.each(pairs)(
   "$older.family.name $newer.version.number in version $older.version.number",
   ({ older, newer }) => {
-    test(`keeps what it can carry, and refuses what must not be lost (HAWSER_SEED=${seed})`, () => {
+    test(`keeps what it can carry, and refuses what must not be lost (HAWSER_SEED=${seed})`, async () => {
       let refused = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(messagesOf(newer), (message) => {
           const expected = seenBy(older, message);
           if ("lost" in expected) {
@@ -66,8 +66,8 @@ describe.each(pairs)(
       expect(refused).toBeGreaterThan(tries(10));
     });
 
-    test(`what the older one has, the newer one has unchanged (HAWSER_SEED=${seed})`, () => {
-      fc.assert(
+    test(`what the older one has, the newer one has unchanged (HAWSER_SEED=${seed})`, async () => {
+      await fc.assert(
         fc.property(messagesOf(older), (message) => {
           expect(newer.decode(newer.encode(message))).toEqual(message);
           expect(older.decode(older.encode(message))).toEqual(message);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Intervals } from "../../runtime/protocol/collections/intervals.ts";
 import { WatchStage } from "../support/watch-stage.ts";
@@ -43,7 +43,7 @@ const action = fc.oneof(
   ),
 );
 
-test("each answer is its watcher's present one, a watch with credit ends up current, and no memory stays behind", () => {
+test("each answer is its watcher's present one, a watch with credit ends up current, and no memory stays behind", async () => {
   const property = fc.property(fc.array(action, { maxLength: 200, size: "max" }), (actions) => {
     const stage = new WatchStage(3);
     for (const act of actions) act(stage);
@@ -53,10 +53,10 @@ test("each answer is its watcher's present one, a watch with credit ends up curr
     for (const connectionId of [0, 1, 2]) stage.step({ type: "connectionLost", connectionId });
     expect(stage.endpoint.watchLoad).toEqual({ watches: 0, watchBytes: 0 });
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
-test("intervals find what a scan finds", () => {
+test("intervals find what a scan finds", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", "b", "\uffff"), maxLength: 3 });
   const change = fc.oneof(fc.nat(), fc.record({ from: text, to: fc.option(text, { nil: undefined }) }));
   const property = fc.property(fc.array(fc.tuple(change, text), { maxLength: 60, size: "max" }), (steps) => {
@@ -70,5 +70,5 @@ test("intervals find what a scan finds", () => {
     }
     expect(intervals.find(undefined)).toHaveLength(all.length);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogRecord, SnapshotRecord } from "../../generated/log/messages.ts";
 import { limits } from "../../runtime/limits.ts";
@@ -172,8 +172,8 @@ const action = fc.oneof<{ arbitrary: fc.Arbitrary<Action>; weight: number }[]>(
   { weight: 1, arbitrary: fc.constant<Action>((cluster) => cluster.restoreSecond()) },
 );
 
-test("work is with one session that can do it, waits only when none can take it, and is the same on every member", () => {
-  fc.assert(
+test("work is with one session that can do it, waits only when none can take it, and is the same on every member", async () => {
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
       const cluster = new Cluster();
       for (const act of actions) act(cluster);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { FrameReader, flag, frameOf } from "../../runtime/transport/zmtp/framing.ts";
@@ -28,8 +28,8 @@ const frame: fc.Arbitrary<Frame> = fc
 const shortFrame = frame.filter(({ body }) => body.byteLength < 300);
 
 describe("whatever frames come, however they are cut", () => {
-  test("the same frames come out", () => {
-    fc.assert(
+  test("the same frames come out", async () => {
+    await fc.assert(
       fc.property(fc.array(frame, { maxLength: 12 }), fc.array(fc.nat(), { maxLength: 30 }), (frames, cuts) => {
         expect(read(piecesOf(streamOf(frames), cuts))).toEqual(described(frames));
       }),
@@ -37,8 +37,8 @@ describe("whatever frames come, however they are cut", () => {
     );
   });
 
-  test("one byte at a time", () => {
-    fc.assert(
+  test("one byte at a time", async () => {
+    await fc.assert(
       fc.property(fc.array(shortFrame, { maxLength: 6 }), (frames) => {
         expect(read(singleBytes(streamOf(frames)))).toEqual(described(frames));
       }),
@@ -46,8 +46,8 @@ describe("whatever frames come, however they are cut", () => {
     );
   });
 
-  test("although what came before was not looked at yet", () => {
-    fc.assert(
+  test("although what came before was not looked at yet", async () => {
+    await fc.assert(
       fc.property(
         fc.array(shortFrame, { maxLength: 12 }),
         fc.array(fc.tuple(fc.nat(600), fc.nat(3))),
@@ -89,7 +89,7 @@ describe("where messages over the limit are passed over", () => {
   const cutBodyBytesMax = 70_000;
   const passing = () => Object.assign(new FrameReader(limit), { cutBodyBytesMax });
 
-  test("their beginnings come out, and whole what is around them, however the bytes are cut", () => {
+  test("their beginnings come out, and whole what is around them, however the bytes are cut", async () => {
     const expected = (frames: readonly Frame[]) =>
       described(
         frames.map(({ flags, body }) => {
@@ -97,7 +97,7 @@ describe("where messages over the limit are passed over", () => {
           return isCut ? { flags: flags | flag.cut, body: body.subarray(0, limits.frameHeadBytes) } : { flags, body };
         }),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(frame, { maxLength: 12 }), fc.array(fc.nat(), { maxLength: 30 }), (frames, cuts) => {
         expect(read(piecesOf(streamOf(frames), cuts), passing())).toEqual(expected(frames));
       }),
@@ -182,10 +182,10 @@ describe("what is refused", () => {
 });
 
 describe("memory", () => {
-  test("for a frame that never ends is at most four times its received bytes", () => {
+  test("for a frame that never ends is at most four times its received bytes", async () => {
     const allocate = vi.spyOn(Buffer, "allocUnsafe");
     let hasReserved = false;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 3_000 }), { minLength: 1, maxLength: 60 }), (lengths) => {
         const reader = new FrameReader(2 ** 30);
         reader.push(longHeader(0, 2n ** 29n));

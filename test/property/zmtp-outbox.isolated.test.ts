@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { FrameReader, flag, frameOf, sealedFrameOf } from "../../runtime/transport/zmtp/framing.ts";
@@ -85,8 +85,8 @@ class Wire {
   }
 }
 
-test("whatever is added leaves in order, however writes are cut and stall, and no connection spoils another's bytes", () => {
-  fc.assert(
+test("whatever is added leaves in order, however writes are cut and stall, and no connection spoils another's bytes", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const slab = new SendSlab();
       const wires = [new Wire(), new Wire(), new Wire()];

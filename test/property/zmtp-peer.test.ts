@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { flag, frameOf } from "../../runtime/transport/zmtp/framing.ts";
@@ -49,10 +49,10 @@ const settings = {
   heartbeatIntervalMs: limits.heartbeatIntervalMs,
 };
 
-test("a client and a server understand each other, however slowly and unevenly bytes travel", () => {
+test("a client and a server understand each other, however slowly and unevenly bytes travel", async () => {
   const messages = fc.array(fc.string({ maxLength: 300 }), { maxLength: 5 });
   const steps = fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 1, max: 80 })), { maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(messages, messages, steps, fc.boolean(), (fromClient, fromServer, moves, acceptDealers) => {
       const client = new End("CLIENT", fromClient);
       const server = new End("SERVER", fromServer, acceptDealers);
@@ -71,7 +71,7 @@ test("a client and a server understand each other, however slowly and unevenly b
   );
 });
 
-test.each(["CLIENT", "DEALER"])("whatever comes from a %s, it is understood or refused", (socketType) => {
+test.each(["CLIENT", "DEALER"])("whatever comes from a %s, it is understood or refused", async (socketType) => {
   const isDealer = socketType === "DEALER";
   const conversation = Buffer.concat([
     greeting,
@@ -87,7 +87,7 @@ test.each(["CLIENT", "DEALER"])("whatever comes from a %s, it is understood or r
     insert: fc.uint8Array({ maxLength: 20 }),
     skip: fc.nat(9),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(change, { maxLength: 3 }),
       fc.integer({ min: 1, max: 64 }),
@@ -124,7 +124,7 @@ test("a command is given one at a time, so that a flood of them leaves the other
   expect(server.peer.next(0)).toBeUndefined();
 });
 
-test("a DEALER's messages arrive up to the first one with another envelope, however the bytes are split", () => {
+test("a DEALER's messages arrive up to the first one with another envelope, however the bytes are split", async () => {
   const envelopes = {
     bare: [],
     delimited: [delimiter],
@@ -133,7 +133,7 @@ test("a DEALER's messages arrive up to the first one with another envelope, howe
   };
   const form = fc.constantFrom("bare", "bare", "delimited", "delimited", "twice", "routed");
   const messages = fc.array(fc.record({ form, text: fc.string(), hasPing: fc.boolean() }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(messages, fc.integer({ min: 1, max: 80 }), (sent, cut) => {
       const frames = sent.flatMap(({ form, text, hasPing }) => [
         ...envelopes[form],

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { domainName } from "../../schema/protocols/dns-functions.ts";
 
@@ -16,7 +16,7 @@ test("labels are UTF-8, as in multicast DNS, and keep other bytes", () => {
   expect(domainName.read(frame, 25, frame.length).value).toBe("\u{10fefc}.B\u00fcro.local");
 });
 
-test("names come back as they were, and a repeated one takes two bytes", () => {
+test("names come back as they were, and a repeated one takes two bytes", async () => {
   const label = fc.constantFrom(
     "a",
     "b",
@@ -28,7 +28,7 @@ test("names come back as they were, and a repeated one takes two bytes", () => {
     "x".repeat(30),
   );
   const name = fc.array(label, { maxLength: 4 }).map((labels) => labels.join("."));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(name), (names) => {
       const frame = written(names);
       let at = HEADER_BYTES;

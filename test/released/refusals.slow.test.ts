@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { refusedError } from "../../runtime/protocol/client/call-errors.ts";
 import { invalidRequest } from "../../runtime/protocol/server/invalid-request.ts";
@@ -30,7 +30,7 @@ describeWithReleasedSources(release030, "refusals beside 0.3.0", (sources) => {
       expect([error.code, error.cause, error.retryAfterMs]).toEqual([code, cause, retryAfterMs]);
       expect(versionInRefusal(error.message)).toBeUndefined();
     });
-    fc.assert(property, { numRuns: 3_000 });
+    await fc.assert(property, { numRuns: 3_000 });
   });
 
   test("no thrown text misleads its client of today's server", async () => {

@@ -25,6 +25,9 @@ old=$(mktemp -d)
 trap 'rm -rf "$old"' EXIT
 git -C "$root" archive 6e2013c5 | tar -x -C "$old"
 ln -s "$root/node_modules" "$old/node_modules"
+# 0.5.0 refuses today's version of RocksDB's binding.
+mkdir -p "$old/runtime/node_modules/@harperfast"
+ln -s "$root/node_modules/released-rocksdb-js" "$old/runtime/node_modules/@harperfast/rocksdb-js"
 cd "$old"
 run cli/project/generate.ts >/dev/null
 rm -r $programs

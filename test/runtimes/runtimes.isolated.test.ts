@@ -23,13 +23,12 @@ const CRASHES = 2;
 const node = `node-${process.platform}-${process.arch}`;
 /** Arguments of npx. */
 const runtimes = {
-  "Node 20": ["--package", `${node}@20.20.2`, "node"],
   "Node 26": ["--package", `${node}@26.15.1`, "node"],
   Bun: ["bun@1.5.0", "run"],
-  Deno: ["deno@2.9.6", "run", "--allow-all"],
+  Deno: ["deno@2.9.10", "run", "--allow-all"],
 };
 
-/** Within the project, so that Node 20 finds the package `ws`. */
+/** Within the project, so that the program finds the package `ws`. */
 const directory = mkdtempSync(join(import.meta.dirname, "../tmp-runtimes-"));
 const program = join(directory, "program.mjs");
 afterAll(() => rmSync(directory, { recursive: true }));

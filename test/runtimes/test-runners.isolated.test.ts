@@ -85,7 +85,7 @@ function jestFile(first: string): string {
 
 let folder = "";
 beforeAll(async () => {
-  folder = await installPackages(["jest@30.5.2", "jest-environment-jsdom@30.5.2", "jsdom@26.1.0", "vitest@4.1.12"]);
+  folder = await installPackages(["jest@30.5.2", "jest-environment-jsdom@30.5.2", "jsdom@31.3.0", "vitest@5.1.2"]);
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const all = ["server", "server/memory", "transport/memory", "transport/websocket", "transport/websocket/server"];
   await bundle("hawser.mjs", all, "node");
@@ -105,7 +105,7 @@ async function bundle(name: string, entries: readonly string[], platform: "node"
     outfile: join(folder, name),
     format: name.endsWith(".mjs") ? "esm" : "cjs",
     platform,
-    target: "node20",
+    target: "node26",
     bundle: true,
     external: ["ws", "zeromq", "sodium-native"],
     conditions: ["hawser-source"],

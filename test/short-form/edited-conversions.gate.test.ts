@@ -38,7 +38,7 @@ async function storeWith(count: number) {
   return { project, run };
 }
 
-/** Node 20 refuses to copy the socket that locks the directory. */
+/** Leaves out the socket that locks the directory. */
 const copyRunning = (from: string, to: string) =>
   cpSync(from, to, { recursive: true, filter: (path) => !path.endsWith(".sock") });
 

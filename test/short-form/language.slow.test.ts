@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { loadSchema } from "../../codegen/schema/load.ts";
@@ -96,7 +96,7 @@ test("no edit of a released file makes the loader throw", async () => {
   const project = await Project.released(tracker);
   const words = project.read().split(/(?<=[\s,{[])/);
   const edit = fc.tuple(fc.nat(words.length - 1), fc.constantFrom("", "null ", "was: id, ", "constructor: ", ...words));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(edit, { minLength: 1, maxLength: 3 }), (edits) => {
       const text = edits.reduce((all, [at, word]) => all.with(at, word), words).join("");
       const loaded = loadSchema(text, project.schema);

@@ -1,5 +1,5 @@
 /** Short files with random mistakes. None of their names is a term of the long form. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** A valid service. Each `$name` is a place for one of the `choices` of that name. */
 const template = `service: s

@@ -1,5 +1,5 @@
 /** The stored form of the records of releases, and their comparer. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { loadSchema } from "../../codegen/schema/load.ts";
@@ -24,9 +24,9 @@ const record: fc.Arbitrary<ReleaseRecord> = fc.record({
   changes: fc.subarray([{ kind: "migration", name: "fill", table: 1, fills: "all" } as const]),
 });
 
-test("records read back as they were, although each stores only what has changed", () => {
+test("records read back as they were, although each stores only what has changed", async () => {
   const byName = (a: RecordedLayout, b: RecordedLayout) => a.name.localeCompare(b.name);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record, { maxLength: 6 }), (records) => {
       const stored = storedRecords(new Map(records.map((record, at) => [at + 1, record])));
       const read = [...readRecords(JSON.parse(JSON.stringify(stored))).values()];
@@ -35,8 +35,8 @@ test("records read back as they were, although each stores only what has changed
   );
 });
 
-test("the comparer names exactly the values whose meanings differ", () => {
-  fc.assert(
+test("the comparer names exactly the values whose meanings differ", async () => {
+  await fc.assert(
     fc.property(layouts, layouts, (known, own) => {
       const expected = known.flatMap(({ name, values }, layout) =>
         values
@@ -57,7 +57,7 @@ commands: { Put: { args: { price: Cents } } }
 `);
   const text = project.read("schema.history.yaml");
   const junk = fc.oneof(fc.constantFrom("like prices", "like id", "case 1", "", "prices[]", "row 1"), fc.jsonValue());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat(), { minLength: 1, maxLength: 6 }), junk, (steps, value) => {
       const history = parse(text);
       let [holder, key] = [history.shortForm, "records"];

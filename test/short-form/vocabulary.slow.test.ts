@@ -1,5 +1,5 @@
 /** Diagnostics about a short file use the terms of the short form, and the author's names as they are written. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { schemaBaseline } from "../../codegen/evolution/baseline.ts";
 import { compareSchemas } from "../../codegen/evolution/compare-schemas.ts";
@@ -49,7 +49,7 @@ test("a long file and the short file that it imports each get their own terms", 
 
 test("no term of the long form appears in a diagnostic about a short file", async () => {
   const project = await Project.released(validService);
-  fc.assert(
+  await fc.assert(
     fc.property(editedService, (text) => {
       const unreleased = lintSchema(text, "s.yaml");
       expectShortTerms(unreleased.diagnostics);

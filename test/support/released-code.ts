@@ -1,5 +1,5 @@
 import { execFile, execFileSync, spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
@@ -98,6 +98,9 @@ function copySources(built: string, folder: string): string {
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
   const sources = join(folder, "sources");
   cpSync(join(built, "sources"), sources, { recursive: true, verbatimSymlinks: true });
+  // The releases refuse today's version of RocksDB's binding.
+  mkdirSync(join(sources, "node_modules/@harperfast"), { recursive: true });
+  symlinkSync(join(root, "node_modules/released-rocksdb-js"), join(sources, "node_modules/@harperfast/rocksdb-js"));
   const filter = (path: string) => basename(path) !== "generated";
   cpSync(join(root, "test/released/programs"), join(sources, "programs"), { recursive: true, filter });
   return sources;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { tries } from "./effort.ts";
 import { anySeed } from "./seed.ts";
 

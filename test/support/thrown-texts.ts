@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Texts that a released peer takes for hawser's own, if nothing escapes them. */
 export const misleadingTexts: readonly string[] = [

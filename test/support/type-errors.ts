@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { API, type Diagnostic } from "typescript/unstable/sync";
+import { API, type Diagnostic } from "typescript/sync";
 import { root } from "./run-program.ts";
 
 /**
@@ -23,14 +23,14 @@ export function typeErrorsIn(folder: string, compilerOptions: object = {}): stri
 export function typeErrorsOf(configFile: string, isChosen: (file: string) => boolean): string {
   const compiler = new API({ cwd: root });
   try {
-    const project = compiler.updateSnapshot({ openProjects: [configFile] }).getProject(configFile);
+    const project = compiler.createSnapshot({ openProjects: [configFile] }).getConfiguredProject(configFile);
     const files = project?.program.getSourceFileNames().filter(isChosen) ?? [];
     if (project === undefined || files.length === 0) throw new Error(`${configFile} has no file to check`);
-    const { program, compilerOptions } = project;
+    const { program } = project;
     const ofFiles = files.flatMap((file) => [
       ...program.getSyntacticDiagnostics(file),
       ...program.getSemanticDiagnostics(file),
-      ...(compilerOptions.declaration ? program.getDeclarationDiagnostics(file) : []),
+      ...(program.getCompilerOptions().declaration ? program.getDeclarationDiagnostics(file) : []),
     ]);
     // `getGlobalDiagnostics` is left out, because it checks every file.
     const ofProject = [...program.getConfigFileParsingDiagnostics(), ...program.getProgramDiagnostics()];

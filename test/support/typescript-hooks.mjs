@@ -14,19 +14,10 @@ const realUrls = new Map();
 // A source map is twice as long as its code, and Node reads it even if it does not use it.
 const sourcemap = process.sourceMapsEnabled && "inline";
 
-// Before Node 24 the hook runs in a thread of its own, which loads this file a second time. Each import then waits for
-// that thread, and a program takes twice as long to start.
-const isInThread = import.meta.url.endsWith("?hook");
-// The processes of `hawser dev` have hooks of their own, which a synchronous one would overrule.
-const hasOwnHooks = /cli.dev.\w+-process/.test(process.argv[1] ?? "");
-// A synchronous hook takes heap that a user's server does not, which would distort the tests that measure it.
-const measuresHeap = "gc" in globalThis;
-const isSynchronous = Number.parseInt(process.versions.node, 10) >= 24 && !isInThread && !hasOwnHooks && !measuresHeap;
-if (isSynchronous) Module.registerHooks({ resolve, load });
-else if (!isInThread) Module.register(`${import.meta.url}?hook`);
+Module.registerHooks({ resolve, load });
 // V8's cached bytecode saves a fifth of a start, but makes its coverage less precise. The cache has one entry for each
 // path, so code with source maps needs its own.
-if (isSynchronous && process.env.NODE_V8_COVERAGE === undefined)
+if (process.env.NODE_V8_COVERAGE === undefined)
   Module.enableCompileCache(`${cache}${sourcemap ? "mapped-bytecode" : "bytecode"}`);
 
 /** Node's own resolver parses `package.json` again for each import, which takes a third of a program's start. */
@@ -42,7 +33,7 @@ export function resolve(specifier, context, next) {
   return { url: realUrls.get(url.href), format: "module", shortCircuit: true };
 }
 
-export function load(url, context, next) {
+function load(url, context, next) {
   // Vitest adds a query to the addresses of some files.
   const { pathname } = new URL(url);
   if (!pathname.endsWith(".ts")) return next(url, context);
@@ -51,16 +42,13 @@ export function load(url, context, next) {
   const sourcefile = basename(pathname);
   const path = cache + createHash("sha256").update(`${sourcemap} ${sourcefile}`).update(text).digest("hex");
   if (existsSync(path)) return moduleOf(readFileSync(path));
-  const { transform, transformSync } = Module.createRequire(import.meta.url)("esbuild");
-  const options = { loader: "ts", target: "node20", sourcefile, sourcemap };
-  const store = ({ code }) => {
-    mkdirSync(cache, { recursive: true });
-    // Other programs read the cache meanwhile, and tests kill programs at any moment.
-    writeFileSync(`${path}.${process.pid}`, code);
-    renameSync(`${path}.${process.pid}`, path);
-    return moduleOf(code);
-  };
-  return isSynchronous ? store(transformSync(text, options)) : transform(text, options).then(store);
+  const { transformSync } = Module.createRequire(import.meta.url)("esbuild");
+  const { code } = transformSync(text, { loader: "ts", target: "node26", sourcefile, sourcemap });
+  mkdirSync(cache, { recursive: true });
+  // Other programs read the cache meanwhile, and tests kill programs at any moment.
+  writeFileSync(`${path}.${process.pid}`, code);
+  renameSync(`${path}.${process.pid}`, path);
+  return moduleOf(code);
 }
 
 function moduleOf(source) {

@@ -9,6 +9,5 @@ import { resolve } from "./typescript-hooks.mjs";
 const isRegistered = Symbol.for("hawser.untrackedImports");
 if (process.env.VITEST_MODE === "RUN" && !(isRegistered in globalThis)) {
   globalThis[isRegistered] = true;
-  if ("registerHooks" in Module) Module.registerHooks({ resolve });
-  else Module.register("./typescript-hooks.mjs?hook", import.meta.url);
+  Module.registerHooks({ resolve });
 }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { columnsOf } from "../../cli/state/csv/columns.ts";
 import { cellsOfCopyLine, parsePostgresArray } from "../../cli/state/csv/postgres.ts";
@@ -111,23 +111,23 @@ test("a blank cell gets no default in a version that has its field", async () =>
   expect(read(1, "Open,,")).not.toThrow();
 });
 
-test("a time in any unit is read back from its text", () => {
+test("a time in any unit is read back from its text", async () => {
   const property = fc.property(fc.bigInt(-(10n ** 10n), 10n ** 11n), fc.constantFrom(...TIME_UNITS), (value, unit) => {
     expect(timeOfText(isoTimeOf(value, unit) ?? "", { unit }, {})).toBe(value);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test("a time of any year is read back as PostgreSQL and JavaScript write it", () => {
+test("a time of any year is read back as PostgreSQL and JavaScript write it", async () => {
   const property = fc.property(fc.date({ min: new Date("-004000-01-01"), noInvalidDate: true }), (date) => {
     const value = BigInt(date.getTime());
     for (const text of [postgresTimeOf(value, "ms"), date.toJSON()])
       expect(timeOfText(text, { unit: "ms" }, {})).toBe(value);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test("a time is read as its country writes it", () => {
+test("a time is read as its country writes it", async () => {
   const dates = fc.date({ min: new Date("1000-01-01"), max: new Date("9999-01-01"), noInvalidDate: true });
   const countries = fc.constantFrom(["de", "dmy"], ["en-GB", "dmy"], ["nl", "dmy"], ["en-US", "mdy"], ["ja", "ymd"]);
   const property = fc.property(dates, countries, (date, [locale, dateOrder]) => {
@@ -135,10 +135,10 @@ test("a time is read as its country writes it", () => {
     const seconds = BigInt(Math.floor(date.getTime() / 1000));
     expect(timeOfText(text, { unit: "s" }, { dateOrder, isUtc: true })).toBe(seconds);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test("any texts are read back from PostgreSQL's lines and arrays", () => {
+test("any texts are read back from PostgreSQL's lines and arrays", async () => {
   const text = fc.string({ unit: fc.constantFrom(...'\\\t\n"{},Nnx1é', "NULL") });
   const property = fc.property(fc.array(fc.option(text, { nil: undefined }), { minLength: 1 }), (values) => {
     const cells = values.map(
@@ -148,7 +148,7 @@ test("any texts are read back from PostgreSQL's lines and arrays", () => {
     const items = values.map((value) => (value === undefined ? "NULL" : `"${value.replace(/["\\]/g, "\\$&")}"`));
     expect(parsePostgresArray(`{{${items}}}`)).toEqual([values]);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test.each(["{", "{a,}", '{"a}', "{a}b", '{"a":1}', "{{{{{{{}}}}}}}"])("%s is no array", (text) => {

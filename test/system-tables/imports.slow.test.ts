@@ -5,7 +5,7 @@ import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { startAdminEndpoint } from "hawser/admin";
 import { startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
@@ -172,10 +172,10 @@ describe("unique values", () => {
     expect(await post(club, "", rows.slice(0, 2))).toMatchObject({ changed: 2 });
   });
 
-  test("of several indexes are planned in the smallest groups that wait for no later one", () => {
+  test("of several indexes are planned in the smallest groups that wait for no later one", async () => {
     const ids = [0, 1, 2, 3, 4, 5, 6, 7];
     const holders = fc.shuffledSubarray([...ids, 8, 9, 10, 11], { minLength: 8, maxLength: 8 });
-    const property = fc.property(holders, holders, (...indexes) => {
+    const property = fc.property(fc.tuple(holders, holders), (indexes) => {
       const plan = new ImportPlan("t", false);
       const awaited = (id: number) =>
         indexes.map((index) => index[id] as number).filter((one) => one < 8 && one !== id);
@@ -199,7 +199,7 @@ describe("unique values", () => {
           expect(placeOf(one) === placeOf(other)).toBe(reaches(one, other) && reaches(other, one));
         }
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 });
 

@@ -3,8 +3,8 @@ import { migrateLedger } from "../support/migrated-ledger.ts";
 
 const HEAP_MIB = 96;
 const ROWS = 100_000;
-/** No sample predicts a step that reads other rows, so it runs until the heap is used up. On Node 20 more rows fit. */
-const FITTING_ROWS_MAX = process.version.startsWith("v20.") ? 60_000 : 50_000;
+/** No sample predicts a step that reads other rows, so it runs until the heap is used up. */
+const FITTING_ROWS_MAX = 50_000;
 
 test.each([
   ["addCurrency", 1_000],

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LineSplitter, type TextLine } from "../../cli/state/text-lines.ts";
 
@@ -12,7 +12,7 @@ function split(bytes: Uint8Array, chunkBytes: number, lengthMax = 1_000): readon
   return [...lines, ...splitter.end()];
 }
 
-test("each encoding, end of line and size of chunks gives the same lines with the same numbers", () => {
+test("each encoding, end of line and size of chunks gives the same lines with the same numbers", async () => {
   const line = fc.oneof(
     fc.constant(""),
     fc.string({ unit: fc.constantFrom(..."a \n\0é\u0a0d\u2028\ufeff😀") }).map((a) => JSON.stringify({ a })),
@@ -23,7 +23,7 @@ test("each encoding, end of line and size of chunks gives the same lines with th
     (text: string) => Buffer.from(text, "utf16le").swap16(),
   );
   const [mark, end] = [fc.constantFrom("", "\uFEFF"), fc.constantFrom("\n", "\r\n", "\r")];
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(line),
       encoding,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { layoutsOf } from "../../codegen/layouts/layouts.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
@@ -213,29 +213,32 @@ describe("for any nesting of types", () => {
     return { all: layouts(fields, types), groups };
   }
 
-  function check(change: (members: Parameters<Edit>[0]) => ReturnType<Edit>, reason: unknown): void {
+  async function check(change: (members: Parameters<Edit>[0]) => ReturnType<Edit>, reason: unknown): Promise<void> {
     const property = fc.property(fc.array(shape, { minLength: 2, maxLength: 3 }), fc.nat(), (shapes, choice) => {
       const stored = build(shapes);
       const own = build(shapes, (members, group) => (group === choice % stored.groups ? change(members) : members));
       expect(reasons(stored.all, own.all)).toEqual(inFrames(reason));
     });
-    fc.assert(property, { numRuns: tries(10) });
+    await fc.assert(property, { numRuns: tries(10) });
   }
 
-  test("new names pass", () => {
-    check((members) => members.map(([name, type]) => [`new${name}`, type]), undefined);
+  test("new names pass", async () => {
+    await check((members) => members.map(([name, type]) => [`new${name}`, type]), undefined);
   });
 
-  test("names that change places are found, although all bytes stay", () => {
-    check((members) => members.map(([, type], at) => [`m${(at + 1) % members.length}`, type]), expect.any(String));
+  test("names that change places are found, although all bytes stay", async () => {
+    await check(
+      (members) => members.map(([, type], at) => [`m${(at + 1) % members.length}`, type]),
+      expect.any(String),
+    );
   });
 
-  test("a deleted field or case is found", () => {
-    check((members) => members.slice(0, -1), expect.any(String));
+  test("a deleted field or case is found", async () => {
+    await check((members) => members.slice(0, -1), expect.any(String));
   });
 
-  test("another type is found", () => {
-    check(
+  test("another type is found", async () => {
+    await check(
       (members) => members.map(([name, type], at) => [name, at > 0 ? type : type === "Text" ? "Money" : "Text"]),
       expect.any(String),
     );

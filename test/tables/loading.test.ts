@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { FamilyCodec, TableDefinition } from "hawser/service";
 import { expect, test } from "vitest";
 import { sortByText } from "../../runtime/service/indexes/radix-sort.ts";
@@ -47,10 +47,10 @@ function contentOf({ table, sums }: ReturnType<typeof emptyTable>) {
 
 const text = fc.string({ unit: fc.constantFrom("\0", "\x01", "a", "b", "ÿ", "€", "\uffff", "😀"), maxLength: 5 });
 
-test("texts are sorted as JavaScript compares them", () => {
+test("texts are sorted as JavaScript compares them", async () => {
   const narrow = fc.string({ unit: fc.constantFrom("\0", "a", "b"), maxLength: 8 });
   const texts = fc.oneof(...[text, narrow].map((one) => fc.array(one, { maxLength: 400, size: "max" })));
-  fc.assert(
+  await fc.assert(
     fc.property(text, texts, (start, ends) => {
       const given = ends.map((end) => start + end);
       const positions = Uint32Array.from(given.keys());
@@ -65,7 +65,7 @@ test("a loaded table has the indexes and the heap of one that has come to its ro
   const id = fc.integer({ min: -40, max: 40 });
   const fields = fc.option(fc.record({ text, mark: fc.option(id, { nil: undefined }) }), { nil: undefined });
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(id, fields), { maxLength: 200, size: "max" }), async (changes) => {
+    fc.property(fc.array(fc.tuple(id, fields), { maxLength: 200, size: "max" }), async (changes) => {
       const changed = emptyTable();
       for (const [id, fields] of changes) changed.write(id, fields && { id, ...fields });
       const rows = [...new Map(changes)].flatMap(([id, fields]) => (fields === undefined ? [] : [{ id, ...fields }]));

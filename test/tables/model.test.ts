@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Range, type ReadTables, service } from "hawser/service";
 import { testMachine } from "hawser/testing";
 import { expect, test } from "vitest";
@@ -82,7 +82,7 @@ type Command = ValueOf<typeof command>;
 type Read = ValueOf<typeof read>;
 
 test("tables, indexes and watches agree with sorted arrays, and a refusal or a throw changes nothing", async () => {
-  const runs = fc.asyncProperty(
+  const runs = fc.property(
     fc.array(command, { minLength: 8, maxLength: 16 }),
     fc.array(read, { minLength: 20, maxLength: 20 }),
     async (commands, reads) => {

@@ -19,7 +19,7 @@ function newStore(): string {
   return directory;
 }
 
-/** The semi-space is the default of Node 20, which the manual prescribes for small heaps on later versions. */
+/** The manual prescribes this semi-space for small heaps. */
 function launch(directory: string, heapMiB: number, semiSpaceMiB = 16): Child {
   const shell = `NODE_OPTIONS="--expose-gc --max-old-space-size=${heapMiB} --max-semi-space-size=${semiSpaceMiB}" exec "$@"`;
   const child = new Child("tables/heap-server.child.ts", [generated, directory], shell);

@@ -12,7 +12,7 @@ import {
   PeriodicExportingMetricReader,
   type ViewOptions,
 } from "@opentelemetry/sdk-metrics";
-import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-base";
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { openTelemetry } from "hawser/opentelemetry";
 import { afterEach, expect, test } from "vitest";
 import { histogramBounds, type MetricName, metrics } from "../../runtime/telemetry/metrics.ts";
@@ -135,7 +135,7 @@ test("histograms have the bounds of the catalogue", async () => {
 
 test("spans are children of what is going on, or of what another process says", () => {
   const exporter = new InMemorySpanExporter();
-  const tracerProvider = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
+  const tracerProvider = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] });
   context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
   cleanups.push(() => context.disable());
   const { tracer } = openTelemetry({ tracerProvider }).attach(toyServer("a", 0, 0));

@@ -3,12 +3,12 @@ import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-ho
 import {
   AlwaysOffSampler,
   AlwaysOnSampler,
-  BasicTracerProvider,
   InMemorySpanExporter,
   type ReadableSpan,
   type Sampler,
   SimpleSpanProcessor,
-} from "@opentelemetry/sdk-trace-base";
+  TracerProvider,
+} from "@opentelemetry/sdk-trace";
 import { type Client, type ConnectOptions, connect } from "hawser/client";
 import { openTelemetry } from "hawser/opentelemetry";
 import { type Server, type ServerOptions, startServer, type Telemetry } from "hawser/server";
@@ -35,11 +35,14 @@ afterEach(async () => {
 /** Simulates a process with its own spans. */
 class Traced {
   readonly exporter = new InMemorySpanExporter();
-  readonly provider: BasicTracerProvider;
+  readonly provider: TracerProvider;
   readonly telemetry: Telemetry;
 
   constructor(sampler: Sampler = new AlwaysOnSampler()) {
-    this.provider = new BasicTracerProvider({ sampler, spanProcessors: [new SimpleSpanProcessor(this.exporter)] });
+    this.provider = new TracerProvider({
+      sampler,
+      spanProcessors: [new SimpleSpanProcessor({ exporter: this.exporter })],
+    });
     this.telemetry = openTelemetry({ tracerProvider: this.provider });
   }
 

@@ -76,6 +76,7 @@ const flaws: Record<string, readonly [Flaw, string]> = {
   "Date()": [before(() => Date()), "calls Date()"],
   "a format of the present time": [before(() => new Intl.DateTimeFormat().format()), "calls Intl.DateTimeFormat"],
   "its parts": [before(() => new Intl.DateTimeFormat().formatToParts()), "calls Intl.DateTimeFormat"],
+  "Temporal.Now": [before(() => Temporal.Now.instant()), "calls Temporal.Now.instant()"],
   "performance.now": [before(() => performance.now()), "calls performance.now()"],
   "a clock in a query": [() => ({ query: () => json().encode(Date.now()) }), "calls Date.now()"],
   "a clock in a timer": [() => ({ timerFired: () => void Date.now() }), "calls Date.now()"],

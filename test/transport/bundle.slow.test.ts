@@ -23,7 +23,7 @@ describe.each(["cjs", "esm"] as const)("a bundle in the format %s", (format) => 
       lineLimit: 200,
       platform: "node",
       // This bundles the sources. The package's build has already replaced their newer syntax, such as `await using`.
-      target: "node20",
+      target: "node26",
       format,
       conditions: ["hawser-source"],
       external,

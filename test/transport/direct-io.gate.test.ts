@@ -27,7 +27,7 @@ async function pair() {
 
 async function allOf(socket: Socket): Promise<Buffer> {
   const pieces: Buffer[] = [];
-  socket.on("data", (piece) => pieces.push(piece)).resume();
+  socket.on("data", (piece: Buffer) => pieces.push(piece)).resume();
   await once(socket, "end");
   return Buffer.concat(pieces);
 }

@@ -131,37 +131,33 @@ test("the server names a proxy that drops the header Upgrade", async () => {
   expect((await server.refused.next()).reason).toContain("a proxy must set");
 });
 
-// Node 20 has a socket of its own only with this flag, and otherwise uses the package ws.
-test.each(["--experimental-websocket", "--no-experimental-websocket"])(
-  "both ends name the cause of a failed handshake, with %s",
-  async (flag) => {
-    const { certFile, keyFile } = new Certificates().sign("server");
-    const tls = { cert: pemOf(certFile), key: pemOf(keyFile) };
-    const plain = await stage.listen(webSocketServer(), { address: "ws://127.0.0.1:0/hawser" });
-    const secure = await stage.listen(webSocketServer({ tls }), { address: "wss://127.0.0.1:0/hawser" });
-    const gateway = httpServer().on("upgrade", (_request, socket) => socket.end("HTTP/1.1 502 Bad Gateway\r\n\r\n"));
-    const [ws, wss] = [plain.listener.address, secure.listener.address];
-    const cases = [
-      { address: `ws://127.0.0.1:${await freePort()}`, says: /ECONNREFUSED/ },
-      { address: `ws://localhost:${await freePort()}`, says: /ECONNREFUSED/ },
-      { address: await listening(gateway), says: /502/ },
-      { address: `${ws}/`, says: /404/, server: plain, reports: /"\/hawser\/", the server is at "\/hawser"/ },
-      { address: ws, token: "x".repeat(17_000), says: /431/, server: plain, reports: /too long/ },
-      {
-        address: ws.replace("ws", "wss"),
-        says: /wrong version|packet length/,
-        server: plain,
-        reports: /handshake failed/,
-      },
-      { address: wss.replace("wss", "ws"), says: /hang up|closed|RESET/, server: secure, reports: /http request/ },
-      { address: wss, says: /certificate/, server: secure, reports: /handshake failed/ },
-    ];
-    const program = join(import.meta.dirname, "failing-client.child.ts");
-    const targets = JSON.stringify(cases.map(({ address, token = "t" }) => [address, token]));
-    const { stdout } = await promisify(execFile)(process.execPath, [...sourceFlags, flag, program, targets]);
-    expect(JSON.parse(stdout)).toEqual(cases.map(({ says }) => expect.stringMatching(says)));
-    for (const { server, reports = /./ } of cases) {
-      if (server !== undefined) expect((await server.refused.next()).reason).toMatch(reports);
-    }
-  },
-);
+test("both ends name the cause of a failed handshake", async () => {
+  const { certFile, keyFile } = new Certificates().sign("server");
+  const tls = { cert: pemOf(certFile), key: pemOf(keyFile) };
+  const plain = await stage.listen(webSocketServer(), { address: "ws://127.0.0.1:0/hawser" });
+  const secure = await stage.listen(webSocketServer({ tls }), { address: "wss://127.0.0.1:0/hawser" });
+  const gateway = httpServer().on("upgrade", (_request, socket) => socket.end("HTTP/1.1 502 Bad Gateway\r\n\r\n"));
+  const [ws, wss] = [plain.listener.address, secure.listener.address];
+  const cases = [
+    { address: `ws://127.0.0.1:${await freePort()}`, says: /ECONNREFUSED/ },
+    { address: `ws://localhost:${await freePort()}`, says: /ECONNREFUSED/ },
+    { address: await listening(gateway), says: /502/ },
+    { address: `${ws}/`, says: /404/, server: plain, reports: /"\/hawser\/", the server is at "\/hawser"/ },
+    { address: ws, token: "x".repeat(17_000), says: /431/, server: plain, reports: /too long/ },
+    {
+      address: ws.replace("ws", "wss"),
+      says: /wrong version|packet length/,
+      server: plain,
+      reports: /handshake failed/,
+    },
+    { address: wss.replace("wss", "ws"), says: /hang up|closed|RESET/, server: secure, reports: /http request/ },
+    { address: wss, says: /certificate/, server: secure, reports: /handshake failed/ },
+  ];
+  const program = join(import.meta.dirname, "failing-client.child.ts");
+  const targets = JSON.stringify(cases.map(({ address, token = "t" }) => [address, token]));
+  const { stdout } = await promisify(execFile)(process.execPath, [...sourceFlags, program, targets]);
+  expect(JSON.parse(stdout)).toEqual(cases.map(({ says }) => expect.stringMatching(says)));
+  for (const { server, reports = /./ } of cases) {
+    if (server !== undefined) expect((await server.refused.next()).reason).toMatch(reports);
+  }
+});

@@ -100,7 +100,7 @@ async function beatAndVanish(server: ServerEnd, intervalMs: number): Promise<Rou
     effects,
     0,
   );
-  socket.on("data", (bytes) => {
+  socket.on("data", (bytes: Buffer) => {
     peer.receive(bytes);
     peer.next(0);
   });

@@ -114,7 +114,7 @@ async function resetAt(
     far.pipe(near);
     near.on("error", () => {}).on("close", () => far.destroy());
     let count = 0;
-    near.on("data", (bytes) => {
+    near.on("data", (bytes: Buffer) => {
       if (count < write) far.write(bytes);
       if (count++ !== write) return;
       isReached = true;

@@ -246,7 +246,7 @@ async function slowPair(client: Transport, server: Transport, address: string) {
     ] as const) {
       const direction = { to, held: Buffer.alloc(0) };
       directions.push(direction);
-      from.on("data", (bytes) => {
+      from.on("data", (bytes: Buffer) => {
         direction.held = Buffer.concat([direction.held, bytes]);
       });
       from.on("error", () => {});

@@ -207,7 +207,7 @@ test.each(Object.entries(floods))(
     const expected = (sent / unit.byteLength) * answerBytes;
     let read = 0;
     const answered = new Promise<void>((resolve) => {
-      guest.on("data", (bytes) => {
+      guest.on("data", (bytes: Buffer) => {
         read += bytes.byteLength;
         if (read >= expected) resolve();
       });

@@ -11,7 +11,7 @@ const [transport, side, ending] = process.argv.slice(2);
 if (isMainThread) {
   const worker = new Worker(new URL(import.meta.url), { argv: process.argv.slice(2) });
   worker.on("message", () => void worker.terminate());
-  worker.on("error", (error) => console.log(error.message));
+  worker.on("error", (error: Error) => console.log(error.message));
   worker.on("exit", (code) => console.log(`exit ${code}`));
 } else {
   const transportOf = (user: string) => (user === side ? (transport as TransportName) : "zmtp");

@@ -171,7 +171,7 @@ describe("clients that misbehave", () => {
     stage.defer(async () => clearInterval(chatter));
     for (let turn = 0; turn < 200; turn++) await nextTurn();
     let bytes = 0;
-    guest.on("data", (piece) => {
+    guest.on("data", (piece: Buffer) => {
       bytes += piece.byteLength;
     });
     guest.resume();

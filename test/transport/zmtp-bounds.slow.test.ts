@@ -80,7 +80,7 @@ test.each(Object.entries(floods))(
     // When the client reads, it gets its answers and can continue.
     let read = 0;
     const answered = new Promise<void>((resolve) => {
-      guest.on("data", (bytes) => {
+      guest.on("data", (bytes: Buffer) => {
         read += bytes.byteLength;
         if (read >= expected) resolve();
       });

@@ -91,7 +91,7 @@ describe("peers that read slowly or leave", () => {
     const reader = new FrameReader(limits.frameBytesMax);
     let number = 0;
     const isRead = new Promise<void>((resolve) => {
-      guest.on("data", (bytes) => {
+      guest.on("data", (bytes: Buffer) => {
         reader.push(bytes);
         for (let body = reader.next(); body !== undefined; body = reader.next()) {
           expect(Buffer.compare(body, Buffer.alloc(1_000, number % 251)), `message ${number}`).toBe(0);

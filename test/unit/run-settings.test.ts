@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Settings } from "../../runtime/run/settings.ts";
 import { parseUsers } from "../../runtime/run/users-file.ts";
@@ -52,7 +52,7 @@ describe("the file of users", () => {
     (text: string) => Buffer.from(`\uFEFF${text}`, "utf16le"),
   ];
 
-  test("gives the same users however it was saved", () => {
+  test("gives the same users however it was saved", async () => {
     const rows = fc.uniqueArray(fc.tuple(fc.stringMatching(/^[a-zé@.]{1,20}$/), token), {
       selector: ([, own]) => own,
       minLength: 1,
@@ -61,7 +61,7 @@ describe("the file of users", () => {
       fc.constantFrom("\n", "\r\n", " \n\n# a comment\n", " # a comment\n"),
       fc.constantFrom(" ", "\t", "\u00a0 "),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(rows, layout, fc.constantFrom(...encodings), (given, [end, gap], encode) => {
         const users = parseUsers(encode(given.map((row) => row.join(gap)).join(end)), "f").nameOf;
         expect(given.map(([, own]) => users(own))).toEqual(given.map(([name]) => name));

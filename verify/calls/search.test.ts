@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { tries } from "../../test/support/effort.ts";
 import { anySeed } from "../../test/support/seed.ts";
@@ -26,7 +26,7 @@ const frequent = ["call", "deliverRequest", "work", "work", "deliverAnswers"] as
 const actions = fc.constantFrom(...frequent, ...frequent, "turn", "take", "abort", "wait", "push", "disturb", "dial");
 const scripts = fc.array(fc.tuple(actions, fc.noBias(fc.nat(99))), { maxLength: 300, size: "max" });
 
-test("in any order of events, each call settles once with its own answer or a true outcome, and each message is accounted for", () => {
+test("in any order of events, each call settles once with its own answer or a true outcome, and each message is accounted for", async () => {
   // Long enough to leave most worlds alone, and short enough for some to reach it.
   useLimits({ flowSilenceMaxMs: 100 });
   const seen = new Set<string>();
@@ -39,7 +39,7 @@ test("in any order of events, each call settles once with its own answer or a tr
   const seed = anySeed();
   // A search that never meets a situation says nothing about it, so it goes on until it has met each.
   for (let round = 0; round === 0 || (round < 20 && missing().length > 0); round++) {
-    fc.assert(property, { seed: seed + round, numRuns: tries(1500) });
+    await fc.assert(property, { seed: seed + round, numRuns: tries(1500) });
   }
   expect(missing()).toEqual([]);
 });

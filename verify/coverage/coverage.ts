@@ -40,7 +40,7 @@ export class FileCoverage {
     this.path = path;
     this.#source = readFileSync(path, "utf8");
     this.#hash = createHash("sha256").update(this.#source).digest("hex");
-    const { code, map } = transformSync(this.#source, { loader: "ts", target: "node20", sourcemap: "external" });
+    const { code, map } = transformSync(this.#source, { loader: "ts", target: "node26", sourcemap: "external" });
     this.#code = code;
     this.#map = map;
     this.#hasRun = new Uint8Array(code.length);
@@ -105,7 +105,7 @@ function scriptsIn(report: string): readonly Profiler.ScriptCoverage[] {
 
 function rangesOf(flags: Uint8Array): readonly (readonly [number, number])[] {
   const ranges: [number, number][] = [];
-  for (let start = flags.indexOf(1); start >= 0; ) {
+  for (let start = flags.indexOf(1); start >= 0;) {
     const next = flags.indexOf(0, start);
     const end = next < 0 ? flags.length : next;
     ranges.push([start, end]);

@@ -79,7 +79,7 @@ function bundleOf(script: string): string {
     outfile,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     format: "esm",
     conditions: ["hawser-source"],
     external: [...packages, "*/page-client.ts"],

@@ -5,9 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { findEtcd } from "../../examples/cluster/etcd-process.ts";
-import { diskEnvironment } from "../../test/support/disk-environment.ts";
 import { anySeed } from "../../test/support/seed.ts";
-import { runNodeForDisk } from "../runs/on-disk.ts";
 import { editsFit } from "../shared/mutated-copy.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
 import { commonEvents } from "./events.ts";
@@ -25,7 +23,7 @@ Runs a service that uses every feature, in real processes, while it kills and pa
 rolls back, imports and restores. Then it checks all that callers and workers have seen.
 
 --engine lmdb|etcd   one server, or three on three members of etcd. Default: one run of each
---state PLACE        memory, disk or mixed: where the servers keep their rows. The last two install Node 24 and RocksDB
+--state PLACE        memory, disk or mixed: where the servers keep their rows
 --seed N             the order of the events. With an even seed the servers on etcd keep their own snapshots
 --seconds N          how long the events of a run go on. Default: until each has come
 --only A,B           draws only from these events
@@ -42,19 +40,6 @@ Exit codes: 0 all checks have passed; 1 one has failed; 2 a wrong option, or etc
 
 const options = await readOptions(help, parseOptions);
 if (options !== undefined) {
-  if (options.state !== "memory" && process.env["NODE_PATH"] !== (await diskEnvironment()).NODE_PATH) {
-    // The child gets Ctrl+C too, and ends the run with its checks.
-    process.on("SIGINT", () => {});
-    process.exit(
-      await runNodeForDisk([
-        "--conditions=hawser-source",
-        "--import",
-        "tsx",
-        import.meta.filename,
-        ...process.argv.slice(2),
-      ]),
-    );
-  }
   const directory = mkdtempSync(join(tmpdir(), "hawser-nemesis-"));
   const isGood = await main(options, directory);
   // Runs in a copy of the repository keep their own files, so this directory is not needed then.

@@ -19,8 +19,7 @@ export interface Setup {
   readonly machines: readonly [Machine, ...Machine[]];
   readonly etcd: EtcdProcess | undefined;
   readonly archive: string | undefined;
-  /** For a state on disk: the variables that give Node its RocksDB. */
-  readonly disk: NodeJS.ProcessEnv | undefined;
+  readonly isOnDisk: boolean;
 }
 
 /** The ledger on one machine or three, with the settings of a new project, and its callers. */
@@ -82,12 +81,12 @@ export class Deployment {
 
   /** Runs `hawser restore` into an empty store. */
   async restore(source: string, ...flags: readonly string[]): Promise<void> {
-    const { etcd, disk, ledger, machines } = this.setup;
+    const { etcd, isOnDisk, ledger, machines } = this.setup;
     const [{ name, volume, addresses }] = machines;
     this.emptyStore();
     const member = ["--snapshots", volume, "--member", name, "--snapshots-address", addresses.snapshots];
     const place = etcd ? ["--etcd", etcd.clientUrl, "--prefix", `${this.#prefix}/`, ...member] : ["--data", volume];
-    const storage = disk && !ledger.isOld ? ["--on-disk"] : [];
+    const storage = isOnDisk && !ledger.isOld ? ["--on-disk"] : [];
     mustSucceed(await this.hawser("restore", source, ...place, ...storage, ...flags));
   }
 
@@ -170,11 +169,11 @@ export class Deployment {
 
   /** Nothing else of this process's environment may reach a server, which would take it for a setting. */
   #environment(): NodeJS.ProcessEnv {
-    return { PATH: process.env["PATH"], ...this.setup.disk, HAWSER_OPERATOR_TOKEN: OPERATOR_TOKEN };
+    return { PATH: process.env["PATH"], HAWSER_OPERATOR_TOKEN: OPERATOR_TOKEN };
   }
 
   #settingsOf({ name, volume, addresses }: Machine): NodeJS.ProcessEnv {
-    const { folder, owner, machines, etcd, archive, disk } = this.setup;
+    const { folder, owner, machines, etcd, archive, isOnDisk } = this.setup;
     const cluster = etcd && {
       ETCD: etcd.clientUrl,
       ETCD_PREFIX: `${this.#prefix}/`,
@@ -190,7 +189,7 @@ export class Deployment {
       ADDRESS: addresses.tcp,
       HTTP_ADDRESS: addresses.http,
       ADMIN_ADDRESS: addresses.admin,
-      STATE_STORAGE: disk ? "disk" : "memory",
+      STATE_STORAGE: isOnDisk ? "disk" : "memory",
       ...(cluster ?? { DATA: volume }),
       ...(archive && { BACKUP_TO: archive, BACKUP_OWNER: owner, BACKUP_SAME_DISK: "1", AUTO_RESTORE: "1" }),
       ...this.added,

@@ -50,7 +50,7 @@ export class Ledger {
         outfile: this.programOf(release),
         bundle: true,
         platform: "node",
-        target: "node20",
+        target: "node26",
         format: "esm",
         conditions: ["hawser-source"],
         external: Object.keys({ ...dependencies, ...peerDependencies }),

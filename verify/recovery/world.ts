@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { EtcdProcess, freePorts } from "../../examples/cluster/etcd-process.ts";
-import { diskEnvironment } from "../../test/support/disk-environment.ts";
 import type { Random } from "../shared/random.ts";
 import { type Code, Deployment } from "./deployment.ts";
 import type { Ledger } from "./ledger.ts";
@@ -33,10 +32,10 @@ export interface World extends AsyncDisposable {
 export async function createWorld(ledger: Ledger, folder: string, profile: Profile, random: Random): Promise<World> {
   const machines: [Machine, ...Machine[]] = [await Machine.create("a", folder)];
   if (profile.isCluster) machines.push(await Machine.create("b", folder), await Machine.create("c", folder));
-  const disk = profile.isOnDisk ? await diskEnvironment() : undefined;
+  const { isOnDisk } = profile;
   const etcd = profile.isCluster ? await startEtcd(join(folder, "etcd")) : undefined;
   const archive = profile.hasArchive ? join(folder, "archive") : undefined;
-  const service = new Deployment({ ledger, folder, owner: "production", machines, etcd, archive, disk });
+  const service = new Deployment({ ledger, folder, owner: "production", machines, etcd, archive, isOnDisk });
   let pathCount = 0;
   return {
     service,

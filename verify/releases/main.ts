@@ -3,8 +3,6 @@
 import { randomInt } from "node:crypto";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { diskEnvironment } from "../../test/support/disk-environment.ts";
-import { runNodeForDisk } from "../runs/on-disk.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
 import { events } from "./events/index.ts";
 import type { Plan } from "./history/history.ts";
@@ -70,13 +68,7 @@ function fail(plan: Plan, args: string, error: Error, trace: readonly string[] =
 }
 
 const options = await readOptions(help, parseOptions);
-if (options?.isOnDisk && process.env["NODE_PATH"] !== (await diskEnvironment()).NODE_PATH) {
-  process.exitCode = await runNodeForDisk([
-    "--conditions=hawser-source",
-    import.meta.filename,
-    ...process.argv.slice(2),
-  ]);
-} else if (options !== undefined) {
+if (options !== undefined) {
   const counts = new Map<string, number>();
   for (let seed = options.firstSeed; seed < options.firstSeed + options.seeds; seed++) {
     const plan = randomPlan(seed);

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { CheckInputs } from "./check-inputs.ts";
 import { Checkout } from "./checkout.ts";
 import { allChecks, type Check, isTestFile } from "./checks.ts";
-import { isDiskTest } from "./on-disk.ts";
 import { CheckRecord } from "./record.ts";
 import { type Plan, runPlan, type Step } from "./steps.ts";
 
@@ -44,10 +43,6 @@ export class CheckRun {
     const needs = new Map<Step, readonly Step[]>();
     let batch: { readonly index: number; seconds: number } | undefined;
     for (const check of checks) {
-      if (isDiskTest(check.name)) {
-        together.push(`npm run verify -- disk ${check.name}`);
-        continue;
-      }
       if (!isTestFile(check.name) || check.needs?.length) {
         const step = isTestFile(check.name) ? `${VITEST} ${check.name}` : check.name;
         together.push(step);

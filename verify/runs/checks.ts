@@ -24,12 +24,12 @@ const gateSchemas = ["schema/messages.yaml", "test/codegen/emit/every-type.yaml"
 
 export const gateCommands: readonly Check[] = [
   { name: "npm run lint", inputs: "everything" },
-  verify(`node24 conformance --only codecs ${gateSchemas.join(" ")}`, conformance),
-  verify("node24 recovery --seed 2 --seeds 1 --steps 7", recovery),
-  verify("node24 protocol", "everything"),
-  verify("node24 simulate --seed 1 --seeds 8", simulator),
-  verify("node24 releases --seed 8 --seeds 1 --worlds 1 --steps 60", releases),
-  verify("node24 simulate-etcd --seed 1 --seeds 100", etcdSimulator),
+  verify(`conformance --only codecs ${gateSchemas.join(" ")}`, conformance),
+  verify("recovery --seed 2 --seeds 1 --steps 7", recovery),
+  verify("protocol", "everything"),
+  verify("simulate --seed 1 --seeds 8", simulator),
+  verify("releases --seed 8 --seeds 1 --worlds 1 --steps 60", releases),
+  verify("simulate-etcd --seed 1 --seeds 100", etcdSimulator),
 ];
 
 const fullCommands: readonly Check[] = [
@@ -53,7 +53,7 @@ const fullCommands: readonly Check[] = [
   verify(`nemesis --seed 1 --engine lmdb --state disk --only ${diskEvents},cut-power,change-version`, nemesis),
   verify(`nemesis --seed 1 --engine etcd --state mixed --only ${diskEvents},kill-in-fetch,lose-store`, nemesis),
   verify("nemesis --seed 1 --planted", ["runtime/engine", "verify/nemesis"]),
-  { name: "npx --yes knip@6.44.2", inputs: "everything", needs: [benchPackages, sitePackages] },
+  { name: "npx --yes knip@6.63.0", inputs: "everything", needs: [benchPackages, sitePackages] },
   { name: "npx tsc -p bench", inputs: "everything", needs: [benchPackages] },
   { name: "npx tsc -p site", inputs: ["site"], needs: [sitePackages] },
   {
@@ -73,7 +73,7 @@ export function isTestFile(name: string): boolean {
 }
 
 export function isInFullRun(check: Check): boolean {
-  return fullCommands.includes(check) || /\.(slow|isolated|disk-slow)\.test\.ts$/.test(check.name);
+  return fullCommands.includes(check) || /\.(slow|isolated)\.test\.ts$/.test(check.name);
 }
 
 function testCheck(file: string): Check {

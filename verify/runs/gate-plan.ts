@@ -8,6 +8,5 @@ import type { Plan } from "./steps.ts";
 export const gatePlan: Plan = {
   alone: ["npm test"],
   // These tests often wait for etcd, so the other steps run beside them.
-  // `disk` runs them on Node 24, where they need less processor time than on Node 20.
-  together: ["npm run verify -- disk --project gate --project disk", ...gateCommands.map(({ name }) => name)],
+  together: ["npx vitest run --project gate", ...gateCommands.map(({ name }) => name)],
 };

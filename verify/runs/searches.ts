@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { isDiskTest } from "./on-disk.ts";
 import type { Step } from "./steps.ts";
 
 interface Search {
@@ -57,7 +56,6 @@ export class Searches {
 function randomTests(): readonly string[] {
   const root = join(import.meta.dirname, "../..");
   return testFilesIn(root, "test")
-    .filter((file) => !isDiskTest(file))
     .filter((file) => /\banySeed\(|"fast-check"/.test(readFileSync(join(root, file), "utf8")))
     .sort();
 }

@@ -1,7 +1,4 @@
-/**
- * `npm run verify -- tests [FILTER …]` runs the tests that `npm test` leaves out, or any tests whose paths match.
- * `npm run verify -- disk` runs the tests of RocksDB, because they need a newer Node.
- */
+/** `npm run verify -- tests [FILTER …]` runs the tests that `npm test` leaves out, or any tests whose paths match. */
 import { startVitest } from "vitest/node";
 
 const filters = process.argv.slice(2);

@@ -2,6 +2,7 @@
  * `hawser rows --sqlite`. Every source gives one snapshot, so all tables show the same entry. Its rows go into the file chunk by
  * chunk, and are never all in memory.
  */
+import type { DatabaseSync } from "node:sqlite";
 import { setImmediate } from "node:timers/promises";
 import type { SnapshotRecord } from "../../../runtime/engine/inspection/index.ts";
 import type { CommandOutput } from "../../command.ts";
@@ -10,7 +11,7 @@ import { withProgress } from "../../progress.ts";
 import { countText } from "../../schema/schema-file.ts";
 import { type SnapshotChoice, withSnapshot } from "./snapshot-sources.ts";
 import { type SnapshotHead, SnapshotTables } from "./snapshot-tables.ts";
-import { checkTarget, type SqliteDatabase, writeDatabase } from "./sqlite-file.ts";
+import { checkTarget, writeDatabase } from "./sqlite-file.ts";
 import { SqliteTable } from "./sqlite-table.ts";
 import { sqliteTimeOf } from "./sqlite-values.ts";
 
@@ -47,7 +48,7 @@ class Export {
   }
 
   /** Returns a line that says what the database has. */
-  async fill(database: SqliteDatabase, records: AsyncIterable<SnapshotRecord>): Promise<string> {
+  async fill(database: DatabaseSync, records: AsyncIterable<SnapshotRecord>): Promise<string> {
     const { path, values } = this.#request;
     await using snapshot = await SnapshotTables.open(records, values.functions, this.#request.tables);
     const tables = new Map(snapshot.chosen.map((table) => [table, new SqliteTable(database, table)]));
@@ -72,7 +73,7 @@ class Export {
 }
 
 /** No name of a schema has an underscore, so this table never takes another's. */
-function recordHead(database: SqliteDatabase, { service, version, entry, atUnixMs }: SnapshotHead): void {
+function recordHead(database: DatabaseSync, { service, version, entry, atUnixMs }: SnapshotHead): void {
   database.exec("CREATE TABLE _hawser (service TEXT, version INTEGER, entry INTEGER, at TEXT)");
   const at = sqliteTimeOf(atUnixMs, "ms");
   database.prepare("INSERT INTO _hawser VALUES (?, ?, ?, ?)").run(service, version, entry, at);

@@ -2,26 +2,15 @@
 import { rmSync } from "node:fs";
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
+import { DatabaseSync } from "node:sqlite";
 import { reasonOf } from "../../../codegen/output.ts";
 import { CommandError, type CommandOutput } from "../../command.ts";
 import { replaceFile } from "../../replace-file.ts";
 
-/** The part of `node:sqlite` that is used here. The types of Node 20 lack that module. */
-export interface SqliteDatabase {
-  exec(sql: string): void;
-  prepare(sql: string): SqliteStatement;
-  close(): void;
-}
-
-export interface SqliteStatement {
-  run(...values: readonly SqliteValue[]): unknown;
-}
-
 export type SqliteValue = null | number | bigint | string | Uint8Array;
 
-/** Throws a CommandError if this Node lacks SQLite, or if the path has a file that no export has written. */
+/** Throws a CommandError if the path has a file that no export has written. */
 export async function checkTarget(path: string): Promise<void> {
-  loadSqlite();
   const existing = await stat(path).catch(() => undefined);
   // An empty file, as mktemp makes it, has nothing to lose.
   if (!existing?.isFile() || existing.size === 0) return;
@@ -36,7 +25,7 @@ export async function checkTarget(path: string): Promise<void> {
 export async function writeDatabase<Result>(
   path: string,
   output: CommandOutput,
-  fill: (database: SqliteDatabase) => Promise<Result>,
+  fill: (database: DatabaseSync) => Promise<Result>,
 ): Promise<Result> {
   let isFilled = false;
   const replaced = replaceFile(path, {
@@ -62,8 +51,8 @@ export async function writeDatabase<Result>(
   });
 }
 
-async function inTransaction<Result>(path: string, fill: (database: SqliteDatabase) => Promise<Result>) {
-  const database = new (loadSqlite().DatabaseSync)(path);
+async function inTransaction<Result>(path: string, fill: (database: DatabaseSync) => Promise<Result>) {
+  const database = new DatabaseSync(path);
   try {
     // An unfinished file is deleted, and a finished one is flushed once. So SQLite needs no journal file and no flush.
     database.exec("PRAGMA journal_mode = MEMORY; PRAGMA synchronous = OFF");
@@ -88,13 +77,6 @@ async function keepAccess(path: string, file: FileHandle, output: CommandOutput)
     const { code } = error as NodeJS.ErrnoException;
     output.printError(`warning: ${path} cannot keep its owner and group (${code}), so only you can read it`);
   }
-}
-
-function loadSqlite(): { readonly DatabaseSync: new (path: string) => SqliteDatabase } {
-  const sqlite = process.getBuiltinModule("node:sqlite");
-  if (sqlite !== undefined) return sqlite as ReturnType<typeof loadSqlite>;
-  const problem = `--sqlite needs the module node:sqlite, which Node ${process.versions.node} lacks`;
-  throw new CommandError(`${problem}: run this command on Node 22.13 or later. The service can stay on its Node`);
 }
 
 function explained(error: unknown, path: string): unknown {

@@ -1,5 +1,5 @@
+import type { DatabaseSync, StatementSync } from "node:sqlite";
 import type { ExportedTable } from "./snapshot-tables.ts";
-import type { SqliteDatabase, SqliteStatement } from "./sqlite-file.ts";
 import { type SqliteType, sqliteTypeOf } from "./sqlite-values.ts";
 
 /** A table of a service in a SQLite database. */
@@ -7,10 +7,10 @@ export class SqliteTable {
   /** They are created after the rows, because sorting once is faster than inserting at random places. */
   readonly indexes: readonly { readonly name: string; readonly statement: string }[];
   readonly #columns: readonly (SqliteType & { readonly field: string })[];
-  readonly #insert: SqliteStatement;
+  readonly #insert: StatementSync;
 
   /** Creates the table. */
-  constructor(database: SqliteDatabase, { name, columns, key, indexes }: ExportedTable) {
+  constructor(database: DatabaseSync, { name, columns, key, indexes }: ExportedTable) {
     this.#columns = columns.map((column) => ({ ...sqliteTypeOf(column), field: column.name }));
     const definitions = this.#columns.map(({ field, declared, isRequired }) =>
       [quoted(field), declared, isRequired ? "NOT NULL" : ""].filter(Boolean).join(" "),

@@ -39,7 +39,7 @@ export class Http2Connections {
       maxHeaderListPairs: 1_000,
     });
     // This listener is the first, so it also counts the streams that Node answers by itself.
-    this.#server.on("stream", (stream) => this.#admit(stream));
+    this.#server.on("stream", (stream: ServerHttp2Stream) => this.#admit(stream));
     const serve = (request: Http2ServerRequest, response: Http2ServerResponse): void => {
       if (request.stream.closed) return;
       if (request.headers.expect !== undefined) awaitsContinue(response as unknown as ServerResponse);

@@ -63,7 +63,8 @@ export class HttpListener {
       requestTimeout: limits.httpReceiveTimeoutMs,
       keepAliveTimeout: limits.httpKeepAliveMs,
       connectionsCheckingInterval: 1_000,
-      shouldUpgradeCallback: (request: IncomingMessage) => this.#isForWebSocket(request),
+      // Java's client and `curl --http2` offer an upgrade with ordinary requests.
+      shouldUpgradeCallback: ({ url = "" }: IncomingMessage) => requestPath(url) === this.#webSocketPath,
     };
     const handshakeTimeout = limits.httpReceiveTimeoutMs;
     this.#http = tls
@@ -114,9 +115,7 @@ export class HttpListener {
     this.#http.on("upgrade", (request, socket, head) => {
       this.#pipelining.release(socket);
       const proceed = (): void => {
-        if (socket.destroyed) return;
-        if (this.#isForWebSocket(request)) upgrade(request, socket, head);
-        else this.#withoutUpgrade(request, socket, head);
+        if (!socket.destroyed) upgrade(request, socket, head);
       };
       const earlier = this.#newest.get(socket);
       if (earlier === undefined || earlier.closed) return proceed();
@@ -136,24 +135,6 @@ export class HttpListener {
     askForBody(response);
     if (stream === undefined) return handler(request, response);
     return relayAsHttp1(request, response, stream, (socket) => this.#http.emit("secureConnection", socket));
-  }
-
-  #isForWebSocket({ url = "" }: IncomingMessage): boolean {
-    return requestPath(url) === this.#webSocketPath;
-  }
-
-  /**
-   * Java's client and `curl --http2` offer an upgrade with ordinary requests. Versions of Node without
-   * `shouldUpgradeCallback` give all of them to the listeners of `upgrade`, so the connection is restarted with the
-   * same request, without that offer.
-   */
-  #withoutUpgrade({ method, url, httpVersion, rawHeaders }: IncomingMessage, socket: Duplex, head: Buffer): void {
-    const headers = rawHeaders.flatMap((name, at) => {
-      return at % 2 === 1 || name.toLowerCase() === "upgrade" ? [] : [`${name}: ${rawHeaders[at + 1]}\r\n`];
-    });
-    const again = Buffer.from(`${method} ${url} HTTP/${httpVersion}\r\n${headers.join("")}\r\n`, "latin1");
-    socket.unshift(Buffer.concat([again, head]));
-    this.#http.emit(this.isEncrypted ? "secureConnection" : "connection", socket);
   }
 
   /** New connections get this certificate. Throws `InvalidArgumentError`, and then changes nothing. */
@@ -188,12 +169,16 @@ export class HttpListener {
     }
   }
 
-  #note({ socket }: IncomingMessage, response: ServerResponse): void {
+  #note(request: IncomingMessage, response: ServerResponse): void {
+    const { socket } = request;
     if (this.#isShedding) response.shouldKeepAlive = false;
     if (socket.destroyed) return;
     if (!this.#newest.has(socket)) socket.once("close", () => this.#newest.delete(socket));
     this.#newest.set(socket, response);
-    if (response.socket === null) this.#pipelining.queued(socket, response);
+    if (response.socket !== null) return;
+    this.#pipelining.queued(socket, response);
+    // Node drops what it has read behind an offer of an upgrade. Closing tells a caller that pipelines to send that again.
+    if (request.headers.upgrade !== undefined) response.shouldKeepAlive = false;
   }
 }
 

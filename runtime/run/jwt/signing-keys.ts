@@ -1,4 +1,4 @@
-import { createPublicKey, createSecretKey, type JsonWebKey, type KeyObject } from "node:crypto";
+import { createPublicKey, createSecretKey, type KeyObject, type webcrypto } from "node:crypto";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { keyFileText } from "../../security/key-file-text.ts";
 
@@ -32,7 +32,7 @@ export function secretKey(secret: string): SigningKey {
   return { id: undefined, key, algorithms: ["HS256", "HS384", "HS512"], fingerprint: "the secret" };
 }
 
-function jwksOfJson(text: string, what: string): readonly JsonWebKey[] {
+function jwksOfJson(text: string, what: string): readonly Jwk[] {
   let json: Readonly<Record<string, unknown>>;
   try {
     json = JSON.parse(text);
@@ -45,7 +45,7 @@ function jwksOfJson(text: string, what: string): readonly JsonWebKey[] {
   throw new InvalidArgumentError(`${what} is not a JWKS${advice}`);
 }
 
-function jwksOfPem(text: string, what: string): readonly JsonWebKey[] {
+function jwksOfPem(text: string, what: string): readonly Jwk[] {
   if (text.includes("PRIVATE KEY-----")) throw secretIn(what);
   const blocks = text.split(/(?=-----BEGIN )/).filter((block) => block.startsWith("-----BEGIN "));
   if (blocks.length === 0) throw new InvalidArgumentError(`${what} has neither a JWKS nor a public key in PEM`);
@@ -58,7 +58,7 @@ function jwksOfPem(text: string, what: string): readonly JsonWebKey[] {
   });
 }
 
-function signingKeyOf(jwk: JsonWebKey): SigningKey | undefined {
+function signingKeyOf(jwk: Jwk): SigningKey | undefined {
   const { kid, alg, use = "sig", key_ops: operations = ["verify"] } = jwk;
   if (use !== "sig" || !Array.isArray(operations) || !operations.includes("verify")) return undefined;
   let key: KeyObject;
@@ -97,3 +97,5 @@ const ALGORITHMS: ReadonlyMap<unknown, readonly string[]> = new Map([
 
 /** RFC 7518, section 3.3. */
 const RSA_BITS_MIN = 2048;
+
+type Jwk = webcrypto.JsonWebKey & Readonly<Record<string, unknown>>;

@@ -8,9 +8,7 @@ import type { InspectorEntries } from "./thread-messages.ts";
  * regular expression, because V8 keeps a running match in memory that all contexts share.
  */
 export function newProbe(): InspectorEntries["probe"] {
-  // Node has this function since 22.19.
-  const threadCpuUsage: unknown = Reflect.get(process, "threadCpuUsage");
-  return runInNewContext(SOURCE, { threadCpuUsage, getHeapSpaceStatistics });
+  return runInNewContext(SOURCE, { threadCpuUsage: process.threadCpuUsage, getHeapSpaceStatistics });
 }
 
 const SOURCE = `
@@ -21,11 +19,11 @@ Error.prepareStackTrace = (_, sites) =>
   const stack = new Error().stack;
   // V8 returns a text if the handler is formatting a stack itself. The first frames are this one and the inspector's.
   const sites = Array.isArray(stack) ? stack.slice(2) : [];
-  const usage = threadCpuUsage?.();
+  const usage = threadCpuUsage();
   let oldBytes = 0;
   const spaces = getHeapSpaceStatistics();
   // This runs no method of the program's context, which the program could have replaced.
   for (let position = 0; position < spaces.length; position++)
     if (!spaces[position].space_name.startsWith("new_")) oldBytes += spaces[position].space_used_size;
-  return JSON.stringify({ sites, oldBytes, cpuMs: usage && (usage.user + usage.system) / 1000 });
+  return JSON.stringify({ sites, oldBytes, cpuMs: (usage.user + usage.system) / 1000 });
 }`;

@@ -29,14 +29,9 @@ export interface Database extends Source {
   close(): void;
 }
 
-/** Throws `InvalidArgumentError` if Node is too old, or the package is missing, cannot be loaded or has another version. */
+/** Throws `InvalidArgumentError` if the package is missing, cannot be loaded or has another version. */
 export function loadBinding(): Binding {
   if (loaded !== undefined) return loaded;
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  if (major < 24 && !(major === 22 && minor >= 18))
-    throw new InvalidArgumentError(
-      `${NEEDED_BY} needs Node 22.18 or 24 and later, and this is ${process.versions.node}. Under that Node, run ${INSTALL}`,
-    );
   let binding: Binding;
   try {
     binding = requireInstalled(NAME) as Binding;
@@ -55,7 +50,7 @@ export function loadBinding(): Binding {
 
 function whyNotLoaded(error: unknown): string {
   const isInstalled = error instanceof Error && "code" in error && error.code === "ERR_DLOPEN_FAILED";
-  if (!isInstalled) return `which is missing or was installed under an older Node: ${INSTALL}`;
+  if (!isInstalled) return `which is missing: ${INSTALL}`;
   // Only the system's loader knows which library is too old, or whether the file is damaged.
   return `whose binary this system cannot load: ${error.message}. ${SYSTEM_NEEDED}`;
 }
@@ -69,7 +64,7 @@ export function hasBinding(): boolean {
   }
 }
 
-export const BINDING_VERSION = "2.15.0";
+export const BINDING_VERSION = "2.18.0";
 const NAME = "@harperfast/rocksdb-js";
 const NEEDED_BY = "state on disk";
 const INSTALL = `npm install --save-exact ${NAME}@${BINDING_VERSION}`;

@@ -22,7 +22,7 @@ export interface WebSocketOptions {
    * consist of the characters that HTTP permits in a header's token, and of those of Base64. Default: none.
    */
   readonly token?: string | (() => string | Promise<string>) | undefined;
-  /** The class of the sockets. Default: the platform's own, and that of the package `ws` in Node 20, which has none. */
+  /** The class of the sockets. Default: the platform's own. */
   readonly WebSocket?: SocketClass | undefined;
 }
 

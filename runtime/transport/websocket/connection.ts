@@ -116,7 +116,7 @@ export class WebSocketConnection implements ClientConnection {
     };
     socket.onerror = ({ message, error }: SocketError) => {
       failure = message?.trim() || error?.code;
-      // The event `close` should follow, but Node 22 leaves it out if the socket was never open.
+      // The event `close` that follows does not have the cause.
       if (!this.wasOpen)
         this.#loseSoon(socket.failure || failure || "the WebSocket did not open; a browser's console says why");
     };

@@ -59,7 +59,7 @@ export class Peer {
     this.#handlers = handlers;
     // The package reads each piece of data between these two functions.
     tcp.prependListener("data", () => this.#beginTurn());
-    tcp.on("data", ({ byteLength }) => this.#pieceRead(byteLength >= readBytesMax));
+    tcp.on("data", ({ byteLength }: Buffer) => this.#pieceRead(byteLength >= readBytesMax));
     tcp.on("drain", () => this.#drained());
     socket.on("message", (frame: Uint8Array, isBinary: boolean) => this.#received(frame, isBinary));
     socket.on("pong", (data) => {

@@ -1,19 +1,12 @@
 import { subscribe } from "node:diagnostics_channel";
 import type { SocketClass } from "./connection.ts";
-import { corkedSocketOf } from "./corked-socket.ts";
-import { loadWs } from "./package.ts";
-
-/** The platform's own class of sockets. Node 20 has none, and gets that of the package `ws`. */
-export function platformWebSocket(): SocketClass {
-  const own: SocketClass | undefined = globalThis.WebSocket;
-  return own === undefined ? corkedSocketOf(loadWs()) : explained(own);
-}
 
 /**
- * Node's own sockets hide the cause of a failure, as browsers do. Node's HTTP client, undici, publishes the status or the
- * system's error on its diagnostics channels.
+ * The platform's own class of sockets, with the cause of a failure. Node's sockets hide it, as browsers do. Node's HTTP
+ * client, undici, publishes the status or the system's error on its diagnostics channels.
  */
-function explained(Own: SocketClass): SocketClass {
+export function platformWebSocket(): SocketClass {
+  const Own: SocketClass = globalThis.WebSocket;
   const failures = watchFailures();
   return class ExplainedSocket extends Own {
     readonly #target: string;
@@ -42,7 +35,7 @@ function watchFailures(): Map<string, string | undefined> {
     const target = `${String(request.origin).replace(/\/$/, "")}${request.path}`;
     // Every failed request is aborted in the end, which says nothing.
     if (!failures.has(target) || error?.name === "AbortError") return;
-    // The first text is that of the package `ws`, so that it is the same in every version of Node.
+    // The first text is that of the package `ws`, so that it is the same with both classes of sockets.
     failures.set(
       target,
       response ? `Unexpected server response: ${response.statusCode}` : error?.message?.trim() || error?.code,

@@ -1,5 +1,5 @@
 import { writeSync } from "node:fs";
-import { connect, type OnReadOpts, Socket, type TcpNetConnectOpts } from "node:net";
+import { type BoundSocket, connect, type OnReadOpts, Socket, type TcpNetConnectOpts } from "node:net";
 
 /**
  * Sockets that bypass Node's streams. They read into one shared buffer, by Node's option `onread`, and emit a copy of
@@ -23,7 +23,7 @@ export function connectDirectly(options: TcpNetConnectOpts): Socket {
  * Servers have no option `onread`, so the handle moves to a new socket, as it does when Node passes a socket to a child process.
  */
 export function acceptDirectly(accepted: Socket): Socket {
-  const owner = accepted as { _handle?: { readonly useUserBuffer?: unknown } | null };
+  const owner = accepted as { _handle?: ({ readonly useUserBuffer?: unknown } & BoundSocket) | null };
   const handle = owner._handle;
   if (!isNode || typeof handle?.useUserBuffer !== "function") return accepted;
   owner._handle = null;

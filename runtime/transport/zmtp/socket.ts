@@ -83,7 +83,7 @@ export class ZmtpSocket {
         resolve();
       });
     });
-    socket.on("data", (bytes) => this.#read(bytes));
+    socket.on("data", (bytes: Buffer) => this.#read(bytes));
     socket.on("end", () => this.#readEnd());
     // Frames that waited in the kernel during a pause are lost with the connection, so the owner is told.
     socket.on("error", ({ message }) => (this.#isPaused ? this.#break(message) : this.#lose(message)));

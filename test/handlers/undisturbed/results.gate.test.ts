@@ -1,33 +1,26 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { describe, expect, test } from "vitest";
-import { pathWithNode20, pathWithNode24 } from "../../support/disk-environment.ts";
+import { expect, test } from "vitest";
 import { loaderFlags } from "../../support/node-flags.ts";
 import { workloads } from "./workloads.ts";
 
 const noneWrong = Object.fromEntries(Object.keys(workloads).map((name) => [name, 0]));
 
-// Their versions of V8 share different state between regular expressions.
-describe.each([
-  ["20", pathWithNode20],
-  ["24", pathWithNode24],
-])("on Node %s", (_, pathWithNode) => {
-  async function run(...args: string[]) {
-    const env = { ...process.env, PATH: await pathWithNode(), NODE_OPTIONS: "--max-old-space-size=1024" };
-    const program = join(import.meta.dirname, "server.child.ts");
-    return JSON.parse((await promisify(execFile)("node", [...loaderFlags, program, ...args], { env })).stdout);
-  }
+async function run(...args: string[]) {
+  const env = { ...process.env, NODE_OPTIONS: "--max-old-space-size=1024" };
+  const program = join(import.meta.dirname, "server.child.ts");
+  return JSON.parse((await promisify(execFile)(process.execPath, [...loaderFlags, program, ...args], { env })).stdout);
+}
 
-  test("a handler that is measured, named and warned of keeps its results, and the logger waits for its end", async () => {
-    const { wrong, linesInHandlers, events } = await run();
-    expect({ wrong, linesInHandlers }).toEqual({ wrong: noneWrong, linesInHandlers: 0 });
-    expect(events).toEqual(expect.arrayContaining(["handlerStuck", "handlerLeftover"]));
-  });
+test("a handler that is measured, named and warned of keeps its results, and the logger waits for its end", async () => {
+  const { wrong, linesInHandlers, events } = await run();
+  expect({ wrong, linesInHandlers }).toEqual({ wrong: noneWrong, linesInHandlers: 0 });
+  expect(events).toEqual(expect.arrayContaining(["handlerStuck", "handlerLeftover"]));
+});
 
-  test("thousands of interruptions change no result", async () => {
-    const { wrong, interruptions } = await run("often");
-    expect(wrong).toEqual(noneWrong);
-    expect(interruptions).toBeGreaterThan(3_000);
-  });
+test("thousands of interruptions change no result", async () => {
+  const { wrong, interruptions } = await run("often");
+  expect(wrong).toEqual(noneWrong);
+  expect(interruptions).toBeGreaterThan(3_000);
 });

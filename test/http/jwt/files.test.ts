@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseClaims } from "../../../runtime/run/claims-file.ts";
 import { type ClaimsType, claimsTypeOf } from "../../../runtime/run/claims-type.ts";
@@ -24,7 +24,7 @@ const saving = fc
   });
 
 describe("the file of claims", () => {
-  test("gives the same claims however it was saved", () => {
+  test("gives the same claims however it was saved", async () => {
     const name = fc.stringMatching(/^[a-zé@.|"]{1,12}$/);
     const owner = fc.oneof(
       name.map((one) => `user ${one}`),
@@ -35,7 +35,7 @@ describe("the file of claims", () => {
       groups: fc.array(name),
       account: fc.bigInt(0n, 2n ** 64n - 1n),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(owner, claims), saving, (all, save) => {
         const text = JSON.stringify(all, (_, value) => (typeof value === "bigint" ? String(value) : value), 2);
         expect(parseClaims(save(text), "f", type)).toEqual({ byOwner: new Map(Object.entries(all)), misfits: [] });
@@ -62,14 +62,14 @@ describe("the file of keys", () => {
   const signers = [new Signer(), new Signer(undefined, "EdDSA")];
   const fingerprints = (bytes: Uint8Array) => parseSigningKeys(bytes, "f").map(({ fingerprint }) => fingerprint);
 
-  test("gives the same keys as a JWKS and in PEM, however it was saved", () => {
+  test("gives the same keys as a JWKS and in PEM, however it was saved", async () => {
     const expected = fingerprints(Buffer.from(jwks(...signers)));
     expect(new Set(expected).size).toBe(2);
     const texts = [
       JSON.stringify(JSON.parse(jwks(...signers)), null, 2),
       signers.map(({ pem }) => `# a key\n${pem}`).join(""),
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...texts),
         saving,
@@ -95,10 +95,10 @@ describe("the file of keys", () => {
   });
 });
 
-test("the file of providers gives the same settings however it was saved", () => {
+test("the file of providers gives the same settings however it was saved", async () => {
   const provider = fc.record({ issuer: fc.stringMatching(/^[a-zé:/"]{1,12}$/), toleranceMs: fc.nat() });
   const providers = fc.dictionary(fc.stringMatching(/^[a-z][a-z-]{0,8}$/), provider, { minKeys: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(providers, saving, (all, save) => {
       const read = [...parseProviders(save(JSON.stringify(all, null, 2)), "f")].map(([name, settings]) => [
         name,
@@ -109,11 +109,11 @@ test("the file of providers gives the same settings however it was saved", () =>
   );
 });
 
-test("each form of a requirement admits the tokens that it describes, and no others", () => {
+test("each form of a requirement admits the tokens that it describes, and no others", async () => {
   const word = fc.constantFrom("a", "b", "a b", "ab", "7", "true");
   const one = fc.oneof(word, fc.constantFrom(7, true, { a: 1 }));
   const claim = fc.option(fc.oneof(one, fc.array(one, { maxLength: 2 })), { nil: undefined });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { minLength: 1, maxLength: 3 }), claim, (words, value) => {
       const meets = (item: string) =>
         unmetRequirement(parseRequirements([item], "s", []), {}, { o: { x: value } }) === undefined;
@@ -129,9 +129,9 @@ test("each form of a requirement admits the tokens that it describes, and no oth
   expect(unmetRequirement(absence, {}, { _claim_names: { groups: "src1" } })).toMatch(/outside the token/);
 });
 
-test("a claim is found under any names, with dots or without", () => {
+test("a claim is found under any names, with dots or without", async () => {
   const name = fc.oneof(fc.stringMatching(/^[a-c:/][a-c.:/]{0,6}$/), fc.constantFrom("constructor", "length"));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(name, { minLength: 1, maxLength: 4 }), (names) => {
       const mapping = new ClaimMapping([`tenant=${names.join(".")}`], "setting", type);
       const payload = names.reduceRight<unknown>((inner, key) => ({ [key]: inner }), "acme");

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { connect, constants, createServer } from "node:http2";
+import { connect, constants, createServer, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
@@ -12,7 +12,7 @@ const content = Buffer.from("Some text. ".repeat(20_000));
 /** A request with a long header and an upload, a pushed and a refused stream, and a ping. */
 async function recordedSession() {
   const server = createServer();
-  server.on("stream", (stream, headers) => {
+  server.on("stream", (stream: ServerHttp2Stream, headers) => {
     stream.on("error", () => {});
     if (headers[":path"] === "/refused") return stream.close(constants.NGHTTP2_REFUSED_STREAM);
     stream.pushStream({ ":path": "/pushed" }, (_error, pushed) => pushed.respond({}, { endStream: true }));

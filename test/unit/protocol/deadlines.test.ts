@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Deadlines } from "../../../runtime/protocol/collections/deadlines.ts";
 import { tries } from "../../support/effort.ts";
@@ -28,13 +28,13 @@ test("a deadline that moved to later is not met early, one that moved to earlier
   expect(deadlines.size).toBe(0);
 });
 
-test("agrees with a plain map, whatever is done to it", () => {
+test("agrees with a plain map, whatever is done to it", async () => {
   const operation = fc.oneof(
     fc.record({ kind: fc.constant("set" as const), key: fc.nat(9), at: fc.nat(100) }),
     fc.record({ kind: fc.constant("delete" as const), key: fc.nat(9) }),
     fc.record({ kind: fc.constant("advance" as const), by: fc.nat(20) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 60 }), (operations) => {
       const deadlines = new Deadlines<number>();
       const twin = new Map<number, number>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type ClockReport, EntryClock } from "../../../runtime/protocol/server/entry-clock.ts";
 import { limits } from "../../../runtime/protocol/server/limits.ts";
@@ -213,10 +213,10 @@ test.each(["follow", "install"] as const)("a follower with a wrong clock does no
   expect(member.propose()).toBe(0);
 });
 
-test("whatever large steps the clock makes, a leader's time passes within a tenth of the monotonic clock", () => {
+test("whatever large steps the clock makes, a leader's time passes within a tenth of the monotonic clock", async () => {
   const error = fc.oneof(fc.integer({ min: -120, max: 120 }), fc.integer({ min: -1e7, max: 1e7 }));
   const moves = fc.array(fc.tuple(error, fc.integer({ min: 0, max: HOUR_MS })));
-  fc.assert(
+  await fc.assert(
     fc.property(moves, (steps) => {
       const member = new Timekeeper();
       let before = member.propose();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { limits } from "../../../runtime/protocol/replicated/limits.ts";
@@ -44,7 +44,7 @@ class Stage {
   }
 }
 
-test("no entries fill more than 80 % of the heap, whatever they add, and no limit is below its size", () => {
+test("no entries fill more than 80 % of the heap, whatever they add, and no limit is below its size", async () => {
   const share = fc.constantFrom(0, 0.1, 1);
   const entry = fc.record({ rows: share, ratio: fc.constantFrom(0.8, 2, 17), timers: share, jobs: share });
   const property = fc.property(
@@ -67,7 +67,7 @@ test("no entries fill more than 80 % of the heap, whatever they add, and no limi
       }
     },
   );
-  fc.assert(property, { numRuns: tries(50) });
+  await fc.assert(property, { numRuns: tries(50) });
 });
 
 test("rows fill two thirds of the heap, and the limits change in few entries, also while rows come and go", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { IdempotencyKeys } from "../../../runtime/protocol/replicated/keys/idempotency-keys.ts";
 import { KeyRewriting } from "../../../runtime/protocol/replicated/keys/key-rewriting.ts";
@@ -50,7 +50,7 @@ function apply(entries: readonly Entry[], kind: "memory" | "disk", restarts: boo
   });
 }
 
-test("members in memory and on disk rewrite the same keys in each entry, whenever they restart", () => {
+test("members in memory and on disk rewrite the same keys in each entry, whenever they restart", async () => {
   const entry = fc.record({
     passedMs: fc.nat(4),
     keys: fc.array(fc.tuple(fc.nat(30), fc.integer({ min: 1, max: 20 }))),
@@ -62,5 +62,5 @@ test("members in memory and on disk rewrite the same keys in each entry, wheneve
     expect(apply(entries, "disk", false)).toEqual(expected);
     expect(apply(entries, "disk", true)).toEqual(expected);
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

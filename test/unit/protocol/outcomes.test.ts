@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { limits } from "../../../runtime/protocol/replicated/limits.ts";
@@ -148,8 +148,8 @@ describe("the digest of an entry", () => {
     expect(outcomes).toEqual([{ index: 2, digest: crc32(Buffer.from(described.replaceAll(" ", ""), "hex")) }]);
   });
 
-  test("covers results of any length", () => {
-    fc.assert(
+  test("covers results of any length", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(40), fc.nat(20_000)), { minLength: 1 }), (lengths) => {
         const results = lengths.map((length) => Buffer.alloc(length, length));
         const { replicated, submit } = tableOf(({ requestId }) => results[requestId - 1] as Buffer);
@@ -187,9 +187,9 @@ describe("a check", () => {
     return checks;
   };
 
-  test("names the first entry that differs, also if only one side has an outcome", () => {
+  test("names the first entry that differs, also if only one side has an outcome", async () => {
     const pair = fc.tuple(fc.option(fc.nat(1)), fc.option(fc.nat(1)));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair), fc.nat(5), (pairs, checkedIndex) => {
         const ours = checksOf(pairs.map(([one]) => one));
         ours.cover({ index: checkedIndex });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { refusedError } from "../../../runtime/protocol/client/call-errors.ts";
 import { IdempotencyKeys } from "../../../runtime/protocol/replicated/keys/idempotency-keys.ts";
@@ -26,9 +26,9 @@ test.each([0, 1, 5])("%i greedy accounts leave a modest one its rate, and get th
   }
 });
 
-test("an account has its share of a rate again exactly after the time that it is told", () => {
+test("an account has its share of a rate again exactly after the time that it is told", async () => {
   const takes = fc.array(fc.tuple(fc.constantFrom("a", "b", undefined), fc.integer({ min: 1, max: 40 }), fc.nat(300)));
-  fc.assert(
+  await fc.assert(
     fc.property(takes, (takes) => {
       const bucket = new SharedBucket({ perSecond: 7, burst: 50.5 }, 0);
       let now = 0;
@@ -45,10 +45,10 @@ test("an account has its share of a rate again exactly after the time that it is
   );
 });
 
-test("an owner has room for a key exactly at the time that is forecast", () => {
+test("an owner has room for a key exactly at the time that is forecast", async () => {
   const owners = fc.constantFrom("user ann", "user bob", "key");
   const added = fc.array(fc.tuple(owners, fc.integer({ min: 1, max: 1_000 })), { minLength: 20, maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(added, owners, (added, asking) => {
       const keys = new IdempotencyKeys({ ...limits, idempotencyKeysBytesMax: 3_000 });
       for (const [index, [owner, expiresAt]] of added.entries()) {
@@ -61,8 +61,8 @@ test("an owner has room for a key exactly at the time that is forecast", () => {
   );
 });
 
-test("a client reads the time to wait from any shortage, and takes any other text after the mark for no wait", () => {
-  fc.assert(
+test("a client reads the time to wait from any shortage, and takes any other text after the mark for no wait", async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.boolean(), fc.maxSafeNat(), (limit, isQuota, retryAfterMs) => {
       const detail = printRefusal(overloadRefusal({ limit, isQuota, retryAfterMs }));
       expect(refusedError("query", { type: "InvalidRequest", detail })).toMatchObject({ retryAfterMs });

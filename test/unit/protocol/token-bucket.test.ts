@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { TokenBucket } from "../../../runtime/protocol/server/token-bucket.ts";
 
@@ -12,8 +12,8 @@ const wishes = fc.array(fc.tuple(fc.integer({ min: 1, max: 300 }), fc.integer({ 
 });
 
 describe("a bucket", () => {
-  test("gives in no stretch of time more than the burst, what comes meanwhile, and what was taken last", () => {
-    fc.assert(
+  test("gives in no stretch of time more than the burst, what comes meanwhile, and what was taken last", async () => {
+    await fc.assert(
       fc.property(allowances, wishes, (allowance, wanted) => {
         const bucket = new TokenBucket(allowance, 0);
         const taken: { readonly at: number; readonly count: number }[] = [];
@@ -36,8 +36,8 @@ describe("a bucket", () => {
     );
   });
 
-  test("has something for who waits as long as it says, and not a moment before", () => {
-    fc.assert(
+  test("has something for who waits as long as it says, and not a moment before", async () => {
+    await fc.assert(
       fc.property(allowances, fc.integer({ min: 1, max: 1e6 }), (allowance, count) => {
         const bucket = new TokenBucket(allowance, 0);
         bucket.take(count);

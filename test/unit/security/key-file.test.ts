@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { publicCertificate, secretCertificate } from "../../../runtime/security/certificate.ts";
 import { readKeyPair, readPublicKey, readPublicKeys } from "../../../runtime/security/index.ts";
@@ -172,7 +172,7 @@ ${section(...both)}`;
     expect(() => readKeyPair(path)).not.toThrow(keys.secretKey.slice(20));
   });
 
-  test("whatever a file holds, it is read or refused, and never shown", () => {
+  test("whatever a file holds, it is read or refused, and never shown", async () => {
     const line = fc.constantFrom(
       "curve",
       ...both,
@@ -188,7 +188,7 @@ ${section(...both)}`;
       keys.secretKey,
       "key",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 12 }), (parts) => {
         const path = file(parts.join(""));
         try {

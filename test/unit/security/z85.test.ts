@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeZ85, encodeZ85 } from "../../../runtime/security/z85.ts";
 import { tries } from "../../support/effort.ts";
@@ -9,9 +9,9 @@ test("the example of RFC 32", () => {
   expect(decodeZ85("HelloWorld")).toEqual(new Uint8Array(bytes));
 });
 
-test("every row of bytes has one text, and every text one row of bytes", () => {
+test("every row of bytes has one text, and every text one row of bytes", async () => {
   const words = fc.array(fc.nat(0xffff_ffff), { maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(words, (values) => {
       const bytes = new Uint8Array(4 * values.length);
       values.forEach((value, index) => {
@@ -23,7 +23,7 @@ test("every row of bytes has one text, and every text one row of bytes", () => {
       expect(decodeZ85(text)).toEqual(bytes);
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ maxLength: 20, unit: fc.constantFrom(..."0aZ#$ \"'é") }), (text) => {
       const bytes = decodeZ85(text);
       if (bytes !== undefined) expect(encodeZ85(bytes)).toBe(text);

@@ -4,14 +4,10 @@ import { reserve, Slab } from "../../../runtime/wire/slab.ts";
 
 const frameOf = (timestamp: number): Uint8Array => encodeClientMessage({ type: "KeepAlive", timestamp }, 2);
 
-test("an encoded message that is transferred leaves the others whole, or is refused", () => {
+test("an encoded message cannot be transferred, and the others stay whole", () => {
   const [kept, given] = [frameOf(1), frameOf(2)];
-  try {
-    structuredClone(given, { transfer: [given.buffer as ArrayBuffer] });
-  } catch (error) {
-    // Node 20 copies the memory, and later versions refuse.
-    expect(error).toMatchObject({ name: "DataCloneError" });
-  }
+  const transfer = () => structuredClone(given, { transfer: [given.buffer as ArrayBuffer] });
+  expect(transfer).toThrow(expect.objectContaining({ name: "DataCloneError" }));
   expect(decodeClientMessage(kept).message).toEqual({ type: "KeepAlive", timestamp: 1 });
   expect(decodeClientMessage(frameOf(3)).message).toEqual({ type: "KeepAlive", timestamp: 3 });
 });

@@ -115,7 +115,7 @@ test("a value that a function would write as another one is refused", async () =
 test("the pattern of a 64-bit number accepts exactly its range", async () => {
   const number = fc.oneof(fc.bigInt(-1200n, 1200n), fc.bigInt(-(2n ** 63n), 2n ** 64n));
   await fc.assert(
-    fc.asyncProperty(number, number, number, async (one, other, any) => {
+    fc.property(number, number, number, async (one, other, any) => {
       const [min, max] = one < other ? [one, other] : [other, one];
       const pattern = new RegExp(integerPattern({ min, max }));
       for (const value of [any, min - 1n, min, (min + max) / 2n, max / 10n, max, max + 1n, 0n])

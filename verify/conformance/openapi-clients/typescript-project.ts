@@ -27,7 +27,7 @@ export async function compile(project: string, file: string): Promise<readonly s
 const PACKAGES = [
   "openapi-typescript@7.13.0",
   "openapi-fetch@0.17.0",
-  "eventsource-parser@3.0.6",
+  "eventsource-parser@4.1.5",
   "@hey-api/openapi-ts@0.99.0",
   // Both generators print their code with the API of this compiler.
   "typescript@5.9.3",

@@ -1,6 +1,7 @@
 import { ok } from "node:assert";
 import { inspect } from "node:util";
 import * as fc from "fast-check";
+import { xorshift128plus } from "pure-rand/generator/xorshift128plus";
 import type { GoldenVector } from "../../../codegen/emit/vectors/golden-vectors.ts";
 import type { RefusedVector } from "../../../codegen/emit/vectors/refused-vectors.ts";
 import { camelCase } from "../../../codegen/model/naming.ts";
@@ -62,9 +63,7 @@ export class Samples {
     this.isComplete = versions.length === schema.model.versions.length;
     this.drawn = versions
       .filter((version) => messagesIn(version, family).length > 0)
-      .flatMap(({ number }) =>
-        fc.sample(arbitrary(number), { numRuns: 10, seed: 1 }).map((message) => encoded(message, number)),
-      );
+      .flatMap(({ number }) => valuesOf(arbitrary(number)).map((message) => encoded(message, number)));
     const some = golden.filter((_, index) => index % Math.ceil(golden.length / 15) === 0);
     const read = some.map(({ hex, version }) => encoded(codec.decode(Buffer.from(hex, "hex")) as Definition, version));
     this.written = [...this.drawn, ...read].filter(
@@ -76,6 +75,13 @@ export class Samples {
 }
 
 const known = new WeakMap<object, Samples>();
+
+/** The laws are synchronous, and `fc.sample` is not. */
+function valuesOf<Value>(arbitrary: fc.Arbitrary<Value>): readonly Value[] {
+  const random = new fc.Random(xorshift128plus(1));
+  // With this bias every second draw prefers small and extreme values.
+  return Array.from({ length: 10 }, () => arbitrary.generate(random, 2).value);
+}
 
 function damage(frame: Uint8Array, random: () => number): Uint8Array {
   const [bytes, at] = [Uint8Array.from(frame), Math.floor(random() * frame.length)];

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { tries } from "../../../test/support/effort.ts";
@@ -33,7 +33,7 @@ describe.skipIf(isJavaMissing())(`scodec, HAWSER_SEED=${seed} (needs javac and m
     const arbitrary = schema.module("./arbitraries.js")["commandMessage"] as (
       version: number,
     ) => fc.Arbitrary<Definition>;
-    const messages = fc.sample(arbitrary(1), { numRuns: tries(1_000), seed });
+    const messages = await fc.sample(arbitrary(1), { numRuns: tries(1_000), seed });
     const frames = messages.map((message) => hexOf(codec.encode(message, 1)));
     const file = join(folder, `${name}.txt`);
     writeFileSync(file, frames.join("\n"));

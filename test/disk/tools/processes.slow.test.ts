@@ -10,7 +10,7 @@ import { freePort } from "../../support/child-server.ts";
 import { DevProject } from "../../support/dev-project.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { HeldBuild } from "../../support/held-build.ts";
-import { sourceFlags } from "../../support/node-flags.ts";
+import { sourceFlags, withBindingOf } from "../../support/node-flags.ts";
 import { operatorToken } from "../../support/operator-stage.ts";
 import { describeWithEtcd, newPrefix, startEtcd } from "../../support/real-etcd.ts";
 import { runHawser } from "../../support/run-hawser.ts";
@@ -126,7 +126,7 @@ test("every tool takes a state that is larger than its heap", { timeout: 400_000
 test("without the binding, a tool that needs rows says what to install, and the others work", async () => {
   const project = await Project.released(shelfSchema(BY_PRICE));
   const directory = await filledShelf(await project.build());
-  const without = { NODE_PATH: "" };
+  const without = withBindingOf(newDirectory());
   for (const args of [["rows"], ["jobs"], ["log", "--snapshot"], ["compact"]])
     expect(await start([CLI, ...args, directory], without).ended).toEqual({
       code: 2,

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   type Gap,
@@ -28,7 +28,7 @@ test.each(Object.entries(keyForms))(
   "a damaged tree gives only current pairs, and gaps for the rest (%s)",
   async (_, keyAt) => {
     const places = fc.array(fc.integer({ min: 0, max: 80 }), { minLength: 1, maxLength: 4 });
-    const property = fc.asyncProperty(fc.noBias(places), fc.boolean(), async (percents, hasUpdates) => {
+    const property = fc.property(fc.noBias(places), fc.boolean(), async (percents, hasUpdates) => {
       const folder = newDirectory();
       const store = openRocksStore(join(folder, "work"), "scratch");
       const model = new Map<Key, string>();

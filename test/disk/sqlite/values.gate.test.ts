@@ -1,6 +1,6 @@
 /** What `hawser rows --sqlite` makes of each type and name. */
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { service } from "hawser/service";
 import { beforeEach, expect, test } from "vitest";
 import { sqliteTimeOf } from "../../../cli/state/sqlite/sqlite-values.ts";
@@ -101,12 +101,12 @@ test("values at the edges of their types arrive exactly, and sort in their order
   expect(select(path, "SELECT date(nano) FROM things WHERE nano NOT NULL")).toEqual([["2026-01-31"]]);
 });
 
-test("a time is the text that SQLite itself writes for it", () => {
+test("a time is the text that SQLite itself writes for it", async () => {
   const statement = openDatabase(":memory:").prepare("SELECT datetime(? / 1000.0, 'unixepoch', 'subsec') AS text");
   const property = fc.property(fc.integer({ min: Date.UTC(1000, 0), max: Date.UTC(10_000, 0) - 1 }), (unixMs) => {
     expect(sqliteTimeOf(unixMs, "ms")).toBe(statement.get(unixMs).text);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test("keys and indexes carry over, whatever their names", async () => {
