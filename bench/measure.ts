@@ -6,7 +6,7 @@
  */
 export function nanosecondsPerCall(run: () => unknown, warmUpMs: number, durationMs: number): number {
   let calls = 1;
-  for (let spentMs = 0; spentMs < warmUpMs; ) {
+  for (let spentMs = 0; spentMs < warmUpMs;) {
     const elapsedMs = timed(run, calls);
     spentMs += elapsedMs;
     if (elapsedMs < SLICE_MS / 2) calls *= 2;

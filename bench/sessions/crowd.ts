@@ -68,7 +68,7 @@ export class Crowd {
     let left = times;
     const worker = async (): Promise<void> => {
       const line = new Line(this.#address, failOn, ignore);
-      for (; left > 0; ) {
+      for (; left > 0;) {
         left -= 1;
         await act(line);
       }

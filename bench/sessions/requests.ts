@@ -64,8 +64,7 @@ export interface CrowdReturn {
 
 /** Requests to the real client whose commands are measured. Times are in milliseconds since the Unix epoch. */
 export type ObserverRequest =
-  | { readonly kind: "begin" }
-  | { readonly kind: "end"; readonly from: number; readonly until: number };
+  { readonly kind: "begin" } | { readonly kind: "end"; readonly from: number; readonly until: number };
 
 export interface ObserverAnswers {
   /** Starts sending commands. */

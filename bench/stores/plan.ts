@@ -2,16 +2,7 @@
 import type { Shape } from "./task.ts";
 
 export type WorkloadName =
-  | "service"
-  | "http"
-  | "zipf-0"
-  | "zipf-1.5"
-  | "transfers"
-  | "cluster"
-  | "open"
-  | "jobs"
-  | "features"
-  | "backup";
+  "service" | "http" | "zipf-0" | "zipf-1.5" | "transfers" | "cluster" | "open" | "jobs" | "features" | "backup";
 export type ServerName = BankName | "service" | "cluster" | RivalName;
 type BankName = "bank" | "metered" | "claims" | "hooks" | "backup";
 type RivalName = "valkey" | "postgres" | "sqlite" | "fastify-valkey" | "fastify-postgres";

@@ -92,7 +92,7 @@ class FileWriter {
   }
 
   readonly write: Write = async (bytes) => {
-    for (let used = 0; used < bytes.length; ) {
+    for (let used = 0; used < bytes.length;) {
       const position = this.#start === undefined ? null : this.#start + this.writtenBytes;
       const { bytesWritten } = await writeAt(this.#descriptor, bytes, used, bytes.length - used, position);
       used += bytesWritten;

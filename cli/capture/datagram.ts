@@ -32,7 +32,7 @@ export function hasFraming(format: FrameFormat): format is StreamFormat {
 
 function severalFrames(bytes: Uint8Array, formats: readonly StreamFormat[]): readonly Reading[] | undefined {
   const readings: Reading[] = [];
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     const outcome = new FrameStart(offset, formats).look(bytes.subarray(offset), true);
     if (outcome.kind !== "frame") return undefined;
     readings.push(outcome.reading);

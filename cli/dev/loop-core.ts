@@ -29,15 +29,7 @@ export type LoopEffect =
   | { readonly type: "exit" };
 
 export type News =
-  | "keepsOld"
-  | "waits"
-  | "goesBack"
-  | "isBack"
-  | "crashed"
-  | "crashesOften"
-  | "hangs"
-  | "replays"
-  | "cannotReplay";
+  "keepsOld" | "waits" | "goesBack" | "isBack" | "crashed" | "crashesOften" | "hangs" | "replays" | "cannotReplay";
 
 interface Running {
   readonly process: number;

@@ -14,14 +14,7 @@ export interface LogLine {
 
 /** The kinds of payloads, by the names of their families in a service's schema. */
 export type PayloadKind =
-  | "command"
-  | "result"
-  | "serverRequest"
-  | "work"
-  | "workResult"
-  | "snapshot"
-  | "row"
-  | "callerClaims";
+  "command" | "result" | "serverRequest" | "work" | "workResult" | "snapshot" | "row" | "callerClaims";
 
 /** Decodes a payload by the user's schema. Returns `undefined` if the schema does not describe this kind. */
 export type PayloadReader = (

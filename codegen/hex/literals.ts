@@ -70,7 +70,7 @@ function parseStrings(source: string): Uint8Array {
     for (at = start; source[at] !== opening.at(-1); at += source[at] === "\\" ? 2 : 1)
       if (at >= source.length) throw new HexError("the string has no closing quote");
     parts.push(source.slice(start, at));
-    for (at += 1; /[\s+\\]/.test(source[at] ?? ""); ) at += 1;
+    for (at += 1; /[\s+\\]/.test(source[at] ?? "");) at += 1;
   }
   const content = parts.join("");
   const hasEscapes = content.includes("\\");

@@ -3,15 +3,7 @@
  * its fields by name, and `type` is the name of the case or message. Absent values are omitted.
  */
 export type Value =
-  | boolean
-  | number
-  | bigint
-  | string
-  | null
-  | Uint8Array
-  | readonly Value[]
-  | ValueRecord
-  | WrittenMessage;
+  boolean | number | bigint | string | null | Uint8Array | readonly Value[] | ValueRecord | WrittenMessage;
 
 export interface ValueRecord {
   readonly [name: string]: Value | undefined;

@@ -9,7 +9,7 @@ export function integerPattern({ min, max }: Bounds): string {
 /** Cuts a range into blocks that have a fixed beginning, one digit of a range, and any further digits. */
 function between(min: bigint, max: bigint): readonly string[] {
   const patterns: string[] = [];
-  for (let from = min; from <= max; ) {
+  for (let from = min; from <= max;) {
     const digits = String(from);
     let free = 0;
     while (free < digits.length - 1 && digits.at(-1 - free) === "0" && from + 10n ** BigInt(free + 1) - 1n <= max)

@@ -1,9 +1,6 @@
 /** The algorithm of a built-in checksum. Its result has `width` bits. */
 export type ChecksumAlgorithm =
-  | Crc
-  | ByteSum
-  | Fletcher
-  | { readonly kind: "xor" | "internet"; readonly width: number };
+  Crc | ByteSum | Fletcher | { readonly kind: "xor" | "internet"; readonly width: number };
 
 /** A cyclic redundancy check, with the parameters that catalogues of CRCs list. */
 export interface Crc {

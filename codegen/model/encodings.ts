@@ -85,7 +85,7 @@ function escapedText(bytes: Uint8Array): string {
   let text = plain(bytes);
   if (text !== undefined) return text;
   text = "";
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const byte = bytes[at] ?? 0;
     const size = byte < 0xc0 ? 1 : byte < 0xe0 ? 2 : byte < 0xf0 ? 3 : 4;
     const character = plain(bytes.subarray(at, at + size));

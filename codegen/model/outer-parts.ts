@@ -36,7 +36,7 @@ type NeededNames = ReadonlyMap<string, ReadonlySet<string>>;
  */
 function neededNames({ types }: VersionModel): NeededNames {
   const needed = new Map<string, ReadonlySet<string>>();
-  for (let isGrowing = true; isGrowing; ) {
+  for (let isGrowing = true; isGrowing;) {
     isGrowing = false;
     for (const type of types) {
       const names = new Set<string>();

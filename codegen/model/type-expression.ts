@@ -10,20 +10,7 @@ export type Extent = LengthType | "rest";
 
 /** Types without arguments. `i53` and `u53` take eight bytes on the wire, and are safe integers in TypeScript. */
 export type PrimitiveType =
-  | "bool"
-  | "u8"
-  | "u16"
-  | "u32"
-  | "u53"
-  | "u64"
-  | "i8"
-  | "i16"
-  | "i32"
-  | "i53"
-  | "i64"
-  | "f32"
-  | "f64"
-  | "uuid";
+  "bool" | "u8" | "u16" | "u32" | "u53" | "u64" | "i8" | "i16" | "i32" | "i53" | "i64" | "f32" | "f64" | "uuid";
 
 /**
  * A length or count other than a plain `LengthType`. `name` is any integer type, a named type, or an earlier field. The

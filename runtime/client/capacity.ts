@@ -53,7 +53,7 @@ export class Capacity {
   /** Admits as many waiting callers as there is capacity for. Call this whenever capacity may have grown. */
   admit(): void {
     if (this.#waiting.size === 0) return;
-    for (let room = this.#freeSlots() - this.#permits; room > 0 && this.#waiting.size > 0; ) {
+    for (let room = this.#freeSlots() - this.#permits; room > 0 && this.#waiting.size > 0;) {
       const admit = this.#waiting.shift()?.admit;
       if (admit === undefined) continue;
       room -= 1;

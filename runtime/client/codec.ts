@@ -88,8 +88,7 @@ export type AnswerOf<Part, Type, Answer = Decoded<Part>> = [keyof FlowsOf<Part>]
 
 /** The same values as `Ask`. If `Part` has flows, TypeScript also learns the `Type` of the value from it. */
 export type Asking<Ask, Part, Type> =
-  | Ask
-  | ([keyof FlowsOf<Part>] extends [never] ? never : Ask & { readonly type: Type });
+  Ask | ([keyof FlowsOf<Part>] extends [never] ? never : Ask & { readonly type: Type });
 
 /** Throws `InvalidArgumentError` if the value is not a codec. */
 export function checkCodec(codec: ClientCodec | undefined): ClientCodec {

@@ -61,7 +61,7 @@ function innermost({ types = {} }: History, site: Site): Pick<Site, "owner" | "d
 
 function namedTypesOf(definition: Definition, types: ByName<Definition>): ReadonlyMap<string, Definition> {
   const named = new Map<string, Definition>();
-  for (let link: Definition | undefined = definition; link !== undefined; ) {
+  for (let link: Definition | undefined = definition; link !== undefined;) {
     const name: string = link.type?.match(/\b[A-Z]\w*/g)?.at(-1) ?? "";
     // A type can contain itself, so the walk ends at a name that it has seen.
     link = named.has(name) || !Object.hasOwn(types, name) ? undefined : types[name];

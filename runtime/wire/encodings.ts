@@ -85,7 +85,7 @@ export const escapedUtf8: Encoding = {
     if (!whole.includes("\ufffd") && !whole.includes(lastPlaneUnit)) return whole;
     let text = "";
     let from = start;
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const size = characterSize(bytes, at, end);
       if (size === 0) {
         text +=

@@ -187,7 +187,7 @@ class Leader {
 
 /** Lets time pass. The leaders in `busy` write an entry each 100 ms. */
 function pass(world: World, ms: number, busy: readonly Leader[], idle: readonly Leader[] = []): void {
-  for (const endsAt = world.now + ms; world.now < endsAt; ) {
+  for (const endsAt = world.now + ms; world.now < endsAt;) {
     world.now += 100;
     for (const leader of busy) leader.write();
     for (const leader of [...busy, ...idle]) leader.tick();

@@ -113,7 +113,7 @@ test(`codecs and vectors of random schemas agree (HAWSER_SEED=${seed})`, async (
   const random = seededRandom(seed);
   const edits = new RandomEdits(random);
   const sources = ["versions.yaml", "every-type.yaml", "text-tags.yaml", "signed.yaml"];
-  for (let count = 0; count < SCHEMAS; ) {
+  for (let count = 0; count < SCHEMAS;) {
     const name = sources[Math.floor(random() * sources.length)] ?? "";
     const document = edited(readFileSync(join(import.meta.dirname, "emit", name), "utf8"), edits);
     if (document === undefined) continue;

@@ -93,7 +93,7 @@ function resources(): readonly string[] {
 /** Waits some turns, because resources are released after the turn in which they are closed. */
 async function settled(): Promise<readonly string[]> {
   let before = resources();
-  for (let same = 0; same < 5; ) {
+  for (let same = 0; same < 5;) {
     await new Promise((resolve) => setTimeout(resolve, 20));
     const now = resources();
     same = now.join() === before.join() ? same + 1 : 0;

@@ -112,7 +112,7 @@ test("the event loop goes on while a view is read that takes long to encode", as
     for (let count = 0; count < 10; count++) {
       setImmediate(() => turns++);
       turnsAtChunks.add(turns);
-      for (const until = performance.now() + 2; performance.now() < until; );
+      for (const until = performance.now() + 2; performance.now() < until;);
       yield new Uint8Array(limits.snapshotChunkBytesMax / 2);
     }
   }
@@ -129,7 +129,7 @@ test("the event loop goes on within one chunk of a snapshot, so that no command 
     for (let count = 0; count < 10; count++) {
       setImmediate(() => turns++);
       turnsAtRows.add(turns);
-      for (const until = performance.now() + 5; performance.now() < until; );
+      for (const until = performance.now() + 5; performance.now() < until;);
       yield new Uint8Array(limits.snapshotChunkBytesMax / 12);
     }
   }

@@ -34,7 +34,7 @@ export async function buildOnce(key: string, build: (folder: string) => void | P
  * and the next number takes its place: if waiters removed it, one of them could remove another's new lock.
  */
 async function takeLock(place: string): Promise<string> {
-  for (let number = 0; ; ) {
+  for (let number = 0; ;) {
     const lock = join(place, `lock-${number}`);
     if (unless("EEXIST", () => symlinkSync(String(process.pid), lock)) !== failed) return lock;
     if (isAbandoned(lock)) number += 1;

@@ -47,7 +47,7 @@ export class MadeUpDisk {
       const former = files.get(name) ?? Buffer.alloc(0);
       const file = Buffer.concat([former, Buffer.alloc(Math.max(0, position + bytes.length - former.length))]);
       const isWhole = isSure(name, number) || (kind === "D" && number < cut);
-      for (let from = 0; from < bytes.length; ) {
+      for (let from = 0; from < bytes.length;) {
         const to = Math.min(bytes.length, from + sectorBytes - ((position + from) % sectorBytes));
         if (isWhole || random() < 0.5) bytes.copy(file, position + from, from, to);
         from = to;
@@ -63,7 +63,7 @@ export class MadeUpDisk {
 }
 
 function* notesOf(content: Buffer): Generator<Note> {
-  for (let at = 0; at < content.length; ) {
+  for (let at = 0; at < content.length;) {
     const end = content.indexOf("\n", at);
     const [kind = "", name = "", position, length] = content.toString("latin1", at, end).split(" ");
     at = end + 1 + Number(length);

@@ -331,7 +331,7 @@ export class RandomMessages {
       while (text.length < byteLength) text += String.fromCharCode(this.integer(32, 126));
       return text;
     }
-    for (let left = byteLength; left > 0; ) {
+    for (let left = byteLength; left > 0;) {
       const character = this.pick(["a", "é", "€", "😀", "\u0000", "\ufeff"]);
       const size = Buffer.byteLength(character);
       text += size <= left ? character : "z".repeat(left);
@@ -344,7 +344,7 @@ export class RandomMessages {
   #encodedText(byteLength: number, encoding: string): string {
     const size = isUtf16(encoding) ? 2 : 1;
     const pieces: Uint8Array[] = [];
-    for (let left = byteLength; left >= size; ) {
+    for (let left = byteLength; left >= size;) {
       const known =
         this.#random() < 0.3 ? encodeText(this.pick(["é", "😀", "\ufffd", "\u{10fe7f}"]), encoding) : undefined;
       const piece = known ?? this.bytes(size);

@@ -513,7 +513,7 @@ test("the tables, failures and handlers of a service", async () => {
   await run(({ tables }) => tables.counts.range() && REFUSE);
   await expect(run(tick)).rejects.toThrow("not yet");
   await run(() => {
-    for (const end = performance.now() + limits.handlerSlowMs; performance.now() < end; );
+    for (const end = performance.now() + limits.handlerSlowMs; performance.now() < end;);
   });
   await client.query({ type: "Read", table: "counts" });
   await expect(client.query({ type: "Read", table: "of a user" })).rejects.toMatchObject({

@@ -28,7 +28,7 @@ const bytesBefore = await memory();
 await reconnect(Number(count));
 const bytesAfter = await memory();
 // The other end of the last connection closes by itself.
-for (const endsAt = performance.now() + 5_000; performance.now() < endsAt && descriptors() > before.descriptors; ) {
+for (const endsAt = performance.now() + 5_000; performance.now() < endsAt && descriptors() > before.descriptors;) {
   await nextTurn();
 }
 const after = { handles: await handles(), descriptors: descriptors() };

@@ -53,7 +53,7 @@ test("signs of life travel sealed", async () => {
   const names = new Set<string>();
   for (const frames of [toClient, toServer]) {
     // Both sides send PING and answer.
-    for (let count = 0; count < 4; ) {
+    for (let count = 0; count < 4;) {
       const { flags, body } = await frames.next();
       if (flags !== flag.command) continue;
       names.add(Buffer.from(body.subarray(1, 5)).toString());

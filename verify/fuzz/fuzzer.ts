@@ -150,7 +150,7 @@ function signatureOf(error: Error): string {
 function trimmed(input: Uint8Array, isSame: (candidate: Uint8Array) => boolean): Uint8Array {
   let result = input;
   for (let size = input.length >> 1; size > input.length >> 8; size >>= 1) {
-    for (let at = 0; at + size <= result.length; ) {
+    for (let at = 0; at + size <= result.length;) {
       const candidate = new Uint8Array(result.length - size);
       candidate.set(result.subarray(0, at));
       candidate.set(result.subarray(at + size), at);

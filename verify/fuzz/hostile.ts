@@ -95,7 +95,7 @@ export function isHostileName(name: string): boolean {
 /** Chooses a value at any depth of the message, and its hostile replacement. */
 export function chooseAttack(message: unknown, random: Random): Attack {
   const at: (string | number)[] = [];
-  for (let value = message; isContainer(value) && !random.oneIn(6); ) {
+  for (let value = message; isContainer(value) && !random.oneIn(6);) {
     const keys = Object.keys(value);
     if (keys.length === 0) break;
     const key = random.pick(keys);

@@ -47,7 +47,7 @@ export async function postgresQueue(place: Place, { handle, completed }: JobHand
     return keys;
   });
   const take = gather(async (wishes: undefined[]) => {
-    for (let count = WORKER_CONCURRENCY; count === WORKER_CONCURRENCY; ) {
+    for (let count = WORKER_CONCURRENCY; count === WORKER_CONCURRENCY;) {
       const jobs = await sql<{ key: string; text: string }[]>`
         update jobs set due = now() + interval '5 minutes'
         where key = any(array(

@@ -58,7 +58,7 @@ export function wordsIn(code: string): readonly string[] {
 export function neededBy(code: string, definitions: readonly Definition[]): ReadonlySet<Definition> {
   const words = new Set(wordsIn(bareCode(code).replaceAll(/(?:\.|->)\w+/g, "")));
   const needed = new Set<Definition>();
-  for (let size = -1; size < needed.size; ) {
+  for (let size = -1; size < needed.size;) {
     size = needed.size;
     for (const one of definitions.toReversed()) {
       if (needed.has(one) || !one.names.some((name) => words.has(name))) continue;

@@ -36,15 +36,7 @@ export type Phrase = readonly Inline[];
 export type Lines = readonly Phrase[];
 
 export type Block =
-  | Section
-  | Paragraph
-  | Listing
-  | Table
-  | RulerBlock
-  | RulerKey
-  | ExampleBlock
-  | SequenceBlock
-  | IndexBlock;
+  Section | Paragraph | Listing | Table | RulerBlock | RulerKey | ExampleBlock | SequenceBlock | IndexBlock;
 
 export interface Section {
   readonly kind: "section";

@@ -9,7 +9,7 @@ export interface BytesPiece {
 /** Splits bytes that are always the same into big-endian numbers of four, two and one bytes. */
 export function magicPieces(bytes: ArrayLike<number>): readonly BytesPiece[] {
   const found: BytesPiece[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const left = bytes.length - at;
     const size = left >= 4 ? 4 : left >= 2 ? 2 : 1;
     const digits = Array.from({ length: size }, (_, index) => (bytes[at + index] ?? 0).toString(16).padStart(2, "0"));

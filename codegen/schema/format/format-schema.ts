@@ -9,8 +9,7 @@ import { readSourceTree } from "./source-tree.ts";
 
 /** The text in its canonical layout, or the reasons why it cannot be read. */
 export type FormatResult =
-  | { readonly ok: true; readonly text: string }
-  | { readonly ok: false; readonly diagnostics: readonly Diagnostic[] };
+  { readonly ok: true; readonly text: string } | { readonly ok: false; readonly diagnostics: readonly Diagnostic[] };
 
 /**
  * Formats a schema: two spaces for each level, a fixed order of keys in definitions, lines of up to 120 columns, and

@@ -3,18 +3,7 @@ export type SchemaPath = readonly string[];
 
 /** The kind of definition that a mapping is; `undefined` for values and for mappings whose keys are names. */
 export type DefinitionKind =
-  | "case"
-  | "field"
-  | "flow"
-  | "frame"
-  | "index"
-  | "line"
-  | "message"
-  | "table"
-  | "timer"
-  | "type"
-  | "value"
-  | "version";
+  "case" | "field" | "flow" | "frame" | "index" | "line" | "message" | "table" | "timer" | "type" | "value" | "version";
 
 /** The kind of definition at a path. */
 export function definitionAt(path: SchemaPath): DefinitionKind | undefined {

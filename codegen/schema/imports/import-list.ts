@@ -5,8 +5,7 @@ import { typesUsedBy, withTypeNames } from "./type-texts.ts";
 
 /** The definitions that one item of an import list adds, or why the item is wrong. */
 export type Brought =
-  | { readonly name: string; readonly entries: readonly Entry[] }
-  | { readonly problem: string; readonly hint: string };
+  { readonly name: string; readonly entries: readonly Entry[] } | { readonly problem: string; readonly hint: string };
 
 /**
  * Resolves the list of an import. An item is `Name`, `Name as Other` or `without Name`. A name refers to a type, a

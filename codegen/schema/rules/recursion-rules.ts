@@ -135,7 +135,7 @@ function endingTypes(context: RuleContext, version: number): ReadonlySet<string>
     const groups = context.groupsOf(name);
     return groups.length === 0 || groups.some(({ lifetime, fields }) => isThere(lifetime) && fields.every(fieldEnds));
   };
-  for (let known = -1; known < ending.size; ) {
+  for (let known = -1; known < ending.size;) {
     known = ending.size;
     for (const name of Object.keys(context.document.types)) if (!ending.has(name) && ends(name)) ending.add(name);
   }

@@ -145,7 +145,7 @@ function docsIn(text: string, source: SchemaSource): Map<string, string> {
     const line = lineStartOf(start);
     if (pointer === "" || start - line > 200 || !/^[\s\ufeff-]*$/.test(text.slice(line, start))) continue;
     const found = [byLine.get(line)];
-    for (let above = line; above > 0; ) {
+    for (let above = line; above > 0;) {
       above = lineStartOf(above - 1);
       if (!byLine.get(above)?.isAlone) break;
       found.unshift(byLine.get(above));

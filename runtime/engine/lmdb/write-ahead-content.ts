@@ -67,7 +67,7 @@ export class WriteAheadContent {
   /** Throws `error` unless the record from `start` to `end` is the last one and lacks a piece. */
   #assertIncomplete(file: Buffer, start: number, end: number, error: unknown): void {
     if (file.indexOf(this.#mark, start + 1) !== -1) throw error;
-    for (let from = start; from < Math.min(end, file.length); ) {
+    for (let from = start; from < Math.min(end, file.length);) {
       const offset = from % sectorBytes;
       const to = Math.min(sectorEnd(from), end, file.length);
       if (this.#unwritten.compare(file, from, to, offset, offset + to - from) === 0) return;

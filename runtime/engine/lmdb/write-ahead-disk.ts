@@ -91,7 +91,7 @@ class OpenFile implements WriteAheadFile {
       });
     }
     const { fd } = this.#handle;
-    for (let done = 0; done < record.length; )
+    for (let done = 0; done < record.length;)
       done += writeSync(fd, record, done, record.length - done, position + done);
     if (flushingFlag === 0) fdatasyncSync(fd);
     this.#flushes.flushed(began, performance.now(), 0);

@@ -59,7 +59,7 @@ export async function withIntactFiles<Result>(
   }
   if (plan !== undefined) sayWhatIsLeftOut(tree, wanted, say);
   let keyError: Error | undefined;
-  for (let lostClaimCount = 0; plan !== undefined; ) {
+  for (let lostClaimCount = 0; plan !== undefined;) {
     announce(plan, say);
     try {
       return await read(plan, damaged.size);

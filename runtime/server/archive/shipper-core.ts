@@ -58,9 +58,7 @@ export type Task =
   | { readonly type: "storeLog"; readonly chain: Chain; readonly entries: readonly ShippedEntry[] };
 
 export type ShipperEffect =
-  | Task
-  | { readonly type: "backupFailed"; readonly problem: string }
-  | { readonly type: "backupResumed" };
+  Task | { readonly type: "backupFailed"; readonly problem: string } | { readonly type: "backupResumed" };
 
 /**
  * Decides what a leader uploads to the archive, and when. It has no I/O and no clock; `now` is monotonic.
@@ -233,7 +231,7 @@ export class ShipperCore {
 
   #nextEntries(): readonly ShippedEntry[] {
     const entries: ShippedEntry[] = [];
-    for (let bytes = 0; bytes < LOG_FILE_BYTES; ) {
+    for (let bytes = 0; bytes < LOG_FILE_BYTES;) {
       const entry = this.#queue[this.#head + entries.length]?.entry;
       // The name of a file gives one epoch for all of its entries.
       if (entry === undefined || entry.epoch !== (entries[0] ?? entry).epoch) break;

@@ -177,7 +177,7 @@ async function* framesOf(backup: BackupBytes): AsyncGenerator<Uint8Array> {
   let offset = 0;
   for await (const piece of isBytes(backup) ? [backup] : backup) {
     if (!isBytes(piece)) throw new InvalidArgumentError(`a backup consists of bytes, and a piece is a ${typeof piece}`);
-    for (let used = 0; used < piece.length; ) {
+    for (let used = 0; used < piece.length;) {
       const part = piece.subarray(used, used + frame.length - filled);
       frame.set(part, filled);
       filled += part.length;

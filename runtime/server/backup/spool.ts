@@ -23,7 +23,7 @@ export async function* spooled(
   let wakeWriter = () => {};
   const write = async (bytes: Uint8Array) => {
     if (bytes.length > bytesMax) unusable(new Error(`it is limited to ${bytesMax} bytes`));
-    for (let used = 0; used < bytes.length; ) {
+    for (let used = 0; used < bytes.length;) {
       if (isLeft) throw new UnavailableError("the reader of the backup has left");
       const position = (written + used) % bytesMax;
       const length = Math.min(bytes.length - used, bytesMax - position);

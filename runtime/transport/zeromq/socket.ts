@@ -191,7 +191,7 @@ export class FrameSocket {
 
   async #poll(): Promise<void> {
     const idleSince = performance.now();
-    for (let pauseMs = 1; !this.isClosed && !this.#socket.readable; ) {
+    for (let pauseMs = 1; !this.isClosed && !this.#socket.readable;) {
       if (performance.now() - idleSince < pollBusyMs) {
         await nextTurn();
       } else {

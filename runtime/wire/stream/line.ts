@@ -100,7 +100,7 @@ function stuffed(frame: Uint8Array): Uint8Array {
 function unstuffed(bytes: Uint8Array): Uint8Array {
   const frame = new Uint8Array(bytes.length);
   let size = 0;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const count = bytes[at] as number;
     if (at + count > bytes.length) throw lineError("ERR_WIRE_TRUNCATED", at, "ends within a block of COBS");
     for (let index = 1; index < count; index++) frame[size++] = bytes[at + index] as number;

@@ -20,10 +20,10 @@ const behaviours = {
   },
   backtracks: () => /^(a+)+$/.test(`${"a".repeat(60)}!`),
   allocates() {
-    for (const parts = []; ; ) parts.push(JSON.stringify({ count: parts.length }));
+    for (const parts = []; ;) parts.push(JSON.stringify({ count: parts.length }));
   },
   growsOneArray() {
-    for (const numbers = []; ; ) numbers.push(1);
+    for (const numbers = []; ;) numbers.push(1);
   },
   fillsOneArray: () => new Array(200_000_000).fill(0).length,
   crashes: () => process.kill(process.pid, "SIGKILL"),

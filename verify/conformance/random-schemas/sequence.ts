@@ -180,7 +180,7 @@ export class Sequence {
   bits(total: number = this.#draw.pick([8, 8, 16, 24, 32, 72]), canHaveOrder: boolean = total % 8 === 0): void {
     const [draw, scalars, first] = [this.#draw, this.#scalars, this.own.length];
     const suffix = canHaveOrder && !draw.isPacked && draw.may("orders", 0.4) ? draw.pick(["le", "be"]) : "";
-    for (let left = total; left > 0; ) {
+    for (let left = total; left > 0;) {
       const width = Math.min(left === 53 ? 52 : left, draw.pick([1, 1, 2, 3, 4, 5, 7, 8, 12, 16, 33, 57]));
       const type = `${width > 1 && draw.chance(0.25) ? "i" : "u"}${width}${suffix}`;
       const isSmall = width > 1 && width < 33;

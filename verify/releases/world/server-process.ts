@@ -24,9 +24,7 @@ export interface StartOrder {
 }
 
 export type Order =
-  | StartOrder
-  | { readonly type: "activate"; readonly version: number }
-  | { readonly type: "stop" | "status" };
+  StartOrder | { readonly type: "activate"; readonly version: number } | { readonly type: "stop" | "status" };
 
 export interface Reply {
   readonly error: { readonly code: string; readonly text: string } | undefined;

@@ -92,7 +92,7 @@ export function shapesTo(
   const leading = new Set(targets);
   const leads = (shape: Shape): boolean =>
     "olderAs" in shape || namesIn(shape).some((name) => leading.has(name)) || shapesIn(shape).some(leads);
-  for (let size = 0; size !== leading.size; ) {
+  for (let size = 0; size !== leading.size;) {
     size = leading.size;
     for (const [name, shape] of Object.entries(all)) if (leads(shape)) leading.add(name);
   }

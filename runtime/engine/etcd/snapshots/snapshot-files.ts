@@ -590,7 +590,7 @@ async function intactParts(
 /** Reads the part at a position. Returns `undefined` if it is not intact. */
 async function readPart(handle: FileHandle, part: Part, position: number): Promise<Uint8Array | undefined> {
   const bytes = Buffer.allocUnsafeSlow(part.byteLength);
-  for (let length = 0; length < bytes.length; ) {
+  for (let length = 0; length < bytes.length;) {
     const { bytesRead } = await handle.read(bytes, length, bytes.length - length, position + length);
     if (bytesRead === 0) return undefined;
     length += bytesRead;

@@ -35,8 +35,7 @@ export interface WorkCounts {
 
 /** The snapshot records that belong to the queue. */
 type JobRecord =
-  | RouteRecord
-  | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" | "JobRate" | "PausedJobs" | "KeyPrefix" });
+  RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" | "JobRate" | "PausedJobs" | "KeyPrefix" });
 
 /** Takes the records of a snapshot in their order. The state is complete after `end`. */
 export interface Restoring<Record> {

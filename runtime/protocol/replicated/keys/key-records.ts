@@ -216,7 +216,7 @@ function compare(a: Uint8Array, aAt: number, aLength: number, b: Uint8Array, bAt
 /** Reads the bytes of a `ScopedName`. */
 function textOf(bytes: Uint8Array, start: number, end: number): string {
   const codes: number[] = [];
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const byte = bytes[at++] as number;
     codes.push(byte === WIDE ? ((bytes[at++] as number) << 8) | (bytes[at++] as number) : byte);
   }
