@@ -98,4 +98,4 @@ const ALGORITHMS: ReadonlyMap<unknown, readonly string[]> = new Map([
 /** RFC 7518, section 3.3. */
 const RSA_BITS_MIN = 2048;
 
-type Jwk = webcrypto.JsonWebKey & Readonly<Record<string, unknown>>;
+type Jwk = webcrypto.JsonWebKey & { readonly kid?: unknown; readonly issuer?: unknown };
