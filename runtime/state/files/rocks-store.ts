@@ -156,6 +156,8 @@ const OPTIONS = {
   // The smallest history for conflicts of transactions, which only read here. 0 would mean the largest.
   maxWriteBufferSizeToMaintain: 1,
   parallelismThreads: 2,
+  // Longer rows get files of their own, so that compactions need not copy them.
+  minBlobSize: 2048,
   // Only errors, because lower levels write keys into the file LOG.
   infoLogLevel: 3,
   keyEncoder: { writeKey, readKey },
