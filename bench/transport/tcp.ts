@@ -83,7 +83,7 @@ export function readMessages(socket: Socket, received: (message: Buffer) => void
   let rest: Buffer | undefined;
   let partial: Buffer | undefined;
   let partialBytes = 0;
-  socket.on("data", (arrived) => {
+  socket.on("data", (arrived: Buffer) => {
     let chunk = arrived;
     let at = 0;
     if (partial !== undefined) {

@@ -31,8 +31,7 @@ export async function bundle(): Promise<void> {
   const forPages = new Set([...chunks.values()].filter((members) => isPortable(modules, members)).flat());
   await using linked = await rolldown({
     input: Object.fromEntries([...entries].map((path) => [path, `./${path}`])),
-    // Rolldown brings its own helper for `using`.
-    external: (specifier, _, isResolved) => !isResolved && !/^(\.|@oxc-project\/runtime\/)/.test(specifier),
+    external: (specifier, _, isResolved) => !isResolved && !specifier.startsWith("."),
     platform: "neutral",
     tsconfig: false,
     transform: { target: "node26", define: { require: hiddenRequire } },
