@@ -14,9 +14,13 @@ export function withoutUndefined<Value extends object>(value: Value): Value {
 
 /** Adds constraints to a step. With `scaling`, the `range` is in physical values. */
 export function withChecks(step: Step, constraints: Constraints, scaling: Scaling | undefined): Step {
-  const { finite, ...others } = constraints;
+  const { finite, isFiniteStated, ...others } = constraints;
   if (finite && step.kind === "list") {
-    const item = withChecks(step.item, { finite, check: constraints.check ?? "both" }, undefined);
+    const item = withChecks(
+      step.item,
+      { finite, ...(isFiniteStated && { isFiniteStated }), check: constraints.check ?? "both" },
+      undefined,
+    );
     return withChecks({ ...step, item }, others, scaling);
   }
   const checks = checksOf(constraints, scaling);
@@ -63,6 +67,7 @@ function checksOf(constraints: Constraints, scaling: Scaling | undefined): Check
     length: rangeOf(constraints.length),
     characters: characters && limitsCharacters(characters) ? characters : undefined,
     finite: constraints.finite,
+    isFiniteStated: constraints.finite && constraints.isFiniteStated,
     count: rangeOf(constraints.count),
     not: constraints.not,
     pattern: constraints.pattern,

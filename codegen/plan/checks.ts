@@ -27,7 +27,7 @@ export type Check = Readonly<
 >;
 
 /** A float is finite, or the number of code points in a text is within a range. */
-export type Property = Readonly<{ kind: "finite" } | { kind: "characters"; range: Range }>;
+export type Property = Readonly<{ kind: "finite"; isStated?: true } | { kind: "characters"; range: Range }>;
 
 /** A check that only encoders make. */
 export type EncoderCheck =
@@ -63,8 +63,11 @@ export function constraintChecks(step: Step, version: VersionModel, side: "decod
   });
 }
 
-function propertyChecks({ finite, characters }: Checks): readonly Check[] {
-  if (finite) return [{ kind: "property", property: { kind: "finite" }, expected: "a finite number" }];
+function propertyChecks({ finite, isFiniteStated: isStated, characters }: Checks): readonly Check[] {
+  if (finite)
+    return [
+      { kind: "property", property: { kind: "finite", ...(isStated && { isStated }) }, expected: "a finite number" },
+    ];
   if (characters === undefined) return [];
   return [
     { kind: "property", property: { kind: "characters", range: characters }, expected: charactersText(characters) },

@@ -96,6 +96,7 @@ class Renaming {
     const ownerName = (owner: string) => this.#name("types", owner);
     return {
       ...record,
+      ...(record.statedFinite && { statedFinite: record.statedFinite.map((path) => this.#path(path)) }),
       formerNames: mapped(formerNames, (owner, all) => [ownerName(owner), this.#members(owner, all, (one) => one)]),
       replacements: mapped(replacements, (type, all) => [
         ownerName(type),
@@ -121,10 +122,14 @@ class Renaming {
   }
 
   #site({ owner, from, to }: ConvertedFields): ConvertedFields {
-    const [outer = "", inner] = owner.split(".");
-    const names = [this.#name("types", outer), ...(inner === undefined ? [] : [this.#name(outer, inner)])];
     const renamed = (fields: readonly string[]) => fields.map((field) => this.#name(owner, field));
-    return { owner: names.join("."), from: renamed(from), to: renamed(to) };
+    return { owner: this.#path(owner), from: renamed(from), to: renamed(to) };
+  }
+
+  /** Renames each part of a path such as `Union.Case` or `family.Message.field`. */
+  #path(path: string): string {
+    const parts = path.split(".");
+    return parts.map((part, at) => this.#name(parts.slice(0, at).join(".") || "types", part)).join(".");
   }
 
   #members<Member>(

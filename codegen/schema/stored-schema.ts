@@ -17,7 +17,7 @@ export function storedSchemaText({ imports: _, functions, ...document }: SchemaD
   // The folders of an imported module depend on where packages are installed.
   const module = functions === undefined ? {} : { functions: `./${posix.basename(functions)}` };
   // Earlier releases cannot read these three keys. A service removes the first two while its log has format 5.
-  const laterKeys = { checkedSince: undefined, statesFinite: undefined };
+  const laterKeys = { checkedSince: undefined, statedFinite: undefined };
   const shortForm = document.shortForm && { ...laterKeys, ...document.shortForm, presentation: undefined };
   // Their tools cannot read these keys either. Only `hawser recover` needs them, and only for the short form.
   const [strict, editions] = shortForm ? [document.strict, document.editions] : [];

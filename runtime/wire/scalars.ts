@@ -45,23 +45,33 @@ export function readF64Le(bytes: Uint8Array, offset: number): number {
   return scratch.getFloat64(0);
 }
 
-/** Generated code calls this, because a type of its schema can hide the global `Number`. */
-export function isFiniteNumber(value: number): boolean {
-  return Number.isFinite(value) || (acceptsNonFinite && typeof value === "number");
+/**
+ * Generated code calls this, because a type of its schema can hide the global `Number`. `isStated`: the field says
+ * `finite: true`, and is not only finite by default.
+ */
+export function isFiniteNumber(value: number, isStated?: boolean): boolean {
+  return Number.isFinite(value) || isExcused(value, isStated);
 }
 
-/** Lets the codecs that `run` calls accept NaN and infinities, which a service may have stored before its field refused them. */
-export function withNonFinite<Result>(run: () => Result): Result {
-  const outer = acceptsNonFinite;
-  acceptsNonFinite = true;
+function isExcused(value: unknown, isStated: boolean | undefined): boolean {
+  return typeof value === "number" && (nonFiniteFields === "all" || (nonFiniteFields === "unstated" && !isStated));
+}
+
+/**
+ * Lets the codecs that `run` calls accept NaN and infinities, which a service may have stored before its field refused them.
+ * With `unstated`, the fields that say `finite: true` still refuse them.
+ */
+export function withNonFinite<Result>(run: () => Result, fields: "all" | "unstated" = "all"): Result {
+  const outer = nonFiniteFields;
+  nonFiniteFields = fields;
   try {
     return run();
   } finally {
-    acceptsNonFinite = outer;
+    nonFiniteFields = outer;
   }
 }
 
-let acceptsNonFinite = false;
+let nonFiniteFields: "none" | "unstated" | "all" = "none";
 
 /** Rounds to the nearest number of single precision; a number that would become infinite is refused. */
 export function writeF32(target: Target, offset: number, value: number, path: string): void {

@@ -2,6 +2,7 @@
 import { type Server, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
+import { catalogWithKeys } from "../../runtime/service/old-formats/stored-keys.ts";
 import { newDirectory } from "../support/directories.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 
@@ -58,6 +59,16 @@ test("stored NaN stays readable after a release, and new calls are refused it", 
 test("a schema that itself says finite refuses NaN in format 5 too", async () => {
   const stated = gauge().replace("value: number", "value: { type: number, finite: true }");
   await serving(newDirectory(), await new Project(stated).build(), 5, refusesNaN);
+});
+
+test("a snapshot of format 5 lacks the list of stated fields, which the tools of 0.5.0 cannot read", async () => {
+  const stated = gauge().replace("value: number", "value: { type: number, finite: true }");
+  const { definition } = (await new Project(stated).build()).service({ commands });
+  const schemaIn = (format: number) =>
+    catalogWithKeys({ definition, formerKeys: definition } as Untyped, format).schema;
+  expect(schemaIn(6)).toContain('"statedFinite":["RatiosRow.value"]');
+  expect(schemaIn(5)).toContain('"shortForm":{"format":1');
+  expect(schemaIn(5)).not.toContain("statedFinite");
 });
 
 test("a deleted edition comes from the store, also from a snapshot that was written without the key", async () => {

@@ -92,8 +92,9 @@ function sumText(size: string, { more }: Scale): string {
 
 /** The condition that a value lacks a property. */
 export function lacksProperty(property: Property, value: string): string {
+  const stated = property.kind === "finite" && property.isStated ? ", true" : "";
   return lacksText(property, {
-    isNotFinite: `!wire.isFiniteNumber(${value})`,
+    isNotFinite: `!wire.isFiniteNumber(${value}${stated})`,
     characterCount: `wire.characterCount(${value})`,
   });
 }

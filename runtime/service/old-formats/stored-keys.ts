@@ -43,4 +43,4 @@ export function catalogWithKeys({ definition, formerKeys }: Database, logFormat:
 }
 
 /** `storedSchemaText` writes these keys first. */
-const LATER_KEYS = /(?<="shortForm":\{)"checkedSince":\d+,("statesFinite":true,)?(?="format":1)/;
+const LATER_KEYS = /(?<="shortForm":\{)"checkedSince":\d+,("statedFinite":\[[^\]]*\],)?(?="format":1)/;

@@ -10,11 +10,11 @@ import type { ShortForm } from "./short-handlers.ts";
 
 export function currentCodecs(
   definition: ServiceDefinition,
-  { removals, conversions: plan, statesFinite = false }: ShortForm,
+  { removals, conversions: plan }: ShortForm,
   functions: ConversionFunctions,
   formerDraft: FormerDraft,
 ): ServiceDefinition["codecs"] {
-  const generated = nonFiniteCodecs(definition, formerDraft, statesFinite);
+  const generated = nonFiniteCodecs(definition, formerDraft);
   const all = (Object.entries(generated) as [ServiceFamily, FamilyCodec][]).map(([family, codec]) => {
     const plain = plainCodec(codec, family, definition, removals);
     if (plan === undefined || family === "callerClaims") {

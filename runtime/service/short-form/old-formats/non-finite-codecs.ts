@@ -3,23 +3,34 @@ import type { FamilyCodec, ServiceDefinition, ServiceFamily } from "../../defini
 import type { FormerDraft } from "../../old-formats/former-draft.ts";
 
 /**
- * Lets the generated codecs read stored NaN, and take new NaN while a draft follows its former rules. `statesFinite`: those
- * rules refused NaN in some fields, and the codecs cannot tell which.
+ * Lets the generated codecs read stored NaN, and take new NaN while a draft follows its former rules. Those rules refused NaN
+ * in the fields that say `finite: true`. The releases before the draft had no default, so all their checks stay.
  */
 export function nonFiniteCodecs(
   { codecs, shortForm, strictSince }: ServiceDefinition,
   draft: FormerDraft,
-  statesFinite: boolean,
 ): ServiceDefinition["codecs"] {
   const { checkedSince } = shortForm ?? {};
   if (checkedSince === undefined || (strictSince !== undefined && strictSince <= checkedSince)) return codecs;
-  const acceptsAll = () => !statesFinite && draft.applies;
   const wrapped = (family: string, { encode, decode }: FamilyCodec): FamilyCodec => {
     const isOnlyStored = ONLY_STORED.has(family);
     return {
       encode: (message, version) =>
-        acceptsAll() ? withNonFinite(() => encode(message, version)) : encode(message, version),
-      decode: (frame) => (isOnlyStored || acceptsAll() ? withNonFinite(() => decode(frame)) : decode(frame)),
+        draft.applies && version >= checkedSince
+          ? withNonFinite(() => encode(message, version), "unstated")
+          : encode(message, version),
+      decode(frame) {
+        if (isOnlyStored) return withNonFinite(() => decode(frame));
+        if (!draft.applies) return decode(frame);
+        try {
+          return decode(frame);
+        } catch (error) {
+          // Only a decoded frame tells its version.
+          const decoded = withNonFinite(() => decode(frame), "unstated");
+          if (decoded.version < checkedSince) throw error;
+          return decoded;
+        }
+      },
     };
   };
   return Object.fromEntries(Object.entries(codecs).map(([family, codec]) => [family, wrapped(family, codec)]));
