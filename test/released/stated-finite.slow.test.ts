@@ -154,4 +154,25 @@ commands: { Measure: { returns: { value: ${stated} } } }
     expect(runIn(old.folder, program(handlers, calls))).toBe("finite\nNaN\nNaN\nrows: 2");
     expect(await runToday(old.upgraded(), program(handlers))).toBe("rows: 2");
   });
+
+  // Today the same text means that the field stays finite, and the schema cannot tell which was meant.
+  test("whose only change has removed finite is refused untouched, and opens with finite: false", async () => {
+    const old = new OldProject(
+      sources(),
+      `service: gauge
+tables: { readings: { fields: { id: id, value: ${stated} } } }
+commands: { Measure: {} }
+`,
+    );
+    old.release();
+    old.edit(stated, "number");
+    old.generate();
+    const handlers = `const Measure = (_, { id, tables }) => void tables.readings.put({ id, value: NaN });
+      const handlers = { commands: { Measure } };`;
+    expect(runIn(old.folder, program(handlers, "await client.measure(); await client.measure();"))).toBe("rows: 2");
+    const project = old.upgraded();
+    expect(await runToday(project, program(handlers))).toContain("ERR_STATE_MACHINE_VERSION");
+    project.edit("value: number", "value: { type: number, finite: false }");
+    expect(await runToday(project, program(handlers))).toBe("rows: 2");
+  });
 });
