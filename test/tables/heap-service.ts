@@ -48,6 +48,8 @@ export function heapService(
         }),
       },
       versionChanged: (_, context) => migrate?.(context),
+      // These calls must reach the limits of the heap.
+      budgets: { "commands.Add": UNLIMITED, versionChanged: UNLIMITED },
       timers: { remind() {} },
       work: {
         First: { done: ({ id }, _, { work }) => work.add({ type: "Next", id }), failed() {} },
@@ -57,6 +59,8 @@ export function heapService(
     { oldestVersion: 1 },
   );
 }
+
+const UNLIMITED = { rowsRead: 2 ** 40, bytesRead: 2 ** 40, rowsWritten: 2 ** 40, bytesWritten: 2 ** 40 };
 
 /** Another number for each id, in no order. */
 function mixed(id: number): number {

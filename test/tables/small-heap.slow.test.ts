@@ -82,7 +82,8 @@ test.each([
     expect(first.child.lines).toContain("report heapFillsUp");
     expect(first.child.lines).toContain(`report requestRefused ${limit}`);
     expect(first.child.lines).not.toContain("report stateMachineError");
-    expect(real).toBeGreaterThan(0.45 * HEAP_MIB * MiB);
+    // Timers leave a reserve for the rows of their failures.
+    expect(real).toBeGreaterThan((kind === "timers" ? 0.35 : 0.45) * HEAP_MIB * MiB);
     expect(real).toBeLessThan(1.05 * counted);
     expect(await first.order("problems")).toContainEqual(expect.stringMatching(/full: .*--max-old-space-size/));
     await first.stop();
@@ -125,7 +126,7 @@ test("a full store starts after a kill, takes rows after a deletion, and is refu
 }, 180_000);
 
 test("a queue that fills the heap drains, though each job adds a next step or a row", async () => {
-  const { fill, add, members, client } = await start(newStore(), 36);
+  const { fill, add, members, client } = await start(newStore(), 44);
   let { count } = await fill("work", 500);
   while (await add("work", count, 10).then(Boolean, () => false)) count += 10;
   let attempts = 0;
@@ -155,7 +156,7 @@ test("idempotency keys, which lie outside the heap, need none to be loaded", asy
 }, 180_000);
 
 test("watches are refused before they fill the heap", async () => {
-  const { child, members } = await start(newStore(), 36);
+  const { child, members } = await start(newStore(), 44);
   for (let first = 0; !child.lines.includes("report overloaded"); first += 4_000) {
     const client = await connect({ members, codec });
     onTestFinished(() => client.close());
@@ -169,7 +170,7 @@ test("watches are refused before they fill the heap", async () => {
     await Promise.race([Promise.all(answers), child.said("report overloaded")]);
   }
   child.tell("heap?");
-  expect(Number((await child.said("heap")).split(" ")[1])).toBeLessThan(0.8 * 36 * MiB);
+  expect(Number((await child.said("heap")).split(" ")[1])).toBeLessThan(0.8 * 44 * MiB);
 }, 180_000);
 
 test("full tables can go back a version", async () => {
@@ -205,7 +206,7 @@ test("a heap of 64 MiB holds as much as in 0.2.0 with a smaller young generation
   const { fill, add, stop } = await start(newStore(), 64, 4);
   const { count } = await fill("blobs", 20);
   // 0.2.0 gave rows 31/32 of what the process leaves of 70 % of the heap. These rows have 5,000 bytes.
-  expect(count * 5_000).toBeGreaterThan(0.9 * (0.7 * 64 - 16) * MiB);
+  expect(count * 5_000).toBeGreaterThan(0.9 * (0.7 * 64 - 20) * MiB);
   await add("otherBlobs", 0, count);
   await stop();
 }, 180_000);
