@@ -68,7 +68,7 @@ test("schemathesis finds no mismatch", async () => {
   writeFileSync(join(folder, "schemathesis.toml"), SETTINGS);
   const check = (...options: readonly string[]) =>
     run("schemathesis", "run", `${url}/openapi.json`, "--checks", "all", "--seed", "1", ...options);
-  expect(await check("--exclude-tag", "watches", "--max-examples", "50")).toContain("Tested: 15");
+  expect(await check("--exclude-tag", "watches", "--max-examples", "50")).toContain("Tested: 16");
   // A watch ends only by the time limit, so each case takes that long.
   expect(
     await check(
