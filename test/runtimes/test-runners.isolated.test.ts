@@ -85,7 +85,8 @@ function jestFile(first: string): string {
 
 let folder = "";
 beforeAll(async () => {
-  folder = await installPackages(["jest@30.5.2", "jest-environment-jsdom@30.5.2", "jsdom@31.3.0", "vitest@5.1.2"]);
+  // With jsdom 31 no WebSocket opens under Vitest, because the two disagree on the class `Event`.
+  folder = await installPackages(["jest@30.5.2", "jest-environment-jsdom@30.5.2", "jsdom@26.1.0", "vitest@5.1.2"]);
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const all = ["server", "server/memory", "transport/memory", "transport/websocket", "transport/websocket/server"];
   await bundle("hawser.mjs", all, "node");
