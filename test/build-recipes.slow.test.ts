@@ -144,7 +144,7 @@ test.skipIf(lacks("cargo", "clippy", "--version"))("the recipe for build.rs foll
   const module = recipe("cargo.md", "include!")
     .replace(/fn main.*/s, "")
     .replaceAll("ntp", "lamp");
-  const manifest = '[package]\nname = "app"\nedition = "2021"\n';
+  const manifest = '[package]\nname = "app"\nedition = "2024"\n';
   const project = new Project({
     "Cargo.toml": manifest,
     "build.rs": recipe("cargo.md", "--cargo").replace(/"[^"]*ntp\.yaml"/, '"lamp.yaml"'),

@@ -8,25 +8,25 @@ pub fn double_sha256(data: &[u8]) -> [u8; 4] {
 
 /// FIPS 180-4, 6.2.
 fn sha256(data: &[u8]) -> [u8; 32] {
-    let blocks = data.chunks_exact(64);
-    let rest = blocks.remainder();
+    let (blocks, rest) = data.as_chunks();
     let mut padded = [0; 128];
     let size = (rest.len() + 9).next_multiple_of(64);
     padded[..rest.len()].copy_from_slice(rest);
     padded[rest.len()] = 0x80;
     padded[size - 8..size].copy_from_slice(&(data.len() as u64 * 8).to_be_bytes());
     let state = blocks
-        .chain(padded[..size].chunks(64))
+        .iter()
+        .chain(padded[..size].as_chunks().0)
         .fold(FIRST_STATE, compress);
     core::array::from_fn(|at| state[at / 4].to_be_bytes()[at % 4])
 }
 
-fn compress(state: [u32; 8], block: &[u8]) -> [u32; 8] {
+fn compress(state: [u32; 8], block: &[u8; 64]) -> [u32; 8] {
     let sum = |terms: &[u32]| terms.iter().copied().fold(0, u32::wrapping_add);
     let mix = |word: u32, one, other| word.rotate_right(one) ^ word.rotate_right(other);
     let mut words = [0; 64];
-    for (word, bytes) in words.iter_mut().zip(block.chunks_exact(4)) {
-        *word = u32::from_be_bytes([bytes[0], bytes[1], bytes[2], bytes[3]]);
+    for (word, bytes) in words.iter_mut().zip(block.as_chunks().0) {
+        *word = u32::from_be_bytes(*bytes);
     }
     for at in 16..64 {
         let (early, late) = (words[at - 15], words[at - 2]);

@@ -34,9 +34,12 @@ pub fn read_code(frame: &[u8], at: usize, end: usize) -> Result<(Code, usize), &
 
 pub fn write_code(out: &mut Writer, code: &str, _: &mut Memory) -> Result<(), &'static str> {
     match *code.as_bytes() {
-        [class @ b'0'..=b'7', b'.', tens @ b'0'..=b'3', ones @ b'0'..=b'9']
-            if [tens, ones] < *b"32" =>
-        {
+        [
+            class @ b'0'..=b'7',
+            b'.',
+            tens @ b'0'..=b'3',
+            ones @ b'0'..=b'9',
+        ] if [tens, ones] < *b"32" => {
             out.put(&[((class - b'0') << 5) | ((tens - b'0') * 10 + (ones - b'0'))]);
             Ok(())
         }

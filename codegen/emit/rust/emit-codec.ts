@@ -39,6 +39,7 @@ const head: Lines = [
     ...[
       "absurd_extreme_comparisons",
       "approx_constant",
+      "collapsible_if",
       "disallowed_names",
       "excessive_precision",
       "explicit_counter_loop",

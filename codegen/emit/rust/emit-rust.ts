@@ -35,7 +35,7 @@ export function emitRust(
   const files = [
     ...(isIncluded ? [{ name: "mod", text: includedRoot }] : []),
     { name: isIncluded ? "root" : isModule ? "mod" : "lib", text: rootOf(model, modules, isModule) },
-    ...modules.map((one) => ({ ...one, text: isModule ? withAlloc(withTraits(one.text)) : one.text })),
+    ...modules.map((one) => ({ ...one, text: isModule ? withAlloc(one.text) : one.text })),
   ].map((one) => ({
     name: `${name}/${one.name}.rs`,
     text: `// ${generatedHeader(sourceName)}\n\n${one.text.trimEnd()}\n`,
@@ -53,15 +53,12 @@ mod root;
 pub use self::root::*;
 `;
 
-/** The first version that has `core::error`. */
-const oldestRust = "1.81";
-
 function manifestOf(name: string): string {
   return `[package]
 name = "${name}"
 version = "0.0.0"
-edition = "2021"
-rust-version = "${oldestRust}"
+edition = "2024"
+rust-version = "1.100"
 
 [lib]
 path = "lib.rs"
@@ -108,19 +105,6 @@ function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean)
       ["pub use messages::*;", "pub use wire::{UnknownCase, WireError, WireErrorCode};"],
     ]),
   );
-}
-
-/** Imports the traits that the 2018 prelude lacks, because a module has the edition of its crate. */
-function withTraits(text: string): string {
-  const traits = {
-    "::try_from": "convert::TryFrom",
-    ".try_into": "convert::TryInto",
-    "::from_iter": "iter::FromIterator",
-  };
-  const imports = Object.entries(traits).flatMap(([call, path]) =>
-    text.includes(call) ? [`use core::${path} as _;\n`] : [],
-  );
-  return text.replace(BEFORE_IMPORTS, imports.join(""));
 }
 
 /** Adds `extern crate alloc` to a file that needs it, because only the root of a crate can import `alloc` for all files. */

@@ -87,7 +87,7 @@ test.skipIf(lacks("gcc", "--version") || lacks("clang", "--version"))(
   },
 );
 
-test.skipIf(lacks("rustdoc", "--version"))("Rust, in the edition 2018 and with docs for everything", async () => {
+test.skipIf(lacks("rustdoc", "--version"))("Rust, with docs for everything", async () => {
   write(
     "rust",
     "main.rs",
@@ -100,7 +100,7 @@ test.skipIf(lacks("rustdoc", "--version"))("Rust, in the edition 2018 and with d
       print!("{} {} {:?}", start.retries, start.limits.most, ClientMessage::from(start.clone()).to_vec(ProtocolVersion::V1));
     }\n`,
   );
-  const options = '--edition=2018 --cfg feature="std" --cfg feature="json" main.rs';
+  const options = '--edition=2024 --cfg feature="std" --cfg feature="json" main.rs';
   await expectClean(`rustc ${options} -o in-rust`);
   await expectClean(`rustdoc ${options}`);
   expect((await run(folder, [join(folder, "in-rust")])).output).toBe("37 9 Ok([1, 3, 1, 0, 0, 0])");

@@ -26,7 +26,7 @@ export async function buildInRust(
   });
   writeFileSync(join(folder, "families.rs"), `${modules.join("")}${table}\n`);
   copyFileSync(join(import.meta.dirname, source), join(folder, "main.rs"));
-  await runStep(folder, ["rustfmt", "--check", "--edition=2021", join(import.meta.dirname, source)]);
-  await runStep(folder, ["clippy-driver", "--edition=2021", "-Dwarnings", '--cfg=feature="std"', ...flags, "main.rs"]);
+  await runStep(folder, ["rustfmt", "--check", "--edition=2024", join(import.meta.dirname, source)]);
+  await runStep(folder, ["clippy-driver", "--edition=2024", "-Dwarnings", '--cfg=feature="std"', ...flags, "main.rs"]);
   return join(folder, "main");
 }

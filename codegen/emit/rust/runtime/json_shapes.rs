@@ -3,7 +3,7 @@
 // No schema needs all of it.
 #![allow(dead_code)]
 
-use super::json_text::{fault, parse, property, too_deep, Node, Result, Text, DEPTH_MAX};
+use super::json_text::{DEPTH_MAX, Node, Result, Text, fault, parse, property, too_deep};
 use super::wire::{UnknownCase, WireError, WireErrorCode as Code};
 use alloc::{format, string::String, vec::Vec};
 use core::ops::Range;

@@ -5,7 +5,7 @@
 #![allow(dead_code, unused_imports, unused_macros)]
 
 use super::json_shapes::{Context, Json, Shape};
-use super::json_text::{fault, quoted, shortened, Node, Result, Text, SAFE_MAX};
+use super::json_text::{Node, Result, SAFE_MAX, Text, fault, quoted, shortened};
 use super::wire::{self, WireErrorCode as Code};
 use alloc::{
     borrow::Cow, boxed::Box, collections::BTreeMap, format, string::String, string::ToString,

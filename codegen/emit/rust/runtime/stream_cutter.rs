@@ -1,7 +1,7 @@
 //! Cuts the bytes of a stream into frames.
 
 use super::stream_finder::{Finder, Step, Stop};
-use super::stream_line::{fault, Line};
+use super::stream_line::{Line, fault};
 use super::stream_search::Walk;
 use super::wire::{WireError, WireErrorCode as Code};
 use alloc::{boxed::Box, format, string::ToString, vec::Vec};

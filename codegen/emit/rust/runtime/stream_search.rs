@@ -3,7 +3,7 @@
 //! A payload can hold valid frames, so it holds what it believes while earlier frames with 16 checked bits are open.
 
 use super::stream_cutter::{Framing, OnSkip, Queue, Sender};
-use super::stream_finder::{Finder, BEYOND};
+use super::stream_finder::{BEYOND, Finder};
 use super::wire::WireError;
 use alloc::{collections::BTreeMap, string::String, string::ToString, vec::Vec};
 use core::{cmp::Reverse, mem, ptr};

@@ -604,10 +604,8 @@ pub(super) fn trim_end(data: &[u8], from: usize, to: usize, byte: u8) -> usize {
 
 /// The offset of the first code unit of UTF-16 that is zero, or the end of the last whole unit.
 pub(super) fn zero_unit(data: &[u8], from: usize, to: usize) -> usize {
-    from + 2 * data[from..to]
-        .chunks_exact(2)
-        .take_while(|unit| *unit != [0, 0])
-        .count()
+    let (units, _) = data[from..to].as_chunks();
+    from + 2 * units.iter().take_while(|unit| **unit != [0, 0]).count()
 }
 
 /// Some bytes, cut or filled with zeros to `N`.

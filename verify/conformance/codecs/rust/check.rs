@@ -7,7 +7,7 @@ mod values;
 use std::fmt::Debug;
 use std::panic::catch_unwind;
 
-use values::{from_hex, Build, Json};
+use values::{Build, Json, from_hex};
 
 /// The code, path and offset of an error, and its text.
 pub type Refusal = (String, String);
@@ -64,7 +64,7 @@ pub fn check<Message: Family>(case: &Json) -> Result<(), String> {
     let frame = from_hex(hex).unwrap();
     let (found, found_version) = match Message::decode(&frame) {
         Ok((found, _)) if !refusal.trim().is_empty() => {
-            return Err(format!("is read as {found:?}, expected {refusal}: {hex}"))
+            return Err(format!("is read as {found:?}, expected {refusal}: {hex}"));
         }
         Ok(found) => found,
         Err(error) => return compare(error),

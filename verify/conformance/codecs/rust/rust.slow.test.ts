@@ -92,7 +92,7 @@ async function generated(
 test.skipIf(lacks("cargo", "clippy", "--version"))(
   "a folder with main.rs gets a module, whose messages borrow and have defaults",
   async () => {
-    const manifest = '[package]\nname = "app"\nedition = "2021"\n';
+    const manifest = '[package]\nname = "app"\nedition = "2024"\n';
     const files = { "Cargo.toml": manifest, "src/main.rs": program, "src/meter/functions.rs": functions };
     const [project, warnings] = await generated("src", "rust", files);
     expect([warnings, existsSync(join(project, "src/meter/Cargo.toml"))]).toEqual(["", false]);
@@ -127,7 +127,7 @@ fn main() {
 }
 `;
     const schema = readFileSync(join(root, "verify/conformance/schemas/same-choices.yaml"), "utf8");
-    const manifest = '[package]\nname = "app"\nedition = "2018"\n';
+    const manifest = '[package]\nname = "app"\nedition = "2024"\n';
     const files = { "Cargo.toml": manifest, "src/main.rs": main, "meter.yaml": schema };
     const [project] = await generated("src", "rust", files);
     expect((await run(project, ["cargo", "clippy", "--quiet", "--", "-D", "warnings"])).errors).toBe("");
@@ -144,7 +144,7 @@ frame: {}
 types: { Vec: { doc: A vector., struct: { x: { type: i16, example: 1, doc: Its length. } } } }
 messages: { m: { Samples: { doc: Samples., fields: { items: { type: "list<u8, Vec>", doc: All. } } } } }
 `;
-    const manifest = '[package]\nname = "app"\nedition = "2021"\n';
+    const manifest = '[package]\nname = "app"\nedition = "2024"\n';
     const [project] = await generated("src", "rust", {
       "Cargo.toml": manifest,
       "src/lib.rs": "pub mod imu;\n",

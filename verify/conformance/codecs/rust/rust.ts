@@ -53,10 +53,10 @@ export const rust: CodecLanguage = {
 };
 
 async function compileAndLint(folder: string, crates: readonly string[]): Promise<readonly string[]> {
-  const clippy = await run(folder, ["clippy-driver", "--edition=2021", "--crate-type=lib", "schemas.rs"]);
+  const clippy = await run(folder, ["clippy-driver", "--edition=2024", "--crate-type=lib", "schemas.rs"]);
   if (clippy.status !== 0) throw new Error(`the codecs for Rust do not compile:\n${clippy.errors.slice(0, 8_000)}`);
-  await runStep(folder, ["rustc", "--edition=2021", "--extern", "schemas=libschemas.rlib", "check.rs"]);
-  const complaints = [clippy, await run(folder, ["rustfmt", "--edition=2021", "--check", ...writtenByHand()])];
+  await runStep(folder, ["rustc", "--edition=2024", "--extern", "schemas=libschemas.rlib", "check.rs"]);
+  const complaints = [clippy, await run(folder, ["rustfmt", "--edition=2024", "--check", ...writtenByHand()])];
   for (const crate of crates) {
     complaints.push(await run(crate, ["cargo", "fmt", "--check"]));
     complaints.push(

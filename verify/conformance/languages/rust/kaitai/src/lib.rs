@@ -2,7 +2,6 @@
 //! this name is another one.
 
 use std::cell::{Cell, RefCell};
-use std::convert::TryInto;
 use std::fmt;
 use std::ops::Deref;
 use std::rc::{Rc, Weak};
