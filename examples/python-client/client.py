@@ -1,7 +1,5 @@
 """Sets a key of the key-value store, twice by one request, and reads it: python3 client.py [HOST:PORT]"""
 
-from __future__ import annotations
-
 import sys
 
 from connection import Connection

@@ -1,7 +1,5 @@
 """One connection to a server, through a DEALER socket of pyzmq."""
 
-from __future__ import annotations
-
 import math
 
 import zmq

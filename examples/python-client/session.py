@@ -1,18 +1,12 @@
 """A session with a server: requests and their answers, server requests, and keep-alives."""
 
-from __future__ import annotations
-
 import random
 import time
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping
-from typing import TypeVar
 
 from connection import Connection
 from generated import zraft
-
-Answer = TypeVar("Answer")
-Refusal = TypeVar("Refusal")
 
 # The server keeps the answers of this many commands, which can be sent again. It ends a session that asks for 65,536.
 ANSWERS_KEPT = 16
@@ -118,7 +112,7 @@ class Session:
     def _send(self, message: zraft.ClientMessage) -> None:
         self._connection.send(zraft.encode_client_message(message, self.version))
 
-    def _call(
+    def _call[Answer, Refusal](
         self,
         request: zraft.ClientMessage,
         kind: type[Answer],

@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from operator import index
-from typing import TypeAlias
 
 
 @dataclass(slots=True)
@@ -12,9 +11,9 @@ class CoapOption:
     value: bytes
 
 
-Code: TypeAlias = str
-Options: TypeAlias = Sequence[CoapOption]
-Payload: TypeAlias = bytes
+type Code = str
+type Options = Sequence[CoapOption]
+type Payload = bytes
 
 
 def read_code(frame: bytes, at: int, end: int) -> tuple[str, int]:

@@ -2,19 +2,18 @@
 
 import re
 from collections.abc import Callable
-from typing import TypeAlias
 
 from .wire import escaped_text, write_text
 
-DomainName: TypeAlias = str
-FullName: TypeAlias = str
-DataWithName: TypeAlias = bytes
-DataWithTwoNames: TypeAlias = bytes
-DataWithNumberAndName: TypeAlias = bytes
-SignatureData: TypeAlias = bytes
-MappingData: TypeAlias = bytes
-NamingAuthorityData: TypeAlias = bytes
-IsSet: TypeAlias = bool
+type DomainName = str
+type FullName = str
+type DataWithName = bytes
+type DataWithTwoNames = bytes
+type DataWithNumberAndName = bytes
+type SignatureData = bytes
+type MappingData = bytes
+type NamingAuthorityData = bytes
+type IsSet = bool
 
 POINTER = 0xC0
 """The two highest bits of a length say that it is a pointer."""

@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
 
 
 @dataclass(slots=True)
@@ -13,7 +12,7 @@ class ExtensionField:
     value: bytes
 
 
-ExtensionFields: TypeAlias = Sequence[ExtensionField]
+type ExtensionFields = Sequence[ExtensionField]
 
 
 def read_extension_fields(frame: bytes, at: int, end: int) -> tuple[Sequence[ExtensionField], int]:

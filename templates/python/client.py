@@ -3,8 +3,6 @@
 npm run client:python -- apples[,pears] 5 [order]
 """
 
-from __future__ import annotations
-
 import sys
 
 from generated import stock

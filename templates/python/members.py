@@ -1,7 +1,5 @@
 """Calls a service over HTTP, at whichever of its members answers."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import math
@@ -18,7 +16,7 @@ from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextlib import suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 from urllib.parse import urlsplit
 
 BYTES = "application/octet-stream"
@@ -40,8 +38,7 @@ BATCH_BYTES_MAX = 990_000
 # A service keeps no more of the text that says why a job has failed.
 PROBLEM_LENGTH_MAX = 1000
 
-Worker = TypeVar("Worker", contravariant=True)
-Fields = Mapping[str, Any]
+type Fields = Mapping[str, Any]
 
 
 class Request(Protocol):
@@ -57,7 +54,7 @@ class Request(Protocol):
     def idempotency_key(self) -> str | None: ...
 
 
-class Service(Protocol[Worker]):
+class Service[Worker](Protocol):
     """The generated module `service`."""
 
     WORK_VERSIONS: tuple[int, ...]
@@ -200,7 +197,7 @@ class Members:
         )
         return [one if isinstance(one, ServiceError) else bytes.fromhex(one["frame"]) for one in outcomes]
 
-    def work(
+    def work[Worker](
         self, service: Service[Worker], kind: str, worker: Worker, count: int = 1, stop: threading.Event | None = None
     ) -> None:
         """Does up to `count` jobs at once, in threads if `count` is above 1, and takes more as places become free.
@@ -261,7 +258,7 @@ class Members:
         kept_seconds = 2 * max(self._patience_seconds, 60)
         return command.idempotency_key or f"hawser-ttl-{kept_seconds:.0f}s:{secrets.token_urlsafe(16)}"
 
-    def _begin(
+    def _begin[Worker](
         self, service: Service[Worker], kind: str, count: int, stop: threading.Event
     ) -> list[tuple[Attempt, bytes]]:
         """Reserves jobs, and returns those that may begin. The others go to other workers, and lose no attempt."""
@@ -408,7 +405,7 @@ class Members:
         return connect(url.netloc)
 
 
-def _do(service: Service[Worker], worker: Worker, attempt: Attempt, frame: bytes) -> Fields:
+def _do[Worker](service: Service[Worker], worker: Worker, attempt: Attempt, frame: bytes) -> Fields:
     """Does a job, and returns the report on it."""
     _attempt.set(attempt)
     report: Fields = {"workId": attempt.work_id, "attempt": attempt.number}

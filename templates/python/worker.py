@@ -1,7 +1,5 @@
 """Fetches ordered items until Ctrl+C or SIGTERM: npm run worker:python"""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

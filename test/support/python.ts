@@ -20,4 +20,4 @@ export async function pythonWith(
   };
 }
 
-const versions = { pymodbus: "3.16.3", pyzmq: "27.3.0" };
+const versions = { pymodbus: "3.17.0", pyzmq: "27.3.0" };

@@ -4,8 +4,6 @@ Encoding begins with plain values and ends with bytes. Decoding ends with every 
 order in each round. What counts is the processor's time of this thread.
 """
 
-from __future__ import annotations
-
 import json
 import random
 import statistics

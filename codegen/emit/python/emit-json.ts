@@ -32,8 +32,6 @@ export function emitJson(model: Model): PythonModules {
   ];
   const text = `"""Turns messages of the protocol ${model.protocol} into JSON, and JSON into messages."""
 
-from __future__ import annotations
-
 from . import codec, ${values.length === 0 ? "" : "functions, "}messages
 from .json_shapes import JsonShapes
 

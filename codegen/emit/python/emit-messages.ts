@@ -68,7 +68,7 @@ class MessagesFile {
     const together = cycle.length === 0 ? [type] : cycle;
     for (const used of together.flatMap(({ step }) => this.#typesIn(step)))
       if (!together.includes(used)) this.type(used);
-    // Classes can refer to later names, because their annotations are not evaluated. Aliases are evaluated, so they
+    // Classes can refer to later names, because their annotations are lazy. Most aliases are evaluated, so they
     // must wait.
     for (const { name } of together) this.classes(this.#shapes.named(name));
     const waiting = new Set(together);
@@ -117,19 +117,22 @@ class MessagesFile {
       const type = [...names, ...(one.isOpen ? [this.#imports.use("UnknownCase")] : [])].join(" | ");
       this.#alias(one.name, type, [one.family ? `Every message of the family ${one.family.name}.` : one.doc]);
     } else if (one.kind === "alias") {
-      const use = (used: string) => (this.#known.has(className(used)) ? className(used) : `"${className(used)}"`);
-      const text = typeText(one.of, { ...this.#context(undefined), use });
-      // A quoted name cannot be an operand of `|`.
-      const type = /" \||\| "/.test(text) ? `"${text.replaceAll('"', "")}"` : text;
-      this.#alias(one.name, type, [one.doc, wireLine(...wireParts(one.type.step, one.type.unit))]);
+      let isLazy = false;
+      const use = (used: string) => {
+        isLazy ||= !this.#known.has(className(used));
+        return className(used);
+      };
+      const type = typeText(one.of, { ...this.#context(undefined), use });
+      this.#alias(one.name, type, [one.doc, wireLine(...wireParts(one.type.step, one.type.unit))], isLazy);
     }
   }
 
-  #alias(name: string, type: string, docs: readonly (string | undefined)[]): void {
+  /** Only an alias that refers to itself or to a later name is a `type` statement, because `isinstance` refuses those. */
+  #alias(name: string, type: string, docs: readonly (string | undefined)[], isLazy = false): void {
     if (this.#isAfterClass) this.#writer.line("");
     this.#isAfterClass = false;
     this.#writer.line("");
-    const target = `${className(name)}: ${this.#imports.use("TypeAlias")} =`;
+    const target = isLazy ? `type ${className(name)} =` : `${className(name)}: ${this.#imports.use("TypeAlias")} =`;
     if (target.length + type.length < 118 || type.includes('"')) this.#writer.line(`${target} ${type}`);
     else this.#writer.raw([`${target} (`, `    ${type.replaceAll(" | ", "\n    | ")}`, ")"]);
     this.#docs(...docs);

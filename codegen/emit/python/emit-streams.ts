@@ -14,8 +14,6 @@ export function emitStreams(model: Model): PythonModules {
   if (families.length === 0) return { texts: {}, exported: [] };
   const text = `"""Reads messages of the protocol ${model.protocol} from streams of bytes."""
 
-from __future__ import annotations
-
 import json
 
 from . import codec, messages

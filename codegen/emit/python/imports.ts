@@ -22,12 +22,8 @@ export class Imports {
       return names.length === 0 ? [] : [`from ${module} import ${names.join(", ")}`];
     };
     const own = [...from("."), ...importBlock(".messages", messages), ...from(".wire")];
-    return [
-      "from __future__ import annotations",
-      "",
-      ...["", "collections.abc", "dataclasses", "enum", "typing"].flatMap(from),
-      ...(own.length === 0 ? [] : ["", ...own]),
-    ];
+    const standard = ["", "collections.abc", "dataclasses", "enum", "typing"].flatMap(from);
+    return [...standard, ...(own.length === 0 ? [] : ["", ...own])];
   }
 }
 

@@ -25,7 +25,7 @@ type Values = Readonly<Record<string, unknown>>;
 
 describe.skipIf(lacks("python3"))(`pyrtcm (HAWSER_SEED=${seed})`, () => {
   beforeAll(() => {
-    execFileSync("python3", ["-m", "pip", "install", "--quiet", "--target", folder, "pyrtcm==1.2.1"], {
+    execFileSync("python3", ["-m", "pip", "install", "--quiet", "--target", folder, "pyrtcm==1.2.4"], {
       stdio: "pipe",
     });
   });

@@ -248,7 +248,7 @@ const knownWords: readonly string[] =
   from lambda def pass is not self cls field dataclass int str bytes float list dict len type isinstance struct wire functions builtins re
   cast bits packed parts at data header message value key item count offset path memory tag name func go chan map range select defer nil
   err b start end used index entry slice within shown bit part signed fail invalid wrong truncated other trailing binary math utf8 netip
-  id ID userId userID x1 default class new interface private function arguments print match annotations
+  id ID userId userID x1 default class new interface private function arguments print match annotations lazy
   Self Option Some Ok Err Result Vec Box Cow BTreeMap Default From TryFrom Debug Clone Copy Ipv4Addr Unknown ProtocolVersion Writer
   crate fn impl loop mod move mut ref use gen try out one error frame used
   Object List Optional Record Math System Versioned WireException Aux hashCode wait encode cursor refusal that yield java long`.split(

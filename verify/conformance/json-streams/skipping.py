@@ -92,7 +92,7 @@ async def check_timeouts(mqtt: Any, is_generator: bool) -> None:
     source = chunks() if is_generator else reader
     reader.feed_data(bytes.fromhex("4002"))
     late = await asyncio.gather(asyncio.wait_for(anext(mqtt.read_packet_messages(source)), 0.01), return_exceptions=True)
-    assert isinstance(late[0], asyncio.TimeoutError), late
+    assert isinstance(late[0], TimeoutError), late
     reader.feed_data(bytes.fromhex("0007 d000 c000"))
     reader.feed_eof()
     async for packet in mqtt.read_packet_messages(source):
@@ -110,7 +110,7 @@ async def check_release(mqtt: Any, data: str, skips: bool, is_reset: bool = Fals
         packets = mqtt.read_packet_messages(reader, on_skip=(lambda *_: None) if skips else None)
         # The second read meets what the first has left.
         for _ in range(2):
-            with contextlib.suppress(mqtt.WireError, asyncio.TimeoutError):
+            with contextlib.suppress(mqtt.WireError, TimeoutError):
                 await asyncio.wait_for(anext(packets), 0.01)
             packets = mqtt.read_packet_messages(reader, on_skip=(lambda *_: None) if skips else None)
         if is_reset:

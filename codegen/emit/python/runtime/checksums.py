@@ -1,15 +1,11 @@
 """Makes the checksums of the schema language."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import reduce
 from itertools import accumulate
 from operator import xor
-from typing import TypeAlias, TypeVar
 
-Checksum: TypeAlias = Callable[[bytes], int]
-T = TypeVar("T")
+type Checksum = Callable[[bytes], int]
 
 
 def crc_checksum(width: int, poly: int, init: int, refin: bool, refout: bool, xorout: int) -> Checksum:
@@ -62,7 +58,7 @@ def internet_checksum() -> Checksum:
     return compute
 
 
-def around(compute: Callable[[bytes], T], offset: int, size: int) -> Callable[[bytes], T]:
+def around[T](compute: Callable[[bytes], T], offset: int, size: int) -> Callable[[bytes], T]:
     """A checksum of bytes that contain it. Its own ``size`` bytes at ``offset`` count as zeros."""
     return lambda data: compute(data[:offset] + bytes(size) + data[offset + size :])
 

@@ -1,14 +1,12 @@
 """The JSON of the values of a schema's own functions. It names what JSON lacks, as in ``{"$bytes": "00ff"}``."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import MISSING as NO_DEFAULT
 from dataclasses import fields, is_dataclass
-from types import NoneType, UnionType
-from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
+from types import NoneType
+from typing import Any, Literal, TypeAliasType, Union, get_args, get_origin, get_type_hints
 
 from .json_text import (
     FLOAT_WORDS,
@@ -46,8 +44,9 @@ def own_text(value: Any) -> str:
 
 def own_value(json: Any, kind: Any) -> Any:
     """Reads a value of the type that ``functions.py`` declares."""
+    kind = _unaliased(kind)
     origin, arguments = get_origin(kind) or kind, get_args(kind)
-    if origin in (Union, UnionType):
+    if origin is Union:
         return _first_of(json, arguments)
     value = _unmarked(json)
     if origin in (Any, object) and value is not MISSING:
@@ -70,6 +69,11 @@ def own_value(json: Any, kind: Any) -> Any:
     if (origin is float and type(value) is int) or (origin is int and type(value) is float and value == 0):
         return origin(value)
     raise unexpected(json, f"a value of the type {getattr(origin, '__name__', origin)}")
+
+
+def _unaliased(kind: Any) -> Any:
+    """The type that a ``type`` statement names."""
+    return _unaliased(kind.__value__) if isinstance(kind, TypeAliasType) else kind
 
 
 def _inner(json: Any, kind: Any, path: str) -> Any:
@@ -96,7 +100,7 @@ def _record(json: dict[str, Any], kind: Any) -> Any:
             raise WireError("ERR_WIRE_INVALID_VALUE", property_path(key), 0, "is no field")
     values = {}
     for name, field in known.items():
-        hint = hints[field.name]
+        hint = _unaliased(hints[field.name])
         if name in json or (field.default is NO_DEFAULT and field.default_factory is NO_DEFAULT):
             absent = None if NoneType in get_args(hint) else MISSING
             values[field.name] = _inner(json.get(name, absent), hint, f".{name}")

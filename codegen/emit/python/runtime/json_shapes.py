@@ -1,14 +1,12 @@
 """Turns messages into JSON and back, by the shapes that the generator has written."""
 
-from __future__ import annotations
-
 import json
 import math
 import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import fields
 from functools import cached_property
-from typing import Any, TypeAlias
+from typing import Any
 
 from . import wire
 from .json_own import own_text, own_value
@@ -29,9 +27,9 @@ from .json_text import (
 )
 from .wire import NULL, UnknownCase, WireError
 
-Shape: TypeAlias = Mapping[str, Any]
+type Shape = Mapping[str, Any]
 
-Deciders: TypeAlias = Mapping[str, Any]
+type Deciders = Mapping[str, Any]
 """The JSON of the earlier fields that decide on the types of later ones."""
 
 

@@ -1,7 +1,5 @@
 """JSON as text: a strict parser with limits, and numbers and strings as every language writes them."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

@@ -1,7 +1,5 @@
 """Checks patterns to which ``re`` would give another meaning than JavaScript does."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from dataclasses import dataclass

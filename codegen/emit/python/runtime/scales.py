@@ -1,7 +1,5 @@
 """Converts numbers that have a scale or an offset."""
 
-from __future__ import annotations
-
 import math
 
 from .wire import invalid_value, out_of_range, real

@@ -1,23 +1,19 @@
 """Cuts a stream of bytes into frames, by the instructions that the generator has written, and decodes them."""
 
-from __future__ import annotations
-
 import contextlib
 import weakref
-from collections.abc import AsyncIterable, Callable, Generator, Iterator, Mapping, Sequence
+from collections.abc import AsyncIterable, Buffer, Callable, Generator, Iterator, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeAlias, TypeVar, cast
+from typing import Any, Protocol, cast
+
+# Lazy, because asyncio needs many modules, such as signal, that this package's name could shadow.
+lazy import asyncio
 
 from .stream_line import LineCutter, too_large
 from .stream_search import Format, SkipListener, Walk
-from .wire import Buffer, WireError, invalid_value, length_out_of_range
+from .wire import WireError, invalid_value, length_out_of_range
 
-if TYPE_CHECKING:
-    import asyncio
-
-Message = TypeVar("Message")
-Other = TypeVar("Other")
-Instruction: TypeAlias = Mapping[str, Any]
+type Instruction = Mapping[str, Any]
 
 
 class AsyncReader(Protocol):
@@ -26,7 +22,7 @@ class AsyncReader(Protocol):
     async def read(self, size: int, /) -> bytes: ...
 
 
-ChunkSource: TypeAlias = AsyncReader | AsyncIterable[Buffer]
+type ChunkSource = AsyncReader | AsyncIterable[Buffer]
 
 
 class _Stream:
@@ -53,7 +49,7 @@ class _Stream:
         self.waiting: set[asyncio.Future[None]] = set()
 
 
-class StreamDecoder(Generic[Message]):
+class StreamDecoder[Message]:
     """Turns the chunks of a stream into messages, without any I/O: ``for message in decoder.feed(data)``."""
 
     def __init__(
@@ -97,7 +93,7 @@ class StreamDecoder(Generic[Message]):
         """
         return self._read(self)
 
-    def read_as(self, family: Callable[[], StreamDecoder[Other]]) -> Other | None:
+    def read_as[Other](self, family: Callable[[], StreamDecoder[Other]]) -> Other | None:
         """Like ``read``, for a frame of another family: ``decoder.read_as(server_message_decoder)``.
 
         If that family is an opening and the next bytes are none, it raises WireError even with ``on_skip``, and the
@@ -135,7 +131,7 @@ class StreamDecoder(Generic[Message]):
         """The bytes that no message has taken."""
         return bytes(self._stream.data)
 
-    def _read_opening(self, family: StreamDecoder[Other]) -> Other | None:
+    def _read_opening[Other](self, family: StreamDecoder[Other]) -> Other | None:
         stream = self._stream
         trial, stream.trial = stream.trial, None
         if trial is None or trial._frame_end is not family._frame_end:
@@ -155,7 +151,7 @@ class StreamDecoder(Generic[Message]):
         stream.finder, stream.line, stream.error, stream.is_refused = None, None, None, False
         return message
 
-    def _read(self, family: StreamDecoder[Other]) -> Other | None:
+    def _read[Other](self, family: StreamDecoder[Other]) -> Other | None:
         stream = self._stream
         stream.trial = None
         if "line" in family._frame_end:
@@ -211,7 +207,7 @@ class StreamDecoder(Generic[Message]):
             stream.family, stream.finder, stream.is_refused = key, None, False
         return stream.walk
 
-    def _read_line(self, family: StreamDecoder[Other]) -> Other | None:
+    def _read_line[Other](self, family: StreamDecoder[Other]) -> Other | None:
         stream = self._stream
         line = stream.line = stream.line or LineCutter(family._frame_end["line"], stream.data)
         while True:
@@ -238,7 +234,7 @@ class StreamDecoder(Generic[Message]):
                 self._on_skip(size, stream.count - len(stream.data) - size, str(error))
 
 
-class MessageReader(Generic[Message]):
+class MessageReader[Message]:
     """The messages of a source. A timeout, a cancellation or a ``break`` loses no byte.
 
     All readers of one source share the bytes that they have read ahead, so each frame can be of another family.
@@ -293,9 +289,6 @@ class MessageReader(Generic[Message]):
             _streams.pop(self._source, None)
 
     async def _fill(self, stream: _Stream) -> None:
-        # Imported late, because asyncio needs many modules, such as signal, that this package's name could shadow.
-        import asyncio
-
         if stream.pending is None and (self._decoder._on_skip is not None or not hasattr(self._source, "read")):
             # Under asyncio a task waits for the chunk, because a cancellation would finish an asynchronous generator,
             # and because a pause must release this call.
@@ -365,7 +358,7 @@ class _EndFinder:
             self.needed = self.size or 0
         return self.size if len(self._data) >= self.needed else None
 
-    def _frame(self) -> Generator[None, None, None]:
+    def _frame(self) -> Generator[None]:
         """Yields while it waits for bytes."""
         registers: dict[int, int] = {}
         stack: list[int] = []

@@ -1,13 +1,11 @@
 """Puts frames on a line with an escaping or a delimiter, and takes them off it."""
 
-from __future__ import annotations
+from collections.abc import Buffer, Mapping
+from typing import Any
 
-from collections.abc import Mapping
-from typing import Any, TypeAlias
+from .wire import WireError, invalid_value
 
-from .wire import Buffer, WireError, invalid_value
-
-Line: TypeAlias = Mapping[str, Any]
+type Line = Mapping[str, Any]
 
 
 def frame_on_line(line: Line, data: Buffer) -> bytes:

@@ -5,15 +5,13 @@ Heartbeats and unlisted frames earn no points, so it also believes a run of them
 A payload can hold valid frames, so it holds what it believes while earlier frames with 16 checked bits are open.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Mapping
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from .wire import WireError
 
-SkipListener: TypeAlias = Callable[[int, int, str], None]
+type SkipListener = Callable[[int, int, str], None]
 
 _CANDIDATES_MAX = _UNMEASURED_MAX = 4096
 _CANDIDATE_BYTES_MAX = 4 << 20

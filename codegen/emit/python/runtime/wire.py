@@ -1,32 +1,20 @@
 """What generated codecs share: the error, and numbers and strings that take more than an expression."""
 
-from __future__ import annotations
-
 import json
 import operator
 import re
 import struct
+from collections.abc import Buffer as Buffer  # For codec.py, in which a type of the schema may have this name.
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, fields, is_dataclass
 from enum import Enum, IntEnum
 from ipaddress import IPv4Address, IPv6Address
-from typing import TYPE_CHECKING, Any, Literal, SupportsFloat, TypeAlias, TypeVar
-
-if TYPE_CHECKING:
-    from _typeshed import ReadableBuffer
-
-    Buffer: TypeAlias = ReadableBuffer
-else:
-    # Python 3.10 has no type for all buffers.
-    Buffer = bytes | bytearray | memoryview
-
-T = TypeVar("T")
-Member = TypeVar("Member", bound=IntEnum)
+from typing import Any, Literal, SupportsFloat
 
 SAFE_MAX = 2**53 - 1
 """The largest integer that every language has without loss."""
 
-WireErrorCode: TypeAlias = Literal[
+type WireErrorCode = Literal[
     "ERR_WIRE_TRUNCATED",
     "ERR_WIRE_TRAILING_BYTES",
     "ERR_WIRE_BAD_SIGNATURE",
@@ -72,7 +60,6 @@ class Null(Enum):
     """The type of ``NULL``."""
 
     NULL = "null"
-
 
 NULL = Null.NULL
 """A value that is there and null, where ``None`` says that there is none."""
@@ -318,7 +305,7 @@ def integer(value: Any, least: int, most: int, path: str, offset: int) -> int:
     )
 
 
-def member(
+def member[Member: IntEnum](
     value: Any, kind: type[Member], known: Mapping[int, Member], version: int, path: str, offset: int
 ) -> Member:
     """The value of an enum that a number stands for. ``known`` has the values of the version."""
@@ -349,7 +336,7 @@ def readable_case(data: bytes, read: Callable[[bytes, int, int, str], object], t
     return data
 
 
-def open_member(value: Any, kind: type[Member], least: int, most: int, path: str, offset: int) -> int:
+def open_member(value: Any, kind: type[IntEnum], least: int, most: int, path: str, offset: int) -> int:
     """The number of a value of an enum that keeps unknown numbers. Every version has all of them."""
     try:
         return integer(value, least, most, path, offset)
@@ -462,7 +449,6 @@ def _escapes(found: re.Match[str]) -> str:
 def _escaped_byte(found: re.Match[bytes]) -> bytes:
     return bytes((ord(found[0].decode()) - 0x10FE00,))
 
-
 _UNREADABLE = re.compile("[\udc80-\udcff\U0010fe80-\U0010feff]+")
 _ESCAPE = re.compile(b"\xf4\x8f[\xba\xbb][\x80-\xbf]")
 
@@ -537,7 +523,6 @@ def uuid_text(data: bytes) -> str:
     digits = data.hex()
     return f"{digits[:8]}-{digits[8:12]}-{digits[12:16]}-{digits[16:20]}-{digits[20:]}"
 
-
 _UUID = re.compile("[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
 
 
@@ -584,7 +569,7 @@ def write_varint(number: int) -> bytes:
     return bytes(parts)
 
 
-Longer: TypeAlias = tuple[tuple[int, Literal["big", "little"]] | None, ...]
+type Longer = tuple[tuple[int, Literal["big", "little"]] | None, ...]
 """The longer forms that the largest values of a number select; None for a value that is refused."""
 
 
@@ -691,7 +676,7 @@ def from_bits(error: WireError) -> WireError:
 # --------------------------------------------------------------- functions
 
 
-def read_custom(
+def read_custom[T](
     read: Callable[[bytes, int, int], tuple[T, int]], data: bytes, at: int, end: int, path: str
 ) -> tuple[T, int]:
     """Reads a value with a function of the schema's own module."""
@@ -701,7 +686,7 @@ def read_custom(
         raise refused(path, at, error) from error
 
 
-def write_custom(
+def write_custom[T](
     write: Callable[[T, int, dict[str, int]], bytes], value: T, at: int, memory: dict[str, int], path: str
 ) -> bytes:
     """Writes a value with a function of the schema's own module."""
@@ -723,7 +708,7 @@ def verify_checksum(
     raise WireError("ERR_WIRE_INVALID_VALUE", path, offset, f"is {found!r}, expected {expected!r}")
 
 
-def checksum(compute: Callable[[bytes], T], data: bytes, path: str, offset: int) -> T:
+def checksum[T](compute: Callable[[bytes], T], data: bytes, path: str, offset: int) -> T:
     try:
         return compute(data)
     except Exception as error:

@@ -1,9 +1,8 @@
 """Functions for test/codegen/emit/steps/choices.yaml."""
 
 from functools import reduce
-from typing import TypeAlias
 
-Backwards: TypeAlias = str
+type Backwards = str
 
 
 def read_backwards(frame: bytes, at: int, end: int) -> tuple[str, int]:

@@ -4,8 +4,6 @@ Each line of CASES is a case in JSON. `text` is the message as an expression of 
 `offset` are those of the error. Prints the number of each case that fails, and the reason.
 """
 
-from __future__ import annotations
-
 import functools
 import importlib
 import json

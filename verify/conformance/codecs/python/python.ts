@@ -41,7 +41,7 @@ export const python: CodecLanguage = {
       "mypy",
       "--strict",
       "--python-version",
-      "3.10",
+      "3.15",
       "--no-error-summary",
       "--cache-dir",
       join(tools, "cache"),

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { run, runStep } from "../../run-command.ts";
 import { root } from "../schemas.ts";
 
-const checkers = ["mypy==2.5.0", "ruff==0.17.8", "numpy>=2,<3"];
+const checkers = ["mypy==2.5.0", "ruff==0.17.9", "numpy==2.6.0"];
 
 /** Installs packages, by default the checkers and NumPy, unless an earlier run has. Returns their folder, which is for `PYTHONPATH`. */
 export async function pythonTools(packages: readonly string[] = checkers): Promise<string> {

@@ -1,7 +1,5 @@
 """Messages as programs really pass them: with NumPy's numbers, other collections, and values of the wrong type."""
 
-from __future__ import annotations
-
 import copy
 from array import array
 from collections.abc import Collection, Iterator, Sized
