@@ -30,12 +30,10 @@ func main() {
 	case "count":
 		var group sync.WaitGroup
 		for range number {
-			group.Add(1)
-			go func() {
-				defer group.Done()
+			group.Go(func() {
 				_, err := session.Submit([]byte("count"))
 				check(err)
-			}()
+			})
 		}
 		group.Wait()
 	case "wait":

@@ -143,9 +143,9 @@ const go: Language = {
   build: async (folder, subjects) => {
     const readers = subjects.map(({ id }) => {
       const name = upperCamel(id);
-      return `	"${name}": func(io *kaitai.Stream) (interface{}, error) { one := New${name}(); return one, one.Read(io, nil, one) },`;
+      return `	"${name}": func(io *kaitai.Stream) (any, error) { one := New${name}(); return one, one.Read(io, nil, one) },`;
     });
-    const signature = "var readers = map[string]func(io *kaitai.Stream) (interface{}, error){";
+    const signature = "var readers = map[string]func(io *kaitai.Stream) (any, error){";
     const imports = 'import "github.com/kaitai-io/kaitai_struct_go_runtime/kaitai"';
     writeFileSync(join(folder, "readers.go"), ["package main", imports, signature, ...readers, "}", ""].join("\n"));
     await runStep(folder, ["go", "build", "-o", "driver", "."]);

@@ -1,5 +1,5 @@
 module hawser.test/newer-etcd
 
-go 1.26.0
+go 1.27
 
-require go.etcd.io/etcd/server/v3 v3.6.17
+require go.etcd.io/etcd/server/v3 v3.7.5

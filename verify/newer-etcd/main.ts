@@ -29,6 +29,6 @@ run("npx", ["vitest", "run", ...tests, "--testNamePattern", withoutCopies], root
 /** Runs a command. If it fails, this process ends too. */
 function run(command: string, args: readonly string[], cwd: string): void {
   const { status, error } = spawnSync(command, args, { cwd, stdio: "inherit", env: { ...process.env, ETCD: program } });
-  if (error !== undefined) console.error(`${command}: ${error.message}. The newer etcd is built by Go 1.26 or later`);
+  if (error !== undefined) console.error(`${command}: ${error.message}. The newer etcd is built by Go 1.27 or later`);
   if (status !== 0) process.exit(status ?? 1);
 }

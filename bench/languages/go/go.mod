@@ -1,6 +1,6 @@
 module hawser.bench/languages
 
-go 1.24
+go 1.27
 
 tool google.golang.org/protobuf/cmd/protoc-gen-go
 

@@ -74,7 +74,9 @@ export class GoTypes {
         return "nil";
       case "some": {
         const [inner, text] = [this.shapes.inside(shape), this.literal(literal.of)];
-        return this.needsPointer(inner) ? `pointerTo[${this.text(inner)}](${text})` : text;
+        if (!this.needsPointer(inner)) return text;
+        const type = this.text(inner);
+        return text.startsWith(`${type}{`) ? `new(${text})` : `new(${type.replace(/^\*.*/, "($&)")}(${text}))`;
       }
       case "variant":
         return `&${this.literal(literal.of)}`;

@@ -235,10 +235,10 @@ func (m *Members) once(ctx context.Context, url string, header http.Header, cont
 		request.Header.Set("Authorization", "Bearer "+m.Token)
 	}
 	response, err := client.Do(request)
-	if dial := (*net.OpError)(nil); errors.As(err, &dial) && dial.Op == "dial" {
+	if dial, ok := errors.AsType[*net.OpError](err); ok && dial.Op == "dial" {
 		return nil, nil, &Error{Detail: err.Error(), Outcome: "not-applied"}
 	}
-	if errors.As(err, new(*tls.CertificateVerificationError)) {
+	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return nil, nil, &Error{Detail: err.Error(), Outcome: "not-applied", isUntrusted: true}
 	}
 	var body []byte

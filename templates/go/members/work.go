@@ -139,9 +139,9 @@ func doJob(ctx context.Context, attempt Attempt, job []byte, do func(context.Con
 func (m *Members) report(ctx context.Context, kind string, reports ...any) {
 	to := list{path: "/work/" + kind + "/report", name: "reports", limit: patience}
 	for at, result := range m.postAll(ctx, to, reports) {
-		var problem *Error
+		problem, ok := errors.AsType[*Error](result.Err)
 		// With this code an earlier report has counted, or the job has gone to another worker.
-		if !errors.As(result.Err, &problem) || problem.Code == "ERR_ATTEMPT_OVER" {
+		if !ok || problem.Code == "ERR_ATTEMPT_OVER" {
 			continue
 		}
 		sent := reports[at].(report)

@@ -27,8 +27,8 @@ func TestReadingBecomesItsBytesAndBack(t *testing.T) {
 
 func TestFrameThatEndsEarlyIsRefused(t *testing.T) {
 	_, _, err := sensors.DecodeSensorMessage(frame[:len(frame)-1])
-	var refused *sensors.WireError
-	if !errors.As(err, &refused) || refused.Code != sensors.CodeTruncated || refused.Path != "Reading.celsius" {
+	refused, ok := errors.AsType[*sensors.WireError](err)
+	if !ok || refused.Code != sensors.CodeTruncated || refused.Path != "Reading.celsius" {
 		t.Errorf("got the error %v", err)
 	}
 }

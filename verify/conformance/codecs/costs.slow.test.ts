@@ -179,7 +179,7 @@ for line in open("frames"):
 
 test.skipIf(lacks("go", "version"))("Go allocates little", async () => {
   for (const schema of [costly, dns]) writePackage("go", folder, schema);
-  writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
+  writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.27\n");
   const program = `package main
 
 import (

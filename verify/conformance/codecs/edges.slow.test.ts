@@ -86,7 +86,7 @@ for limit in (1000, 100):
 
 test.skipIf(lacks("go", "version"))("Go refuses a cyclic value", async () => {
   writePackage("go", folder, growing);
-  writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
+  writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.27\n");
   const program = `package main
 
 import (

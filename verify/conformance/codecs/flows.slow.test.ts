@@ -131,7 +131,7 @@ print(awkward.service.Client(lambda _: bytes([2])).submit(awkward.Client()))
 });
 
 test.runIf(needs("go", "version"))("Go: a call gives its answers and no others, and a worker gets its jobs", () => {
-  write("go.mod", "module app\n\ngo 1.24\n");
+  write("go.mod", "module app\n\ngo 1.27\n");
   write(
     "main.go",
     `package main

@@ -15,7 +15,7 @@ const folder = sharedDirectory();
 /** Returns the new output directory, and the warnings. `files` are there before. */
 async function generated(schema: string, files: Readonly<Record<string, string>> = {}): Promise<[string, string]> {
   const out = mkdtempSync(join(folder, "out-"));
-  for (const [name, text] of Object.entries({ "go.mod": "module app\n\ngo 1.24\n", ...files })) {
+  for (const [name, text] of Object.entries({ "go.mod": "module app\n\ngo 1.27\n", ...files })) {
     mkdirSync(join(out, name, ".."), { recursive: true });
     writeFileSync(join(out, name), text);
   }

@@ -79,7 +79,7 @@ test.skipIf(lacks("go", "version"))(
   "a program in Go reaches raw numbers, and no product is fused with a sum",
   async () => {
     writePackage("go", folder, signals);
-    writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
+    writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.27\n");
     const program = `package main
 
 import (

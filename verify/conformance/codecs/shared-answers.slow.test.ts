@@ -78,7 +78,7 @@ print(service.do_work(Worker(), bytes([1, 1])).hex())`;
 });
 
 test.runIf(has("go", "version"))("Go", () => {
-  writeFileSync(join(folder, "go.mod"), "module example.com/shared\n\ngo 1.24\n");
+  writeFileSync(join(folder, "go.mod"), "module example.com/shared\n\ngo 1.27\n");
   writeFileSync(
     join(folder, "main.go"),
     `package main

@@ -53,7 +53,7 @@ for version in (1, 2):
 
 test.skipIf(lacks("go", "version"))("Go names the version that was to be written", async () => {
   writePackage("go", folder, schema);
-  writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
+  writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.27\n");
   const program = `package main
 
 import (

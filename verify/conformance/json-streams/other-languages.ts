@@ -43,7 +43,7 @@ export async function answersOf(
   }
   writeFileSync(join(folder, "tasks"), tasks.map(taskLine).join(""));
   if (language === "go") {
-    writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
+    writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.27\n");
     writeFileSync(join(folder, "families.go"), goFamilies(subjects, paths));
     copyFileSync(join(import.meta.dirname, "answer.go"), join(folder, "main.go"));
     await runStep(folder, ["go", "build", "-trimpath", "-gcflags=check/...=-N -l -dwarf=false", "-o", "answer", "."]);

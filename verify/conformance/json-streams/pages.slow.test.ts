@@ -36,7 +36,7 @@ function blockOf(page: string, language: string, section = ""): string {
 }
 
 await generated(join(folder, "generated"), "typescript,python,go");
-writeFileSync(join(folder, "go.mod"), "module example.com/app\n\ngo 1.24\n");
+writeFileSync(join(folder, "go.mod"), "module example.com/app\n\ngo 1.27\n");
 
 for (const [language, page, section, file, command, ...args] of [
   ["js", "typescript.md", "", "main.ts", process.execPath, ...sourceFlags],

@@ -199,7 +199,7 @@ describe.runIf(has("go"))("Go", () => {
     const imports = schemas.map(({ model }) => `import "check/${model.protocol}"\n`).join("");
     const table = `package main\nimport "io"\n${imports}var protocols = map[string]opener{\n${entries.join("")}}\n`;
     writeFileSync(join(folder, "protocols.go"), table);
-    writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
+    writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.27\n");
     copyFileSync(join(import.meta.dirname, "skipping.go"), join(folder, "main.go"));
     const counted = ["-covermode=count", "-coverpkg=check/...,command-line-arguments"];
     run([], ["go", "build", "-trimpath", ...counted, "-o", program, "main.go", "protocols.go"]);

@@ -36,7 +36,7 @@ export const generators: Readonly<Record<"java" | "go" | "python", (folder: stri
     const project = join(folder, "go");
     mkdirSync(project);
     cpSync(join(import.meta.dirname, "main.go"), join(project, "main.go"));
-    writeFileSync(join(project, "go.mod"), `module probe\n\ngo 1.26\n\nrequire ${GO_RUNTIME}\n`);
+    writeFileSync(join(project, "go.mod"), `module probe\n\ngo 1.27\n\nrequire ${GO_RUNTIME}\n`);
     const generate = ["-generate", "types,client", "-package", "main", "-o", "client.go", "../openapi.json"];
     await runStep(project, ["go", "run", GO_GENERATOR, ...generate]);
     await runStep(project, ["go", "build", "-mod=mod", "-o", "probe", "."]);
@@ -79,7 +79,7 @@ async function mavenFiles(name: string, project: string, [goal, ...options]: rea
 const JAVA_GENERATOR = "org.openapitools:openapi-generator-cli:7.27.0";
 const MAVEN_PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
 const GO_GENERATOR = "github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0";
-const GO_RUNTIME = "github.com/oapi-codegen/runtime v1.9.1";
+const GO_RUNTIME = "github.com/oapi-codegen/runtime v1.11.1";
 const PYTHON_GENERATOR = "openapi-python-client==0.29.1";
 /** These programs end before Java's second compiler pays off. */
 const QUICK_START = "-XX:TieredStopAtLevel=1";

@@ -14,14 +14,14 @@ import (
 
 type operation struct {
 	F, Key  string
-	In, Out interface{}
+	In, Out any
 	Invoke  float64
 	Return  *float64
 }
 
 var register = porcupine.Model{
-	Init: func() interface{} { return 0.0 },
-	Step: func(value, input, _ interface{}) (bool, interface{}) {
+	Init: func() any { return 0.0 },
+	Step: func(value, input, _ any) (bool, any) {
 		op := input.(operation)
 		switch op.F {
 		case "write":
@@ -29,7 +29,7 @@ var register = porcupine.Model{
 		case "read":
 			return value == op.Out, value
 		}
-		numbers := op.In.([]interface{})
+		numbers := op.In.([]any)
 		if value == numbers[0] {
 			return op.Out != false, numbers[1]
 		}

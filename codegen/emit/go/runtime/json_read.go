@@ -40,7 +40,7 @@ func wireJSONCheck[Message any](message Message, decode func([]byte) (Message, e
 	var refuser func(Message) ([]byte, error)
 	for _, encode := range encoders {
 		frame, err := encode(message)
-		var refused *WireError
+		refused, isWireError := errors.AsType[*WireError](err)
 		switch {
 		case err == nil && refuser == nil:
 			return nil
@@ -50,7 +50,7 @@ func wireJSONCheck[Message any](message Message, decode func([]byte) (Message, e
 					return nil
 				}
 			}
-		case refuser == nil && (!errors.As(err, &refused) || refused.Code != CodeNotInVersion):
+		case refuser == nil && (!isWireError || refused.Code != CodeNotInVersion):
 			refusal, refuser = err, encode
 		case refusal == nil:
 			refusal = err

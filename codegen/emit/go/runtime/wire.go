@@ -31,7 +31,7 @@ const (
 	CodeNotInVersion         WireErrorCode = "ERR_WIRE_NOT_IN_VERSION"
 )
 
-// WireError reports bytes that are no message, or a message that cannot become bytes. errors.As finds it.
+// WireError reports bytes that are no message, or a message that cannot become bytes. errors.AsType finds it.
 type WireError struct {
 	Code WireErrorCode
 
@@ -555,8 +555,6 @@ func uuidText(value [16]byte) string {
 	text := hex.EncodeToString(value[:])
 	return text[:8] + "-" + text[8:12] + "-" + text[12:16] + "-" + text[16:20] + "-" + text[20:]
 }
-
-func pointerTo[T any](value T) *T { return &value }
 
 // is says whether an interface holds a pointer to a T that is not nil.
 func is[T any](value any) bool {

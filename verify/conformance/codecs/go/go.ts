@@ -29,7 +29,7 @@ export const go: CodecLanguage = {
       join(folder, "codecs.go"),
       `package main\n\nimport (\n"reflect"\n"net/netip"\n${imports.join("\n")}\n)\n\nvar _ netip.Addr\n\n${types.join("\n")}\nvar codecs = map[string]*codec{\n${table.join("\n")}\n}\n`,
     );
-    writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
+    writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.27\n");
     copyFileSync(join(import.meta.dirname, "check.go"), join(folder, "main.go"));
     cpSync(runtime, join(folder, "runtime"), { recursive: true });
     const paths = packages.map(({ path }) => `./${path}`);

@@ -57,13 +57,13 @@ func reading(value reflect.Value) string {
 			return fmt.Sprintf(`"x%x"`, value.Bytes())
 		}
 		parts := []string{}
-		for index := 0; index < value.Len(); index++ {
+		for index := range value.Len() {
 			parts = append(parts, reading(value.Index(index)))
 		}
 		return "[" + strings.Join(parts, ",") + "]"
 	case reflect.Struct:
 		parts := []string{}
-		for index := 0; index < value.NumField(); index++ {
+		for index := range value.NumField() {
 			if name := value.Type().Field(index); name.IsExported() {
 				parts = append(parts, fmt.Sprintf(`"%s":%s`, name.Name, reading(value.Field(index))))
 			}

@@ -1,7 +1,7 @@
 module conformance
 
-go 1.23.0
+go 1.27
 
 require github.com/kaitai-io/kaitai_struct_go_runtime v0.11.0
 
-require golang.org/x/text v0.28.0 // indirect
+require golang.org/x/text v0.45.0 // indirect
