@@ -56,7 +56,7 @@ final class Session implements AutoCloseable {
   Session(Map<String, String> addresses, Consumer<String> log) {
     this.addresses = Map.copyOf(addresses);
     this.members = List.copyOf(addresses.keySet());
-    this.member = members.get(0);
+    this.member = members.getFirst();
     this.log = log;
   }
 
@@ -120,19 +120,20 @@ final class Session implements AutoCloseable {
 
   /** Changes the member or waits, as the answer asks. Returns false if the answer is final. */
   private boolean prepareRetry(ServerMessage answer) throws InterruptedException {
-    if (answer instanceof SessionClosed closed) {
+    switch (answer) {
       // The next handshake shows whether the session still exists.
-      leave("says " + closed.reason(), closed.leaderId());
-    } else if (answer instanceof RequestError error && error.reason() instanceof RequestFailureNotLeader moved) {
-      leave("no longer leads", moved.leaderId());
-    } else if (answer instanceof QueryError error && error.reason() instanceof QueryFailureNotLeader moved) {
-      leave("no longer leads", moved.leaderId());
-    } else if (answer instanceof RequestError error && error.reason() instanceof RequestFailureOverloaded busy) {
-      Thread.sleep(Math.max(RETRY_PAUSE_MS, busy.retryAfter()));
-    } else if (answer instanceof QueryError error && error.reason() instanceof QueryFailureOverloaded busy) {
-      Thread.sleep(Math.max(RETRY_PAUSE_MS, busy.retryAfter()));
-    } else {
-      return false;
+      case SessionClosed closed -> leave("says " + closed.reason(), closed.leaderId());
+      case RequestError error when error.reason() instanceof RequestFailureNotLeader moved ->
+          leave("no longer leads", moved.leaderId());
+      case QueryError error when error.reason() instanceof QueryFailureNotLeader moved ->
+          leave("no longer leads", moved.leaderId());
+      case RequestError error when error.reason() instanceof RequestFailureOverloaded busy ->
+          Thread.sleep(Math.max(RETRY_PAUSE_MS, busy.retryAfter()));
+      case QueryError error when error.reason() instanceof QueryFailureOverloaded busy ->
+          Thread.sleep(Math.max(RETRY_PAUSE_MS, busy.retryAfter()));
+      default -> {
+        return false;
+      }
     }
     return true;
   }

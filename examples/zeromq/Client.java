@@ -24,11 +24,9 @@ public final class Client {
       if (frame == null) {
         throw new TimeoutException("no answer within 10 s");
       }
-      ResponseMessage answer = ResponseMessage.decode(frame);
-      if (answer instanceof Taken taken) {
-        System.out.println(taken.left() + " left");
-      } else if (answer instanceof TooFew tooFew) {
-        System.out.println(tooFew.missing() + " missing");
+      switch (ResponseMessage.decode(frame)) {
+        case Taken taken -> System.out.println(taken.left() + " left");
+        case TooFew tooFew -> System.out.println(tooFew.missing() + " missing");
       }
     }
   }

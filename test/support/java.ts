@@ -31,7 +31,7 @@ export function javaSources(folder: string): string[] {
   return names.filter((name) => name.endsWith(".java")).map((name) => join(folder, name));
 }
 
-/** Compiles for Java 17 into the folder `classes`. Rejects with the compiler's output, also after a warning. */
+/** Compiles for Java 25 into the folder `classes`. Rejects with the compiler's output, also after a warning. */
 export async function compileJava(
   sources: readonly string[],
   classes: string,
@@ -42,7 +42,7 @@ export async function compileJava(
   // The sources of many schemas do not fit on a command line.
   const list = join(classes, "sources.txt");
   writeFileSync(list, sources.map((source) => JSON.stringify(source)).join("\n"));
-  const strict = ["--release", "17", "-encoding", "US-ASCII", "-Xlint:all", "-Werror"];
+  const strict = ["--release", "25", "-encoding", "US-ASCII", "-Xlint:all", "-Werror"];
   const paths = ["-cp", [classes, ...classPath].join(delimiter), "-d", classes];
   await outputOf(["javac", ...QUICK_START.map((flag) => `-J${flag}`), ...strict, ...options, ...paths, `@${list}`]);
 }
@@ -87,7 +87,7 @@ function pomOf(artifacts: readonly string[]): string {
   return `<project><modelVersion>4.0.0</modelVersion>${coordinates("hawser:jars:1")}<dependencies>${dependencies}</dependencies></project>`;
 }
 
-const DEPENDENCY_PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
-const SCALA_COMPILER = "org.scala-lang:scala3-compiler_3:3.3.7";
+const DEPENDENCY_PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0";
+const SCALA_COMPILER = "org.scala-lang:scala3-compiler_3:3.10.0";
 /** Short programs end before the JVM's second compiler and its parallel collector pay off. */
 const QUICK_START = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];

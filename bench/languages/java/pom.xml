@@ -5,7 +5,7 @@
   <artifactId>languages</artifactId>
   <version>1</version>
   <properties>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
   </properties>
   <dependencies>
     <dependency>

@@ -87,7 +87,7 @@ final class WireBytes {
   }
 
   static long clamped(long value, long limit) {
-    return Math.max(-limit, Math.min(value, limit));
+    return Math.clamp(value, -limit, limit);
   }
 
   static boolean flag(long value, String path, int at) {

@@ -135,16 +135,14 @@ final class WireValues {
   }
 
   private static int hash(Object value) {
-    if (value instanceof Optional<?> optional) {
-      return hash(optional.orElse(null));
-    }
-    if (value instanceof List<?> list) {
-      return hashAll(list.toArray());
-    }
-    if (value instanceof Map<?, ?> map) {
-      return map.entrySet().stream().mapToInt(entry -> hash(entry.getKey()) ^ hash(entry.getValue())).sum();
-    }
-    return value instanceof byte[] bytes ? Arrays.hashCode(bytes) : Objects.hashCode(value);
+    return switch (value) {
+      case Optional<?> optional -> hash(optional.orElse(null));
+      case List<?> list -> hashAll(list.toArray());
+      case Map<?, ?> map ->
+          map.entrySet().stream().mapToInt(entry -> hash(entry.getKey()) ^ hash(entry.getValue())).sum();
+      case byte[] bytes -> Arrays.hashCode(bytes);
+      case null, default -> Objects.hashCode(value);
+    };
   }
 
   /** Formats a record as the JDK does. Each field is a name, followed by its value. */
@@ -157,17 +155,16 @@ final class WireValues {
   }
 
   private static String show(Object value) {
-    if (value instanceof Optional<?> optional) {
-      return optional.map(WireValues::show).toString();
-    }
-    if (value instanceof List<?> list) {
-      return list.stream().map(WireValues::show).toList().toString();
-    }
-    if (value instanceof Map<?, ?> map) {
-      StringJoiner text = new StringJoiner(", ", "{", "}");
-      map.forEach((key, item) -> text.add(key + "=" + show(item)));
-      return text.toString();
-    }
-    return value instanceof byte[] bytes ? "0x" + HexFormat.of().formatHex(bytes) : String.valueOf(value);
+    return switch (value) {
+      case Optional<?> optional -> optional.map(WireValues::show).toString();
+      case List<?> list -> list.stream().map(WireValues::show).toList().toString();
+      case Map<?, ?> map -> {
+        StringJoiner text = new StringJoiner(", ", "{", "}");
+        map.forEach((key, item) -> text.add(key + "=" + show(item)));
+        yield text.toString();
+      }
+      case byte[] bytes -> "0x" + HexFormat.of().formatHex(bytes);
+      case null, default -> String.valueOf(value);
+    };
   }
 }

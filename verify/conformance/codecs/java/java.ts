@@ -77,5 +77,5 @@ export function familyClass(schema: CheckedSchema, family: Family): string {
   return `${packageFolder(schema)}.${typeName(family.typeName)}`;
 }
 
-const GSON = "com.google.code.gson:gson:2.10.1";
+const GSON = "com.google.code.gson:gson:2.15.0";
 const CHECK_TIMEOUT_MS = 540_000;
