@@ -67,10 +67,10 @@ class Project {
     return stdout;
   }
 
-  /** Builds twice. The second build must not link, and may generate only with `mayGenerate`. Returns what the program prints. */
-  build(command: string, program: string, mayGenerate = false): string {
+  /** Builds twice. The second build must neither generate nor link. Returns what the program prints. */
+  build(command: string, program: string): string {
     const state = () => ({
-      runs: mayGenerate || statSync(join(this.folder, "bin/runs")).size,
+      runs: statSync(join(this.folder, "bin/runs")).size,
       linkedAt: statSync(join(this.folder, program)).mtimeMs,
     });
     this.run(command);
@@ -81,7 +81,7 @@ class Project {
   }
 }
 
-function followChanges(project: Project, build: (isAfterDeletion?: boolean) => string, odd: string): void {
+function followChanges(project: Project, build: () => string, odd: string): void {
   const [outer, inner] = ["my types/outer.yaml", `node_modules/units/${odd}.yaml`];
   project.write({
     "lamp.yaml": schema(`./${outer}`),
@@ -95,7 +95,7 @@ function followChanges(project: Project, build: (isAfterDeletion?: boolean) => s
   expect(build()).toBe("5");
   project.write({ [outer]: level("u16") });
   rmSync(join(project.folder, inner));
-  expect(build(true), "after an import was deleted").toBe("3");
+  expect(build(), "after an import was deleted").toBe("3");
 }
 
 test.skipIf(lacks("make", "--version"))("the recipe for Make follows the schema", () => {
@@ -118,10 +118,9 @@ for (const [generator, program] of [
         "main.c": mainInC,
       });
       project.run(`cmake -B build -G "${generator}"`);
-      // The guide names both limits of CMake: it does not escape # and $ for Ninja, and never forgets an input for Make.
-      const build = (isAfterDeletion = false) =>
-        project.build("cmake --build build -j 2", "build/main", isAfterDeletion && program === "make");
-      followChanges(project, build, "a b");
+      const build = () => project.build("cmake --build build -j 2", "build/main");
+      // The guide names this limit: CMake does not escape a colon for Make.
+      followChanges(project, build, program === "make" ? "a #1 $b" : "a #1 $b:c");
     },
   );
 }

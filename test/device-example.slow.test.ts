@@ -17,7 +17,7 @@ test("the host reads the device's whole log, although bytes are lost, flipped an
 });
 
 test("the firmware compiles without a warning", () => {
-  const flags = ["-std=c11", "-Wall", "-Wextra", "-Wconversion", "-Wpedantic", "-fsyntax-only"];
+  const flags = ["-std=c23", "-Wall", "-Wextra", "-Wconversion", "-Wpedantic", "-fsyntax-only"];
   const cc = spawnSync("cc", [...flags, "firmware.c", "board-pty.c"], { cwd: folder, encoding: "utf8" });
   expect(cc).toMatchObject({ status: 0, stderr: "" });
 });

@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), "hawser-device-"));
 removeWithThisProcess(folder);
 const firmware = join(folder, "firmware");
 const sources = ["firmware.c", "board-pty.c", "generated/logger.c"];
-execFileSync("cc", ["-std=c11", ...sources, "-o", firmware], { cwd: import.meta.dirname, stdio: "inherit" });
+execFileSync("cc", ["-std=c23", ...sources, "-o", firmware], { cwd: import.meta.dirname, stdio: "inherit" });
 
 const device = spawn(firmware, { stdio: ["ignore", "pipe", "inherit"] });
 endWithThisProcess(device);

@@ -29,20 +29,20 @@ __attribute__((constructor)) static void begin(void) {
   if (directory) notes = open(getenv("NOTES"), O_WRONLY | O_CREAT | O_TRUNC, 0644);
 }
 
-/* The name of a file in the directory, "." for the directory itself, or NULL for any other. */
+/* The name of a file in the directory, "." for the directory itself, or nullptr for any other. */
 static const char *name_in(const char *path) {
   size_t length = strlen(directory);
-  if (strncmp(path, directory, length) != 0) return NULL;
+  if (strncmp(path, directory, length) != 0) return nullptr;
   /* The state on disk has a model of its own, in verify/nemesis/power-cut.ts. */
-  if (strncmp(path + length, "/state/", strlen("/state/")) == 0) return NULL;
-  return path[length] == '/' ? path + length + 1 : path[length] == 0 ? "." : NULL;
+  if (strncmp(path + length, "/state/", strlen("/state/")) == 0) return nullptr;
+  return path[length] == '/' ? path + length + 1 : path[length] == 0 ? "." : nullptr;
 }
 
 static const char *name_of(int fd, char *path) {
   char link[40];
   snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
   ssize_t length = notes < 0 || fd == notes ? -1 : readlink(link, path, 399);
-  if (length < 0) return NULL;
+  if (length < 0) return nullptr;
   path[length] = 0;
   return name_in(path);
 }
@@ -59,7 +59,7 @@ static void note(char kind, const char *name, long position, const void *bytes, 
 
 static void written(int fd, const void *bytes, ssize_t length, off_t position) {
   char path[400];
-  const char *name = length > 0 ? name_of(fd, path) : NULL;
+  const char *name = length > 0 ? name_of(fd, path) : nullptr;
   if (name) note(fcntl(fd, F_GETFL) & O_DSYNC ? 'D' : 'W', name, position, bytes, length);
 }
 
@@ -128,7 +128,7 @@ int fdatasync(int fd) {
 
 int unlink(const char *path) {
   REAL(unlink);
-  const char *name = notes < 0 ? NULL : name_in(path);
+  const char *name = notes < 0 ? nullptr : name_in(path);
   if (name) note('U', name, 0, "", 0);
   return real(path);
 }

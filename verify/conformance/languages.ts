@@ -188,7 +188,7 @@ const cpp: Language = {
     const sources = namesIn(folder, ".cpp");
     // A single translation unit is compiled faster, because the readers would include the same headers thirty times.
     writeFileSync(join(folder, "all.cc"), sources.map((name) => `#include "${name}"\n`).join(""));
-    await runStep(folder, ["g++", "-std=c++17", "-O0", "-w", "-I.", "-o", "driver", "all.cc"]);
+    await runStep(folder, ["g++", "-std=c++23", "-O0", "-w", "-I.", "-o", "driver", "all.cc"]);
     return ["./driver"];
   },
 };

@@ -24,7 +24,7 @@ const libraries = {
 };
 
 /** Without streams of its own, nanopb is smaller and faster. */
-const sharedFlags = ["-std=c11", `-I${nanopb}`, "-DPB_BUFFER_ONLY"];
+const sharedFlags = [`-I${nanopb}`, "-DPB_BUFFER_ONLY"];
 
 /** Builds the program for C, with the code of both generators. */
 export function buildC(): Program {
@@ -32,7 +32,7 @@ export function buildC(): Program {
   fetchNanopb();
   run(here, "nanopb_generator.py", "--quiet", "--output-dir=generated", "messages.proto");
   const sources = Object.values(libraries).flatMap((library) => library.sources);
-  run(here, "gcc", ...sharedFlags, "-O2", "main.c", ...sources, "-o", "generated/languages");
+  run(here, "gcc", "-std=c23", ...sharedFlags, "-O2", "main.c", ...sources, "-o", "generated/languages");
   return (args) => run(here, "generated/languages", ...args);
 }
 
@@ -50,7 +50,13 @@ export function measureFlash(): readonly FlashMeasurement[] {
         ...used.map((name) => `--require-defined=${name}`),
         ...ofLibc,
       ];
-      const flags = [...sharedFlags, ...target, linker.join(","), ...(hasTexts ? [] : [`-D${withoutTexts}`])];
+      const flags = [
+        "-std=c11",
+        ...sharedFlags,
+        ...target,
+        linker.join(","),
+        ...(hasTexts ? [] : [`-D${withoutTexts}`]),
+      ];
       run(here, "arm-none-eabi-gcc", ...flags, ...sources, "-lgcc", "-o", image);
       const [text, data] = run(here, "arm-none-eabi-size", image).match(/\d+/g) ?? [];
       return { library, hasTexts, bytes: Number(text) + Number(data) };

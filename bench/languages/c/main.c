@@ -41,9 +41,9 @@ static size_t sample_count;
 
 static bool encode(sample *one) {
   if (one->is_hawser && one->is_client)
-    return !bench_encode_client_message(&one->our_client, one->frame, sizeof one->frame, &one->size, NULL);
+    return !bench_encode_client_message(&one->our_client, one->frame, sizeof one->frame, &one->size, nullptr);
   if (one->is_hawser)
-    return !bench_encode_server_message(&one->our_server, one->frame, sizeof one->frame, &one->size, NULL);
+    return !bench_encode_server_message(&one->our_server, one->frame, sizeof one->frame, &one->size, nullptr);
   pb_ostream_t stream = pb_ostream_from_buffer(one->frame, sizeof one->frame);
   const bool is_done =
       pb_encode(&stream, one->is_client ? ClientMessage_fields : ServerMessage_fields, &one->our_client);
@@ -57,8 +57,8 @@ static bool decode(sample *one) {
   static uint8_t memory[BENCH_CLIENT_MESSAGE_ARENA_MAX + BENCH_SERVER_MESSAGE_ARENA_MAX];
   bench_wire_arena arena = {memory, sizeof memory, 0};
   if (one->is_hawser && one->is_client)
-    return !bench_decode_client_message(one->frame, one->size, &arena, &decoded.our_client, NULL);
-  if (one->is_hawser) return !bench_decode_server_message(one->frame, one->size, &arena, &decoded.our_server, NULL);
+    return !bench_decode_client_message(one->frame, one->size, &arena, &decoded.our_client, nullptr);
+  if (one->is_hawser) return !bench_decode_server_message(one->frame, one->size, &arena, &decoded.our_server, nullptr);
   pb_istream_t stream = pb_istream_from_buffer(one->frame, one->size);
   return pb_decode(&stream, one->is_client ? ClientMessage_fields : ServerMessage_fields, &decoded.our_client);
 }
@@ -154,7 +154,7 @@ static void print_median(const sample *one, const char *direction, double *nanos
 /** The arguments say how often each takes its turn, and how many milliseconds a turn has at least. */
 int main(int count, char **arguments) {
   assert(count == 3);
-  const size_t rounds = strtoul(arguments[1], NULL, 10);
+  const size_t rounds = strtoul(arguments[1], nullptr, 10);
   const double turn_ns = atof(arguments[2]) * 1e6;
   assert(rounds <= ROUNDS_MAX);
   add_sessions();

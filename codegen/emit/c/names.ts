@@ -132,21 +132,23 @@ const integerLimit = /^(?:U?INT(?:(?:_LEAST|_FAST)?\d+|PTR|MAX)|PTRDIFF|SIG_ATOM
  */
 const keywords: ReadonlySet<string> = new Set(
   `alignas alignof and and_eq asm auto bitand bitor bool break case catch char class co_await co_return co_yield compl concept const
-  const_cast consteval constexpr constinit continue decltype default delete do double dynamic_cast else enum explicit export extern
-  false float for friend goto if inline int long mutable namespace new noexcept not not_eq nullptr operator or or_eq private protected
-  public register reinterpret_cast requires restrict return short signed sizeof static static_assert static_cast struct switch template
-  this thread_local throw true try typedef typeid typename typeof typeof_unqual union unsigned using virtual void volatile while xor
-  xor_eq complex imaginary noreturn errno stdin stdout stderr linux unix i386 mips sparc sun powerpc memchr memcmp memcpy memmove memset
-  strlen sa_handler sa_sigaction si_addr si_addr_lsb si_arch si_band si_call_addr si_fd si_int si_lower si_overrun si_pid si_pkey
-  si_ptr si_status si_stime si_syscall si_timerid si_uid si_upper si_utime si_value sigev_notify_attributes sigev_notify_function
-  st_atime st_ctime st_mtime d_fileno h_addr h_errno s6_addr s6_addr16 s6_addr32 sched_priority math_errhandling ifa_broadaddr
-  ifa_dstaddr ifc_buf ifc_req ifr_addr ifr_bandwidth ifr_broadaddr ifr_data ifr_dstaddr ifr_flags ifr_hwaddr ifr_ifindex ifr_map
-  ifr_metric ifr_mtu ifr_name ifr_netmask ifr_newname ifr_qlen ifr_slave`.split(/\s+/),
+  const_cast consteval constexpr constinit continue contract_assert decltype default delete do double dynamic_cast else enum explicit
+  export extern false float for friend goto if inline int long mutable namespace new noexcept not not_eq nullptr operator or or_eq
+  private protected public register reinterpret_cast requires restrict return short signed sizeof static static_assert static_cast
+  struct switch template this thread_local throw true try typedef typeid typename typeof typeof_unqual union unsigned using
+  virtual void volatile while xor xor_eq complex imaginary noreturn errno stdin stdout stderr linux unix i386 mips sparc sun powerpc
+  memchr memcmp memcpy memmove memset strlen sa_handler sa_sigaction si_addr si_addr_lsb si_arch si_band si_call_addr si_fd si_int
+  si_lower si_overrun si_pid si_pkey si_ptr si_status si_stime si_syscall si_timerid si_uid si_upper si_utime si_value
+  sigev_notify_attributes sigev_notify_function st_atime st_ctime st_mtime d_fileno h_addr h_errno s6_addr s6_addr16 s6_addr32
+  sched_priority math_errhandling ifa_broadaddr ifa_dstaddr ifc_buf ifc_req ifr_addr ifr_bandwidth ifr_broadaddr ifr_data ifr_dstaddr
+  ifr_flags ifr_hwaddr ifr_ifindex ifr_map ifr_metric ifr_mtu ifr_name ifr_netmask ifr_newname ifr_qlen ifr_slave`.split(
+    /\s+/,
+  ),
 );
 
 const libraryHeaders: ReadonlySet<string> = new Set(
   `assert complex ctype endian errno fcntl features fenv float inttypes limits link locale math memory poll pthread sched search
-  setjmp signal stdarg stdbool stddef stdint stdio stdlib string strings syslog termios threads time unistd wchar`.split(
+  setjmp signal stdarg stdbit stdbool stdckdint stddef stdint stdio stdlib string strings syslog termios threads time unistd wchar`.split(
     /\s+/,
   ),
 );

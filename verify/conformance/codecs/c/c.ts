@@ -40,8 +40,8 @@ export const c: CodecLanguage = cOn("C", sanitized);
 
 /** Both machines have 32 bits and a `char` without a sign. The ARM has no division, like a Cortex-M0, and the PowerPC is big-endian. */
 export const emulatedC: readonly CodecLanguage[] = [
-  cOn("C on ARM", { compiler: ["arm-linux-gnueabihf-gcc", "-static", "-Os"], emulator: "qemu-arm" }),
-  cOn("C on PowerPC", { compiler: ["powerpc-linux-gnu-gcc", "-static", "-O2"], emulator: "qemu-ppc" }),
+  cOn("C on ARM", { compiler: ["arm-linux-gnueabihf-gcc", "-std=c11", "-static", "-Os"], emulator: "qemu-arm" }),
+  cOn("C on PowerPC", { compiler: ["powerpc-linux-gnu-gcc", "-std=c11", "-static", "-O2"], emulator: "qemu-ppc" }),
 ];
 
 /** Removes the patterns from a schema, because the generator for C refuses them. */

@@ -32,16 +32,25 @@ async function expectClean({ folder: own }: Program, ...command: readonly string
   expect.soft(complaints.slice(0, 4), `${own}: ${command.join(" ")}`).toEqual([]);
 }
 
-test.skipIf(lacks("clang", "--version"))("clang and gcc accept each source, also without paths", async () => {
-  for (const { program, noPaths } of subjects)
-    for (const compiler of [["clang"], ["clang", noPaths], ["gcc", noPaths]])
-      await expectClean(program, ...compiler, "-std=c11", "-fsyntax-only", program.source);
-});
+test.skipIf(lacks("clang", "--version"))(
+  "clang and gcc accept each source as C11, and as C23 without paths",
+  async () => {
+    for (const { program, noPaths } of subjects)
+      for (const compiler of [
+        ["clang", "-std=c11"],
+        ["clang", "-std=c2x", noPaths],
+        ["gcc", "-std=c11"],
+        ["gcc", "-std=c23", noPaths],
+      ])
+        await expectClean(program, ...compiler, "-fsyntax-only", program.source);
+  },
+);
 
 test.skipIf(lacks("clang++", "--version") || lacks("g++", "--version"))("C++ can include each header", async () => {
   for (const { program } of subjects) {
     writeFileSync(join(program.folder, "user.cpp"), `#include "${program.header}"\n`.repeat(2));
-    await expectClean(program, "g++", "-std=c++11", "-fsyntax-only", "user.cpp");
+    for (const standard of ["-std=c++11", "-std=c++23"])
+      await expectClean(program, "g++", standard, "-fsyntax-only", "user.cpp");
     await expectClean(program, "clang++", "-std=c++20", "-fsyntax-only", "user.cpp");
   }
 });
@@ -90,7 +99,7 @@ test.skipIf(lacks("gcc", "--version"))("a field with by keeps its names beside o
       return report.value.value.type == alarm.type || alarm.type != detail.type;
     }\n`;
   writeFileSync(join(program.folder, "user.c"), user);
-  await expectClean(program, "gcc", "-std=c11", "user.c", "-o", "user");
+  await expectClean(program, "gcc", "-std=c23", "user.c", "-o", "user");
   expect((await run(program.folder, [join(program.folder, "user")])).status).toBe(0);
 });
 
@@ -130,7 +139,7 @@ async function readerOutput(frame: string, bytes: string, statements: string, ca
       printf("%d", (int)reader.skipped);
     }\n`;
   writeFileSync(join(program.folder, "user.c"), user);
-  await expectClean(program, "gcc", "-std=c11", "user.c", program.source, "-o", "user");
+  await expectClean(program, "gcc", "-std=c23", "user.c", program.source, "-o", "user");
   return (await run(program.folder, [join(program.folder, "user")])).output.replaceAll("ERR_WIRE_", "");
 }
 

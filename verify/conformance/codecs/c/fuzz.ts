@@ -56,7 +56,7 @@ async function fuzz(
 ): Promise<void> {
   const program = new Program(folder, schema);
   await program.build("fuzz", {
-    compiler: ["clang", "-O1", "-fsanitize=fuzzer,address,undefined", "-fno-sanitize-recover=all"],
+    compiler: ["clang", "-std=c2x", "-O1", "-fsanitize=fuzzer,address,undefined", "-fno-sanitize-recover=all"],
   });
   mkdirSync(join(program.folder, "corpus"));
   const { cases } = await casesOf(schema, modules, seededRandom(seed));

@@ -15,7 +15,7 @@ import { type CheckedSchema, root } from "../schemas.ts";
 import type { CValue } from "./c-value.ts";
 import { ownType } from "./own-types.ts";
 
-/** A compiler with its flags, and the emulator that runs its programs. */
+/** A compiler with its standard and other flags, and the emulator that runs its programs. */
 export interface Machine {
   readonly compiler: readonly string[];
   readonly emulator?: string;
@@ -24,7 +24,9 @@ export interface Machine {
 /** The generated code is clean with these flags. */
 export const warnings: readonly string[] = ["-Wall", "-Wextra", "-Wconversion", "-Werror"];
 
-export const sanitized: Machine = { compiler: ["gcc", "-fsanitize=address,undefined", "-fno-sanitize-recover=all"] };
+export const sanitized: Machine = {
+  compiler: ["gcc", "-std=c23", "-fsanitize=address,undefined", "-fno-sanitize-recover=all"],
+};
 
 /** What check.c says about a frame or message. The path is hexadecimal. */
 export interface Answer {
@@ -77,27 +79,8 @@ export class Program {
     writeFileSync(join(this.folder, "main.c"), lines.join("\n"));
     const inputs = { folder: this.folder, sources: [import.meta.dirname], tools: [[...compiler, "--version"]] };
     await cachedBuild({ ...inputs, program: name }, async () => {
-      await runStep(this.folder, [
-        ...compiler,
-        "-std=c11",
-        "-pedantic",
-        ...warnings,
-        "-c",
-        this.source,
-        "-o",
-        "codec.o",
-      ]);
-      await runStep(this.folder, [
-        ...compiler,
-        "-std=c11",
-        "-O0",
-        "-iquote",
-        import.meta.dirname,
-        "main.c",
-        "codec.o",
-        "-o",
-        name,
-      ]);
+      await runStep(this.folder, [...compiler, "-pedantic", ...warnings, "-c", this.source, "-o", "codec.o"]);
+      await runStep(this.folder, [...compiler, "-O0", "-iquote", import.meta.dirname, "main.c", "codec.o", "-o", name]);
       return [];
     });
   }
