@@ -1,9 +1,11 @@
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
+import com.google.gson.stream.JsonReader;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.StringReader;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,7 +54,10 @@ public final class Check {
       StringBuilder problems = new StringBuilder();
       int number = 0;
       for (String line : Files.readAllLines(Path.of(file))) {
-        String problem = new Check(gson.fromJson(line, Case.class)).problem();
+        JsonReader reader = new JsonReader(new StringReader(line));
+        // The messages that try a type's depth nest deeper than Gson's default allows.
+        reader.setNestingLimit(Integer.MAX_VALUE);
+        String problem = new Check(gson.fromJson(reader, Case.class)).problem();
         if (!problem.isEmpty()) {
           problems.append(number).append(' ').append(problem.replace('\n', ' ')).append('\n');
         }
