@@ -42,7 +42,7 @@ impl<R: Read, F: Family, S: FnMut(Skipped<'_>)> MessageReader<R, F, S> {
     ///
     /// After an error of the source, such as a timeout, the next call goes on, and no byte is lost. An error of the
     /// [decoder](StreamDecoder::read) has the kind `InvalidData`, or `UnexpectedEof` if the source ends within a frame.
-    /// [`io::Error::downcast`] gives its [`WireError`].
+    /// `io::Error::downcast` gives its [`WireError`].
     pub fn read(&mut self) -> io::Result<Option<F::Decoded<'_>>> {
         self.read_as::<F>()
     }
