@@ -55,7 +55,9 @@ export async function compileScala(
 ): Promise<string[]> {
   mkdirSync(classes, { recursive: true });
   const compiler = await mavenJars(SCALA_COMPILER);
-  const libraries = [...compiler.filter((jar) => /scala3?-library[^/]*$/.test(jar)), ...classPath];
+  // A library brings the standard library of the older Scala that built it. Only the compiler's may be on the path.
+  const isStandard = (jar: string) => /scala3?-library[^/]*$/.test(jar);
+  const libraries = [...compiler.filter(isStandard), ...classPath.filter((jar) => !isStandard(jar))];
   const options = ["-Werror", "-color:never", "-classpath", libraries.join(delimiter), "-d", classes];
   await outputOf(javaCommand(compiler, "dotty.tools.dotc.Main", ...options, ...sources));
   return [classes, ...libraries];
