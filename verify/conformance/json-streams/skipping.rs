@@ -80,7 +80,7 @@ fn as_it_is(frame: &[u8]) -> Option<&[u8]> {
 }
 
 fn work() -> u64 {
-    extern "C" {
+    unsafe extern "C" {
         fn __llvm_profile_begin_counters() -> *const u64;
         fn __llvm_profile_end_counters() -> *const u64;
     }
