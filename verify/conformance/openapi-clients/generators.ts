@@ -76,7 +76,7 @@ async function mavenFiles(name: string, project: string, [goal, ...options]: rea
   return readdirSync(folder).map((file) => join(folder, file));
 }
 
-const JAVA_GENERATOR = "org.openapitools:openapi-generator-cli:7.29.0";
+const JAVA_GENERATOR = "org.openapitools:openapi-generator-cli:7.27.0";
 const MAVEN_PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0";
 const GO_GENERATOR = "github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0";
 const GO_RUNTIME = "github.com/oapi-codegen/runtime v1.11.1";
