@@ -8,10 +8,8 @@ import { freePort } from "./support/child-server.ts";
 import { copyClone } from "./support/copy-clone.ts";
 import { newDirectory } from "./support/directories.ts";
 import { followPage } from "./support/follow-page.ts";
-import { useRegistry } from "./support/registry.ts";
 import { root } from "./support/run-program.ts";
 
-useRegistry();
 const read = (page: string) => readFileSync(join(root, page), "utf8");
 
 test("the README is short", () => {

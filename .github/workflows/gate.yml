@@ -30,15 +30,5 @@ jobs:
         with:
           node-version: "26"
           cache: npm
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.27"
-          cache: false
-      - uses: actions/setup-python@v6
-        with:
-          python-version-file: .python-version
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "25"
+      - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run

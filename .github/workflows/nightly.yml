@@ -20,7 +20,7 @@ jobs:
           - name: search
             arguments: search --minutes 60
     runs-on: ubuntu-latest
-    # The tests use Debian's Chromium and compilers. Some mount small disks, and some capture packets.
+    # The tests use Debian's Chromium and cross compilers. Some mount small disks, and some capture packets.
     container:
       image: node:26-bookworm
       options: --init --privileged
@@ -32,6 +32,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
       - name: npm run verify -- ${{ matrix.arguments }}
         shell: bash
         run: |

@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { useRegistry } from "../support/registry.ts";
 import { post, startBank, user } from "./stage.ts";
 
 /** Public tools judge the OpenAPI document, and the server by it. */
@@ -12,7 +11,6 @@ const file = join(import.meta.dirname, "generated/openapi.json");
 const folder = mkdtempSync(join(tmpdir(), "hawser-openapi-"));
 
 beforeAll(async () => {
-  useRegistry();
   await run("python3", "-m", "venv", "tools");
   await run("pip", "install", "--quiet", "--disable-pip-version-check", ...TOOLS);
 });

@@ -11,7 +11,6 @@ import { freePort } from "../support/child-server.ts";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
-import { useRegistry } from "../support/registry.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { ServiceProcess } from "../support/running-service.ts";
 
@@ -23,7 +22,6 @@ const fileOf = (name: string) =>
 const run = promisify(execFile);
 
 test("a public validator accepts the manifests, and refuses a misspelt field", async () => {
-  useRegistry();
   const folder = newDirectory();
   await run("python3", ["-m", "venv", folder]);
   await run(join(folder, "bin/pip"), ["install", "--quiet", "kubernetes-validate==1.37.0"]);

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { readKeyPair, readPublicKey } from "hawser/keys";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { copyClone } from "../support/copy-clone.ts";
-import { useRegistry } from "../support/registry.ts";
 import { root } from "../support/run-program.ts";
 import { ServiceProcess } from "../support/running-service.ts";
 import { buildImage } from "./image.ts";
@@ -59,7 +58,6 @@ describe.skipIf(missing.length > 0)("the pages on operations", () => {
   let ledger: Ledger | undefined;
 
   beforeAll(async () => {
-    useRegistry();
     directory = mkdtempSync(join(tmpdir(), "hawser-operations-"));
     machines = await Machines.start(directory);
     copyClone(join(directory, "clone"));

@@ -9,7 +9,6 @@ import { afterAll, beforeAll, expect, onTestFailed, onTestFinished, test } from 
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
 import { freePort } from "../support/child-server.ts";
 import { copyClone } from "../support/copy-clone.ts";
-import { useRegistry } from "../support/registry.ts";
 
 describeWithBrowser("a new project with a page", () => {
   const folder = mkdtempSync(join(tmpdir(), "hawser-react-"));
@@ -17,7 +16,6 @@ describeWithBrowser("a new project with a page", () => {
   let browser: Browser;
 
   beforeAll(async () => {
-    useRegistry();
     copyClone(join(folder, "clone"));
     execFileSync("npm", ["run", "--silent", "hawser", "--", "init", project, "--react"], {
       cwd: join(folder, "clone"),

@@ -5,14 +5,12 @@ import { delimiter, dirname, join } from "node:path";
 import { buildSync } from "esbuild";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { projectFiles } from "../../cli/init/project-files.ts";
-import { useRegistry } from "../support/registry.ts";
 import { outputOfSmallService, runSmallService } from "./small-service.ts";
 
 /**
  * Runs every command of docs/install.md like a user with a clone in `../hawser`. A local repository with the files of
  * this checkout replaces the original one.
  */
-useRegistry();
 const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(tmpdir(), "hawser-install-"));
 const clone = join(folder, "hawser");

@@ -5,10 +5,8 @@ import { dirname, join } from "node:path";
 import { buildSync } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
-import { useRegistry } from "../support/registry.ts";
 
 /** Tests the npm package: packs it, runs the usual checkers, installs it and uses it. */
-useRegistry();
 const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(tmpdir(), "hawser-package-"));
 const consumer = join(folder, "consumer");

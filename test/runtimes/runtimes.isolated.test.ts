@@ -11,14 +11,12 @@ import { ChildServer, freePort } from "../support/child-server.ts";
 import { fieldSteps } from "../support/field-steps.ts";
 import { readJournal } from "../support/journal.ts";
 import { runInPage } from "../support/page.ts";
-import { useRegistry } from "../support/registry.ts";
 import type { Story } from "./program.ts";
 
 /**
  * Tests the client in every runtime of JavaScript that hawser supports: its conversations, and one program in all runtimes at
  * once while their server is killed and started again.
  */
-useRegistry();
 const CRASHES = 2;
 const node = `node-${process.platform}-${process.arch}`;
 /** Arguments of npx. */

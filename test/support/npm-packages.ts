@@ -3,11 +3,9 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { useRegistry } from "./registry.ts";
 
 /** Installs packages, each as `name@version`, into a new temporary folder. The caller removes the folder. */
 export async function installPackages(packages: readonly string[]): Promise<string> {
-  useRegistry();
   const folder = mkdtempSync(join(tmpdir(), "hawser-packages-"));
   writeFileSync(join(folder, "package.json"), "{}");
   const quietly = ["--no-audit", "--no-fund", "--ignore-scripts", "--prefer-offline"];

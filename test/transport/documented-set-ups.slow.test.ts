@@ -12,7 +12,6 @@ import { freePort } from "../support/child-server.ts";
 import { Stage } from "../support/interop.ts";
 import { nginxPath, nginxProblem, startNginx } from "../support/nginx.ts";
 import { sourceFlags } from "../support/node-flags.ts";
-import { useRegistry } from "../support/registry.ts";
 
 /** Runs the programs for frameworks and the configuration of nginx that the manual shows. */
 const stage = new Stage();
@@ -44,7 +43,6 @@ describe("frameworks", () => {
   const packages = ["express@5.3.0", "fastify@5.12.10", "@fastify/websocket@11.3.8", "socket.io@4.8.4"];
   let folder = "";
   beforeAll(() => {
-    useRegistry();
     // Within the project and without a package.json, so that the programs find hawser.
     folder = mkdtempSync(join(import.meta.dirname, "../tmp-frameworks-"));
     const quiet = ["--no-save", "--no-audit", "--no-fund", "--ignore-scripts", "--prefer-offline"];

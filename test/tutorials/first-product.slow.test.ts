@@ -8,10 +8,7 @@ import { freePort } from "../support/child-server.ts";
 import { copyClone } from "../support/copy-clone.ts";
 import { newDirectory } from "../support/directories.ts";
 import { followPage } from "../support/follow-page.ts";
-import { useRegistry } from "../support/registry.ts";
 import { eventually } from "../support/until.ts";
-
-useRegistry();
 
 describeWithBrowser("the tutorial for a first product", () => {
   test("works as printed, and its page counts a vote in a second tab", { timeout: 600_000 }, async () => {

@@ -3,9 +3,6 @@ import { expect, test } from "vitest";
 import { copyClone } from "../support/copy-clone.ts";
 import { newDirectory } from "../support/directories.ts";
 import { followPage } from "../support/follow-page.ts";
-import { useRegistry } from "../support/registry.ts";
-
-useRegistry();
 
 test("the tutorial for a first protocol works as printed", async () => {
   const folder = newDirectory();

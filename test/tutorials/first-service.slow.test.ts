@@ -6,10 +6,7 @@ import { freePort } from "../support/child-server.ts";
 import { copyClone } from "../support/copy-clone.ts";
 import { newDirectory } from "../support/directories.ts";
 import { followPage } from "../support/follow-page.ts";
-import { useRegistry } from "../support/registry.ts";
 import { root } from "../support/run-program.ts";
-
-useRegistry();
 
 test("the tutorial for a first service works as printed, and its programs have no error of types", async () => {
   const folder = newDirectory();

@@ -19,7 +19,6 @@ import { startMigratingClub } from "../../test/support/migrating-club.ts";
 import { sourceFlags } from "../../test/support/node-flags.ts";
 import { post } from "../../test/support/post.ts";
 import { describeWithEtcd, startEtcd } from "../../test/support/real-etcd.ts";
-import { useRegistry } from "../../test/support/registry.ts";
 import { root } from "../../test/support/run-program.ts";
 import { ServiceProcess } from "../../test/support/running-service.ts";
 import { eventually } from "../../test/support/until.ts";
@@ -314,7 +313,6 @@ test("the module members needs no generated package, so it stays as it is when t
 });
 
 test("they pass the usual linters and type checkers", async () => {
-  useRegistry();
   const [tools, sources] = [await pythonTools(), ["client.py", "members.py", "worker.py"]];
   const settings = join(root, "codegen/emit/python/runtime/ruff.toml");
   await runStep(python, [join(tools, "bin/ruff"), "check", "--no-cache", "--config", settings, ...sources]);

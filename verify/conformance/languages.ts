@@ -37,8 +37,6 @@ export interface Tool {
   readonly command: string;
   /** Arguments that print the version. */
   readonly version: readonly string[];
-  /** The Debian package that contains the program. */
-  readonly package: string;
 }
 
 /** Compiles the .ksy of each subject into the folder. If the language has writers, also compiles it into `writers/`. */
@@ -82,8 +80,8 @@ const python: Language = {
   name: "Python",
   target: "python",
   tools: [
-    { command: "python3", version: ["--version"], package: "python3" },
-    { command: "pip3", version: ["--version"], package: "python3-pip" },
+    { command: "python3", version: ["--version"] },
+    { command: "pip3", version: ["--version"] },
   ],
   runtime: "kaitaistruct 0.11 (PyPI)",
   validates: true,
@@ -100,9 +98,9 @@ const java: Language = {
   name: "Java",
   target: "java",
   tools: [
-    { command: "javac", version: ["-version"], package: "default-jdk-headless" },
-    { command: "java", version: ["-version"], package: "default-jdk-headless" },
-    { command: "mvn", version: ["--version"], package: "maven" },
+    { command: "javac", version: ["-version"] },
+    { command: "java", version: ["-version"] },
+    { command: "mvn", version: ["--version"] },
   ],
   runtime: "io.kaitai:kaitai-struct-runtime 0.11 (Maven Central)",
   validates: true,
@@ -135,7 +133,7 @@ function javaClassPath(classes: string): string {
 const go: Language = {
   name: "Go",
   target: "go",
-  tools: [{ command: "go", version: ["version"], package: "golang-go" }],
+  tools: [{ command: "go", version: ["version"] }],
   runtime: "kaitai_struct_go_runtime v0.11.0 (Go module proxy)",
   validates: true,
   refusesBadText: false,
@@ -157,8 +155,8 @@ const rust: Language = {
   name: "Rust",
   target: "rust",
   tools: [
-    { command: "cargo", version: ["--version"], package: "cargo" },
-    { command: "rustc", version: ["--version"], package: "rustc" },
+    { command: "cargo", version: ["--version"] },
+    { command: "rustc", version: ["--version"] },
   ],
   runtime: "our own",
   validates: true,
@@ -178,7 +176,7 @@ const rust: Language = {
 const cpp: Language = {
   name: "C++",
   target: "cpp_stl",
-  tools: [{ command: "g++", version: ["--version"], package: "g++" }],
+  tools: [{ command: "g++", version: ["--version"] }],
   runtime: "our own",
   validates: true,
   refusesBadText: true,
@@ -196,7 +194,7 @@ const cpp: Language = {
 const ruby: Language = {
   name: "Ruby",
   target: "ruby",
-  tools: [{ command: "ruby", version: ["--version"], package: "ruby" }],
+  tools: [{ command: "ruby", version: ["--version"] }],
   runtime: "our own",
   validates: true,
   refusesBadText: false,
@@ -207,7 +205,7 @@ const ruby: Language = {
 const php: Language = {
   name: "PHP",
   target: "php",
-  tools: [{ command: "php", version: ["--version"], package: "php-cli" }],
+  tools: [{ command: "php", version: ["--version"] }],
   runtime: "our own",
   validates: true,
   refusesBadText: false,
@@ -218,7 +216,7 @@ const php: Language = {
 const perl: Language = {
   name: "Perl",
   target: "perl",
-  tools: [{ command: "perl", version: ["-e", "print qq(perl $^V)"], package: "perl" }],
+  tools: [{ command: "perl", version: ["-e", "print qq(perl $^V)"] }],
   runtime: "our own",
   validates: false,
   refusesBadText: false,
@@ -229,7 +227,7 @@ const perl: Language = {
 const lua: Language = {
   name: "Lua",
   target: "lua",
-  tools: [{ command: "lua5.3", version: ["-v"], package: "lua5.3" }],
+  tools: [{ command: "lua5.3", version: ["-v"] }],
   runtime: "our own",
   validates: true,
   refusesBadText: true,
@@ -241,8 +239,8 @@ const csharp: Language = {
   name: "C#",
   target: "csharp",
   tools: [
-    { command: "mcs", version: ["--version"], package: "mono-mcs" },
-    { command: "mono", version: ["--version"], package: "mono-runtime" },
+    { command: "mcs", version: ["--version"] },
+    { command: "mono", version: ["--version"] },
   ],
   runtime: "our own",
   validates: true,
@@ -264,8 +262,8 @@ const nim: Language = {
   name: "Nim",
   target: "nim",
   tools: [
-    { command: "nim", version: ["--version"], package: "nim" },
-    { command: "gcc", version: ["--version"], package: "gcc" },
+    { command: "nim", version: ["--version"] },
+    { command: "gcc", version: ["--version"] },
   ],
   runtime: "our own",
   validates: false,

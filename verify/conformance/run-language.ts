@@ -48,8 +48,7 @@ export async function runLanguage(language: Language, subjects: readonly Subject
   const none = { name, runtime, passed: 0, vectors: 0, rejected: 0, refusals: 0, written: undefined, failures: [] };
   if (missing.length > 0) {
     const commands = missing.map(({ command }) => command).join(", ");
-    const packages = [...new Set(missing.map((tool) => tool.package))].join(" ");
-    return { ...none, isSkipped: true, toolchain: `no ${commands}; Debian: apt-get install ${packages}` };
+    return { ...none, isSkipped: true, toolchain: `no ${commands}; source .ci/install all` };
   }
   const toolchain = versions[0]?.version ?? "";
   try {

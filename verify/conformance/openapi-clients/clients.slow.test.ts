@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, test } from "vitest";
-import { useRegistry } from "../../../test/support/registry.ts";
 import { run } from "../run-command.ts";
 import { generators } from "./generators.ts";
 import { apiOf, printed, sent, startProbe } from "./probe.ts";
@@ -16,7 +15,6 @@ const folder = mkdtempSync(join(tmpdir(), "hawser-openapi-clients-"));
 const apis = { 1: await apiOf(1), 2: await apiOf(2) };
 
 beforeAll(() => {
-  useRegistry();
   writeFileSync(join(folder, "openapi.json"), apis[1].openApi);
 });
 afterAll(() => rmSync(folder, { recursive: true }));
