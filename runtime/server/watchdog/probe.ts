@@ -21,9 +21,13 @@ Error.prepareStackTrace = (_, sites) =>
   const sites = Array.isArray(stack) ? stack.slice(2) : [];
   const usage = threadCpuUsage();
   let oldBytes = 0;
+  let youngLargeBytes = 0;
   const spaces = getHeapSpaceStatistics();
   // This runs no method of the program's context, which the program could have replaced.
-  for (let position = 0; position < spaces.length; position++)
-    if (!spaces[position].space_name.startsWith("new_")) oldBytes += spaces[position].space_used_size;
-  return JSON.stringify({ sites, oldBytes, cpuMs: (usage.user + usage.system) / 1000 });
+  for (let position = 0; position < spaces.length; position++) {
+    const { space_name: name, space_used_size: bytes } = spaces[position];
+    if (name === "new_large_object_space") youngLargeBytes = bytes;
+    else if (name !== "new_space") oldBytes += bytes;
+  }
+  return JSON.stringify({ sites, oldBytes, youngLargeBytes, cpuMs: (usage.user + usage.system) / 1000 });
 }`;

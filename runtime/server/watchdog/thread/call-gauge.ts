@@ -1,5 +1,5 @@
 import { readSync } from "node:fs";
-import type { ThreadData } from "../thread-messages.ts";
+import type { ProbeResult, ThreadData } from "../thread-messages.ts";
 import type { MainThread } from "./main-thread.ts";
 
 /** Measures one call from outside, from the first tick that has seen it. Under doubt a measurement is too low, never too high. */
@@ -70,7 +70,7 @@ export class CallGauge {
     const isNearLimit = usedBytes !== undefined && usedBytes + 3 * youngBytesMax > heapLimitBytes;
     const probed = isNearLimit || statFile === undefined ? await this.#main.probe() : undefined;
     if (statFile === undefined) this.#setCpuTime(probed?.cpuMs);
-    if (probed !== undefined) this.#setHeapSize(probed.oldBytes, 0);
+    if (probed !== undefined) this.#setHeapSize(countedBytes(probed, youngBytesMax), 0);
     else if (usedBytes !== undefined) this.#setHeapSize(usedBytes, youngBytesMax);
     this.#isAsking = false;
     this.silentMs = 0;
@@ -92,6 +92,14 @@ export class CallGauge {
     const takenBytes = usedBytes - youngBytesMax - this.#leastHeapBytes;
     this.heapShare = takenBytes > 0 ? takenBytes / Math.max(takenBytes, heapLimitBytes - this.#leastHeapBytes) : 0;
   }
+}
+
+/**
+ * Only a single object can exceed the young generation, such as an array that has just grown. It counts, because the next
+ * collection would move it into the old generation, and abort the process if it does not fit.
+ */
+function countedBytes({ oldBytes, youngLargeBytes }: ProbeResult, youngBytesMax: number): number {
+  return oldBytes + (youngLargeBytes > youngBytesMax ? youngLargeBytes : 0);
 }
 
 /** The sum of `utime` and `stime`, the fields 14 and 15 of proc_pid_stat(5). Field 2 is a name that may have spaces. */
