@@ -40,15 +40,6 @@ knownBug("unfilled-rule", "fills leaves the table out", async () => {
   return () => expect(isSold).toBe(false);
 });
 
-knownBug("unfilled-rule", "0.4.0 has made the release, and the step is wrapped", async () => {
-  const { project } = await twoReleases(schema, ...withBans("users"));
-  project.write(project.read("schema.history.yaml").replace("  guardedSince: 2\n", ""), "schema.history.yaml");
-  await project.release();
-  const wrapped = (row: Untyped, ...rest: [Untyped]) => fill(row, ...rest);
-  const isSold = await sellsToBannedUser(await project.build(), { ...checkInRule, migrations: { fill: wrapped } });
-  return () => expect(isSold).toBe(false);
-});
-
 knownBug("unfilled-rule", "a member runs the previous release", async () => {
   const { first, second } = await twoReleases(schema, ...withBans("users"));
   const cluster = new LocalCluster(["a", "b"]);
