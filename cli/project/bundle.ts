@@ -125,6 +125,7 @@ const OF_TEST_KIT = inRuntime("app/options", "app/as-caller", "app/caller-errors
 /** From the barest server to `runService`. Each needs packages that the one before does not. */
 const SERVERS = [
   BARE_SERVER,
+  [...BARE_SERVER, ...OF_TEST_KIT],
   [...BARE_SERVER, ...inRuntime("transport/websocket/server"), ...OF_TEST_KIT],
   [...BARE_SERVER, ...inRuntime("run/index")],
 ];
