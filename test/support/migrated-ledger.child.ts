@@ -23,10 +23,11 @@ const steps: Record<LedgerStep, Step> = {
   readsRows: (row, context) => context.tables.entries.has(0) && addCurrency(row, context),
   queuesJobs: (entry, { work }) => work.inOrder("export", { type: "Export", entry }),
   failsAfterDryRun(row, context) {
-    if (server.status().version === 2 && row["id"] === rowCount - 1) throw new Error("the last row fails");
+    if (activeVersion === 2 && row["id"] === rowCount - 1) throw new Error("the last row fails");
     addCurrency(row, context);
   },
 };
+let activeVersion = 0;
 let step = addCurrency;
 let calls = 0;
 const entries: Step = (row, context) => {
@@ -58,7 +59,14 @@ const stateMachine = service(
 );
 Object.assign(limits, { stateHeapBytes: 8 * 2 ** 20 });
 const place = { memberId: "a", address: "tcp://127.0.0.1:0", engine: lmdbEngine({ directory }) };
-const server = await startServer({ ...place, stateMachine, onReport() {}, ...options });
+const server = await startServer({
+  ...place,
+  stateMachine,
+  onReport(report) {
+    if (report.type === "versionChanged") activeVersion = report.version;
+  },
+  ...options,
+});
 await server.upgrade({ version: 1 });
 const writer = await connect({ members: { a: server.address }, codec: clientCodec(1) });
 const reader = await connect({ members: { a: server.address }, codec: clientCodec(2) });
