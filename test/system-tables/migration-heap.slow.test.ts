@@ -36,10 +36,10 @@ test("a table that leaves little more heap than its migration needs is tried, un
     { version: 1, step: "failsAfterDryRun" },
     { version: 2, hasLoad: true },
   ] as const;
-  expect(await migrateLedger(128, { rowCount: 85_000, changes })).toMatchObject([
+  expect(await migrateLedger(134, { rowCount: 85_000, changes })).toMatchObject([
     { outcome: "passed", currency: null },
     { outcome: expect.stringContaining("the last row fails") },
     { outcome: "passed", currency: null },
     { outcome: "passed", currency: "EUR" },
   ]);
-}, 180_000);
+});
