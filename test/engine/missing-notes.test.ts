@@ -3,6 +3,7 @@ import { connect } from "hawser/client";
 import type { ServerOptions, ServerReport } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test, vi } from "vitest";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { open, serve } from "../support/admin-stage.ts";
 import { altered } from "../support/altered-engine.ts";
 import { build, clubOf, runner, schemaOf } from "../support/club.ts";
@@ -72,7 +73,7 @@ test("a leader whose code lacks the active version stops, and the old member kee
 test("the log stays in its format, because nothing says that all members can read the next one", async () => {
   const { log, reports, b } = await startPair({ logFormatMax: 5 }, {});
   await log.lead("b");
-  await expect(b.upgrade({ logFormat: 6 })).rejects.toMatchObject(REFUSAL);
+  await expect(b.upgrade({ logFormat: newestLogFormat })).rejects.toMatchObject(REFUSAL);
   expect(reports).toContainEqual({ type: "logFormatHeld", logFormat: 5, problem: REFUSAL.message });
   expect(b.status().logFormat).toBe(5);
 });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { jobState } from "hawser/service";
 import { describe, expect, test } from "vitest";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import type { AnyMessage } from "../support/build-service.ts";
 import { mail } from "../support/club.ts";
 import { until } from "../support/until.ts";
@@ -183,7 +184,7 @@ const cases: readonly Case[] = [
       const worker = await startWorker(office);
       const attempt = await worker.next();
       expect(office.server.status().logFormat).toBe(5);
-      await office.server.upgrade({ logFormat: 6, acceptLoss: true });
+      await office.server.upgrade({ logFormat: newestLogFormat, acceptLoss: true });
       expect(office.server.status().logFormat).toBe(6);
       attempt.done();
       (await worker.next()).done();

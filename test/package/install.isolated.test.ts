@@ -145,6 +145,9 @@ test("a project of an earlier hawser init is upgraded, and keeps the packages th
   type(upgrade.replace(`${pack} --pack-destination`, `cp ${tools}/hawser-*.tgz`), project);
   const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   expect(type("npx --no-install hawser --version", project)).toBe(`${version}\n`);
+  // The upgrade notes have this step.
+  const worker = join(project, "src/worker.ts");
+  writeFileSync(worker, readFileSync(worker, "utf8").replace("  work: {", "  jobs: {"));
   expect(type("npm ci && npm test", project)).toMatch(/ pass [1-9]/);
 });
 

@@ -6,6 +6,7 @@ import { type ServerOptions, type ServerReport, startServer } from "hawser/serve
 import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { LocalCluster } from "../../examples/own-engine/local-cluster.ts";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { readBackup } from "../../runtime/server/backup/backup-file.ts";
 import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { open, type Served, serve } from "../support/admin-stage.ts";
@@ -78,7 +79,7 @@ describe("logFormatMax", () => {
   test("keeps format 5, and the status says so", async () => {
     const served = await start(await oldStore(), { logFormatMax: 5 });
     await expect.poll(() => reasonOf(served)).toContain("LOG_FORMAT_MAX is 5");
-    await expect(served.server.upgrade({ logFormat: 6 })).rejects.toThrow("LOG_FORMAT_MAX is 5");
+    await expect(served.server.upgrade({ logFormat: newestLogFormat })).rejects.toThrow("LOG_FORMAT_MAX is 5");
     expect(formatOf(served)).toBe(5);
   });
 
@@ -126,7 +127,7 @@ describe("if the backup fails", () => {
 
     writeFileSync(join(folder, "killed.partial"), "");
     freeMiB.kept = 65;
-    await served.server.upgrade({ logFormat: 6 });
+    await served.server.upgrade({ logFormat: newestLogFormat });
     expect([formatOf(served), readdirSync(folder)]).toEqual([6, ["before-log-format-6.backup"]]);
   });
 
@@ -238,7 +239,7 @@ describe("a cluster", () => {
     // An attempt fails quickly until the leader has read that c is ready. Then it waits for the snapshot.
     let attempt: Promise<unknown> | undefined;
     await eventually(async () => {
-      attempt = a.server.upgrade({ logFormat: 6 }).catch(String);
+      attempt = a.server.upgrade({ logFormat: newestLogFormat }).catch(String);
       const roundTrips = async () => {
         for (let count = 0; count < 3; count++) await (await connect({ members })).close();
       };
