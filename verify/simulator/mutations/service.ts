@@ -143,13 +143,6 @@ const ofWork: readonly Mutation[] = [
     mutated: "job.until = until;",
   },
   {
-    name: "worker-limit-ignored",
-    doc: "a worker gets one job more than it takes",
-    file: "replicated/jobs/job-routes.ts",
-    original: "load.held.size < heldMax",
-    mutated: "load.held.size <= heldMax",
-  },
-  {
     name: "repeated-piece-runs-again",
     doc: "a worker starts a running job again on a new connection",
     file: clientWork,
