@@ -109,7 +109,6 @@ const root = join(import.meta.dirname, "../..");
 /** The files of the nemesis and all that it imports, except hawser itself. */
 const NEMESIS = [
   "verify/nemesis",
-  "verify/runs/on-disk.ts",
   "verify/shared",
   "test/support",
   "test/engine/note-writes.c",
