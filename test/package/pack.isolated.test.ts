@@ -283,7 +283,7 @@ console.log(page.startsWith("<!doctype html>"), page.includes("</script>"), metr
 await server.stop();
 const message: ClientMessage = { type: "KeepAlive", timestamp: 1 };
 const { version } = decodeClientMessage(encodeClientMessage(message, 1));
-fc.assert(fc.property(clientMessage(1), (any) => decodeClientMessage(encodeClientMessage(any, 1)).message.type === any.type));
+await fc.assert(fc.property(clientMessage(1), (any) => decodeClientMessage(encodeClientMessage(any, 1)).message.type === any.type));
 try {
   decodeClientMessage(new Uint8Array(0));
 } catch (error) {

@@ -4,6 +4,7 @@ import { type Server, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { decodeTablesMessage } from "../../generated/tables/codec.ts";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { build, type Club, clubOf, type Own, runner, schemaOf } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
 
@@ -19,7 +20,7 @@ interface Served {
 /** Leaves no snapshot at its stop, so that the next start replays the log. */
 async function serving(
   directory: string,
-  format: 5 | 6,
+  format: 5 | typeof newestLogFormat,
   own: Own,
   use: (club: Served) => Promise<void>,
 ): Promise<void> {
@@ -55,7 +56,7 @@ test("a timer whose handler throws is lost in format 5, and stored from format 6
     expect(timersOf(server)).toEqual([[2, "waiting"]]);
     await expect(run(({ timers }) => timers.tick.repeat(3, { everyMs: 1_000 }))).rejects.toThrow("needs systemTables");
   });
-  await serving(directory, 6, { timers: { tick } }, async ({ server, run }) => {
+  await serving(directory, newestLogFormat, { timers: { tick } }, async ({ server, run }) => {
     expect(timersOf(server)).toEqual([[2, "waiting"]]);
     await run(({ timers, atUnixMs }) => timers.tick.set(2, atUnixMs));
     await expect.poll(() => timersOf(server)).toEqual([[2, "failed"]]);
@@ -68,7 +69,7 @@ test("a snapshot has a catalog only from format 6 on, because 0.5.0 would refuse
     await run(({ tables }) => tables.users.put({ id: 1, mail: "a" }));
     expect(firstChunk()).toBe("Rows");
   });
-  await serving(directory, 6, {}, async ({ run, firstChunk }) => {
+  await serving(directory, newestLogFormat, {}, async ({ run, firstChunk }) => {
     expect(await run(({ tables }) => tables.users.size)).toBe(1);
     expect(firstChunk()).toBe("Catalog");
   });
