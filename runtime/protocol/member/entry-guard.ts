@@ -157,8 +157,9 @@ function divergedError(index: number, handlers: readonly string[]): EngineError 
     "ERR_DIVERGED",
     `the state machine diverges at entry ${index}: clients got other outcomes.${called} Likely causes: the code has changed ` +
       "without a new version, or it uses a clock, randomness, a variable of a module, the machine's settings or time " +
-      "zone, or another version of Node. In a cluster with a leader, start this member again, and it gets the leader's state. Otherwise, if the code " +
-      "has changed, start the code that answered, and stop it cleanly. Do the same with the former hawser and Node after an upgrade, " +
+      "zone, or another version of Node. In a cluster with a leader, start this member again, and it gets the leader's " +
+      "state. Otherwise, if the code has changed, start the code that answered, and stop it cleanly. Do the same with the " +
+      "former hawser and Node after an upgrade, " +
       "and import a service's generated code before libraries that store a clock or a random function. " +
       "If no single code can replay a store that was restored from the archive, run the former code with --repair-archive, " +
       "and restore again into an empty store. To continue with this code's decisions and end all " +
