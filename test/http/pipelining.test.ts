@@ -46,3 +46,13 @@ test("a request that offers an upgrade behind a full queue keeps its body", asyn
   state.release();
   expect((await socket.toArray()).join("")).toContain("\r\n\r\nbody");
 });
+
+test("an offer of an upgrade ends its connection, so a request behind it gets no other request's answer", async () => {
+  const { state, socket } = await heldListener();
+  socket.write(`GET / HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n${GET}`);
+  await expect.poll(() => state.requestCount).toBeGreaterThan(0);
+  socket.write(LAST);
+  state.release();
+  const answers = (await socket.toArray()).join("").split("HTTP/1.1 ").slice(1);
+  expect(answers).toEqual([expect.stringContaining("Connection: close")]);
+});

@@ -1,7 +1,5 @@
-import { once } from "node:events";
 import { connect } from "node:net";
 import { expect, onTestFinished } from "vitest";
-import { HttpListener } from "../../runtime/http/connections/listener.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { Child } from "../support/child-process.ts";
 import { knownBug } from "./known-bug.ts";
@@ -28,19 +26,4 @@ knownBug("pipelined-flood", "one caller pipelines commands on many connections",
   await Promise.all(Array.from({ length: 200 }, flood));
   await child.kill();
   return () => expect(child.errors).not.toContain("heap out of memory");
-});
-
-knownBug("upgrade-offer", "a request is pipelined behind an offer of an upgrade", async () => {
-  const listener = new HttpListener({ address: "http://127.0.0.1:0" }, ({ url }, response) => response.end(url));
-  await listener.listen(() => {});
-  onTestFinished(() => listener.stop());
-  const socket = connect(Number(new URL(listener.address).port), "127.0.0.1").setEncoding("latin1");
-  const request = (path: string, more = "") => `GET ${path} HTTP/1.1\r\nHost: localhost\r\n${more}\r\n`;
-  let text = "";
-  socket.on("data", (piece) => (text += piece));
-  socket.write(request("/first", "Connection: Upgrade\r\nUpgrade: h2c\r\n") + request("/second"));
-  await expect.poll(() => text).toContain("/first");
-  socket.write(request("/third", "Connection: close\r\n"));
-  await once(socket, "close");
-  return () => expect(text).toContain("/second");
 });

@@ -169,16 +169,13 @@ export class HttpListener {
     }
   }
 
-  #note(request: IncomingMessage, response: ServerResponse): void {
-    const { socket } = request;
-    if (this.#isShedding) response.shouldKeepAlive = false;
+  #note({ socket, headers }: IncomingMessage, response: ServerResponse): void {
+    // Node drops what it has read behind an offer of an upgrade, so later answers could go to the wrong requests.
+    if (this.#isShedding || headers.upgrade !== undefined) response.shouldKeepAlive = false;
     if (socket.destroyed) return;
     if (!this.#newest.has(socket)) socket.once("close", () => this.#newest.delete(socket));
     this.#newest.set(socket, response);
-    if (response.socket !== null) return;
-    this.#pipelining.queued(socket, response);
-    // Node drops what it has read behind an offer of an upgrade. Closing tells a caller that pipelines to send that again.
-    if (request.headers.upgrade !== undefined) response.shouldKeepAlive = false;
+    if (response.socket === null) this.#pipelining.queued(socket, response);
   }
 }
 
