@@ -4,7 +4,6 @@ import { type Server, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { decodeTablesMessage } from "../../generated/tables/codec.ts";
-import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { build, type Club, clubOf, type Own, runner, schemaOf } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
 
@@ -20,7 +19,7 @@ interface Served {
 /** Leaves no snapshot at its stop, so that the next start replays the log. */
 async function serving(
   directory: string,
-  format: 5 | typeof newestLogFormat,
+  logFormatMax: 5 | undefined,
   own: Own,
   use: (club: Served) => Promise<void>,
 ): Promise<void> {
@@ -30,7 +29,7 @@ async function serving(
     address: "tcp://127.0.0.1:0",
     engine: lmdbEngine({ directory }),
     stateMachine,
-    logFormatMax: format,
+    logFormatMax,
     snapshotAtStop: false,
     onReport() {},
   });
@@ -56,7 +55,7 @@ test("a timer whose handler throws is lost in format 5, and stored from format 6
     expect(timersOf(server)).toEqual([[2, "waiting"]]);
     await expect(run(({ timers }) => timers.tick.repeat(3, { everyMs: 1_000 }))).rejects.toThrow("needs systemTables");
   });
-  await serving(directory, newestLogFormat, { timers: { tick } }, async ({ server, run }) => {
+  await serving(directory, undefined, { timers: { tick } }, async ({ server, run }) => {
     expect(timersOf(server)).toEqual([[2, "waiting"]]);
     await run(({ timers, atUnixMs }) => timers.tick.set(2, atUnixMs));
     await expect.poll(() => timersOf(server)).toEqual([[2, "failed"]]);
@@ -69,7 +68,7 @@ test("a snapshot has a catalog only from format 6 on, because 0.5.0 would refuse
     await run(({ tables }) => tables.users.put({ id: 1, mail: "a" }));
     expect(firstChunk()).toBe("Rows");
   });
-  await serving(directory, newestLogFormat, {}, async ({ run, firstChunk }) => {
+  await serving(directory, undefined, {}, async ({ run, firstChunk }) => {
     expect(await run(({ tables }) => tables.users.size)).toBe(1);
     expect(firstChunk()).toBe("Catalog");
   });
