@@ -125,6 +125,7 @@ export interface Failure {
     | "lengthOutOfRange"
     | "countOutOfRange"
     | "invalidValue"
+    | "repeatedKey"
     | "wrongBytes"
     | "badSignature"
     | "unsupportedVersion"
@@ -222,6 +223,8 @@ export type ControlOperation = Readonly<
       reserveMax: number | undefined;
     }
   | { op: "append"; list: Local; value: Local; index?: Local | undefined; key?: Local | undefined }
+  /** Fails with `error` if a complete map has fewer different keys than the `count` entries that were read. */
+  | { op: "endMap"; map: Local; count: Local; error: Failure }
   | { op: "fail"; condition?: Condition | undefined; error: Failure }
   | { op: "if"; condition: Condition; body: readonly Operation[] }
   | {

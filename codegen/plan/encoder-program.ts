@@ -156,8 +156,19 @@ export type ControlStatement = Readonly<
   | (Site & { op: "match"; value: Term; cases: readonly { into: Variable; body: Block }[]; expected: string })
   /** Casts a value, whose type the field `decider` selects, to the shape of `into`. Fails if it has another shape. */
   | (Site & { op: "narrow"; value: Term; into: Variable; decider: string; isUnused?: boolean })
-  /** Loops over a list or map. `by` is the index or the key. Keys are sorted by their bytes. */
-  | { op: "each"; value: Term; by: Variable; into: Variable; body: Block; isUnused?: boolean; isItemUnused?: boolean }
+  /**
+   * Loops over a list or map. `by` is the index or the key. Keys are sorted by their bytes. A language whose maps can
+   * repeat a key first refuses that.
+   */
+  | (Site & {
+      op: "each";
+      value: Term;
+      by: Variable;
+      into: Variable;
+      body: Block;
+      isUnused?: boolean;
+      isItemUnused?: boolean;
+    })
   /** With `path`, the paths of the callee's errors are relative to it. */
   | { op: "call"; key: string; value: Term; inherited: readonly Term[]; path: WritePath | undefined }
   /** Converts a physical value to the raw number `into`. `ScalePlan` describes the errors. */

@@ -2325,7 +2325,7 @@ function readCapabilities(bytes: Uint8Array, start: number, end: number, path: s
   const countMax = (end - start - 2) / 4;
   if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
   const recentKeys = wire.keysForMap();
-  const entries: Record<string, string> = {};
+  const entries = wire.newMap<string>();
   let offset = start + 2;
   for (let index = 0; index < count; index++) {
     let key: string | undefined;
@@ -2342,12 +2342,13 @@ function readCapabilities(bytes: Uint8Array, start: number, end: number, path: s
       const entryValueEnd = offset + 2 + entryValueLength;
       if (entryValueEnd > end) throw wire.truncatedValue("", offset, end, entryValueEnd - offset);
       const entryValue = wire.readString(bytes, offset + 2, entryValueEnd, "", offset);
-      wire.setEntry(entries, key, entryValue);
+      entries[key] = entryValue;
       offset = entryValueEnd;
     } catch (error) {
       throw wire.within(error, wire.entryPath(path, key, index));
     }
   }
+  wire.endMap(entries, count, path, start);
   readEnd = offset;
   return entries;
 }

@@ -7,6 +7,7 @@ import {
   invalidValue,
   notInVersion,
   outOfRange,
+  repeatedKey,
   trailingBytes,
   unknownDiscriminator,
   unsupportedVersion,
@@ -302,9 +303,20 @@ export function record<Value>(
     },
   });
   return {
-    read: (frame) => Object.fromEntries(entries.read(frame)),
+    read(frame) {
+      const { at } = frame;
+      const all = entries.read(frame);
+      const map = mapOf(Object.fromEntries(all));
+      if (Object.keys(map).length < all.length) throw repeatedKey("", at);
+      return map;
+    },
     write: (frame, value) => entries.write(frame, Object.entries(value)),
   };
+}
+
+/** Removes the prototype of a new object, so that a lookup finds only its entries. */
+export function mapOf<Value>(entries: Record<string, Value>): Record<string, Value> {
+  return Object.setPrototypeOf(entries, null);
 }
 
 /** A value with a length prefix in bytes. */

@@ -27,7 +27,7 @@ export function hasOwn(value: object, key: string): boolean {
 }
 
 /**
- * Sets an entry of a decoded map. The key `__proto__` is treated as data and does not change the object's prototype.
+ * Sets a property of an object. The key `__proto__` is treated as data and does not change the object's prototype.
  */
 export function setEntry<Value>(entries: Record<string, Value>, key: string, value: Value): void {
   // Comparing the length first rules out nearly every key without a call.

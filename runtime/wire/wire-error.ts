@@ -153,6 +153,10 @@ export function countOutOfRange(path: string, offset: number, count: number, lim
   return new WireError("ERR_WIRE_OUT_OF_RANGE", path, offset, `has ${count} entries, ${limit}`);
 }
 
+export function repeatedKey(path: string, offset: number): WireError {
+  return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, "has a repeated key");
+}
+
 export function invalidUtf8(path: string, offset: number): WireError {
   return new WireError("ERR_WIRE_INVALID_UTF8", path, offset, "is not valid UTF-8");
 }

@@ -5,6 +5,7 @@ import { gauge } from "./programs/tails/gauge/gauge.ts";
 import { kiosk } from "./programs/tails/kiosk/kiosk.ts";
 import { library } from "./programs/tails/library/library.ts";
 import { failJobs, porter } from "./programs/tails/porter/porter.ts";
+import { vault } from "./programs/tails/vault/vault.ts";
 import { expectStoredAnswers, type OpenTail, openTail } from "./tail-tests.ts";
 
 // Opens the stores that 0.5.0 has left at a kill. README.md says which rule each of their tails breaks.
@@ -16,6 +17,7 @@ describe("on LMDB", () => {
   test("gauge-nan-killed", () => unreleasedGauge("gauge-nan-killed"));
   test("gauge-edition-2-killed", () => unreleasedGauge("gauge-edition-2-killed"));
   test("kiosk-draft-killed", unreleasedKiosk);
+  test("vault-killed", vaultWithFormerMaps);
   test.each(["porter-killed", "porter-older-formats-killed"])("%s", porterWithoutSystemTables);
 });
 
@@ -123,6 +125,25 @@ async function porterWithoutSystemTables(fixture: string): Promise<void> {
   await expect.poll(() => server.serviceStatus().systemTables).toMatchObject({ failedTimers: 1, failedJobs: 1 });
   const events = async () => (await tail.running.look()).rows["events"];
   await expect.poll(events).toEqual(expect.arrayContaining([{ text: "failed box" }, { text: "reminded box" }]));
+  await tail.expectSameAfterRestart();
+}
+
+async function vaultWithFormerMaps(): Promise<void> {
+  const tail = await openTail(vault, "vault-killed");
+  const { running, content } = tail;
+  expect(content.rows["safes"]).toContainEqual({ name: "cellar", grants: { ann: 2 } });
+  expect(content.rows["events"]).toContainEqual({ text: "constructor has opened attic" });
+  await expect.poll(() => running.server.status().logFormat).toBe(6);
+  await expectStoredAnswers(tail, content.calls.toSpliced(1, 1));
+
+  expect(await running.submit(1, { type: "Open", name: "cellar", user: "constructor" })).toEqual({ type: "Denied" });
+  const repeating = { type: "Share", name: "loft", grants: { ann: 1, an2: 2 } };
+  await expect(running.submit(1, repeating)).rejects.toThrow("not valid");
+  // The stored result of the job has a repeated key, and its handler succeeds at its next retry.
+  await running.submit(1, { type: "Share", name: "archive", grants: {} });
+  const safes = async () => (await running.look()).rows["safes"];
+  await expect.poll(safes, { timeout: 30_000 }).toContainEqual({ name: "reviewed", grants: { ann: 2 } });
+  expect((await running.look()).rows["events"]).toEqual(content.rows["events"]);
   await tail.expectSameAfterRestart();
 }
 

@@ -37,7 +37,7 @@ function mapped(all: Definition, change: (one: Definition, name: string) => unkn
 
 /** A length leaves the message, and has no example. */
 function isSpent(name: string, uses: string): boolean {
-  return new RegExp(`(?:bytes|string|list|sized)<${name}\\b`).test(uses);
+  return new RegExp(`(?:bytes|string|list|map|sized)<${name}\\b`).test(uses);
 }
 
 function field(written: Definition | string, hasNoValue: boolean): Definition {

@@ -177,6 +177,7 @@ const codes: Readonly<Record<Failure["name"] | Refusal["name"] | "noRoom", strin
   lengthOutOfRange: "out_of_range",
   countOutOfRange: "out_of_range",
   invalidValue: "invalid_value",
+  repeatedKey: "invalid_value",
   wrongBytes: "invalid_value",
   otherSize: "invalid_value",
   otherNumber: "invalid_value",

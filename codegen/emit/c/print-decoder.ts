@@ -353,6 +353,11 @@ class Printer {
         return this.#declare(one.into, x.shape(one.into.type));
       case "append":
         return this.#entry(one).map(([local, place]) => this.#assign(place, local));
+      case "endMap": {
+        const { place, type } = this.#list as List;
+        const entries = `${member(place.text, "items")}, (size_t)${x.name(one.count)}, sizeof(${type})`;
+        return this.#failIf(`wire_read_repeated_key(w, ${entries})`, this.#failure(one.error.name, one.error));
+      }
       case "fail":
         return this.#failIf(one.condition && x.condition(one.condition), this.#failure(one.error.name, one.error));
       case "if":

@@ -147,11 +147,15 @@ class Printer {
     return last?.op === "fail" && last.condition === undefined;
   }
 
-  #each({ value, by, into, body }: StatementOf<"each">): void {
+  #each({ value, by, into, body, path, at }: StatementOf<"each">): void {
     const [terms, { types }] = [this.#terms, this.#file];
     const [list, index] = [terms.text(value), terms.names.fresh("index")];
     const item = `${member(list, "items")}[${index}]`;
     const isMap = by.shape.kind === "text";
+    if (isMap) {
+      const entries = `${member(list, "items")}, ${member(list, "count")}, sizeof *${member(list, "items")}`;
+      this.#refuse(`wire_has_repeated_key(${entries}, NULL, 0)`, "repeatedKey", { path, at });
+    }
     terms.bind(by, isMap ? `${item}.key` : index);
     terms.bind(into, isMap ? types.read(item, types.value(value.shape)) : item);
     const head = `for (ptrdiff_t ${index} = 0; ${index} < (ptrdiff_t)${member(list, "count")}; ${index}++)`;

@@ -159,6 +159,10 @@ class DecoderPrinter {
         return this.#newList(operation);
       case "append":
         return this.#append(operation);
+      case "endMap": {
+        const keyCount = this.#text({ kind: "count", list: operation.map });
+        return writer.throwIf(`${keyCount} != ${this.#text(operation.count)}`, values.error(operation.error));
+      }
       case "fail":
         return writer.throwIf(
           operation.condition && values.condition(operation.condition),

@@ -178,13 +178,10 @@ class Printer {
       }
       case "newList":
         return this.#newList(one);
-      case "append": {
-        const { text, type } = terms.value(one.list);
-        const value = terms.as(one.value, "of" in type ? type.of : type);
-        return [
-          one.key === undefined ? `${text}.push(${value});` : `${text}.insert(${terms.text(one.key)}, ${value});`,
-        ];
-      }
+      case "append":
+        return this.#append(one);
+      case "endMap":
+        return this.#endMap(one);
       case "fail":
         if (isTail) return [`Err(${terms.error(one.error)}${this.#wrappers})`];
         return this.#failIf(one.condition && terms.condition(one.condition), terms.error(one.error));
@@ -238,6 +235,18 @@ class Printer {
     return [
       `let mut ${name} = Vec::with_capacity(${terms.text(count)}${reserveMax === undefined ? "" : `.min(${reserveMax})`} as usize);`,
     ];
+  }
+
+  #append({ list, key, value }: OperationOf<"append">): Lines {
+    const terms = this.#terms;
+    const { text, type } = terms.value(list);
+    const item = terms.as(value, "of" in type ? type.of : type);
+    return [key === undefined ? `${text}.push(${item});` : `${text}.insert(${terms.text(key)}, ${item});`];
+  }
+
+  #endMap({ map, count, error }: OperationOf<"endMap">): Lines {
+    const terms = this.#terms;
+    return this.#failIf(`${terms.value(map).text}.len() != ${terms.text(count)} as usize`, terms.error(error));
   }
 
   #loop({ index, condition, body }: OperationOf<"loop">): Lines {

@@ -21,7 +21,7 @@ import { type Shape, Shapes } from "../../plan/shapes.ts";
 import type { GenerateOptions } from "../generated-file.ts";
 import { Unsupported } from "../unsupported.ts";
 import { numberName } from "./number-functions.ts";
-import { literalText } from "./schema-literals.ts";
+import { decodedText } from "./schema-literals.ts";
 import { printSourceFile } from "./source-file.ts";
 
 /**
@@ -216,7 +216,7 @@ class VersionForms {
   #absentForm({ name, step, default: preset, isIgnorable }: Part): string | undefined {
     if (preset === undefined) return isIgnorable ? undefined : "wire.absent()";
     const literal = literalOf(preset, this.#shapes.of(step), this.#shapes);
-    const text = literalText(literal, this.#shapes);
+    const text = decodedText(literal);
     if (isIgnorable) return `wire.ignored(() => (${text}))`;
     // `absent` compares by identity.
     if (literal.kind !== "name" && !primitiveShapes.has(literal.shape.kind))

@@ -30,7 +30,7 @@ export function emitConstantWrite(
       writer.writeLine(`${wireFunction("write", step)}(target, ${at}, ${number}n, ${value.path});`);
     else writer.writeLine(setBytes(step, at, number));
     values.skip(step.bits / 8);
-  } else values.value(value, literalText(file.literal(constant, value.step), file.shapes));
+  } else values.value(value, literalText(file.literal(constant, value.step)));
 }
 
 /** Emits code that writes a checksum. `end` is where the fields end. */

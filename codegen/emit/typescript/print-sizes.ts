@@ -164,7 +164,7 @@ class Printer {
 
   #text(term: Term): string {
     if (term.kind === "literal") return String(term.value);
-    if (term.kind === "constant") return literalText(term.literal, this.#file.shapes);
+    if (term.kind === "constant") return literalText(term.literal);
     if (term.kind === "binary") return `${this.#text(term.left)} ${term.operator} ${this.#text(term.right)}`;
     if (term.kind === "field") {
       const of = this.#text(term.of);

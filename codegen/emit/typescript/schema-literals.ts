@@ -7,9 +7,23 @@ import type { SchemaValue } from "../../schema/document.ts";
  * Prints a default or constant. With `isRounded`, single-precision numbers are as a decoder returns them, not as the
  * schema has them.
  */
-export function literalText(literal: Literal, shapes: Shapes, isRounded = true): string {
+export function literalText(literal: Literal, isRounded = true): string {
+  return valueText(literal, isRounded, (entries) => entries);
+}
+
+/** Prints a default as a decoder returns it, whose maps have no prototype. The module must import `wire`. */
+export function decodedText(literal: Literal): string {
+  return valueText(literal, true, (entries) => `wire.mapOf(${entries})`);
+}
+
+/** The same for a module without `wire`. */
+export function drawnText(literal: Literal): string {
+  return valueText(literal, true, (entries) => `Object.setPrototypeOf(${entries}, null)`);
+}
+
+function valueText(literal: Literal, isRounded: boolean, mapText: (entries: string) => string): string {
   const { shape } = literal;
-  const inner = (one: Literal) => literalText(one, shapes, isRounded);
+  const inner = (one: Literal) => valueText(one, isRounded, mapText);
   const fields = (record: Literal) =>
     (record.kind === "record" ? record.entries : [])
       .map(([name, one]) => [name, inner(one)] as const)
@@ -24,7 +38,7 @@ export function literalText(literal: Literal, shapes: Shapes, isRounded = true):
     case "list":
       return `[${literal.items.map(inner).join(", ")}]`;
     case "map":
-      return objectText(literal.entries.map(([key, item]) => [keyText(key), inner(item)]));
+      return mapText(objectText(literal.entries.map(([key, item]) => [keyText(key), inner(item)])));
     case "record":
       return objectText(fields(literal));
     case "variant":
@@ -48,7 +62,7 @@ export function differsText(expression: string, literal: Literal, shapes: Shapes
   if (literal.kind === "some") return differsText(expression, literal.of, shapes);
   const { kind } = literal.shape;
   const isObject = literal.kind === "plain" ? kind === "bytes" || kind === "enum" : literal.kind !== "name";
-  const texts = new Set([true, false].map((isRounded) => literalText(literal, shapes, isRounded)));
+  const texts = new Set([true, false].map((isRounded) => literalText(literal, isRounded)));
   if (literal.kind === "name" && literal.shape.kind === "enum") {
     const { keepsUnknown, names = [] } = shapes.declared("enum", literal.shape).step;
     const { number } = names.find(({ name }) => name === literal.name) ?? {};

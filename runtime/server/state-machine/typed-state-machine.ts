@@ -1,3 +1,4 @@
+import { hasStrictMaps } from "../../protocol/replicated/format-features.ts";
 import { isHook, versionsOf } from "../../protocol/replicated/machine-versions.ts";
 import type {
   ApplyContext,
@@ -22,6 +23,7 @@ import type {
 } from "../../protocol/shared/payload-codec.ts";
 import { UnusableResult } from "../../protocol/shared/refusal.ts";
 import { checkKeys } from "../../shell/check-options.ts";
+import { withFormerMaps } from "../../wire/maps.ts";
 import { checkStateMachine } from "./check-state-machine.ts";
 
 /**
@@ -189,7 +191,8 @@ function withCodecs<Codec extends StateMachineCodec>(codecs: Codecs, machine: Ty
     ...(snapshotView && {
       snapshotView: (context) => encodedChunks(codecIn(context).snapshot, snapshotView.call(machine, context)),
     }),
-    restore: (chunks, context) => machine.restore(decodedChunks(codecIn(context).snapshot, chunks), context),
+    restore: (chunks, context) =>
+      machine.restore(decodedChunks(codecIn(context).snapshot, chunks, context?.logFormat), context),
     sessionCreated(session, context) {
       const own = typedContext(context);
       return machine.sessionCreated?.(session, own);
@@ -263,11 +266,15 @@ async function* encodedLater(
   for await (const chunk of chunks) yield encoded(encoder, chunk);
 }
 
+/** The maps of a snapshot are those that the entries after it have seen. */
 async function* decodedChunks<Value>(
   decoder: PayloadDecoder<unknown> | undefined,
   chunks: AsyncIterable<Uint8Array>,
+  logFormat: number | undefined,
 ): AsyncGenerator<Value> {
-  for await (const chunk of chunks) yield decoded<Value>(decoder, chunk);
+  const isStrict = logFormat === undefined || hasStrictMaps(logFormat);
+  for await (const chunk of chunks)
+    yield isStrict ? decoded<Value>(decoder, chunk) : withFormerMaps(() => decoded<Value>(decoder, chunk));
 }
 
 const PARTS: readonly (keyof StateMachineCodec)[] = [

@@ -134,6 +134,7 @@ export class FieldConverter {
     }
     for (const field of outputs) unknown ??= this.#values.unknownIn(field, copy[field], way === "down");
     if (unknown !== undefined) throw this.#wrongResult(way, `the unknown field ${unknown}`);
+    if (way === "up") for (const field of outputs) copy[field] = this.#values.upResult(field, copy[field]);
   }
 
   #wrongResult(way: Way, what: string): Obstacle {

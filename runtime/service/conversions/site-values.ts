@@ -1,5 +1,6 @@
 import { converted } from "../../wire/json/converted-values.ts";
 import type { JsonShapes } from "../../wire/json/shapes.ts";
+import { hasFormerMaps, mapOf } from "../../wire/maps.ts";
 import type { ConversionPlan, ConversionSite } from "./plan.ts";
 
 /** Keeps the values that a conversion takes and returns within the fields of the two releases that its author knew. */
@@ -7,17 +8,33 @@ export class SiteValues {
   readonly #record: string;
   readonly #before: JsonShapes;
   readonly #after: JsonShapes;
+  readonly #hasMaps: boolean;
 
   constructor({ record, since }: ConversionSite, { shapesIn }: ConversionPlan) {
     this.#record = record;
     this.#before = shapesIn[since - 1] ?? {};
     this.#after = shapesIn[since] ?? {};
+    this.#hasMaps = hasMap(this.#after);
   }
 
   /** A copy that the function may change, without the fields of later releases, which could alter its result. */
   argument(field: string, value: unknown, isOld: boolean): unknown {
     if (typeof value !== "object") return value;
     return deepCopy(this.#withKnownFields(field, value, isOld, []));
+  }
+
+  /** The result of `up` with its maps as decoders give them, so that a row reads alike before and after it is rewritten. */
+  upResult(field: string, value: unknown): unknown {
+    if (typeof value !== "object" || !this.#hasMaps || hasFormerMaps()) return value;
+    const record = (fields: object, type: string) => {
+      const shape = this.#after[type];
+      const copy: Record<string, unknown> = { ...fields };
+      // The encoder also reads inherited properties, such as the getters of a class.
+      for (const { name } of shape?.kind === "record" ? shape.fields : [])
+        if (name in fields) copy[name] = Reflect.get(fields, name);
+      return copy;
+    };
+    return converted({ [field]: value }, this.#after, this.#record, { record })[field];
   }
 
   /** A property in a result that an encoder would ignore, such as a misspelt optional field. */
@@ -47,9 +64,15 @@ export class SiteValues {
   }
 }
 
+function hasMap(shapes: unknown): boolean {
+  if (typeof shapes !== "object" || shapes === null) return false;
+  return Reflect.get(shapes, "kind") === "map" || Object.values(shapes).some(hasMap);
+}
+
 function deepCopy(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Uint8Array) return new Uint8Array(value);
   if (Array.isArray(value)) return value.map(deepCopy);
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, deepCopy(field)]));
+  const copy = Object.fromEntries(Object.entries(value).map(([name, field]) => [name, deepCopy(field)]));
+  return Object.getPrototypeOf(value) === null ? mapOf(copy) : copy;
 }

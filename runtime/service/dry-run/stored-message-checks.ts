@@ -2,6 +2,7 @@ import type { EventJob } from "../../../generated/tables/messages.ts";
 import type { StoredMessages } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext, WorkId } from "../../protocol/replicated/state-machine.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { withRepeatedKeys } from "../../wire/maps.ts";
 import { withNonFinite } from "../../wire/scalars.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
 import type { FamilyCodec, TimerDefinition } from "../definition.ts";
@@ -92,7 +93,7 @@ export function storedMessageProblems(
   const waiting = [...system.waiting.all()];
   const checkEnded = ({ workId, piece, end }: Pick<EventJob, "workId" | "piece" | "end">, isReported: boolean) => {
     check("work", workId, piece, isReported);
-    if (end.type === "Done") check("workResult", workId, end.result, isReported);
+    if (end.type === "Done") withRepeatedKeys(() => check("workResult", workId, end.result, isReported));
     if (end.type === "Done" && end.claims !== undefined) check("callerClaims", workId, end.claims, isReported);
   };
   if (!readsFailedJobs) for (const job of system.failedJobs.all()) checkEnded(job, false);

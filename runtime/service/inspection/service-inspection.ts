@@ -13,6 +13,7 @@ import type {
 } from "../../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { saysLockedTable } from "../../protocol/shared/old-protocols/error-texts.ts";
+import { withRepeatedKeys } from "../../wire/maps.ts";
 import { ReleaseRows } from "../conversions/release-rows.ts";
 import { existsIn } from "../definition.ts";
 import type { ServiceMessages } from "../messages/service-messages.ts";
@@ -110,7 +111,8 @@ export class ServiceInspection implements Inspection {
 
   /** An operator must also see the value that a conversion refuses. */
   #messageIn(family: "work" | "workResult", frame: Uint8Array): JobSummary["piece"] {
-    return (this.#messages.tryDecode(family, frame) ?? this.#messages.asWritten(family, frame))?.message;
+    const messages = this.#messages;
+    return withRepeatedKeys(() => messages.tryDecode(family, frame) ?? messages.asWritten(family, frame))?.message;
   }
 
   *#jobs(tables: SystemTables, records: Iterable<SnapshotRecord> | undefined): Generator<JobSummary> {

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
 import { tooNewMessageIn } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
@@ -14,6 +13,7 @@ import {
   type ServiceDefinition,
   type ServiceFamily,
 } from "../definition.ts";
+import { isSameValue } from "./same-value.ts";
 
 /** Reads and writes the messages of a service, and checks them against its flows. */
 export class ServiceMessages {
@@ -270,8 +270,8 @@ export function isLossless(
 ): boolean {
   const read = attempt(() => codec.decode(frame).message);
   if (read === undefined) return false;
-  if (isDeepStrictEqual(read, message)) return true;
-  return isDeepStrictEqual(
+  if (isSameValue(read, message)) return true;
+  return isSameValue(
     attempt(() => codec.decode(codec.encode(read, version)).message),
     message,
   );

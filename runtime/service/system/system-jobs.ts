@@ -9,6 +9,7 @@ import type { ApplyContext, Asking, WorkContext, WorkId } from "../../protocol/r
 import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import { refusalOf } from "../../protocol/shared/refusal.ts";
 import { checkKeys } from "../../shell/check-options.ts";
+import { withRepeatedKeys } from "../../wire/maps.ts";
 import type { Message } from "../definition.ts";
 import { predatesSystemTables } from "../old-formats/without-system-tables.ts";
 import type { Context } from "../service-code.ts";
@@ -160,7 +161,8 @@ export class SystemJobs {
     const { code, schemaVersion } = this.#calls;
     const piece = code.messages.nearest("work", row.piece, schemaVersion);
     if (row.end?.type !== "Done") return { ...row, piece };
-    const result = code.messages.nearest("workResult", row.end.result, schemaVersion);
+    const stored = row.end.result;
+    const result = withRepeatedKeys(() => code.messages.nearest("workResult", stored, schemaVersion));
     const claims = row.end.claims && code.messages.nearest("callerClaims", row.end.claims, schemaVersion);
     return { ...row, piece, end: { ...row.end, result, claims } };
   }
@@ -228,7 +230,9 @@ export class SystemJobs {
     const { workId, attempts: attempt } = job;
     // Decoders return views, which a handler may change before it throws.
     const piece = messages.codec("work").decode(job.piece.slice()).message;
-    const { version: callVersion, message: answer } = messages.codec("workResult").decode(result.slice());
+    const { version: callVersion, message: answer } = withRepeatedKeys(() =>
+      messages.codec("workResult").decode(result.slice()),
+    );
     const session = sessionInfoOf(worker);
     const caller = this.#callerOf(piece, claims === undefined ? session : { ...session, claims: textOfClaims(claims) });
     const context = Object.assign(own, { workId, attempt, session, reject, caller, callVersion });

@@ -1,6 +1,6 @@
-import { isDeepStrictEqual } from "node:util";
 import { isRecord } from "../../wire/values.ts";
 import type { ServiceDefinition, TableDefinition } from "../definition.ts";
+import { isSameValue } from "../messages/same-value.ts";
 import type { Row } from "../tables/stored-table.ts";
 import { fieldsLacking, type ServiceCatalog } from "./layouts.ts";
 
@@ -40,7 +40,7 @@ export function firstLost(fields: readonly string[], given: Row, stored: Row): s
 
 /** Whether a value survived being stored. A value that was left out may be stored as its default. */
 function isKept(given: unknown, stored: unknown): boolean {
-  if (given === undefined || isDeepStrictEqual(given, stored)) return true;
+  if (given === undefined || isSameValue(given, stored)) return true;
   if (!(isRecord(given) || Array.isArray(given)) || typeof stored !== "object" || stored === null) return false;
   return Object.entries(given as object).every(([name, value]) => isKept(value, Reflect.get(stored, name)));
 }

@@ -1,9 +1,9 @@
-import { isDeepStrictEqual } from "node:util";
 import { converted } from "../../wire/json/converted-values.ts";
 import type { JsonField, JsonRecordShape } from "../../wire/json/shapes.ts";
 import { isRecord } from "../../wire/values.ts";
 import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import { stateJsonOf } from "../inspection/state-json.ts";
+import { isSameValue } from "../messages/same-value.ts";
 import type { Row } from "../tables/stored-table.ts";
 
 type Path = readonly (string | number)[];
@@ -37,7 +37,7 @@ export function differencesOf(
     );
   const compare = (place: Difference): Difference[] => {
     const { given, stored } = place;
-    if (isDeepStrictEqual(given, stored)) return [];
+    if (isSameValue(given, stored)) return [];
     const areLists = Array.isArray(given) && Array.isArray(stored) && given.length === stored.length;
     if (areLists || (isRecord(given) && isRecord(stored))) return compareEntries(given as Row, stored as Row, place);
     return [place];
@@ -79,7 +79,7 @@ function isLoss({ fields, given, stored }: Difference, lacking: number): boolean
 function isEncodedAs(given: unknown, stored: unknown): boolean {
   if (typeof given === "string") return given.toLowerCase() === stored;
   if (typeof given === "number") return given === stored || Math.fround(given) === stored;
-  return given instanceof Uint8Array && isDeepStrictEqual(new Uint8Array(given), stored);
+  return given instanceof Uint8Array && isSameValue(new Uint8Array(given), stored);
 }
 
 /** Copies a row, and notes the fields of each record in the copy, because a map looks like a record. */

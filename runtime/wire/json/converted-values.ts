@@ -2,6 +2,7 @@
  * Copies a message with some of its enum values or records changed. Anything that does not fit the schema is left
  * unchanged, so that the encoder reports it.
  */
+import { mapOf } from "../maps.ts";
 import { isRecord } from "../values.ts";
 import { chosenShape, type Deciders, propertyOf, withConstants } from "./deciders.ts";
 import type { JsonRecordShape, JsonShape, JsonShapes } from "./shapes.ts";
@@ -90,7 +91,7 @@ class Converter {
         return Array.isArray(value) ? value.map((item) => this.of(item, shape.item, deciders)) : value;
       case "map": {
         const entry = ([key, item]: [string, unknown]) => [key, this.of(item, shape.item, deciders)];
-        return isRecord(value) ? Object.fromEntries(Object.entries(value).map(entry)) : value;
+        return isRecord(value) ? mapOf(Object.fromEntries(Object.entries(value).map(entry))) : value;
       }
       case "record":
         return this.#record(value, shape, deciders, type);

@@ -1,4 +1,5 @@
-import { hasOwn, isEqual, isRecord, setEntry } from "../values.ts";
+import { hasFormerMaps, mapOf, newMap } from "../maps.ts";
+import { hasOwn, isEqual, isRecord } from "../values.ts";
 import { WireError } from "../wire-error.ts";
 import { chosenShape, type Deciders, defaultOf, withConstants } from "./deciders.ts";
 import { jsonDepthMax } from "./limits.ts";
@@ -132,12 +133,12 @@ export class JsonReader {
   }
 
   #map(json: JsonObject, item: JsonShape, path: string, deciders: Deciders): unknown {
-    const entries: Record<string, unknown> = {};
+    const entries = newMap<unknown>();
     for (const [key, value] of Object.entries(json)) {
       const inner = `${path}[${JSON.stringify(shortened(key))}]`;
-      setEntry(entries, readText(key, inner), this.#inner(key, value, item, inner, deciders));
+      entries[readText(key, inner)] = this.#inner(key, value, item, inner, deciders);
     }
-    return entries;
+    return hasFormerMaps() ? mapOf(entries) : entries;
   }
 
   #union(json: JsonObject, union: JsonUnionShape, path: string, deciders: Deciders): unknown {

@@ -459,6 +459,86 @@ static inline bool wire_is(const void *data, size_t size, const char *other, siz
   return size == other_size && (size == 0 || memcmp(data, other, size) == 0);
 }
 
+/** Orders the entries of a map by their keys, which are their first members. */
+static int wire_compare_keys(const void *one, const void *other) {
+  const proto_wire_text *left = one, *right = other;
+  const size_t common = left->size < right->size ? left->size : right->size;
+  const int order = common == 0 ? 0 : memcmp(left->data, right->data, common);
+  return order != 0 ? order : (left->size > right->size) - (left->size < right->size);
+}
+
+static void wire_sift_down(const void **heap, size_t parent, size_t count) {
+  for (size_t child; (child = 2 * parent + 1) < count; parent = child) {
+    if (child + 1 < count && wire_compare_keys(heap[child], heap[child + 1]) < 0) child++;
+    if (wire_compare_keys(heap[parent], heap[child]) >= 0) return;
+    const void *entry = heap[parent];
+    heap[parent] = heap[child];
+    heap[child] = entry;
+  }
+}
+
+/** A heapsort, because `qsort` may allocate, and may take quadratic time for keys that a peer has chosen. */
+static void wire_sort_entries(const void **entries, size_t count) {
+  for (size_t parent = count / 2; parent > 0; parent--) wire_sift_down(entries, parent - 1, count);
+  for (; count > 1; count--) {
+    const void *largest = entries[0];
+    entries[0] = entries[count - 1];
+    entries[count - 1] = largest;
+    wire_sift_down(entries, 0, count - 1);
+  }
+}
+
+static bool wire_is_among(const void *entry, const void *const *sorted, size_t count) {
+  for (size_t low = 0, high = count; low < high;) {
+    const size_t middle = low + (high - low) / 2;
+    const int order = wire_compare_keys(entry, sorted[middle]);
+    if (order == 0) return true;
+    if (order < 0)
+      high = middle;
+    else
+      low = middle + 1;
+  }
+  return false;
+}
+
+/** How many entries are sorted at once on the stack. */
+#define WIRE_SORTED_MAX 32
+
+/**
+ * Whether two entries of `size` bytes have the same key. Ascending keys take one pass. Others are sorted in blocks, for
+ * which `sorted` has `room` pointers, and each later entry is looked up in each block.
+ */
+static bool wire_has_repeated_key(const void *items, size_t count, size_t size, const void **sorted, size_t room) {
+  const char *entries = items;
+  size_t ascending = 1;
+  while (ascending < count && wire_compare_keys(entries + (ascending - 1) * size, entries + ascending * size) < 0)
+    ascending++;
+  if (ascending >= count) return false;
+  const void *on_stack[WIRE_SORTED_MAX];
+  if (room < WIRE_SORTED_MAX) {
+    sorted = on_stack;
+    room = WIRE_SORTED_MAX;
+  }
+  for (size_t next = 0; next < count;) {
+    size_t taken = 0;
+    while (taken < room && next < count) sorted[taken++] = entries + next++ * size;
+    wire_sort_entries(sorted, taken);
+    for (size_t index = 1; index < taken; index++)
+      if (wire_compare_keys(sorted[index - 1], sorted[index]) == 0) return true;
+    for (size_t later = next; later < count; later++)
+      if (wire_is_among(entries + later * size, sorted, taken)) return true;
+  }
+  return false;
+}
+
+/** The same for a decoder, which sorts in the free part of its arena. */
+static bool wire_read_repeated_key(const wire_codec *w, const void *items, size_t count, size_t size) {
+  if (count < 2) return false;
+  const size_t start = w->used + (size_t)((0 - ((uintptr_t)w->memory + w->used)) & (_Alignof(const void *) - 1));
+  if (start > w->top) return wire_has_repeated_key(items, count, size, NULL, 0);
+  return wire_has_repeated_key(items, count, size, (void *)(w->memory + start), (w->top - start) / sizeof(void *));
+}
+
 static bool wire_same_bytes(proto_wire_bytes one, proto_wire_bytes other) {
   return wire_is(one.data, one.size, (const char *)other.data, other.size);
 }

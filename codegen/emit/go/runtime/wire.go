@@ -149,6 +149,10 @@ func invalidText(path string, offset int, encoding string) *WireError {
 	return fail(CodeInvalidText, path, offset, "is not valid %s", encoding)
 }
 
+func wireRepeatedKey(path string, offset int) *WireError {
+	return fail(CodeInvalidValue, path, offset, "has a repeated key")
+}
+
 func tooDeep(path string, offset, depth int) *WireError {
 	return fail(CodeTooDeep, path, offset, "is nested more than %d deep", depth)
 }

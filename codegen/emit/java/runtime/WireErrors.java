@@ -80,6 +80,10 @@ final class WireErrors {
     return new WireException(Code.ERR_WIRE_INVALID_TEXT, path, at, "is not valid " + encoding);
   }
 
+  static WireException repeatedKey(String path, int at) {
+    return new WireException(Code.ERR_WIRE_INVALID_VALUE, path, at, "has a repeated key");
+  }
+
   static WireException tooDeep(String path, int at, int depth) {
     return new WireException(Code.ERR_WIRE_TOO_DEEP, path, at, "is nested more than " + depth + " deep");
   }

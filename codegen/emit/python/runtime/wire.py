@@ -140,6 +140,10 @@ def invalid_utf8(path: str, offset: int) -> WireError:
     return WireError("ERR_WIRE_INVALID_UTF8", path, offset, "is not valid UTF-8")
 
 
+def repeated_key(path: str, offset: int) -> WireError:
+    return WireError("ERR_WIRE_INVALID_VALUE", path, offset, "has a repeated key")
+
+
 def too_deep(path: str, offset: int, depth: int) -> WireError:
     return WireError("ERR_WIRE_TOO_DEEP", path, offset, f"is nested more than {depth} deep")
 

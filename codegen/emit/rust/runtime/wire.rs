@@ -202,6 +202,7 @@ errors! {
     invalid_text(encoding) => InvalidText "is not valid {encoding}";
     too_deep(depth) => TooDeep "is nested more than {depth} deep";
     invalid_value(value, expected) => InvalidValue "is {value}, expected {expected}";
+    repeated_key() => InvalidValue "has a repeated key";
     wrong_bytes(found, expected) => InvalidValue "is {found}, expected {expected}";
     other_size(size, unit, field, given) => InvalidValue "has {size} {unit}, but {field} says {given}";
     other_number(field, number, others) => InvalidValue "needs {number} as {field}, others need {others}";

@@ -34,7 +34,7 @@ import { shapesOf } from "../../../plan/shapes.ts";
 import { reservedWords } from "../../../schema/rules/name-rules.ts";
 import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
 import { widenedTag } from "../earlier-parts.ts";
-import { literalText } from "../schema-literals.ts";
+import { drawnText } from "../schema-literals.ts";
 import { printSourceFile } from "../source-file.ts";
 import { shapeText } from "../value-type.ts";
 import { hasByteConditions } from "./byte-conditions.ts";
@@ -349,7 +349,7 @@ class ArbitrariesFile {
     const hasDefault = hasEnd ? this.#condition({ since: 1, removed: since }, owner) : "always";
     if (given === undefined || hasDefault === "never") return "undefined";
     const shapes = shapesOf(this.#model.all);
-    const text = literalText(literalOf(given, shapes.of(step, family), shapes), shapes);
+    const text = drawnText(literalOf(given, shapes.of(step, family), shapes));
     const value = `${text} as ${this.#typeText(step, family)}`;
     return hasDefault === "always" ? value : `${hasDefault} ? (${value}) : undefined`;
   }

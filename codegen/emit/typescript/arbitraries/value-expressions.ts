@@ -191,7 +191,9 @@ function listExpression(base: ListStep, accepted: Accepted, context: ValueContex
   if (base.key !== undefined) {
     const key = valueExpression(base.key, context);
     const options = [...sizes(accepted, "Keys"), "noNullPrototype: true"].join(", ");
-    return `fc.dictionary(${key}, ${item}, { ${options} })`;
+    // Decoded maps have no prototype, and strict comparisons notice that.
+    const withoutPrototype = "(map): typeof map => Object.assign(Object.create(null), map)";
+    return `fc.dictionary(${key}, ${item}, { ${options} }).map(${withoutPrototype})`;
   }
   const options = sizeOptions(accepted, "Length");
   const zero =

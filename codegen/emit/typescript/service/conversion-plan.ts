@@ -103,7 +103,7 @@ export class ConversionPlan {
     const shapes = shapesOf(this.#model.all);
     const { step } = propertiesOf(record.step).find((part) => part.name === name) as Part;
     const valueText = (value: SchemaValue | undefined) =>
-      value === undefined ? "undefined" : literalText(literalOf(value, shapes.of(step, record.family), shapes), shapes);
+      value === undefined ? "undefined" : literalText(literalOf(value, shapes.of(step, record.family), shapes));
     const placeholder = placeholderOf(this.#document, site);
     const members = [
       `record: "${record.typeName}", since: ${since}, field: "${name}", isOptional: ${field.type.endsWith("?")}`,

@@ -48,9 +48,7 @@ export function removalsText(
       .flatMap(({ name, removed, default: value, step: own }) => {
         if (removed === undefined) return [];
         const text =
-          value === undefined
-            ? "undefined"
-            : literalText(literalOf(value, declared.of(own, family), declared), declared);
+          value === undefined ? "undefined" : literalText(literalOf(value, declared.of(own, family), declared));
         return `${name}: { since: ${removed}, value: ${text} }`;
       });
     return fields.length === 0 ? [] : [[typeName, `${typeName}: { ${fields.join(", ")} }`] as const];

@@ -6,6 +6,7 @@
  * A first server stores a snapshot. All that the second one does is in the tail of the log.
  * `test/released/README.md` explains how to run it.
  */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,6 +22,7 @@ import { kiosk } from "./kiosk/kiosk.ts";
 import { library } from "./library/library.ts";
 import { failJobs, porter } from "./porter/porter.ts";
 import { type Call, type Program, type Running, startProgram, type TailContent } from "./program.ts";
+import { review, vault } from "./vault/vault.ts";
 
 interface Story {
   readonly program: Program;
@@ -99,6 +101,16 @@ const stories: Readonly<Record<string, Story>> = {
         await call(1, { type: "Accept", name: `bag in format ${running.server.status().logFormat}` });
         await failJobs(running.server);
       }
+    },
+  },
+  vault: {
+    program: vault,
+    beforeSnapshot: () => call(1, { type: "Share", name: "attic", grants: { bob: 1, ann: 2 } }),
+    async tail() {
+      await call(1, { type: "Share", name: "cellar", grants: { ann: 1, an2: 2 } });
+      await call(1, { type: "Open", name: "attic", user: "constructor" });
+      await call(1, { type: "Audit" });
+      await review(running.server);
     },
   },
   "kiosk-draft": {
