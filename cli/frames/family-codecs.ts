@@ -70,7 +70,7 @@ function familyCodec(
   const { name, typeName } = family;
   const read = generated[`decode${typeName}`] as (frame: Uint8Array) => unknown;
   const write = generated[`encode${typeName}`] as (message: unknown, version: number | undefined) => Uint8Array;
-  const isVersioned = model.versions.some((version) => wireNumber(version, name) !== undefined);
+  const isVersioned = model.versions.some((version) => wireNumber(version) !== undefined);
   const newestFirst = model.versions.map(({ number }) => number).reverse();
   const unlisted = unlistedOf(family, model.all);
   const decode = (frame: Uint8Array): Decoded => {

@@ -2,7 +2,7 @@ import type { Finding } from "../../codegen/evolution/findings.ts";
 import type { Lock } from "../../codegen/evolution/lock.ts";
 import { isLibrary } from "../../codegen/schema/document.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
-import { printFindings, prove } from "./check.ts";
+import { furtherErrors, printFindings } from "./check.ts";
 import { readTextFile } from "./schema-file.ts";
 import { type LoadedSchema, loadSchemaText, readLockOf, writeTextFile } from "./schema-state.ts";
 
@@ -100,7 +100,7 @@ async function lockVersion(number: number, schema: LoadedSchema, output: Command
     ({ verdict, version, rule }) =>
       verdict === "refused" || (verdict === "warning" && (version === number || rule === "C045")),
   );
-  if ((await printFindings(grave, schema, output, await prove(schema))) !== 0 || grave.length > 0) {
+  if ((await printFindings(grave, schema, output, await furtherErrors(schema))) !== 0 || grave.length > 0) {
     output.printError(`${path} stays as it is`);
     return 1;
   }

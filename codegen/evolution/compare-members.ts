@@ -1,7 +1,7 @@
 import type { SequenceStep } from "../model/model.ts";
 import { answeringFamilies } from "../model/service-model.ts";
 import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
-import { type Comparison, newVersionHint, removalHint } from "./comparison.ts";
+import { type Comparison, isVersionless, newVersionHint, removalHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import type { TagProjection } from "./projection.ts";
 import { memberRenameHint } from "./service-renames.ts";
@@ -101,9 +101,16 @@ function reportAdded(comparison: Comparison, group: TaggedGroup, member: TaggedM
     comparison.findings.report("C010", "note", named, `(tag ${showTag(member.tag)}) is new`);
     return;
   }
+  if (group.noun === "message" && isVersionless(comparison) && !group.keepsUnknown && !member.isUnlisted) {
+    // No old frame changes, and such a protocol has no other way to grow.
+    comparison.findings.report("C013", "note", named, `(tag ${showTag(member.tag)}) is new; older peers refuse it`);
+    return;
+  }
   const change = phrase`(tag ${showTag(member.tag)}) is new, and peers of a ${terms.frozenVersion} do not know it`;
   const verdict = group.keepsUnknown || member.isUnlisted ? "warning" : "refused";
-  comparison.findings.report("C013", verdict, named, change, addedHint(comparison, place));
+  const isAllowable = verdict === "warning" && isVersionless(comparison);
+  const hint = isAllowable ? "allow it with --allow C013 --because TEXT" : addedHint(comparison, place);
+  comparison.findings.report("C013", verdict, named, change, hint);
 }
 
 /**

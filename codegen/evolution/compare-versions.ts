@@ -6,12 +6,12 @@ import { changesCaller, compareCallers } from "./caller-changes.ts";
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
 import { compareFlags } from "./compare-flags.ts";
+import { compareFlows } from "./compare-flows.ts";
 import { compareMembers } from "./compare-members.ts";
 import { type Comparison, renameHint } from "./comparison.ts";
 import type { EvolutionRuleId } from "./evolution-rules.ts";
 import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
-import type { FieldProjection, FlowProjection } from "./projection.ts";
-import { renamedFlows } from "./renamed-flows.ts";
+import type { FieldProjection } from "./projection.ts";
 import { compareServices } from "./service-changes.ts";
 import { digestsOf, messagesOf, type VersionDigests } from "./views.ts";
 import { wireOfParts } from "./wire-view.ts";
@@ -169,53 +169,6 @@ function compareFamily(comparison: Comparison, before: Family, after: Family): v
     };
     compareFields(comparison, owner, from.sequence, to.sequence);
   }
-}
-
-/** C060. */
-function compareFlows({ before, after, findings }: Comparison): void {
-  const known = renamedFlows(before.projection, after.projection);
-  for (const [name, from] of Object.entries(known)) {
-    const place = { label: `flow ${name}`, pointer: child("/flows", name) };
-    const to = Object.hasOwn(after.projection.flows, name) ? after.projection.flows[name] : undefined;
-    if (to === undefined) findings.report("C060", "warning", place, "is deleted", flowHint);
-    else {
-      for (const change of flowChanges(from, to)) findings.report("C060", "warning", place, change, flowHint);
-      const added = to.answer.filter((answer) => !from.answer.includes(answer));
-      if (added.length === 0) continue;
-      // In a service's client, the answers of a call are part of its return type.
-      const isTyped = ["command", "query"].some((family) =>
-        Object.hasOwn(after.projection.messages[family] ?? {}, to.ask),
-      );
-      const change = `has the new answer ${added.join(", ")}`;
-      if (isTyped)
-        findings.report("C060", "warning", place, change, "older clients do not expect it; add a message with since");
-      else findings.report("C060", "note", place, change);
-    }
-  }
-  for (const name of Object.keys(after.projection.flows)) {
-    if (Object.hasOwn(known, name)) continue;
-    findings.report("C060", "note", { label: `flow ${name}`, pointer: child("/flows", name) }, "is new");
-  }
-}
-
-const flowHint = "the bytes are unchanged, but programs may wait for an answer that the old flow promised";
-
-function flowChanges(from: FlowProjection, to: FlowProjection): string[] {
-  const gone = from.answer.filter((answer) => !to.answer.includes(answer));
-  const isRefusal = (flow: FlowProjection, answer: string) => flow.refusal?.includes(answer) === true;
-  const moved = to.answer.filter((one) => from.answer.includes(one) && isRefusal(from, one) !== isRefusal(to, one));
-  const isLast = (flow: FlowProjection, answer: string) =>
-    isRefusal(flow, answer) || (flow.last ?? flow.answer).includes(answer);
-  const turned = to.answer.filter((one) => from.answer.includes(one) && isLast(from, one) !== isLast(to, one));
-  return [
-    ...turned.map((answer) => `${isLast(to, answer) ? "now" : "no longer"} ends with ${answer}`),
-    ...moved.map((answer) => `${isRefusal(to, answer) ? "now" : "no longer"} has ${answer} as a refusal`),
-    ...(from.ask === to.ask ? [] : [`was asked by ${from.ask} and is asked by ${to.ask}`]),
-    ...(gone.length === 0 ? [] : [`no longer has the answer ${gone.join(", ")}`]),
-    ...(from.match === to.match
-      ? []
-      : [`matched on ${from.match ?? "nothing"} and matches on ${to.match ?? "nothing"}`]),
-  ];
 }
 
 /** Rules for changes that can alter the bytes, and, with those below, the accepted values. */

@@ -1,3 +1,4 @@
+import { versionPartOf } from "../model/header-version.ts";
 import type { Step } from "../model/model.ts";
 import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
 import type { Findings, Place } from "./findings.ts";
@@ -21,20 +22,34 @@ export interface Comparison {
   readonly compareUse: (comparison: Comparison, before: Step, after: Step, place: Place) => void;
 }
 
+/** Whether frames carry no version. Such a protocol never gets a second one, and grows by new messages instead. */
+export function isVersionless({ before }: Comparison): boolean {
+  const { frame } = before.projection;
+  return frame.version === undefined && versionPartOf(before.version) === undefined;
+}
+
+const newMessageHint = "put it back as it was; frames carry no version, so add a new message with the new form";
+
 /** Suggests how to add something that a frozen version cannot get. */
-export function newVersionHint({ draftVersion }: Comparison): Phrase {
+export function newVersionHint(comparison: Comparison): Phrase {
+  if (isVersionless(comparison)) return newMessageHint;
+  const { draftVersion } = comparison;
   return draftVersion === undefined
     ? phrase`add a new ${terms.version}, with status: draft, and write its number as since`
     : `write since: ${draftVersion}`;
 }
 
 /** Suggests how to keep the form that a frozen version has. `keys`: what it had, such as `type: u16`. */
-export function earlierFormHint({ draftVersion }: Comparison, keys: string): string {
+export function earlierFormHint(comparison: Comparison, keys: string): string {
+  if (isVersionless(comparison)) return newMessageHint;
+  const { draftVersion } = comparison;
   return `${draftVersion === undefined ? "add a new version N, and " : ""}keep the old form with before: { ${draftVersion ?? "N"}: { ${keys} } }`;
 }
 
 /** Suggests what to do instead of deleting something from a frozen version. */
-export function removalHint({ draftVersion }: Comparison): Phrase {
+export function removalHint(comparison: Comparison): Phrase {
+  if (isVersionless(comparison)) return "put it back; frames carry no version, so peers can always send it";
+  const { draftVersion } = comparison;
   const version =
     draftVersion === undefined ? phrase`with the number of a new draft ${terms.version}` : String(draftVersion);
   return phrase`put it back, and write removed: ${version}`;

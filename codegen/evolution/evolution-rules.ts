@@ -25,6 +25,7 @@ export type EvolutionRuleId =
   | "C052"
   | "C060"
   | "C061"
+  | "C062"
   | "C070"
   | "C071"
   | "C072"
@@ -72,7 +73,7 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   C012: { topic: "new field", summary: "A new field is optional or has a default.", verdict: "refuses, as V005" },
   C013: {
     topic: "new member",
-    summary: "A frozen version gets no new messages, cases or enum values.",
+    summary: "A frozen version gets no new cases or enum values. It gets new messages only if frames carry no version.",
     verdict: "refuses; warns where the enum keeps unknown values",
     allowedBy: "--allow",
   },
@@ -147,8 +148,9 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   },
   C060: {
     topic: "flow",
-    summary: "A flow keeps its answers and its `match` field.",
-    verdict: "warns",
+    summary:
+      "A flow keeps its answers, `match`, `more`, `end`, `last`, `counter`, `cancel` and `failure`. It can gain the last two with new messages.",
+    verdict: "refuses, unless allowed; warns of other answers and of another `match`",
     allowedBy: "--allow",
   },
   C061: {
@@ -156,6 +158,11 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
     summary:
       "Docs, deprecations, further examples and the order of definitions may change. Units may be added and removed.",
     verdict: "allows",
+  },
+  C062: {
+    topic: "versions",
+    summary: "`calls.versions` is not added to a frozen version, and neither changed nor removed.",
+    verdict: "refuses",
   },
   C070: { topic: "key", summary: "A table keeps its key.", verdict: "refuses" },
   C071: {

@@ -9,6 +9,8 @@ const change: object = objectOf(
     value: { type: "string" },
   },
 );
+const pair: object = objectOf({ ask: { type: "string" }, answer: { type: "string" } });
+const ending: object = { oneOf: [names, objectOf({ when: { type: "string" } })] };
 const bytes: object = listOf({ type: "integer", minimum: 0, maximum: 255 });
 const depth: object = { type: "integer", minimum: 1 };
 const tagType: object = { type: "string", pattern: "^[ui][1-9][0-9]?(le|be)?$" };
@@ -18,7 +20,7 @@ export const lockShape: object = {
   $schema: "https://json-schema.org/draft/2020-12/schema",
   ...objectOf(
     {
-      lock: { enum: [1, 2, 3, 4] },
+      lock: { enum: [1, 2, 3, 4, 5] },
       protocol: { type: "string" },
       versions: { ...mapOf({ $ref: "#/$defs/version" }), propertyNames: { pattern: "^[1-9][0-9]*$" } },
       taken: objectOf({ messages: mapOf({ $ref: "#/$defs/taken" }), types: mapOf({ $ref: "#/$defs/taken" }) }),
@@ -70,12 +72,22 @@ export const lockShape: object = {
         flows: mapOf(
           objectOf(
             { ask: { type: "string" }, answer: listOf({ type: "string" }) },
-            { refusal: names, last: names, match: { type: "string" } },
+            {
+              refusal: names,
+              last: ending,
+              match: { type: "string" },
+              more: names,
+              end: ending,
+              counter: { type: "string" },
+              cancel: pair,
+              failure: { type: "string" },
+            },
           ),
         ),
       },
       {
         wire: { type: "integer" },
+        negotiation: pair,
         idle: names,
         otherTags: mapOf(mapOf({ type: "integer" })),
         tables: mapOf(

@@ -1,6 +1,7 @@
 import type { ReleaseRecord } from "../../runtime/release/record.ts";
 import { jsonLines } from "../json-lines.ts";
 import { shapeErrorsOf } from "../json-shape.ts";
+import { conditionOfEnding } from "../model/flow-messages.ts";
 import { withoutUndefined } from "../model/lower-step.ts";
 import type { SchemaDocument } from "../schema/document.ts";
 import { mergeConflictIn } from "../text-file.ts";
@@ -12,7 +13,7 @@ import { type ChangeTexts, recordsOfTexts } from "./old-formats/change-texts.ts"
 import { withoutFormerKeys } from "./old-formats/former-keys.ts";
 import { wasMisread } from "./old-formats/misread-versions.ts";
 import { type ProjectedVersion, resolveProjection } from "./projected-version.ts";
-import type { TagProjection, VersionProjection } from "./projection.ts";
+import type { FlowProjection, TagProjection, VersionProjection } from "./projection.ts";
 import { isSameTag, joinTaken, type Taken, takenIn } from "./taken.ts";
 import type { Units } from "./units.ts";
 import { digestsOf, type VersionDigests } from "./views.ts";
@@ -118,8 +119,16 @@ export function lockText({ protocol, versions, taken, records }: Lock): string {
     const { wire, accept, source, allowed, examples, units, firstTags, projection } = locked;
     return [number, withoutUndefined({ wire, accept, source, allowed, examples, units, firstTags, projection })];
   });
-  const file = withoutUndefined({ lock: FORMAT, protocol, versions: Object.fromEntries(entries), taken, records });
+  const format = Object.values(versions).some(({ projection }) => needsNewestFormat(projection)) ? FORMAT : 4;
+  const file = withoutUndefined({ lock: format, protocol, versions: Object.fromEntries(entries), taken, records });
   return `${jsonLines(file, 160)}\n`;
+}
+
+/** Format 5 adds keys to flows. A lock without them keeps format 4, so that earlier releases can still read it. */
+function needsNewestFormat({ flows, negotiation }: VersionProjection): boolean {
+  const hasNewKey = ({ last, more, counter, cancel, failure }: FlowProjection) =>
+    [conditionOfEnding(last), more, counter, cancel, failure].some((value) => value !== undefined);
+  return negotiation !== undefined || Object.values(flows).some(hasNewKey);
 }
 
 /** Adds a version of the schema to the lock, or replaces its entry. */
@@ -228,8 +237,8 @@ function checkTakenHas(taken: Taken, number: string, { messages, types }: Versio
   }
 }
 
-/** The format that is written. Earlier ones are converted when they are read. */
-const FORMAT = 4;
+/** The newest format. Those before 4 are converted when they are read. */
+const FORMAT = 5;
 
 /** Explains how to merge two locks. Without the lock, removed names and tags could be used again. */
 const mergeHint =

@@ -1,5 +1,5 @@
 import { limitsCharacters } from "../model/characters.ts";
-import { answerFamilies, askFamilies, familiesIn } from "../model/flow-messages.ts";
+import { answerFamilies, askFamilies, familiesIn, type ResolvedFlow, resolvedFlows } from "../model/flow-messages.ts";
 import { type CanonicalLine, canonicalLine } from "../model/line.ts";
 import { lowerVersion } from "../model/lower.ts";
 import { lifetimeOf } from "../model/lower-parts.ts";
@@ -11,12 +11,13 @@ import { typeText } from "../model/type-notation.ts";
 import {
   type Constraints,
   type ContentForm,
+  type Ending,
   type FieldDefinition,
   type FieldDefinitions,
-  type FlowDefinition,
   type FrameDefinition,
   fieldDefinition,
   type MessageDefinition,
+  type MessagePair,
   type Nesting,
   type ScaleForm,
   type SchemaDocument,
@@ -50,6 +51,8 @@ export interface VersionProjection extends ServiceProjection {
   readonly types: Readonly<Record<string, TypeProjection>>;
   /** Flows, with only those answers that the version has. */
   readonly flows: Readonly<Record<string, FlowProjection>>;
+  /** The messages of `calls.versions`. */
+  readonly negotiation?: MessagePair;
   /** Flags and lengths that only fields of other versions use. They are not properties of their messages. */
   readonly idle?: readonly string[];
   /** The tags of the enum values and cases that the version refers to, although only other versions have them. */
@@ -166,8 +169,8 @@ export interface StructProjection extends Nesting {
   readonly lacks?: readonly LackProjection[];
 }
 
-/** As in the model, `answer` has the refusals too. */
-export type FlowProjection = Pick<FlowDefinition, "ask" | "answer" | "refusal" | "last" | "match">;
+/** As in the model, `answer` has the refusals too. `inOrder` and `quiet` promise nothing to a peer, so they are left out. */
+export type FlowProjection = Omit<ResolvedFlow, "doc" | "inOrder" | "quiet">;
 
 /** Projects a version that the schema declares. It can be a retired one. Releases before 0.3.0 had no `otherTags`. */
 export function projectVersion(
@@ -197,7 +200,7 @@ class Projector {
   }
 
   version(): VersionProjection {
-    const { versions, messages, types } = this.#document;
+    const { versions, messages, types, calls } = this.#document;
     const { packing = "byte", wire } = versions[String(this.#number)] ?? {};
     const used = this.#usedTypes();
     const reached = { ...this.#version, types: this.#version.types.filter(({ name }) => used.has(name)) };
@@ -222,6 +225,7 @@ class Projector {
           ]),
       ),
       flows: this.#flows(),
+      ...(calls?.versions && { negotiation: { ask: calls.versions.ask, answer: calls.versions.answer } }),
       ...(idle.length === 0 ? {} : { idle }),
     };
     const otherTags = this.#otherTags?.finish(reached);
@@ -421,16 +425,27 @@ class Projector {
       const message = this.#document.messages[family]?.[name];
       return message !== undefined && this.#isPresent(message, 1);
     };
-    const flows = Object.entries(this.#document.flows ?? {}).filter(([, { ask }]) =>
-      isIn(askFamilies(ask, familiesOf), ask),
-    );
+    const isAsked = (name: string) => isIn(askFamilies(name, familiesOf), name);
+    const ending = (one: Ending, isThere: (name: string) => boolean): Ending =>
+      "when" in one ? { when: one.when.replaceAll(" ", "") } : one.filter(isThere).toSorted();
+    const flows = Object.entries(resolvedFlows(this.#document)).filter(([, { ask }]) => isAsked(ask));
     return record(
-      flows.toSorted(byName).map(([name, { ask, answer, refusal = [], last, match }]) => {
+      flows.toSorted(byName).map(([name, flow]) => {
+        const { ask, more, end, answer, refusal = [], last, match, counter, cancel, failure } = flow;
         const isThere = (one: string) => isIn(answerFamilies(one, ask, familiesOf), one);
-        const answers = [...answer, ...refusal].filter(isThere).toSorted();
-        const refusals = refusal.some(isThere) ? { refusal: refusal.filter(isThere).toSorted() } : {};
-        const ends = last && { last: last.filter(isThere).toSorted() };
-        return [name, { ask, answer: answers, ...refusals, ...ends, ...(match === undefined ? {} : { match }) }];
+        const projection: FlowProjection = {
+          ask,
+          answer: [...answer, ...refusal].filter(isThere).toSorted(),
+          ...(refusal.some(isThere) && { refusal: refusal.filter(isThere).toSorted() }),
+          ...(last && { last: ending(last, isThere) }),
+          ...(match !== undefined && { match }),
+          ...(more && { more: more.filter(isAsked).toSorted() }),
+          ...(end && { end: ending(end, isAsked) }),
+          ...(counter !== undefined && { counter }),
+          ...(cancel && isAsked(cancel.ask) && { cancel: { ask: cancel.ask, answer: cancel.answer } }),
+          ...(failure !== undefined && isThere(failure) && { failure }),
+        };
+        return [name, projection];
       }),
     );
   }

@@ -1,4 +1,12 @@
-import { answerFamilies, askFamilies, familiesIn } from "../model/flow-messages.ts";
+import {
+  answerFamilies,
+  askFamilies,
+  familiesIn,
+  type Renaming,
+  renamedFlow,
+  renamedPair,
+} from "../model/flow-messages.ts";
+import type { MessagePair } from "../schema/document.ts";
 import type { FlowProjection, VersionProjection } from "./projection.ts";
 import { isSameTag } from "./taken.ts";
 
@@ -8,18 +16,10 @@ import { isSameTag } from "./taken.ts";
  */
 export function renamedFlows(before: VersionProjection, after: VersionProjection): VersionProjection["flows"] {
   const familiesOf = familiesIn(before);
-  const newName = ([family = ""]: readonly string[], name: string): string => {
-    const [known = {}, present = {}] = [before.messages[family], after.messages[family]];
-    const tag = known[name]?.tag;
-    if (tag === undefined || Object.hasOwn(present, name)) return name;
-    const added = Object.entries(present).filter(([other]) => !Object.hasOwn(known, other));
-    return added.find(([, other]) => other.tag !== undefined && isSameTag(tag, other.tag))?.[0] ?? name;
-  };
   const flows = Object.entries(before.flows).map(([name, flow]): [string, FlowProjection] => {
     const [family = ""] = askFamilies(flow.ask, familiesOf);
-    const ask = newName([family], flow.ask);
-    const answers = (names: readonly string[]) =>
-      names.map((one) => newName(answerFamilies(one, flow.ask, familiesOf), one));
+    const renamed = renamedFlow(flow, renaming(before, after, flow.ask));
+    const { ask } = renamed;
     const [known = [], present = []] = [before.messages[family]?.[flow.ask], after.messages[family]?.[ask]].map(
       (message) => message?.fields.map((field) => field.name),
     );
@@ -29,16 +29,28 @@ export function renamedFlows(before: VersionProjection, after: VersionProjection
     const successor = Object.keys(after.flows).find(
       (one) => isGone && after.flows[one]?.ask === ask && !Object.hasOwn(before.flows, one),
     );
-    return [
-      successor ?? name,
-      {
-        ask,
-        answer: answers(flow.answer),
-        refusal: answers(flow.refusal ?? []),
-        ...(flow.last && { last: answers(flow.last) }),
-        ...(match && { match }),
-      },
-    ];
+    return [successor ?? name, { ...renamed, ...(match && { match }) }];
   });
   return Object.fromEntries(flows);
+}
+
+/** The messages of `calls.versions` in `before`, under the names that they have in `after`. */
+export function renamedNegotiation(before: VersionProjection, after: VersionProjection): MessagePair | undefined {
+  const { negotiation } = before;
+  return negotiation && renamedPair(negotiation, renaming(before, after, negotiation.ask));
+}
+
+function renaming(before: VersionProjection, after: VersionProjection, ask: string): Renaming {
+  const familiesOf = familiesIn(before);
+  const newName = ([family = ""]: readonly string[], name: string): string => {
+    const [known = {}, present = {}] = [before.messages[family], after.messages[family]];
+    const tag = known[name]?.tag;
+    if (tag === undefined || Object.hasOwn(present, name)) return name;
+    const added = Object.entries(present).filter(([other]) => !Object.hasOwn(known, other));
+    return added.find(([, other]) => other.tag !== undefined && isSameTag(tag, other.tag))?.[0] ?? name;
+  };
+  return {
+    ask: (name) => newName(askFamilies(name, familiesOf), name),
+    answer: (name) => newName(answerFamilies(name, ask, familiesOf), name),
+  };
 }

@@ -8,6 +8,7 @@ import { acceptedBySide } from "./accepted-by-side.ts";
 import { digestOf, type JsonValue } from "./canonical-json.ts";
 import { formerKeysOf } from "./old-formats/former-keys.ts";
 import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
+import type { FlowProjection } from "./projection.ts";
 import { depthOf } from "./type-meaning.ts";
 import { sorted, wireOf, wireOfParts } from "./wire-view.ts";
 
@@ -159,7 +160,8 @@ function sourceView(from: ProjectedVersion): JsonValue {
       ]),
     ),
     types: record(version.types.map((type) => [type.name, typeSource(from, type)])),
-    flows: record(Object.entries(projection.flows).map(([name, flow]) => [name, { ...flow }])),
+    flows: record(Object.entries(projection.flows).map(([name, flow]) => [name, flowSource(flow)])),
+    ...(projection.negotiation && { negotiation: { ...projection.negotiation } }),
     ...(projection.tables && {
       tables: record(Object.entries(projection.tables).map(([name, one]) => [name, { ...one }])),
     }),
@@ -168,6 +170,10 @@ function sourceView(from: ProjectedVersion): JsonValue {
     ...(projection.hasCaller && { hasCaller: true }),
     ...(projection.statuses && { statuses: projection.statuses }),
   };
+}
+
+function flowSource({ cancel, ...flow }: FlowProjection): JsonValue {
+  return { ...flow, ...(cancel && { cancel: { ...cancel } }) };
 }
 
 function messageSource(

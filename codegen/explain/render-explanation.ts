@@ -73,7 +73,7 @@ type Widths = Readonly<Record<"offset" | "bytes" | "path" | "text", number>>;
 function headingOf({ family, message, version }: FrameReading, frame: Uint8Array, model: Model): string {
   const size = frame.length === 1 ? "1 byte" : `${frame.length} bytes`;
   const what = message === undefined ? "no message" : message.name;
-  const isVersioned = version !== undefined && wireNumber(version, family) !== undefined;
+  const isVersioned = version !== undefined && wireNumber(version) !== undefined;
   const inVersion = isVersioned ? ` in version ${version.number}` : "";
   return `${model.protocol}, family ${family}: ${what}${inVersion}, ${size}`;
 }

@@ -443,7 +443,7 @@ export class FrameWriter {
   #role({ name = "", role, step }: Part, sources: Sources, atEnd: (() => void)[]): void {
     switch (role?.kind) {
       case "constant":
-        this.#out.part("constant", () => this.#plain(step, constantOf(role.value)));
+        this.#out.part(role.isVersion ? "version" : "constant", () => this.#plain(step, constantOf(role.value)));
         break;
       case "magic":
         this.#out.part("magic", () => this.#out.put(Buffer.from(role.value, "latin1")));

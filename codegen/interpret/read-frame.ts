@@ -1,3 +1,4 @@
+import { type VersionPlace, versionPartOf, versionPlaceOf } from "../model/header-version.ts";
 import type { Family, Model, NumberStep, SequenceType, VersionModel } from "../model/model.ts";
 import { FrameCursor } from "./frame-cursor.ts";
 import { type FramePart, hexText, quotedText } from "./frame-part.ts";
@@ -41,7 +42,7 @@ export function readFrame(
   let version: VersionModel | undefined;
   let reader: FrameReader | undefined;
   try {
-    const opening = readOpening(cursor, model, family);
+    const opening = readOpening(frame, cursor, model, family);
     version = opening.version;
     cursor.orders.isBitPacked = version.packing === "bit";
     const found = familyOf(version, family);
@@ -64,6 +65,7 @@ export function familyOf(version: VersionModel, name: string): Family {
 
 /** Reads magic and version, which begin the frames of all versions alike. `count` is the number of these parts. */
 function readOpening(
+  frame: Uint8Array,
   cursor: FrameCursor,
   model: Model,
   family: string,
@@ -74,11 +76,25 @@ function readOpening(
   let count = 0;
   for (const { role, step } of familyOf(first, family).frame.parts) {
     if (role?.kind === "magic") readMagic(cursor, role.value, model.doc);
-    else if (role?.kind === "version" && step.kind === "number") version = readVersion(cursor, step, model, family);
+    else if (role?.kind === "version" && step.kind === "number") version = readVersion(cursor, step, model);
     else break;
     count++;
   }
-  return { version, count };
+  const place = versionPlaceOf(model);
+  return { version: place === undefined ? version : versionAhead(frame, cursor, place, model), count };
+}
+
+/** Looks ahead to the `version<T>` of a header. The frame is then read from its start, with that field as a constant. */
+function versionAhead(frame: Uint8Array, cursor: FrameCursor, place: VersionPlace, model: Model): VersionModel {
+  const { offset, word, shift, bits } = place;
+  cursor.require(offset * 8 + word.bits, "frame.version", 0);
+  const bytes = Array.from(frame.subarray(offset, offset + word.bits / 8));
+  const whole = (word.order === "big" ? bytes : bytes.reverse()).reduce((sum, byte) => sum * 256 + byte);
+  const number = (whole >> shift) % 2 ** bits;
+  const known = new Map(model.versions.map((version) => [wireNumber(version) ?? version.number, version]));
+  const version = known.get(number);
+  if (version === undefined) throw unsupportedVersion(offset, number, [...known.keys()]);
+  return version;
 }
 
 function readMagic(cursor: FrameCursor, text: string, doc: string): void {
@@ -90,19 +106,17 @@ function readMagic(cursor: FrameCursor, text: string, doc: string): void {
   if (!magic.equals(bytes)) throw badSignature(hexText(bytes), hexText(magic));
 }
 
-function readVersion(cursor: FrameCursor, step: NumberStep, model: Model, family: string): VersionModel {
+function readVersion(cursor: FrameCursor, step: NumberStep, model: Model): VersionModel {
   const { bit, byte } = cursor;
   const number = Number(cursor.integer(step, "frame.version", byte));
-  const known = new Map(model.versions.map((version) => [wireNumber(version, family) ?? version.number, version]));
+  const known = new Map(model.versions.map((version) => [wireNumber(version) ?? version.number, version]));
   const version = known.get(number);
   cursor.note(bit, { path: "frame.version", doc: version?.doc }, String(number));
   if (version === undefined) throw unsupportedVersion(byte, number, [...known.keys()]);
   return version;
 }
 
-/** The number with which frames of a version begin; `undefined` if they have none. */
-export function wireNumber(version: VersionModel, family: string): number | undefined {
-  const { parts } = familyOf(version, family).frame;
-  const role = parts.map((part) => part.role).find((one) => one?.kind === "version");
-  return role?.kind === "version" ? role.value : undefined;
+/** The number that frames of a version carry; `undefined` if they have none. */
+export function wireNumber(version: VersionModel): number | undefined {
+  return versionPartOf(version)?.number;
 }

@@ -162,3 +162,9 @@ export function valueTexts({ is = [], ranges = [] }: Values): readonly string[] 
 export function deciderText({ part, path = [] }: Decider): string {
   return [part, ...path].join(".");
 }
+
+/** The state of a flag that meets a condition such as `done` or `more=false`; `undefined` if it lists other values. */
+export function isSetBy({ values, isNot }: Condition): boolean | undefined {
+  const listed = values?.plains.join() ?? "true";
+  return listed === "true" || listed === "false" ? (listed === "true") !== isNot : undefined;
+}

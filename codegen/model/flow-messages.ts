@@ -1,3 +1,5 @@
+import { mapValues } from "../map-values.ts";
+import type { CallsDefinition, Ending, FlowDefinition, MessagePair, SchemaDocument } from "../schema/document.ts";
 import { frameOf } from "./frame.ts";
 import type { Model } from "./model.ts";
 import { answeringFamilies, callKinds } from "./service-model.ts";
@@ -35,4 +37,54 @@ export function familiesIn({ messages }: { readonly messages: Readonly<Record<st
 
 export function familiesInModel({ all }: Model): FamiliesOf {
   return (message) => all.families.filter((family) => frameOf(family).messages.has(message)).map(({ name }) => name);
+}
+
+/** A flow with what it takes from the schema's `calls`. */
+export type ResolvedFlow = FlowDefinition & Pick<CallsDefinition, "failure">;
+
+/** `calls.cancel` is for the flows that ask in its family, and `calls.failure` for those that are answered in its. */
+export function resolvedFlows(document: SchemaDocument): Readonly<Record<string, ResolvedFlow>> {
+  const { flows = {}, calls: { cancel, failure } = {} } = document;
+  const familiesOf = familiesIn(document);
+  return mapValues(flows, (flow) => {
+    const asking = (name: string) => askFamilies(name, familiesOf).join();
+    const answering = (name: string) => answerFamilies(name, flow.ask, familiesOf).join();
+    return {
+      ...(cancel !== undefined && asking(cancel.ask) === asking(flow.ask) && { cancel }),
+      ...flow,
+      ...(failure !== undefined && flow.answer.some((one) => answering(one) === answering(failure)) && { failure }),
+    };
+  });
+}
+
+/** The messages that an ending lists. A condition lists none. */
+export function namesOfEnding(ending: Ending | undefined): readonly string[] {
+  return ending === undefined || "when" in ending ? [] : ending;
+}
+
+export function conditionOfEnding(ending: Ending | undefined): string | undefined {
+  return ending !== undefined && "when" in ending ? ending.when : undefined;
+}
+
+/** Gives new names to the requests and to the answers of a flow. */
+export type Renaming = Readonly<Record<keyof MessagePair, (name: string) => string>>;
+
+export function renamedFlow<Flow extends ResolvedFlow>(flow: Flow, renaming: Renaming): Flow {
+  const { more, end, refusal, last, cancel, failure } = flow;
+  const ending = (one: Ending, rename: (name: string) => string) => ("when" in one ? one : one.map(rename));
+  return {
+    ...flow,
+    ask: renaming.ask(flow.ask),
+    answer: flow.answer.map(renaming.answer),
+    ...(more && { more: more.map(renaming.ask) }),
+    ...(end && { end: ending(end, renaming.ask) }),
+    ...(refusal && { refusal: refusal.map(renaming.answer) }),
+    ...(last && { last: ending(last, renaming.answer) }),
+    ...(cancel && { cancel: renamedPair(cancel, renaming) }),
+    ...(failure && { failure: renaming.answer(failure) }),
+  };
+}
+
+export function renamedPair({ ask, answer }: MessagePair, renaming: Renaming): MessagePair {
+  return { ask: renaming.ask(ask), answer: renaming.answer(answer) };
 }

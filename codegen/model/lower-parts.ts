@@ -201,6 +201,7 @@ export class PartLowering {
       case "named":
         return this.#named(type.name);
       case "tag":
+      case "version":
       case "check":
         return this.#bare(type.content);
       case "length":
@@ -335,6 +336,10 @@ export class PartLowering {
 
   #role({ value }: FieldDefinition, type: TypeExpression): Role | undefined {
     if (value !== undefined) return { kind: "constant", value };
+    if (type.kind === "version") {
+      const { document, version } = this.#context;
+      return { kind: "constant", value: document.versions[version]?.wire ?? version, isVersion: true };
+    }
     if (type.kind === "length") return { kind: "length", scale: this.#lengthNumber(type.length).scale };
     if (type.kind !== "check") return undefined;
     const { function: name, from, isAround } = type;

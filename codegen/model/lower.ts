@@ -9,6 +9,7 @@ import {
 } from "../schema/document.ts";
 import { numberStep } from "./integers.ts";
 import { lowerLine } from "./line.ts";
+import { lowerFlows } from "./lower-flows.ts";
 import { type LoweringContext, lifetimeOf, PartLowering } from "./lower-parts.ts";
 import { withoutUndefined } from "./lower-step.ts";
 import { lowerNamedTypes } from "./lower-types.ts";
@@ -37,6 +38,7 @@ export function lowerSchema(document: SchemaDocument): Model {
     .map(([number, version]) => ({ ...version, number: Number(number), doc: version.doc.trim() }))
     .sort((a, b) => a.number - b.number);
   const retired = known.filter(({ status }) => status === "retired");
+  const all = lowerVersion(document, { number: 0, packing: "byte", doc: "All versions together." });
   return withoutUndefined({
     protocol: document.protocol,
     doc: document.doc.trim(),
@@ -48,7 +50,8 @@ export function lowerSchema(document: SchemaDocument): Model {
       .filter(({ status }) => status !== "retired")
       .map((version) => withPlainBits(lowerVersion(document, version))),
     retired: retired.length === 0 ? undefined : retired.map(({ number, doc, packing }) => ({ number, doc, packing })),
-    all: lowerVersion(document, { number: 0, packing: "byte", doc: "All versions together." }),
+    all,
+    ...lowerFlows(document, all),
     ...lowerService(document),
   });
 }

@@ -48,6 +48,8 @@ export type TypeExpression =
 export type FieldRole =
   /** Tells the messages of a family apart. */
   | { readonly kind: "tag"; readonly content: TypeExpression }
+  /** The number of the frame's version. */
+  | { readonly kind: "version"; readonly content: TypeExpression }
   /** The length in bytes of all that follows. */
   | { readonly kind: "length"; readonly length: Length }
   /** A checksum of all bytes after it, or of those from an earlier field on. */
@@ -124,6 +126,7 @@ type Parameterized =
   | "null"
   | "function"
   | "tag"
+  | "version"
   | "length"
   | "check"
   | "align";
@@ -139,6 +142,7 @@ export const parameterizedTypes: Readonly<Record<Parameterized, string>> = {
   null: "null<-1, T>",
   function: "function<name>",
   tag: "tag<u8>",
+  version: "version<u8>",
   length: "length<u16>",
   check: "check<u32, crc32>",
   align: "align<4>",
@@ -181,6 +185,8 @@ export function terminatorOf(length: Length): number | undefined {
 
 /** Types whose first argument is a length or count. */
 type Sized = "string" | "bytes" | "list" | "map" | "message" | "sized" | "length";
+
+type Special = Exclude<Parameterized, Sized>;
 
 const sizedTypes: Readonly<Record<Sized, true>> = {
   string: true,
@@ -282,6 +288,7 @@ class TypeParser {
       case "null":
       case "function":
       case "tag":
+      case "version":
       case "check":
       case "align":
         return this.#special(name, start, depth);
@@ -299,14 +306,14 @@ class TypeParser {
   }
 
   /** Parses the types whose first argument is not a length. */
-  #special(name: "null" | "function" | "tag" | "check" | "align", start: number, depth: number): TypeExpression {
+  #special(name: Special, start: number, depth: number): TypeExpression {
     this.#openBracket(name, start);
     const type = this.#specialArguments(name, depth);
     this.#close(name);
     return type;
   }
 
-  #specialArguments(name: "null" | "function" | "tag" | "check" | "align", depth: number): TypeExpression {
+  #specialArguments(name: Special, depth: number): TypeExpression {
     switch (name) {
       case "null": {
         const number = BigInt(
@@ -317,7 +324,8 @@ class TypeParser {
       case "function":
         return { kind: "function", name: this.#word(functionName, "the name of a function", name) };
       case "tag":
-        return { kind: "tag", content: this.#type(depth + 1) };
+      case "version":
+        return { kind: name, content: this.#type(depth + 1) };
       case "check": {
         const content = this.#type(depth + 1);
         this.#comma(name);

@@ -30,7 +30,8 @@ export function typeText(type: TypeExpression): string {
     case "function":
       return `function<${type.name}>`;
     case "tag":
-      return `tag<${typeText(type.content)}>`;
+    case "version":
+      return `${type.kind}<${typeText(type.content)}>`;
     case "check": {
       const from = type.from === undefined ? "" : `, ${type.from}${type.isAround ? ".." : ""}`;
       return `check<${typeText(type.content)}, ${type.function}${from}>`;

@@ -1,8 +1,9 @@
+import { versionPartOf } from "../model/header-version.ts";
 import type { Model, NumberStep, VersionModel } from "../model/model.ts";
 import { partWith } from "./frame-parts.ts";
 import { bytesOfNumber } from "./numbers.ts";
 
-/** The start of every frame: the magic bytes, then the version number. */
+/** The start of every frame: the magic bytes, then the number of `frame.version`. A `version<T>` comes later. */
 export interface Header {
   readonly magic: readonly number[];
   readonly version: NumberStep | undefined;
@@ -21,8 +22,7 @@ export function headerOf(model: Model): Header {
 
 /** The number that frames of a version carry. */
 export function wireNumberOf(version: VersionModel): number {
-  const [family] = version.families;
-  return (family === undefined ? undefined : partWith(family.frame, "version")?.role.value) ?? version.number;
+  return versionPartOf(version)?.number ?? version.number;
 }
 
 /** The bytes that begin every frame of a version. */

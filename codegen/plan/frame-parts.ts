@@ -1,4 +1,5 @@
 import { frameOf, type MessageStep } from "../model/frame.ts";
+import { versionPartOf } from "../model/header-version.ts";
 import { sequencesOf } from "../model/measure.ts";
 import type { ChoiceStep, Family, Model, Part, Role, SequenceStep, VersionModel } from "../model/model.ts";
 
@@ -81,5 +82,5 @@ function isOf<Kind extends Role["kind"]>(role: Role, kind: Kind): role is Extrac
 
 /** Whether frames carry a version number. */
 export function isVersioned({ versions }: Model): boolean {
-  return versions.some(({ families }) => families.some(({ frame }) => partWith(frame, "version") !== undefined));
+  return versions.some((version) => versionPartOf(version) !== undefined);
 }

@@ -1,5 +1,6 @@
 import type { BitOrder } from "../model/bit-layout.ts";
 import { bodyOf } from "../model/frame.ts";
+import { isHeaderVersion } from "../model/header-version.ts";
 import { layoutKey } from "../model/measure.ts";
 import type { Family, Model, Step, VersionModel } from "../model/model.ts";
 import { findMessage } from "./frame-parts.ts";
@@ -39,9 +40,13 @@ export function messageFunction(
   name: string,
   isNestedMessage = false,
 ): FunctionName & { readonly version: VersionModel; readonly isNestedMessage: boolean } {
-  const { step } = framedMessage(wanted, family, name);
+  const { step, head } = framedMessage(wanted, family, name);
   const isOwn = isNestedMessage && step.parts.some((part) => bodyOf(part) !== undefined);
-  const { version, suffix } = layoutIn(model, wanted, (one) => findMessage(one, family, name, isOwn));
+  // A message's encoder also writes the parts before the tag, so versions cannot share it if their number is among them.
+  const { version, suffix } =
+    [...head].some(isHeaderVersion) && model.versions.length > 1
+      ? { version: wanted, suffix: `V${wanted.number}` }
+      : layoutIn(model, wanted, (one) => findMessage(one, family, name, isOwn));
   const base = (isOwn ? "Inner" : "") + step.type.typeName;
   return {
     name: base + suffix,

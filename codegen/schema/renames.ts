@@ -1,4 +1,5 @@
 /** Renames the members of a schema, including all references to them. */
+import { renamedFlow } from "../model/flow-messages.ts";
 import { answeringFamilies, callKinds } from "../model/service-model.ts";
 import { parseFieldType, type TypeExpression } from "../model/type-expression.ts";
 import {
@@ -61,17 +62,9 @@ class Renaming {
         ),
       }),
       ...(flows && {
-        flows: this.#members("", flows, (flow) => {
-          const answers = (names: readonly string[]) => names.map((name) => this.#answer(name));
-          const { ask, answer, refusal, last } = flow;
-          return {
-            ...flow,
-            ask: this.#call(ask),
-            answer: answers(answer),
-            ...(refusal && { refusal: answers(refusal) }),
-            ...(last && { last: answers(last) }),
-          };
-        }),
+        flows: this.#members("", flows, (flow) =>
+          renamedFlow(flow, { ask: (name) => this.#call(name), answer: (name) => this.#answer(name) }),
+        ),
       }),
       ...(statuses && { statuses: mapped(statuses, (name, status) => [this.#answer(name), status]) }),
       ...(caller && { caller: typeName(caller) }),

@@ -79,6 +79,12 @@ export type RuleId =
   | "F006"
   | "F007"
   | "F008"
+  | "F009"
+  | "F010"
+  | "F011"
+  | "F012"
+  | "F013"
+  | "F014"
   | "D001"
   | "D002"
   | "D003"
@@ -162,7 +168,8 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   V006: { topic: "no effect", summary: "`default` and `ignorable` are only used if some version lacks the field." },
   V007: {
     topic: "version on the wire",
-    summary: "With more than one version the frame carries the version, and every version fits it.",
+    summary:
+      "With more than one version the frame carries the version, and every version fits it. A `version<T>` has the same place and type in all frames.",
   },
   V008: {
     topic: "availability",
@@ -229,7 +236,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   P003: {
     topic: "part of a frame",
     summary:
-      "`tag<T>`, `length<L>`, `check<T, name>` and `align<n>` are only used as fields. There is at most one tag, and it is in the header.",
+      "`tag<T>`, `version<T>`, `length<L>`, `check<T, name>` and `align<n>` are only used as fields. There is at most one tag and one version, both in the header.",
   },
   P004: {
     topic: "frame",
@@ -346,7 +353,38 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   F008: {
     topic: "flow",
-    summary: "`last` names some of a flow's answers, but not all. A service's flows have no `last`.",
+    summary:
+      "A list under `last` names answers of its flow, but not all of them. A service has no `calls`, and each of its flows has one request and one answer.",
+  },
+  F009: {
+    topic: "several requests",
+    summary:
+      "`more` and `end` need each other. `more` names messages of the family that asks, which start no flow, and `end` names some of them.",
+  },
+  F010: {
+    topic: "marked end",
+    summary:
+      "The condition of `last` or `end` is on a flag, integer, enum or text that each of its messages always has, with the same type.",
+  },
+  F011: {
+    topic: "stream",
+    summary:
+      "`counter` and `quiet` need `more` or `last`. The counter is an unsigned integer that each counted message always has, with the same type.",
+  },
+  F012: {
+    topic: "order",
+    summary:
+      "A flow of a protocol has either `match` or `inOrder: true`. Flows that share `calls`, a cancel or a message of `more` have the same one.",
+  },
+  F013: {
+    topic: "calls",
+    summary:
+      "The messages of `calls` and `cancel` have no other use, and no required field but the one to match on. All but `failure` need `match`.",
+  },
+  F014: {
+    topic: "versions",
+    summary:
+      "With `calls.versions`, both messages and a header of fixed size are the same in all versions. The header has the length, the version, the tag and the field to match on, each in whole bytes. There is no checksum and no trailer.",
   },
 
   D001: { topic: "table", summary: "A schema with tables has no family `row`, no header and no trailer." },

@@ -1,8 +1,11 @@
+import { isDeepStrictEqual } from "node:util";
+import { frameOf } from "../model/frame.ts";
+import { isHeaderVersion, type VersionPlace, versionPlaceOf } from "../model/header-version.ts";
 import { baseOf, fixedBits, leastBits, sequencesOf } from "../model/measure.ts";
 import type { ChoiceStep, Family, Line, Model, Part, Step, VersionModel } from "../model/model.ts";
 import { isInVersion } from "../plan/fields.ts";
 import { headerOf, wireNumberOf } from "../plan/frame-header.ts";
-import { bodyIn } from "../plan/frame-parts.ts";
+import { bodyIn, familyIn } from "../plan/frame-parts.ts";
 import { checkedBits, type FrameMarker, frameMarker, unlistedOf } from "./frame-marker.ts";
 import { assemble, type Block, type Instruction, merged, only, registersIn, switchOn } from "./instructions.ts";
 import { type References, referencesIn } from "./references.ts";
@@ -40,14 +43,12 @@ export function frameEnd(model: Model, family: Family): FrameEnd | { readonly re
   const bits = { checkedBits: checkedBits(family, all) };
   if (line !== undefined) return { instructions: [], ...traits, line, search: bits };
   try {
-    const instructions = instructionsOf(model, family, false);
-    const lenient = instructionsOf(model, family, true);
+    const instructions = instructionsOf(model, family);
     const [marker, unlisted] = [frameMarker(family, all), unlistedOf(family, all)];
     const search = {
       ...(marker && { marker }),
       ...bits,
       ...(unlisted && { unlisted: unlisted.name }),
-      ...(JSON.stringify(lenient) !== JSON.stringify(instructions) && { instructions: lenient }),
     };
     return { instructions, ...traits, search };
   } catch (error) {
@@ -56,25 +57,55 @@ export function frameEnd(model: Model, family: Family): FrameEnd | { readonly re
   }
 }
 
-/** `skipsTags`: also cuts frames with an unknown tag, if the header has their length. Otherwise such a tag is refused at once. */
-function instructionsOf(model: Model, family: Family, skipsTags: boolean): readonly Instruction[] {
+/** If the header has the length, these also cut a frame with an unknown version or tag, so that a reader can skip it. */
+function instructionsOf(model: Model, family: Family): readonly Instruction[] {
   const routines = new Map<string, Block>();
   const { magic, version: number, size } = headerOf(model);
-  const cases = model.versions.map((version) => ({
-    ranges: only(wireNumberOf(version)),
-    body: versionBlock(version, family, size, routines, skipsTags),
-  }));
   const signature: Block = [{ op: "expect", bytes: magic, code: "ERR_WIRE_BAD_SIGNATURE", path: "frame.signature" }];
-  const unknown = refusal(
-    "ERR_WIRE_UNSUPPORTED_VERSION",
-    "frame.version",
-    `is {}, expected ${model.versions.map(wireNumberOf).join(", ")}`,
-  );
-  const body: Block =
-    number === undefined
-      ? (cases.at(-1)?.body ?? [])
-      : [{ op: "read", bits: number.bits, isSigned: false, order: number.order }, ...switchOn(cases, [unknown])];
+  const bodyOf = (version: VersionModel) => versionBlock(version, family, size, routines);
+  const byVersion = (back: Block) => {
+    const numbers = model.versions.map(wireNumberOf).join(", ");
+    const unknown = refusal("ERR_WIRE_UNSUPPORTED_VERSION", "frame.version", `is {}, expected ${numbers}`);
+    const cases = model.versions.map((one) => ({ ranges: only(wireNumberOf(one)), body: [...back, ...bodyOf(one)] }));
+    return switchOn(cases, lengthOfAnyFrame(model, family) ?? [unknown]);
+  };
+  const place = versionPlaceOf(model);
+  let body: Block;
+  if (place !== undefined) body = lengthOfAnyFrame(model, family) ?? lookingAhead(place, byVersion);
+  else if (number === undefined) body = model.versions.slice(-1).flatMap(bodyOf);
+  else body = [{ op: "read", bits: number.bits, isSigned: false, order: number.order }, ...byVersion([])];
   return assemble([...(magic.length === 0 ? [] : signature), ...body], routines);
+}
+
+/** Reads the `version<T>` of a header. Each case of `choose` begins with the way back to the start of the frame. */
+function lookingAhead({ offset, word, shift, bits }: VersionPlace, choose: (back: Block) => Block): Block {
+  const start = offset * 8 + word.bits - shift - bits;
+  return [
+    { op: "skip", bits: start },
+    { op: "read", bits, isSigned: false, order: word.order },
+    ...choose([{ op: "skip", bits: -start - bits }]),
+  ];
+}
+
+/** The instructions up to the header's length, if they are the same for all messages of all versions. */
+function lengthOfAnyFrame(model: Model, family: Family): Block | undefined {
+  const blocks = model.versions.flatMap((version) => {
+    const { header, messages } = frameOf(familyIn(version, family.name));
+    const values = new ValueBlocks(version, { texts: new Map(), toParts: new Map() }, new Map());
+    return Array.from(messages.values(), ({ parts }): Block | undefined => {
+      const index = parts.findIndex(
+        ({ role, place, step }) => role?.kind === "length" && place === "head" && step.kind !== "lacking",
+      );
+      const before = parts.slice(0, index);
+      if (index === -1 || fixedBits({ kind: "sequence", parts: before }, version) === undefined) return undefined;
+      const pass = (part: Part): Block =>
+        part.role?.kind === "constant" && header.includes(part) && !isHeaderVersion(part)
+          ? values.part(part, "frame")
+          : [{ op: "skip", bits: fixedBits(part.step, version) ?? 0 }];
+      return merged([...before.flatMap(pass), ...values.part(parts[index] as Part, "frame"), { op: "length" }]);
+    });
+  });
+  return blocks.every((block) => isDeepStrictEqual(block, blocks[0])) ? blocks[0] : undefined;
 }
 
 /** Bytes of a frame in a stream, if the schema has no `maxSize`: the same as `frameSizeMax` of the runtime for TypeScript. */
@@ -95,15 +126,9 @@ export function byteCount(size: string): number {
 }
 
 /** Plans twice, because only the first plan shows which referenced parts must be read before the end is known. */
-function versionBlock(
-  version: VersionModel,
-  family: Family,
-  headerSize: number,
-  routines: Map<string, Block>,
-  skipsTags: boolean,
-): Block {
+function versionBlock(version: VersionModel, family: Family, headerSize: number, routines: Map<string, Block>): Block {
   const plan = (references: References, into: Map<string, Block>) =>
-    new FrameBlocks(version, family, new ValueBlocks(version, references, into), skipsTags).frame(headerSize);
+    new FrameBlocks(version, family, new ValueBlocks(version, references, into)).frame(headerSize);
   const references = referencesIn(bodyIn(version, family), version);
   const trial = new Map<string, Block>();
   const loaded = new Set([plan(references, trial), ...trial.values()].flatMap((block) => registersIn(block, "load")));
@@ -115,13 +140,11 @@ class FrameBlocks {
   readonly #version: VersionModel;
   readonly #family: Family;
   readonly #values: ValueBlocks;
-  readonly #skipsTags: boolean;
 
-  constructor(version: VersionModel, family: Family, values: ValueBlocks, skipsTags: boolean) {
+  constructor(version: VersionModel, family: Family, values: ValueBlocks) {
     this.#version = version;
     this.#family = family;
     this.#values = values;
-    this.#skipsTags = skipsTags;
   }
 
   frame(headerSize: number): Block {
@@ -167,12 +190,7 @@ class FrameBlocks {
     const refused = (shown: string) => [
       refusal("ERR_WIRE_UNKNOWN_DISCRIMINATOR", path, `${shown} no ${this.#family.typeName}`),
     ];
-    return this.#values.tagged(
-      choice,
-      path,
-      bodyOf,
-      (shown) => (this.#skipsTags ? this.#anyHeader(choice, hasLength) : undefined) ?? refused(shown),
-    );
+    return this.#values.tagged(choice, path, bodyOf, (shown) => this.#anyHeader(choice, hasLength) ?? refused(shown));
   }
 
   /** The instructions from an unknown tag to the length, if the length is at the same position in all messages. */

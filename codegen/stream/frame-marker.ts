@@ -42,7 +42,7 @@ export function unlistedOf(family: Family, version: VersionModel): SequenceType 
 
 function constantOf({ role, step }: Part, version: VersionModel): Uint8Array | undefined {
   if (role?.kind === "magic") return Buffer.from(role.value, "latin1");
-  if (role?.kind !== "constant") return undefined;
+  if (role?.kind !== "constant" || role.isVersion) return undefined;
   const base = baseOf(step, version);
   if (base.kind === "bytes")
     return base.form === "bytes" || base.form === "utf8" ? constantBytes(role.value) : undefined;

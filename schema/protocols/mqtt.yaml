@@ -201,8 +201,8 @@ messages:
     Disconnect: { tag: 14, doc: "Ends the connection in good order. The server drops the will." }
 
 flows:
-  connect: { ask: Connect, answer: [Connack] }
+  connect: { ask: Connect, answer: [Connack], inOrder: true }
   subscribe: { ask: Subscribe, answer: [Suback], match: packetIdentifier }
   unsubscribe: { ask: Unsubscribe, answer: [Unsuback], match: packetIdentifier }
   release: { ask: Pubrel, answer: [Pubcomp], match: packetIdentifier }
-  ping: { ask: Pingreq, answer: [Pingresp] }
+  ping: { ask: Pingreq, answer: [Pingresp], inOrder: true }

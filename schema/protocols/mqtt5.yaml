@@ -329,8 +329,8 @@ messages:
       fields: { outcome: { type: Outcome, inline: true } }
 
 flows:
-  connect: { ask: Connect, answer: [Connack] }
+  connect: { ask: Connect, answer: [Connack], inOrder: true }
   subscribe: { ask: Subscribe, answer: [Suback], match: packetIdentifier }
   unsubscribe: { ask: Unsubscribe, answer: [Unsuback], match: packetIdentifier }
   release: { ask: Pubrel, answer: [Pubcomp], match: packetIdentifier }
-  ping: { ask: Pingreq, answer: [Pingresp] }
+  ping: { ask: Pingreq, answer: [Pingresp], inOrder: true }

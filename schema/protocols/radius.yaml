@@ -397,5 +397,5 @@ messages:
     Unlisted: { unknown: keep, doc: "A packet with another code.", fields: { attributes: Attributes } }
 
 flows:
-  access: { ask: AccessRequest, answer: [AccessAccept, AccessReject, AccessChallenge] }
-  accounting: { ask: AccountingRequest, answer: [AccountingResponse] }
+  access: { ask: AccessRequest, answer: [AccessAccept, AccessReject, AccessChallenge], match: identifier }
+  accounting: { ask: AccountingRequest, answer: [AccountingResponse], match: identifier }

@@ -32,10 +32,10 @@ test("positions go on from the header to the fields, and the first field of a by
   ]);
 });
 
-test("the search after damage reads the length behind an unknown tag in its own order", () => {
+test("a reader of streams reads the length behind an unknown tag in its own order", () => {
   const { model } = lowered(`{ frame: { header: { kind: tag<u8>, size: length<u16le> } },
     messages: { M: { tag: 1, fields: { a: u3, b: u5 } } } }`);
-  const { instructions = [] } = familiesWithEnds(model)[0]!.end.search;
+  const { instructions } = familiesWithEnds(model)[0]!.end;
   expect(instructions.filter((read) => read.op === "read" && read.bits === 16)).toMatchObject([{ order: "little" }]);
 });
 

@@ -343,8 +343,8 @@ describe("a lock that is not as it was written", () => {
     ],
     [
       "has a new format",
-      (text) => text.replace('"lock": 4', '"lock": 5'),
-      "it has format 5, which a later hawser wrote",
+      (text) => text.replace('"lock": 4', '"lock": 6'),
+      "it has format 6, which a later hawser wrote",
     ],
     ["lacks a part", (text) => text.replace('"packing": "byte",', ""), "must have required property 'packing'"],
     ["says another type", (text) => text.replace('"type":"u32"', '"type":"u64"'), "version 1 records wire sha256:"],

@@ -1,7 +1,9 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { generate } from "../../codegen/generate.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
 import { pascalCase } from "../../codegen/model/naming.ts";
+import { isVersioned } from "../../codegen/plan/frame-parts.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 
 /** The generated functions of one family. */
@@ -37,7 +39,7 @@ export function codecsOf(
   document: SchemaDocument,
   functions: Readonly<Record<string, unknown>>,
 ): ReadonlyMap<string, BuiltCodec> {
-  const isVersioned = document.frame.version !== undefined;
+  const hasVersion = isVersioned(lowerSchema(document));
   const named = (name: string) => {
     const found = functions[name];
     if (typeof found !== "function") throw new Error(`the codec has no ${name}`);
@@ -51,8 +53,8 @@ export function codecsOf(
       const encode = named(`encode${pascalCase(name)}Message`);
       const decode = named(`decode${pascalCase(name)}Message`);
       const codec: BuiltCodec = {
-        encode: (message, version) => (isVersioned ? encode(message, version) : encode(message)) as Uint8Array,
-        decode: (frame) => (isVersioned ? (decode(frame) as { message: unknown }).message : decode(frame)),
+        encode: (message, version) => (hasVersion ? encode(message, version) : encode(message)) as Uint8Array,
+        decode: (frame) => (hasVersion ? (decode(frame) as { message: unknown }).message : decode(frame)),
         frameLength: frameLengthName in functions ? named(frameLengthName) : undefined,
       };
       return [name, codec] as const;

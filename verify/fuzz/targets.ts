@@ -155,8 +155,8 @@ function targetOf(model: Model, family: Family, module: InstrumentedModule): Omi
   };
 }
 
-function codecOf({ versions }: Model, { name, typeName }: Family, functions: Readonly<Record<string, unknown>>): Codec {
-  const isVersioned = versions.some((version) => wireNumber(version, name) !== undefined);
+function codecOf({ versions }: Model, { typeName }: Family, functions: Readonly<Record<string, unknown>>): Codec {
+  const isVersioned = versions.some((version) => wireNumber(version) !== undefined);
   const named = (wanted: string) => functions[wanted] as (...args: readonly unknown[]) => unknown;
   const decode = named(`decode${typeName}`);
   const encode = named(`encode${typeName}`);

@@ -1,7 +1,9 @@
 import { answerFamilies, askFamilies, familiesInModel } from "../../model/flow-messages.ts";
+import { type VersionPlace, versionPlaceOf } from "../../model/header-version.ts";
 import { sequencesOf } from "../../model/measure.ts";
 import type { Family, Model, NamedType, VersionModel } from "../../model/model.ts";
 import { isRecursive } from "../../model/recursion.ts";
+import { wireNumberOf } from "../../plan/frame-header.ts";
 import { type LuaTable, luaBytes } from "./lua-text.ts";
 import { openingBytes } from "./opening-bytes.ts";
 import { firstSentence, StepTables } from "./step-tables.ts";
@@ -10,6 +12,7 @@ import { firstSentence, StepTables } from "./step-tables.ts";
 export function schemaTable(model: Model): LuaTable {
   const { protocol, versions, all, flows, maxSize, line, openings } = model;
   const familiesOf = familiesInModel(model);
+  const place = versionPlaceOf(model);
   return {
     name: protocol,
     magic: luaBytes(openingBytes(model)),
@@ -20,17 +23,25 @@ export function schemaTable(model: Model): LuaTable {
       delimiter: line.kind === "delimiter" ? luaBytes(Uint8Array.from(line.bytes)) : undefined,
     },
     openings,
-    flows: Object.values(flows).map(({ ask, answer, last = answer, refusal = [], match }) => ({
-      ask: `${askFamilies(ask, familiesOf)[0]}/${ask}`,
-      // The dissector pairs a request with one answer, so it takes the last of several.
-      answer: answer
-        .filter((name) => [...last, ...refusal].includes(name))
-        .map((name) => `${answerFamilies(name, ask, familiesOf)[0]}/${name}`),
-      match,
-    })),
+    version_place: place && placeTable(place, versions),
+    flows: Object.values(flows).map(
+      ({ ask, answer, last = answer, lastWhen, refusal = [], match, cancel, failure }) => ({
+        ask: `${askFamilies(ask, familiesOf)[0]}/${ask}`,
+        // The dissector pairs a request with one answer, so it takes those that can be the last of several.
+        answer: [...answer.filter((name) => lastWhen || [...last, ...refusal].includes(name)), cancel?.answer, failure]
+          .filter((name) => name !== undefined)
+          .map((name) => `${answerFamilies(name, ask, familiesOf)[0]}/${name}`),
+        match,
+      }),
+    ),
     labels: Object.fromEntries(all.types.flatMap((type) => labelsOf(type))),
     versions: versions.map((version) => versionTable(version)),
   };
+}
+
+function placeTable({ offset, word, shift, bits }: VersionPlace, versions: readonly VersionModel[]): LuaTable {
+  const isLittle = word.order === "little" || undefined;
+  return { offset, size: word.bits / 8, is_little: isLittle, shift, bits, numbers: versions.map(wireNumberOf) };
 }
 
 function versionTable(version: VersionModel): LuaTable {

@@ -1,3 +1,4 @@
+import { versionPlaceOf } from "../../model/header-version.ts";
 import { fieldsOf, flagOf } from "../../model/measure.ts";
 import type { Checks, NamedType, Part, Role, Step } from "../../model/model.ts";
 import { anchorOfHead, anchorOfMessage, anchorOfType, anchorWithin } from "./anchors.ts";
@@ -111,7 +112,13 @@ function decodingRows(source: ManualSource): Row[] {
       : [error("BAD_SIGNATURE", "the frame does not begin with the magic", "frame.signature, byte 0")]),
     ...(!isVersioned(source)
       ? []
-      : [error("UNSUPPORTED_VERSION", `the version is not ${numbers}`, `frame.version, byte ${magicLength}`)]),
+      : [
+          error(
+            "UNSUPPORTED_VERSION",
+            `the version is not ${numbers}`,
+            `frame.version, byte ${versionPlaceOf(source.model)?.offset ?? magicLength}`,
+          ),
+        ]),
     error(
       "UNKNOWN_DISCRIMINATOR",
       "the version has no such tag: of a message, an enum that is closed, or a union",

@@ -1,4 +1,5 @@
 import type { OwnFunctions } from "../../interpret/functions.ts";
+import { versionPartOf } from "../../model/header-version.ts";
 import { fieldsOf, layoutKey, sequencesOf } from "../../model/measure.ts";
 import type {
   Family,
@@ -148,7 +149,7 @@ export function hasVersions({ model }: ManualSource): boolean {
 
 /** Whether frames say the version in which they are written. */
 export function isVersioned({ model }: ManualSource): boolean {
-  return model.all.families.some(({ frame }) => frame.parts.some(({ role }) => role?.kind === "version"));
+  return versionPartOf(model.all) !== undefined;
 }
 
 /** `version 1`, `versions 1 and 2`, `versions 1 to 4` */

@@ -59,6 +59,7 @@ function hexByte(byte: number): string {
 function ownRole({ name = "", role, step: own }: Part, siblings: readonly Part[], source: ManualSource): Lines {
   switch (role?.kind) {
     case "constant":
+      if (role.isVersion) return [["the number of the version"]];
       return [["always ", code(constantText(role.value))]];
     case "length":
       return [scaledPhrase(role.scale, ["the bytes that follow"])];

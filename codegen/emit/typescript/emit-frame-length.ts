@@ -2,6 +2,7 @@ import type { Family, Model } from "../../model/model.ts";
 import { stepSearch } from "../../model/step-search.ts";
 import { headerOf } from "../../plan/frame-header.ts";
 import { type LengthField, lengthField, lengthFields } from "../../plan/frame-length.ts";
+import { isVersioned } from "../../plan/frame-parts.ts";
 import { type CodecFile, throwIf } from "./codec-file.ts";
 import { readVarint } from "./emit-varints.ts";
 import { narrowedTypes } from "./narrowed-types.ts";
@@ -19,12 +20,12 @@ export function emitFrameLengths(file: CodecFile): void {
 }
 
 /**
- * Whether a family has `decodeClientMessageAt`. Padding, functions, magic and version rule it out, because they count from
- * the start of the bytes.
+ * Whether a family has `decodeClientMessageAt`. It reads one layout, so a version rules it out. So do padding, functions
+ * and magic, which count from the start of the bytes.
  */
 export function decodesInPlace(model: Model, family: Family): boolean {
   const hasLength = lengthField(model, family) !== undefined;
-  return hasLength && headerOf(model).size === 0 && !countsFromStart(family.frame, model.all);
+  return hasLength && headerOf(model).size === 0 && !isVersioned(model) && !countsFromStart(family.frame, model.all);
 }
 
 const countsFromStart = stepSearch(({ kind }) => kind === "padding" || kind === "function");

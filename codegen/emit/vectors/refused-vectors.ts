@@ -4,6 +4,7 @@ import { readFrame, wireNumber } from "../../interpret/read-frame.ts";
 import { hexOf, type ValueRecord } from "../../interpret/value.ts";
 import type { WrittenFrame } from "../../interpret/write-frame.ts";
 import { deciderText } from "../../model/conditions.ts";
+import { versionPartOf } from "../../model/header-version.ts";
 import { baseOf, fixedBits } from "../../model/measure.ts";
 import type { Model, NumberStep, Step, VersionModel } from "../../model/model.ts";
 import { greatest, refusedTag, unusedTag } from "../../model/unused-tag.ts";
@@ -62,17 +63,16 @@ export function refusedVectors(
 }
 
 /** The version numbers that a decoder must refuse: zero, the retired ones, and the greatest that a frame can have. */
-export function wrongVersionNumbers(model: Model, version: VersionModel, family: string): readonly number[] {
-  const step = versionStep(version, family);
+export function wrongVersionNumbers(model: Model, version: VersionModel): readonly number[] {
+  const step = versionStep(version);
   if (step === undefined) return [];
-  const oldest = Math.min(...model.versions.map((one) => wireNumber(one, family) ?? one.number));
+  const oldest = Math.min(...model.versions.map((one) => wireNumber(one) ?? one.number));
   const retired = Array.from({ length: oldest - 1 }, (_, index) => index + 1);
   return [0, ...retired, greatest(step)];
 }
 
-function versionStep(version: VersionModel, family: string): NumberStep | undefined {
-  const { frame } = version.families.find(({ name }) => name === family) ?? {};
-  const step = frame?.parts.find(({ role }) => role?.kind === "version")?.step;
+function versionStep(version: VersionModel): NumberStep | undefined {
+  const step = versionPartOf(version)?.step;
   return step?.kind === "number" ? step : undefined;
 }
 
@@ -154,7 +154,7 @@ class RefusedVectors {
       magic[magic.length - 1] = (magic.at(-1) ?? 0) ^ 1;
       return [replace("/magic", "magic", magic, "The last byte of the magic is another.")];
     }
-    if (kind === "version") return this.#wrongVersions(frame, part, family);
+    if (kind === "version") return this.#wrongVersions(frame, part);
     const found = this.#source.version.families.find(({ name }) => name === family);
     const choice = kind === "tag" && found !== undefined ? choiceOf(found.frame) : undefined;
     const tag = choice && refusedTag(choice);
@@ -166,11 +166,11 @@ class RefusedVectors {
     return [replace("/tag", "tag", tagBytes(step, tag), note)];
   }
 
-  #wrongVersions(frame: WrittenFrame, part: WrittenPart, family: string): readonly DamagedFrame[] {
+  #wrongVersions(frame: WrittenFrame, part: WrittenPart): readonly DamagedFrame[] {
     const { model, version } = this.#source;
-    const step = versionStep(version, family);
+    const step = versionStep(version);
     if (step === undefined) return [];
-    const numbers = wrongVersionNumbers(model, version, family);
+    const numbers = wrongVersionNumbers(model, version);
     const retired = numbers.slice(1, -1);
     return numbers.map((number) => {
       const note = retired.includes(number) ? "A version that is retired." : "A version that is none.";

@@ -10,10 +10,9 @@ import { wrongVersionNumbers } from "./refused-vectors.ts";
  */
 export function vectorInputs(model: Model, version: VersionModel): string | undefined {
   if (model.functions !== undefined) return undefined;
-  const wrongNumbers = version.families.map(({ name }) => wrongVersionNumbers(model, version, name));
+  const wrongNumbers = wrongVersionNumbers(model, version);
   // A frame with a wrong version number may be a valid frame of another version.
-  const isNamedByWrongNumber = (other: VersionModel) =>
-    version.families.some(({ name }, index) => wrongNumbers[index]?.includes(wireNumber(other, name) ?? other.number));
+  const isNamedByWrongNumber = (other: VersionModel) => wrongNumbers.includes(wireNumber(other) ?? other.number);
   // The interpreter takes the layout of the magic and the version number from the first version.
   const versions = model.versions.filter(
     (other, index) => index === 0 || other === version || isNamedByWrongNumber(other),

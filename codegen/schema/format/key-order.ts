@@ -3,7 +3,20 @@ export type SchemaPath = readonly string[];
 
 /** The kind of definition that a mapping is; `undefined` for values and for mappings whose keys are names. */
 export type DefinitionKind =
-  "case" | "field" | "flow" | "frame" | "index" | "line" | "message" | "table" | "timer" | "type" | "value" | "version";
+  | "calls"
+  | "case"
+  | "pair"
+  | "field"
+  | "flow"
+  | "frame"
+  | "index"
+  | "line"
+  | "message"
+  | "table"
+  | "timer"
+  | "type"
+  | "value"
+  | "version";
 
 /** The kind of definition at a path. */
 export function definitionAt(path: SchemaPath): DefinitionKind | undefined {
@@ -17,7 +30,10 @@ export function definitionAt(path: SchemaPath): DefinitionKind | undefined {
     case "versions":
       return path.length === 2 ? "version" : undefined;
     case "flows":
-      return path.length === 2 ? "flow" : undefined;
+      if (path.length === 2) return "flow";
+      return path.length === 3 && third === "cancel" ? "pair" : undefined;
+    case "calls":
+      return path.length === 1 ? "calls" : path.length === 2 ? "pair" : undefined;
     case "tables":
       if (path.length === 2) return "table";
       return path.length === 4 && third === "indexes" ? "index" : undefined;
@@ -135,7 +151,9 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
   message: ["tag", "unknown", ...lifetime, "from", "doc", "fields", "examples"],
   case: ["tag", ...lifetime, "doc", "fields"],
   value: ["tag", ...lifetime, "olderAs", "doc"],
-  flow: ["ask", "answer", "last", "refusal", "match", "doc"],
+  flow: ["ask", "more", "end", "answer", "last", "refusal", "match", "inOrder", "counter", "quiet", "cancel", "doc"],
+  calls: ["versions", "cancel", "failure"],
+  pair: ["ask", "answer"],
   table: ["tag", "row", "key", "indexes", ...lifetime, "doc"],
   index: ["fields", "unique", "since", "removed"],
   timer: ["key", "since", "removed", "doc"],

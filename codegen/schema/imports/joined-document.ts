@@ -1,5 +1,12 @@
 import { dirname, relative } from "node:path";
-import { answerFamilies, askFamilies, familiesIn } from "../../model/flow-messages.ts";
+import {
+  answerFamilies,
+  askFamilies,
+  familiesIn,
+  type Renaming,
+  renamedFlow,
+  renamedPair,
+} from "../../model/flow-messages.ts";
 import { refusalsOfCalls } from "../../model/service-model.ts";
 import { type FamilyDefinition, isLibrary, type SchemaDocument } from "../document.ts";
 import { child } from "../schema-source.ts";
@@ -107,7 +114,7 @@ function functionsOf(root: SchemaFile, imported: readonly Entry[]): Pick<SchemaD
 }
 
 /**
- * Imports the reserved tags of imported families, the flows among their messages, and the statuses of refusals. The
+ * Imports the reserved tags of imported families, the flows and `calls` among their messages, and the statuses of refusals. The
  * schema's own entries take precedence.
  */
 function withRelationsOf(home: SchemaFile, imported: readonly Entry[], document: SchemaDocument): SchemaDocument {
@@ -116,21 +123,14 @@ function withRelationsOf(home: SchemaFile, imported: readonly Entry[], document:
     const family = messages.find(({ homePointer }) => homePointer.startsWith(`${child("/messages", name)}/`))?.family;
     return family === undefined ? [] : [[family, [...(document.reserved?.[family] ?? []), ...tags]]];
   });
-  const familiesOf = familiesIn(home.document);
-  const nameHere = ([family = ""]: readonly string[], name: string) =>
+  const nameHere: NameHere = ([family = ""], name) =>
     messages.find(({ homePointer }) => homePointer === child(child("/messages", family), name))?.name;
-  const flows = Object.entries(home.document.flows ?? {}).flatMap(([name, flow]) => {
-    const ask = nameHere(askFamilies(flow.ask, familiesOf), flow.ask);
-    const [answer = [], refusal, last] = [flow.answer, flow.refusal, flow.last].map((names) =>
-      names?.map((one) => nameHere(answerFamilies(one, flow.ask, familiesOf), one)),
-    );
-    const isWhole = ![ask, ...answer, ...(refusal ?? [])].includes(undefined);
-    return isWhole ? [[name, { ...flow, ask, answer, ...(refusal && { refusal }), ...(last && { last }) }]] : [];
-  });
+  const { flows, calls } = flowsOf(home.document, nameHere);
   const related: SchemaDocument = {
     ...document,
     ...(reserved.length === 0 ? {} : { reserved: { ...document.reserved, ...Object.fromEntries(reserved) } }),
     ...(flows.length === 0 ? {} : { flows: { ...Object.fromEntries(flows), ...document.flows } }),
+    ...(calls.length === 0 ? {} : { calls: { ...Object.fromEntries(calls), ...document.calls } }),
   };
   const refusals = refusalsOfCalls(related);
   const statuses = Object.entries(home.document.statuses ?? {}).flatMap(([name, status]) =>
@@ -141,4 +141,35 @@ function withRelationsOf(home: SchemaFile, imported: readonly Entry[], document:
   );
   if (statuses.length === 0) return related;
   return { ...related, statuses: { ...Object.fromEntries(statuses), ...document.statuses } };
+}
+
+/** The name under which a message is imported; `undefined` if it is not. */
+type NameHere = (families: readonly string[], name: string) => string | undefined;
+
+/** The entries of `flows` and `calls` whose messages are all imported. */
+function flowsOf(home: SchemaDocument, nameHere: NameHere) {
+  const familiesOf = familiesIn(home);
+  const ifWhole = <Value>(key: string, ask: string, rename: (renaming: Renaming) => Value): [string, Value][] => {
+    let isWhole = true;
+    const here = (families: readonly string[], name: string) => {
+      const found = nameHere(families, name);
+      isWhole &&= found !== undefined;
+      return found ?? name;
+    };
+    const renamed = rename({
+      ask: (name) => here(askFamilies(name, familiesOf), name),
+      answer: (name) => here(answerFamilies(name, ask, familiesOf), name),
+    });
+    return isWhole ? [[key, renamed]] : [];
+  };
+  return {
+    flows: Object.entries(home.flows ?? {}).flatMap(([name, flow]) =>
+      ifWhole(name, flow.ask, (renaming) => renamedFlow(flow, renaming)),
+    ),
+    calls: Object.entries(home.calls ?? {}).flatMap(([key, entry]) =>
+      ifWhole(key, "", (renaming) =>
+        typeof entry === "string" ? renaming.answer(entry) : renamedPair(entry, renaming),
+      ),
+    ),
+  };
 }

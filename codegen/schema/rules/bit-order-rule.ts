@@ -72,7 +72,7 @@ export class BitOrderRule {
     const integer =
       type.kind === "length"
         ? integerOfLength(this.#context, type.length)
-        : integerOf(this.#context, type.kind === "tag" ? type.content : type);
+        : integerOf(this.#context, type.kind === "tag" || type.kind === "version" ? type.content : type);
     return integer?.name ?? "bool";
   }
 }

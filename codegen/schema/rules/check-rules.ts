@@ -10,11 +10,13 @@ import { checkExamples } from "./example-rules.ts";
 import { checkFlows } from "./flow-rules.ts";
 import { checkForms } from "./form-rules.ts";
 import { checkFrame } from "./frame-rules.ts";
+import { checkHeaderVersion, checkVersionPlace } from "./header-version-rules.ts";
 import { checkGrowth, checkHistory } from "./history-rules.ts";
 import { checkKeys } from "./key-rules.ts";
 import { checkLaterTypes } from "./later-types.ts";
 import { checkLayout } from "./layout-rules.ts";
 import { checkNames } from "./name-rules.ts";
+import { checkNegotiationHeader } from "./negotiation-rules.ts";
 import { checkNumbers } from "./number-rules.ts";
 import { checkOuterFields } from "./outer-rules.ts";
 import { checkPadding } from "./padding-rules.ts";
@@ -50,9 +52,11 @@ export function checkRules(
     checkDefinitions(new RuleContext(earlier, source, sink, damaged, changed), firstDraft);
   }
   if (changes.length > 0 && sink.diagnostics.length === 0) checkGrowth(context);
-  // These two checks walk through all types and compute bit positions, so they need an otherwise valid schema.
+  // These checks walk through all types and compute bit positions, so they need an otherwise valid schema.
   if (sink.diagnostics.length === 0) checkLaterTypes(context);
   if (sink.diagnostics.length === 0) checkBits(context);
+  if (sink.diagnostics.length === 0) checkVersionPlace(context);
+  if (sink.diagnostics.length === 0) checkNegotiationHeader(context);
   return context;
 }
 
@@ -67,6 +71,7 @@ function checkDefinitions(context: RuleContext, firstDraft: number): void {
   checkOuterFields(context);
   checkPadding(context);
   checkFrame(context);
+  checkHeaderVersion(context);
   checkStreams(context);
   checkKeys(context);
   checkForms(context);

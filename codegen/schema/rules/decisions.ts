@@ -25,7 +25,10 @@ export class Decisions {
     this.#context = context;
     this.#field = field;
     const base = site && context.baseOf(site.type)?.type;
-    const type = base?.kind === "tag" || base?.kind === "null" ? context.baseOf(base.content)?.type : base;
+    const type =
+      base?.kind === "tag" || base?.kind === "version" || base?.kind === "null"
+        ? context.baseOf(base.content)?.type
+        : base;
     const definition = type?.kind === "named" ? context.typeNamed(type.name) : undefined;
     this.#type = type;
     this.#enum = definition !== undefined && "enum" in definition ? definition : undefined;
@@ -35,6 +38,11 @@ export class Decisions {
 
   get isFlag(): boolean {
     return this.#type !== undefined && isFlag(this.#type);
+  }
+
+  /** The names of the values, if the field is an enum. */
+  get names(): readonly string[] | undefined {
+    return this.#enum && Object.keys(this.#enum.values);
   }
 
   /** The reasons why the field cannot have these values. Without `values` the condition is that the field is not 0. */
@@ -95,7 +103,7 @@ export class Decisions {
 
   #valueProblem(value: Plain, { min, max }: IntegerRange): Problem | undefined {
     const { name } = this.#field;
-    const names = this.#enum && Object.keys(this.#enum.values);
+    const { names } = this;
     if (typeof value === "string" && names?.includes(value)) return undefined;
     const numbers = numbersOf(value);
     const never = `"${name}" is never ${numbers === undefined ? showPlain(value) : value}`;

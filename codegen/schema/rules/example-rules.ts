@@ -148,6 +148,7 @@ function lackingExample(context: RuleContext, type: TypeExpression, count: strin
       return `there is no example of ${type.name}`;
     case "message":
     case "tag":
+    case "version":
     case "length":
     case "check":
     case "align":

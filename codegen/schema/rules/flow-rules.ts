@@ -1,37 +1,28 @@
-import { answerFamilies, askFamilies, familiesIn } from "../../model/flow-messages.ts";
 import { camelCase } from "../../model/naming.ts";
 import { answeringFamilies, callKinds, describesService } from "../../model/service-model.ts";
-import { typeText } from "../../model/type-notation.ts";
-import { didYouMean } from "../../nearest-name.ts";
 import type { FlowDefinition, MessageDefinition } from "../document.ts";
 import { child } from "../schema-source.ts";
 import { originalIn } from "../shared-answers.ts";
-import { inShortForm, messageOf, phrase } from "../vocabulary.ts";
-import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
+import { checkSharedMessages } from "./call-rules.ts";
+import { checkConversation } from "./conversation-rules.ts";
+import type { FieldSequence } from "./field-sequences.ts";
+import { checkMatch, type FlowSite, flowSites } from "./flow-sites.ts";
 import type { RuleContext } from "./rule-context.ts";
-import { propertiesOf } from "./value-fields.ts";
 
-/** F001 to F008: flows name existing messages, match on a field that all of them have, and cover a service. */
+/** F001 to F014: flows name existing messages, match on a field that all of them have, and cover a service. */
 export function checkFlows(context: RuleContext): void {
   const isService = describesService(context.document);
-  const familiesOf = familiesIn(context.document);
-  for (const [name, flow] of Object.entries(context.document.flows ?? {})) {
-    const pointer = child("/flows", name);
-    const ask = messageNamed(context, flow.ask, askFamilies(flow.ask, familiesOf), `${pointer}/ask`);
-    const answers = (["answer", "refusal"] as const).flatMap((key) =>
-      (flow[key] ?? []).map((answer, index) => {
-        const at = `${pointer}/${key}/${index}`;
-        return {
-          message: messageNamed(context, answer, answerFamilies(answer, flow.ask, familiesOf), at),
-          pointer: at,
-        };
-      }),
-    );
-    checkRefusals(context, flow, pointer, ask);
-    checkLast(context, flow, `${pointer}/last`);
-    if (isService) checkFamilies(context, ask, answers);
-    if (flow.match !== undefined && ask !== undefined) checkMatch(context, flow, flow.match, pointer, ask, answers);
+  const flows = flowSites(context);
+  for (const flow of flows) {
+    const { definition, pointer, ask, more, answers, refusals } = flow;
+    checkRefusals(context, definition, pointer, ask);
+    if (isService) checkServiceFlow(context, flow);
+    else checkConversation(context, flow, flows);
+    checkMatch(context, flow, [...more, ...answers, ...refusals]);
   }
+  if (!isService) checkSharedMessages(context, flows);
+  else if (context.document.calls !== undefined)
+    context.reportKey("F008", "/calls", "a service's calls go through its sessions", "remove calls");
   if (isService) checkCalls(context);
   for (const [family, members] of Object.entries(context.document.messages)) {
     for (const [name, message] of Object.entries(members)) checkShared(context, family, name, message);
@@ -61,12 +52,6 @@ function checkShared(context: RuleContext, family: string, name: string, message
   }
 }
 
-/** A message that a flow names; `undefined` if F001 has reported it. */
-interface Answer {
-  readonly message: FieldSequence | undefined;
-  readonly pointer: string;
-}
-
 function checkRefusals(context: RuleContext, flow: FlowDefinition, pointer: string, ask: FieldSequence | undefined) {
   for (const [index, refusal] of (flow.refusal ?? []).entries()) {
     const at = `${pointer}/refusal/${index}`;
@@ -79,26 +64,17 @@ function checkRefusals(context: RuleContext, flow: FlowDefinition, pointer: stri
   }
 }
 
-function checkLast(context: RuleContext, { ask, answer, last }: FlowDefinition, pointer: string): void {
-  if (last === undefined) return;
-  if (describesService(context.document)) {
-    context.reportKey("F008", pointer, `a service answers ${ask} only once`, "remove last");
-  } else if (answer.every((name) => last.includes(name))) {
-    const hint = "list the earlier answers under answer, or remove last";
-    context.reportKey("F008", pointer, "no answer can come before the last one", hint);
+function checkServiceFlow(context: RuleContext, { definition, pointer: at, ask, answers, refusals }: FlowSite): void {
+  if (definition.last !== undefined)
+    context.reportKey("F008", `${at}/last`, `a service answers ${definition.ask} only once`, "remove last");
+  for (const key of ["more", "end", "inOrder", "counter", "quiet", "cancel"] as const) {
+    if (definition[key] !== undefined)
+      context.reportKey("F008", `${at}/${key}`, `a service's flows have no ${key}`, `remove ${key}`);
   }
-  for (const [index, name] of last.entries()) {
-    if (answer.includes(name)) continue;
-    const hint = didYouMean(name, answer) ?? "list it there too; a refusal always ends its flow";
-    context.reportValue("F008", `${pointer}/${index}`, `${name} is not listed under answer`, hint);
-  }
-}
-
-function checkFamilies(context: RuleContext, ask: FieldSequence | undefined, answers: readonly Answer[]): void {
   const kind = callKinds.find((one) => one === ask?.owner.family);
   if (kind === undefined) return;
   const family = answeringFamilies[kind];
-  for (const { message, pointer } of answers) {
+  for (const { message, pointer } of [...answers, ...refusals]) {
     if (message === undefined || message.owner.family === family) continue;
     const text = `${message.owner.name} is a message of ${message.owner.family}, and ${family} answers ${kind}`;
     context.reportValue("F006", pointer, text, `declare the answer under messages.${family}`);
@@ -118,72 +94,6 @@ function checkCalls(context: RuleContext): void {
         const message = `${name} is already the ask of the flow ${first}`;
         context.reportValue("F005", `${child("/flows", other)}/ask`, message, "list all its answers in one flow");
       }
-    }
-  }
-}
-
-function messageNamed(
-  context: RuleContext,
-  name: string,
-  families: readonly string[],
-  pointer: string,
-): FieldSequence | undefined {
-  const messages = fieldSequences(context).filter(({ owner }) => owner.kind === "message");
-  const named = messages.filter(({ owner }) => owner.name === name && families.includes(owner.family ?? ""));
-  if (named.length === 1) return named[0];
-  if (named.length > 1) {
-    const kinds = {
-      long: `a message of ${families.join(" and ")}`,
-      short: families.map((family) => inShortForm(messageOf(family))).join(" and "),
-    };
-    const message = phrase`${name} is ${kinds}, so it is not clear which one is meant`;
-    context.reportValue("F001", pointer, message, "rename one of them, or leave the flow out");
-    return undefined;
-  }
-  const names = messages.map(({ owner }) => owner.name);
-  context.reportValue(
-    "F001",
-    pointer,
-    `there is no message "${name}"`,
-    didYouMean(name, names) ?? "declare it under messages",
-  );
-  return undefined;
-}
-
-function checkMatch(
-  context: RuleContext,
-  flow: FlowDefinition,
-  match: string,
-  pointer: string,
-  ask: FieldSequence,
-  answers: readonly Answer[],
-): void {
-  const fields = propertiesOf(context, ask);
-  const asked = fields.find((field) => field.name === match);
-  if (asked === undefined) {
-    const names = fields.map((field) => field.name);
-    const hint =
-      didYouMean(match, names) ?? (names.length === 0 ? "it has no fields" : `its fields are ${names.join(", ")}`);
-    if (ask.isComplete)
-      context.reportValue("F002", `${pointer}/match`, `${ask.owner.name} has no field "${match}"`, hint);
-    return;
-  }
-  if (asked.site.optional || asked.definition.when !== undefined) {
-    const message = `"${match}" of ${ask.owner.name} can be absent, and then no answer matches`;
-    context.reportValue("F003", `${pointer}/match`, message, "match on a field that is not optional");
-  }
-  for (const { message, pointer: at } of answers) {
-    if (message === undefined) continue;
-    const field = propertiesOf(context, message).find((one) => one.name === match);
-    if (field === undefined) {
-      const hint = `${flow.ask} asks with "${match}": add it to ${message.owner.name}, or match on another field`;
-      if (message.isComplete) context.reportValue("F002", at, `${message.owner.name} has no field "${match}"`, hint);
-    } else if (typeText(field.site.type) !== typeText(asked.site.type)) {
-      const text = `"${match}" is ${asked.definition.type} in ${ask.owner.name} and ${field.definition.type} in ${message.owner.name}`;
-      context.reportValue("F003", at, text, "give both the same type");
-    } else if (field.site.optional) {
-      const text = `"${match}" of ${message.owner.name} can be absent, and then the answer matches no call`;
-      context.reportValue("F003", at, text, "match on a field that is not optional");
     }
   }
 }

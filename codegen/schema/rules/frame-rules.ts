@@ -78,7 +78,7 @@ function checkKeys(context: RuleContext): void {
   for (const key of ["magic", "version", "tag"] as const) {
     if (frame.head === undefined || frame[key] === undefined) continue;
     const message = `the header replaces ${key}`;
-    const field = key === "tag" ? "tag<u8>" : key === "magic" ? "value:" : "a number with value:";
+    const field = key === "magic" ? "value:" : `${key}<u8>`;
     context.reportKey("P004", `/frame/${key}`, message, `write it as a field of the header, with ${field}`);
   }
   const families = Object.keys(messages);

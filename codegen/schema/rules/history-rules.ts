@@ -55,7 +55,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
   const { name, pointer, definition, site } = field;
   const isPlain =
     !["head", "tail"].includes(group.kind) &&
-    !["tag", "length", "check", "align"].includes(site.type.kind) &&
+    !["tag", "version", "length", "check", "align"].includes(site.type.kind) &&
     [definition.value, definition.by, definition.inline].every((key) => key === undefined);
   const problem = isPlain ? referenceTo(field, context) : "is not an ordinary field of a message, struct or case";
   if (definition.elsewhere !== undefined && (problem ?? definition.when) !== undefined) {

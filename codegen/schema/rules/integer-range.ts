@@ -16,7 +16,8 @@ const orders = { bytes: "big", bits: "big" } as const;
  * largest values.
  */
 export function integerRangeOf(type: TypeExpression, longer: readonly string[] = []): IntegerRange | undefined {
-  if (type.kind === "tag" || type.kind === "check" || type.kind === "null") return integerRangeOf(type.content, longer);
+  if (type.kind === "tag" || type.kind === "version" || type.kind === "check" || type.kind === "null")
+    return integerRangeOf(type.content, longer);
   if (type.kind !== "primitive" && type.kind !== "simple") return undefined;
   const range = rangeOfNumber(type.name);
   const longest = rangeOfNumber(longer.findLast((name) => name !== "none") ?? type.name);

@@ -40,7 +40,7 @@ function fieldProblem(
 ): Problem | undefined {
   const { site, definition } = entry.field;
   const { kind } = site.type;
-  if (definition.value !== undefined || kind === "length" || kind === "check" || kind === "align")
+  if (definition.value !== undefined || kind === "version" || kind === "length" || kind === "check" || kind === "align")
     return ["which is not part of the message", "refer to a plain field"];
   if (context.baseOf(site.type)?.type.kind === "null") return ["which can be null", "write a plain integer there"];
   if (entry.sites.length > 1) return ["whose type depends on another field", "refer to a field with one type"];

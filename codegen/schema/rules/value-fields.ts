@@ -7,7 +7,7 @@ import { seenFields } from "./outer-fields.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
 
 /** The types that give a field a role in the frame. */
-export const roles: ReadonlySet<string> = new Set(["tag", "length", "check", "align"]);
+export const roles: ReadonlySet<string> = new Set(["tag", "version", "length", "check", "align"]);
 
 /**
  * The fields that are properties of a value. The others follow from the rest of the message: constants, tags, lengths, flags,

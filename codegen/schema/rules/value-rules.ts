@@ -54,6 +54,7 @@ export function valueProblems(
     case "sized":
     case "null":
     case "tag":
+    case "version":
     case "check":
       if (value === null && kind === "null") return [];
       return valueProblems(context, base.type.content, at.base.constraints, value, pointer, around);

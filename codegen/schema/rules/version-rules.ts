@@ -1,8 +1,11 @@
+import { typeText } from "../../model/type-notation.ts";
 import { indexesOf, isFiller, type Lifetime } from "../document.ts";
 import { formIn } from "../earlier-forms.ts";
 import { child } from "../schema-source.ts";
 import { rowFamily, rowMessageOf } from "../table-rows.ts";
 import { phrase, terms } from "../vocabulary.ts";
+import { anyVersionField } from "./header-version-rules.ts";
+import { integerRangeOf } from "./integer-range.ts";
 import { isRest } from "./rest-rules.ts";
 import { type Field, type FieldGroup, type ResolvedLifetime, type RuleContext, visitType } from "./rule-context.ts";
 import { valueFields } from "./value-fields.ts";
@@ -23,48 +26,69 @@ export function checkVersions(context: RuleContext): void {
   }
 }
 
+/** The integer in which frames carry their version, by `frame.version` or by `version<T>`. */
+interface Carrier {
+  readonly pointer: string;
+  readonly type: string;
+  readonly max: number;
+  readonly wider: string;
+}
+
+function carrierOf(context: RuleContext): Carrier | undefined {
+  const { version: type } = context.document.frame;
+  if (type !== undefined)
+    return { pointer: "/frame/version", type, max: type === "u8" ? 0xff : 0xffff, wider: "version: u16" };
+  const site = anyVersionField(context)?.site;
+  if (site === undefined) return undefined;
+  const max = Number(integerRangeOf(site.type)?.max ?? 0xffff);
+  return { pointer: site.pointer, type: typeText(site.type), max, wider: "version<u16>" };
+}
+
 function checkVersionList(context: RuleContext): void {
   const { versions, document } = context;
+  const carrier = carrierOf(context);
   for (const [index, version] of versions.entries()) {
     if (version === index + 1) continue;
     const before = index === 0 ? "the first version is 1" : `version ${index} is the one before`;
     // Frames carry the number of the version, so another number gives other bytes.
-    const isOnWire = document.frame.version !== undefined && document.versions[String(version)]?.wire === undefined;
+    const isOnWire = carrier !== undefined && document.versions[String(version)]?.wire === undefined;
     const way = isOnWire ? `, and add wire: ${version} if frames carry that number` : "";
     const message = `version ${version} leaves a gap: ${before}`;
     context.reportKey("V001", `/versions/${version}`, message, `number it ${index + 1}${way}`);
     break;
   }
-  const second = versions[1];
-  const { version: type, head } = document.frame;
-  if (type === undefined && second !== undefined) {
+  const [first, second] = versions;
+  if (carrier === undefined && second !== undefined) {
     const message = "there is more than one version, and the frame does not carry it";
-    const way = head === undefined ? "add version: u8 to the frame" : "write version: and tag: in place of the header";
-    context.reportKey("V007", `/versions/${second}`, message, `${way}, or keep one version`);
+    // A released frame cannot get a version any more.
+    const hint =
+      document.versions[String(first)]?.status === "draft"
+        ? `${addVersionHint(context)}, or keep one version`
+        : `remove version ${second} and each since: ${second}; version ${first} can gain messages and flows, so put new fields into a new message`;
+    context.reportKey("V007", `/versions/${second}`, message, hint);
   }
-  checkWireNumbers(context);
+  checkWireNumbers(context, carrier);
+}
+
+function addVersionHint({ document: { frame } }: RuleContext): string {
+  return frame.head === undefined ? "add version: u8 to the frame" : "add version: version<u8> to the header";
 }
 
 /** V007, for the numbers that frames carry. */
-function checkWireNumbers(context: RuleContext): void {
-  const { frame, versions } = context.document;
+function checkWireNumbers(context: RuleContext, carrier: Carrier | undefined): void {
+  const { versions } = context.document;
   const owners = new Map<number, number>();
   for (const version of context.versions) {
     const wire = versions[String(version)]?.wire;
     const number = wire ?? version;
     const pointer = `/versions/${version}/wire`;
     const owner = owners.get(number);
-    if (frame.version === undefined) {
+    if (carrier === undefined) {
       if (wire === undefined) continue;
-      context.reportKey(
-        "V007",
-        pointer,
-        "no frame carries the version",
-        "add version: u8 to the frame, or remove wire",
-      );
-    } else if (number > (frame.version === "u8" ? 0xff : 0xffff)) {
-      const message = `version ${number} does not fit ${frame.version}`;
-      if (frame.version === "u8") context.reportValue("V007", "/frame/version", message, "write version: u16");
+      context.reportKey("V007", pointer, "no frame carries the version", `${addVersionHint(context)}, or remove wire`);
+    } else if (number > carrier.max) {
+      const message = `version ${number} does not fit ${carrier.type}`;
+      if (carrier.max < 0xffff) context.reportValue("V007", carrier.pointer, message, `write ${carrier.wider}`);
       else context.reportValue("V007", pointer, message, "the greatest is 65535");
     } else if (owner !== undefined) {
       const at = wire === undefined ? `/versions/${owner}/wire` : pointer;

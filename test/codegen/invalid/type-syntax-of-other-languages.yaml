@@ -6,7 +6,7 @@
 # type-syntax-of-other-languages.yaml:53:28 T001 type: unexpected "<" after the type
 #    |
 # 53 |         f1: { type: "vector<u8>", example: 1, doc: "L." }
-#    |                            ^ only string, bytes, list, map, message, sized, null, function, tag, length, check, align take < >
+#    |                            ^ only string, bytes, list, map, message, sized, null, function, tag, version, length, check, align take < >
 #
 # type-syntax-of-other-languages.yaml:54:36 T001 type: unexpected "<" after the type
 #    |

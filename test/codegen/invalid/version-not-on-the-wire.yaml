@@ -1,7 +1,7 @@
 # version-not-on-the-wire.yaml:10:3 V007 version on the wire: there is more than one version, and the frame does not carry it
 #    |
 # 10 |   2: { status: draft, packing: byte, doc: "Second." }
-#    |   ^ add version: u8 to the frame, or keep one version
+#    |   ^ remove version 2 and each since: 2; version 1 can gain messages and flows, so put new fields into a new message
 
 protocol: bad
 doc: A protocol.

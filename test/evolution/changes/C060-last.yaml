@@ -1,7 +1,7 @@
-# C060-last.yaml:47:3 warning C060 flow: version 1: flow order no longer ends with Failed
+# C060-last.yaml:47:3 C060 flow: version 1: flow order no longer ends with Failed
 #    |
 # 47 |   order: { ask: Order, answer: [Done, Failed], last: [Done], match: id }
-#    |   ^^^^^ the bytes are unchanged, but programs may wait for an answer that the old flow promised
+#    |   ^^^^^ put it back, and add a new flow with a new request; peers rely on how a call goes on and ends
 protocol: shop
 doc: A shop.
 versions:

@@ -40,7 +40,7 @@ export class Draw {
     this.#features = new Set(features.filter((name) => this.chance(share) && !without.includes(name)));
     this.isService = this.may("service");
     this.hasHeader = !this.isService && this.may("header", this.has("versions") ? 0.4 : 0.9);
-    this.last = this.has("versions") && !this.hasHeader ? this.int(2, 3) : 1;
+    this.last = this.has("versions") ? this.int(2, 3) : 1;
     this.isPacked = this.may("packing");
     const [bytes, bits] = [this.may("orders"), this.may("orders")];
     const isLittle = this.has("bitValues") ? bytes : bits;

@@ -55,6 +55,7 @@ class Protocol {
   readonly #isTextTag: boolean;
   /** The bits of the trailer that share a byte with the fields. */
   readonly #tailBits: number;
+  readonly #isVersionInHeader: boolean;
 
   constructor(draw: Draw) {
     this.#draw = draw;
@@ -62,13 +63,15 @@ class Protocol {
     this.#hasTag = draw.isService || draw.chance(0.88);
     this.#isTextTag = this.#hasTag && !draw.isService && draw.may("tags", 0.25);
     this.#tailBits = !draw.isService && !draw.isPacked && draw.may("splitBytes", 0.2) ? draw.int(1, 7) : 0;
+    this.#isVersionInHeader = draw.hasHeader && (draw.last > 1 || draw.chance(0.15));
   }
 
   content(): Definition {
     const draw = this.#draw;
     const header = draw.hasHeader ? this.#header() : undefined;
     const hasSecond = !draw.isService && draw.chance(0.15);
-    const other = hasSecond && draw.last === 1 && draw.may("header", 0.6) ? this.#header() : undefined;
+    const other =
+      hasSecond && draw.last === 1 && !this.#isVersionInHeader && draw.may("header", 0.6) ? this.#header() : undefined;
     const trailer = this.#trailer(other === undefined ? header?.sequence.own : undefined);
     const messages = () => ({ m: this.#family(header), ...(hasSecond && { n: this.#family(other ?? header) }) });
     const content = draw.isService ? this.#service() : { messages: messages() };
@@ -87,7 +90,13 @@ class Protocol {
       !this.#isTextTag &&
       !draw.isService &&
       draw.may("notes") && { reserved: { m: ["Gone"] } };
-    return { ...this.#versions("version" in frame), frame, types: draw.types, ...content, ...reserved };
+    return {
+      ...this.#versions("version" in frame || this.#isVersionInHeader),
+      frame,
+      types: draw.types,
+      ...content,
+      ...reserved,
+    };
   }
 
   #versions(isOnWire: boolean): Definition {
@@ -96,7 +105,7 @@ class Protocol {
     const versions = draw.times(draw.last, draw.last, (index) => {
       const packing = draw.isPacked && (index === 0 || draw.chance(0.5)) ? "bit" : "byte";
       const status = isRetired && index === 0 ? "retired" : "draft";
-      return [index + 1, { status, packing, doc, ...(hasWire && { wire: 10 * index + 5 }) }];
+      return [index + 1, { status, packing, doc, ...(hasWire && { wire: 4 * index + 5 }) }];
     });
     return draw.last > 1 || draw.isPacked ? { versions: Object.fromEntries(versions) } : {};
   }
@@ -120,16 +129,20 @@ class Protocol {
       return sequence.addType(`length<u${width}${draw.pick(["", "+1", "-1"])}>`);
     };
     const isLengthFirst = draw.chance(0.2);
-    if (draw.chance(0.3)) sequence.any();
-    if (isLengthFirst) length();
     const hasFlag = draw.isPacked && draw.chance(0.4);
-    if (hasFlag) sequence.add(scalars.flag());
     const tagBits = this.#hasTag && !this.#isTextTag && draw.may("bits") ? draw.pick([3, 4, 7, 12]) : 0;
+    const versionAt = this.#isVersionInHeader ? draw.int(0, hasFlag || tagBits > 0 ? 1 : 2) : undefined;
+    if (versionAt === 0) this.#addVersion(sequence);
+    if (draw.chance(versionAt ? 0.1 : 0.3)) sequence.any();
+    if (isLengthFirst) length();
+    if (versionAt === 1) this.#addVersion(sequence);
+    if (hasFlag) sequence.add(scalars.flag());
     const types = ["u8", "u8", "i8", "u16", "u32", ...(draw.has("varints") ? ["v32"] : [])];
     const type = this.#isTextTag ? "string[2]" : tagBits > 0 ? `u${tagBits}` : draw.order(draw.pick(types));
     const tests = this.#isTextTag ? ["K1", "20"] : [1, 2];
     if (this.#hasTag)
       sequence.add({ type: `tag<${type.replace(/^(v32)..$/, "$1")}>`, isNamed: true, tests }, {}, "tag");
+    if (versionAt === 2) this.#addVersion(sequence);
     if (hasFlag) return { sequence, bits: (1 + tagBits) % 8 };
     if (tagBits > 0 && draw.may("splitBytes")) return { sequence, bits: tagBits % 8 };
     if (tagBits > 0) sequence.bits(8 - (tagBits % 8));
@@ -139,6 +152,14 @@ class Protocol {
     if (bits > 0) sequence.bits(bits);
     else if (!this.#hasTag || draw.chance(0.2)) sequence.add(scalars.integer());
     return { sequence, bits };
+  }
+
+  #addVersion(sequence: Sequence): void {
+    const draw = this.#draw;
+    const before = draw.may("bits", 0.5) ? draw.int(0, 4) : undefined;
+    if (before) sequence.bits(before, false);
+    sequence.addType(`version<${before === undefined ? draw.order(draw.pick(["u8", "u8", "u16"])) : "u4"}>`);
+    if (before !== undefined && before < 4) sequence.bits(4 - before, false);
   }
 
   #trailer(header: readonly Earlier[] = []): Definition | undefined {

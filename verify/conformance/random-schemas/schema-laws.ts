@@ -3,9 +3,9 @@ import { outputNames } from "../../../codegen/emit/output-names.ts";
 import { Unsupported } from "../../../codegen/emit/unsupported.ts";
 import { compareSchemas } from "../../../codegen/evolution/compare-schemas.ts";
 import { type Lock, lockBaseline, lockText, parseLock, withVersion } from "../../../codegen/evolution/lock.ts";
+import { readFrame } from "../../../codegen/interpret/read-frame.ts";
 import { loadCodec } from "../../../codegen/load-codec.ts";
 import { lowerSchema } from "../../../codegen/model/lower.ts";
-import { headerBytes } from "../../../codegen/plan/frame-header.ts";
 import { proveSchema } from "../../../codegen/proof/prove-schema.ts";
 import { formatSchema } from "../../../codegen/schema/format/format-schema.ts";
 import { lintSchema } from "../../../codegen/schema/lint/lint-schema.ts";
@@ -103,9 +103,9 @@ function release(examined: Examined): void {
   }
 }
 
-/** The version whose first bytes a frame has. */
-function versionOf({ schema: { model } }: Subject, frame: Uint8Array): number | undefined {
-  return model.versions.find((version) => hexOf(frame).startsWith(hexOf(headerBytes(model, version))))?.number;
+/** The version that a frame names. */
+function versionOf({ schema: { model }, family }: Subject, frame: Uint8Array): number | undefined {
+  return readFrame(frame, model, family.name, functions).version?.number;
 }
 
 /** A schema as it was before a version was added. */

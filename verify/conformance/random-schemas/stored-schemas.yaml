@@ -113,3 +113,12 @@ a removed field is absent in spite of its default:
         fields:
           first: { type: u8, removed: 2, elsewhere: absent, default: 1, example: 1, doc: d }
           between: { type: u8, since: 2, removed: 3, elsewhere: absent, default: 1, example: 1, doc: d }
+
+a stream gives the version of a header that has a length:
+  frame:
+    header:
+      f1: { type: version<u8>, doc: d }
+      f2: { type: length<i8>, doc: d }
+  messages:
+    m:
+      M: { doc: d }

@@ -1,6 +1,7 @@
 -- Reads and shows a frame: the header, the message and its problems.
 local schema = require("schema")
-local as_number = require("integers").as_number
+local integers = require("integers")
+local as_number, unsigned = integers.as_number, integers.unsigned
 local registry = require("fields")
 local experts, own = registry.experts, registry.own
 local versions = require("families").versions
@@ -92,8 +93,25 @@ function header.version(walk, part, tree, index)
   problem("ERR_WIRE_UNSUPPORTED_VERSION", "frame.version", at, text)
 end
 
+-- Looks ahead to the version<T> of a header. The frame is then read from its start, with that field as a constant.
+local function choose_version(walk, place)
+  walk:need(place.offset + place.size, "frame.version", 0)
+  local word = unsigned(walk:range(place.offset, place.size):raw(), place.is_little)
+  local number = math.floor(word / 2 ^ place.shift) % 2 ^ place.bits
+  walk.version_read = number
+  for index, known in ipairs(place.numbers) do
+    if known == number then
+      walk.version, walk.family = versions[index], versions[index].families[walk.family_index]
+      return
+    end
+  end
+  local text = string.format("is %.0f, expected %s", number, table.concat(place.numbers, ", "))
+  problem("ERR_WIRE_UNSUPPORTED_VERSION", "frame.version", place.offset, text)
+end
+
 -- Reads the header, then what "read" reads. After a length the rest has an end of its own.
 local function read_header(walk, tree, read, first)
+  if schema.version_place and not first then choose_version(walk, schema.version_place) end
   for index = first or 1, #walk.family.header do
     local part, at = walk.family.header[index], walk.at
     local role = part.role and part.role.kind

@@ -1,6 +1,7 @@
 import { baseOf, typeNamed } from "../../../model/measure.ts";
 import type { Lifetime, Model, NamedType, Part, SequenceStep, Step } from "../../../model/model.ts";
 import { cycleOf } from "../../../model/recursion.ts";
+import { isVersioned } from "../../../plan/frame-parts.ts";
 
 /** Writes the versions that have something as a condition on `version`: `version >= 2 && version < 4`. */
 export class VersionConditions {
@@ -15,9 +16,7 @@ export class VersionConditions {
     const numbers = model.versions.map(({ number }) => number);
     this.#model = model;
     this.#all = { since: Math.min(...numbers), removed: Math.max(...numbers) + 1 };
-    this.#isVersioned = model.all.families.some(({ frame }) =>
-      frame.parts.some(({ role }) => role?.kind === "version"),
-    );
+    this.#isVersioned = isVersioned(model);
   }
 
   /** Whether functions for messages need the version as an argument. */

@@ -1,0 +1,121 @@
+import { conditionOfEnding, familiesIn, namesOfEnding } from "../model/flow-messages.ts";
+import type { Ending } from "../schema/document.ts";
+import { child } from "../schema/schema-source.ts";
+import { type Comparison, isVersionless } from "./comparison.ts";
+import type { Place } from "./findings.ts";
+import type { FlowProjection } from "./projection.ts";
+import { renamedFlows, renamedNegotiation } from "./renamed-flows.ts";
+
+/** C060 and C062. */
+export function compareFlows(comparison: Comparison): void {
+  const { before, after, findings } = comparison;
+  const known = renamedFlows(before.projection, after.projection);
+  for (const [name, from] of Object.entries(known)) {
+    const place = { label: `flow ${name}`, pointer: child("/flows", name) };
+    const to = Object.hasOwn(after.projection.flows, name) ? after.projection.flows[name] : undefined;
+    if (to === undefined) {
+      findings.report("C060", "warning", place, "is deleted", answersHint);
+      continue;
+    }
+    for (const change of brokenPromises(from, to)) findings.report("C060", "refused", place, change, promiseHint);
+    for (const change of otherChanges(from, to)) findings.report("C060", "warning", place, change, answersHint);
+    compareOwnMessages(comparison, place, from, to);
+    reportNewAnswers(comparison, place, from, to);
+  }
+  for (const name of Object.keys(after.projection.flows)) {
+    if (Object.hasOwn(known, name)) continue;
+    findings.report("C060", "note", { label: `flow ${name}`, pointer: child("/flows", name) }, "is new");
+  }
+  compareNegotiation(comparison);
+}
+
+const answersHint = "the bytes are unchanged, but programs may wait for an answer that the old flow promised";
+const promiseHint = "put it back, and add a new flow with a new request; peers rely on how a call goes on and ends";
+
+/** The changes after which two peers would disagree on the messages of a call, or on its end. */
+function brokenPromises(from: FlowProjection, to: FlowProjection): string[] {
+  const isLast = (flow: FlowProjection, answer: string) =>
+    isRefusal(flow, answer) || flow.last === undefined || namesOfEnding(flow.last).includes(answer);
+  const turned = to.answer.filter((one) => from.answer.includes(one) && isLast(from, one) !== isLast(to, one));
+  const [markBefore, mark] = [conditionOfEnding(from.last), conditionOfEnding(to.last)];
+  return [
+    ...(markBefore === mark
+      ? turned.map((answer) => `${isLast(to, answer) ? "now" : "no longer"} ends with ${answer}`)
+      : difference("last", endingText(from.last), endingText(to.last))),
+    ...difference("more", endingText(from.more), endingText(to.more)),
+    ...difference("end", endingText(from.end), endingText(to.end)),
+    ...difference("counter", from.counter, to.counter),
+  ];
+}
+
+function otherChanges(from: FlowProjection, to: FlowProjection): string[] {
+  const gone = from.answer.filter((answer) => !to.answer.includes(answer));
+  const moved = to.answer.filter((one) => from.answer.includes(one) && isRefusal(from, one) !== isRefusal(to, one));
+  return [
+    ...moved.map((answer) => `${isRefusal(to, answer) ? "now" : "no longer"} has ${answer} as a refusal`),
+    ...(from.ask === to.ask ? [] : [`was asked by ${from.ask} and is asked by ${to.ask}`]),
+    ...(gone.length === 0 ? [] : [`no longer has the answer ${gone.join(", ")}`]),
+    ...(from.match === to.match
+      ? []
+      : [`matched on ${from.match ?? "nothing"} and matches on ${to.match ?? "nothing"}`]),
+  ];
+}
+
+/** `cancel` and `failure` can be added, but only with messages to which no older peer gives another meaning. */
+function compareOwnMessages({ before, findings }: Comparison, place: Place, from: FlowProjection, to: FlowProjection) {
+  const namesOf = ({ cancel, failure }: FlowProjection) => ({
+    cancel: cancel && [cancel.ask, cancel.answer],
+    failure: failure === undefined ? undefined : [failure],
+  });
+  for (const key of ["cancel", "failure"] as const) {
+    const [known, present] = [namesOf(from)[key], namesOf(to)[key]];
+    const [change] = difference(key, known?.join(" and "), present?.join(" and "));
+    if (change === undefined) continue;
+    if (known !== undefined) findings.report("C060", "refused", place, change, "put it back; peers rely on it");
+    else if (present?.every((name) => familiesIn(before.projection)(name).length === 0))
+      findings.report("C060", "note", place, change);
+    else findings.report("C060", "refused", place, change, `declare new messages for ${key}, and name those`);
+  }
+}
+
+function reportNewAnswers(comparison: Comparison, place: Place, from: FlowProjection, to: FlowProjection): void {
+  const { before, after, findings } = comparison;
+  const added = to.answer.filter((answer) => !from.answer.includes(answer));
+  if (added.length === 0) return;
+  const change = `has the new answer ${added.join(", ")}`;
+  const isUnknown = added.some((answer) => familiesIn(before.projection)(answer).length === 0);
+  // In a service's client, the answers of a call are part of its return type.
+  const isTyped = ["command", "query"].some((family) => Object.hasOwn(after.projection.messages[family] ?? {}, to.ask));
+  if (isVersionless(comparison) && (isUnknown || isTyped)) {
+    const hint = "older clients cannot read it; take it out of this flow, and add a new flow with a new request";
+    findings.report("C060", isUnknown ? "refused" : "warning", place, change, hint);
+  } else if (isTyped)
+    findings.report("C060", "warning", place, change, "older clients do not expect it; add a message with since");
+  else findings.report("C060", "note", place, change);
+}
+
+function compareNegotiation({ before, after, findings }: Comparison): void {
+  const [known, present] = [renamedNegotiation(before.projection, after.projection), after.projection.negotiation].map(
+    (pair) => pair && `${pair.ask} and ${pair.answer}`,
+  );
+  if (known === present) return;
+  const place = { label: "calls.versions", pointer: "/calls/versions" };
+  const hint =
+    known === undefined
+      ? "remove calls.versions; servers of a frozen version would not answer it"
+      : "put it back; peers of all versions rely on it";
+  findings.report("C062", "refused", place, `was ${known ?? "absent"} and is ${present ?? "absent"}`, hint);
+}
+
+function isRefusal({ refusal = [] }: FlowProjection, answer: string): boolean {
+  return refusal.includes(answer);
+}
+
+function endingText(ending: Ending | undefined): string | undefined {
+  return ending && ("when" in ending ? `{ when: ${ending.when} }` : `[${ending.toSorted().join(", ")}]`);
+}
+
+function difference(key: string, known: string | undefined, present: string | undefined): string[] {
+  const text = (value: string | undefined) => (value === undefined ? `no ${key}` : `${key}: ${value}`);
+  return known === present ? [] : [`had ${text(known)} and has ${text(present)}`];
+}
