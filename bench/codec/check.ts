@@ -19,7 +19,7 @@ export async function checkLibrary(name: LibraryName): Promise<void> {
 function check<Message extends object>(name: LibraryName, family: Family<Message>, message: Message): void {
   const frame = Buffer.from(family.encode(family.prepare(message)));
   const decoded = normal(family.restore(family.decode(frame) as never));
-  if (isDeepStrictEqual(decoded, normal(message))) return;
+  if (isDeepStrictEqual(decoded, normal(message), { skipPrototype: true })) return;
   console.error({ sent: message, decoded });
   throw new Error(`${name} does not bring this message back as it was`);
 }

@@ -106,8 +106,10 @@ function parseMessage(line: string): { readonly type: string } {
 
 function formatMessage({ type, ...fields }: ClientMessage | ServerMessage): string {
   if ("items" in fields) return [type, ...fields.items.map((item) => `[${formatMessage(item)}]`)].join(" ");
+  // A decoded map has no `toString`.
+  const textOf = (value: unknown) => (Object.getPrototypeOf(value ?? "") === null ? String({}) : String(value));
   const isSaid = ([name, value]: [string, unknown]) =>
-    value !== undefined && String(value) !== String(defaults[type]?.[name as keyof typeof unsaid] ?? "-");
+    value !== undefined && textOf(value) !== textOf(defaults[type]?.[name as keyof typeof unsaid] ?? "-");
   const words = Object.entries(fields).filter(isSaid);
   return [type, ...words.map(([name, value]) => `${name}=${formatValue(value)}`)].join(" ");
 }
