@@ -1,4 +1,4 @@
-import { byteCount } from "../../codegen/stream/frame-ends.ts";
+import { byteCount } from "../../codegen/model/max-size.ts";
 import { CommandError } from "../command.ts";
 
 /** The options with which `decode` and `try` read traffic. */

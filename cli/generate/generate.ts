@@ -146,7 +146,7 @@ export async function generateInMemory(
   if (loaded === undefined) return undefined;
   const document = inByteOrder(loaded, task.byteOrder);
   const { generate } = await import("../../codegen/generate.ts");
-  const { emit, wireImport, importExtension, javaPackage, earlierVectors } = task;
+  const { emit, wireImport, importExtension, javaPackage, earlierVectors, isForRuntime } = task;
   const hasExamples = emit.includes("vectors") || emit.includes("manual");
   const functions = await ownFunctions(task.schema, hasExamples ? document.functions : undefined);
   const { seriousLints } = await import("../../codegen/schema-warnings.ts");
@@ -168,7 +168,7 @@ export async function generateInMemory(
   const { packageOptions } = await import("./package-options.ts");
   const packages = packageOptions(document, task, output.printError, (path) => inputs.add(path));
   const isCatalogTaken = await isHandWritten(join(task.out, "catalog.ts"));
-  const imports = { wireImport, importExtension, schemaFolder, javaPackage };
+  const imports = { wireImport, importExtension, schemaFolder, javaPackage, isForRuntime };
   const options = { emit, ...imports, sourceName, functions, earlierVectors, isCatalogTaken, ...packages };
   const generated = await orDiagnostics(schema, output, (one) =>
     copy ? [...generate({ ...one, functions: `./${copy.name}` }, options), copy] : generate(one, options),

@@ -2,7 +2,9 @@ import type { BitOrder } from "../model/bit-layout.ts";
 import type { Decider, Family, NamedStep, NumberStep, Plain, SequenceStep, VersionModel } from "../model/model.ts";
 import { camelCase } from "../model/naming.ts";
 import type { Block, Refusal, Site, Statement, Term, Variable, WritePath } from "./encoder-program.ts";
+import type { Substitute } from "./encoder-rules.ts";
 import { bytesFollow, type GivenFields, type Inherited, Nesting } from "./inherited.ts";
+import { literalOf } from "./literals.ts";
 import { flagAsInteger } from "./numbers.ts";
 import { type IntegerShape, integerShape, type Shapes } from "./shapes.ts";
 import { binary, here, type Operand, offsetShape, plus, term, variable } from "./terms.ts";
@@ -21,6 +23,7 @@ export interface EncoderContext extends WiderTypes {
   readonly version: VersionModel;
   /** `undefined` inside named types, which cannot contain messages. */
   readonly family: Family | undefined;
+  readonly substitutesOf: (enumName: string) => readonly Substitute[];
   /** These two plan other functions, and return their keys. */
   readonly typeFunction: (step: NamedStep, inherited: Inherited) => string;
   readonly nestedFunction: () => string;
@@ -51,6 +54,7 @@ export class EncoderBody {
    * is last.
    */
   readonly paddingFlags: Variable[] = [];
+  readonly #substituted = new Set<Term>();
   #statements: Statement[] = [];
 
   constructor(context: EncoderContext, inherited: Inherited) {
@@ -140,7 +144,26 @@ export class EncoderBody {
   }
 
   field(of: Term, name: string): Term {
-    return { kind: "field", of, name, shape: this.context.shapes.field(of.shape, name) };
+    const { shapes } = this.context;
+    const { shape, isWrapped } = shapes.declaredField(of.shape, name);
+    return { kind: "field", of, name, shape: isWrapped ? shapes.inside(shape) : shape };
+  }
+
+  /** The value with its `olderAs`, if it is a value of an enum that the version lacks. */
+  substituted(name: string, value: Term): Term {
+    const { shapes, substitutesOf } = this.context;
+    const { shape } = value;
+    const substitutes =
+      shapes.resolved(shape).kind === "enum" ? substitutesOf(shapes.declared("enum", shape).name) : [];
+    if (substitutes.length === 0 || this.#substituted.has(value)) return value;
+    const constant = (one: string): Term => ({ kind: "constant", literal: literalOf(one, shape, shapes), shape });
+    const into = this.let(name, "Older", value);
+    for (const { lacking, written } of substitutes) {
+      const set = { op: "set", into, value: constant(written.name) } as const;
+      this.add({ op: "if", condition: binary(into, "==", constant(lacking.name)), body: [set] });
+    }
+    this.#substituted.add(into);
+    return into;
   }
 
   earlier(name: string): Term {
@@ -151,7 +174,9 @@ export class EncoderBody {
 
   /** The earlier field, or the property of one, that a `when` or `by` refers to. */
   deciding({ part, path = [] }: Decider): Term {
-    return path.reduce((of, name) => this.field(of, name), this.earlier(part));
+    const value = path.reduce((of, name) => this.field(of, name), this.earlier(part));
+    // An earlier field has been substituted when it was written, but its properties have not.
+    return path.length === 0 ? value : this.substituted(part, value);
   }
 
   /**

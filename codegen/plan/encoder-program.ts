@@ -57,7 +57,11 @@ export interface Variable {
 export type Term =
   | Variable
   | ({ readonly shape: Shape } & Readonly<
-      | { kind: "field"; of: Term; name: string }
+      /**
+       * With zeroed shapes it gives the field's fallback in place of an empty option. In the plan of sizes, `version`
+       * selects the substitutes of an enum.
+       */
+      | { kind: "field"; of: Term; name: string; version?: VersionModel }
       | { kind: "literal"; value: bigint | string | boolean | Uint8Array }
       | { kind: "constant"; literal: Literal }
       /** The offset of the next byte in the frame. */

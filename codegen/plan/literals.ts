@@ -40,10 +40,14 @@ export function literalOf(value: SchemaValue, wanted: Shape, shapes: Shapes): Li
     case "map":
       return { shape, kind: "map", entries: [...given].map(([key, item]) => [key, literalOf(item, shape.of, shapes)]) };
     case "record": {
-      const entries = shapes.declared("record", shape).fields.flatMap((field) => {
+      const entries = shapes.declared("record", shape).fields.flatMap((field): (readonly [string, Literal])[] => {
         const absent = field.shape.kind === "option" ? null : undefined;
         const one = given.has(field.name) ? given.get(field.name) : (field.part.default ?? absent);
-        return one === undefined ? [] : [[field.name, literalOf(one, field.shape, shapes)] as const];
+        if (one === undefined) return [];
+        if (!field.isWrapped) return [[field.name, literalOf(one, field.shape, shapes)] as const];
+        // Null is a value here, because the empty option stands for the default.
+        const of = literalOf(one, shapes.inside(field.shape), shapes);
+        return [[field.name, { shape: field.shape, kind: "some", of }] as const];
       });
       return { shape, kind: "record", entries };
     }

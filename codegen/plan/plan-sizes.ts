@@ -122,7 +122,7 @@ class SizePlanner {
   #field(of: Term, part: Part): Term {
     const { name = "", role } = part;
     const shape = this.#shapes.of(propertyStep(part), this.#family);
-    if (role?.kind !== "constant") return { kind: "field", of, name, shape };
+    if (role?.kind !== "constant") return { kind: "field", of, name, shape, version: this.#version };
     return { kind: "constant", literal: literalOf(role.value, shape, this.#shapes), shape };
   }
 
@@ -187,7 +187,7 @@ class SizePlanner {
 
   #chosen(choice: ChoiceStep, by: Decider, of: Term, around: Place): SizeTerm {
     const member = (struct: Term, name: string): Term => {
-      return { kind: "field", of: struct, name, shape: this.#shapes.field(struct.shape, name) };
+      return { kind: "field", of: struct, name, shape: this.#shapes.field(struct.shape, name), version: this.#version };
     };
     const deciding = (by.path ?? []).reduce(member, earlierIn(around, by.part));
     const inherited = inheritedByAll(stepsIn(choice), this.#version, around.given);

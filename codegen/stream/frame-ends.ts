@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { frameOf } from "../model/frame.ts";
 import { isHeaderVersion, type VersionPlace, versionPlaceOf } from "../model/header-version.ts";
+import { byteCount } from "../model/max-size.ts";
 import { baseOf, fixedBits, leastBits, sequencesOf } from "../model/measure.ts";
 import type { ChoiceStep, Family, Line, Model, Part, Step, VersionModel } from "../model/model.ts";
 import { isInVersion } from "../plan/fields.ts";
@@ -117,12 +118,6 @@ export function familiesWithEnds(model: Model): readonly { readonly family: Fami
     const end = frameEnd(model, family);
     return "reason" in end ? [] : [{ family, end }];
   });
-}
-
-/** The bytes of a size such as `64MiB`. */
-export function byteCount(size: string): number {
-  const [, count, unit = ""] = /^([0-9]+)(KiB|MiB|GiB)?$/.exec(size) ?? [];
-  return Number(count) * 1024 ** ["", "KiB", "MiB", "GiB"].indexOf(unit);
 }
 
 /** Plans twice, because only the first plan shows which referenced parts must be read before the end is known. */

@@ -21,6 +21,7 @@ export type { Removals } from "./json/converted-values.ts";
 export { type JsonCheck, type JsonCodec, type JsonOptions, jsonCodec, type ToJsonOptions } from "./json/json-codec.ts";
 export { type JsonLimits, parseJson, RoundedNumber } from "./json/parse-json.ts";
 export type * from "./json/shapes.ts";
+export { type KnownFields, withKnownFields } from "./known-fields.ts";
 export { endMap, mapOf, newMap } from "./maps.ts";
 export * from "./odd-integers.ts";
 export * from "./own-functions.ts";
@@ -28,7 +29,7 @@ export type { Checksum, OwnType as CustomCodec, OwnType, OwnValue, WrittenFrame 
 export * from "./scalars.ts";
 export { Scale } from "./scale.ts";
 export * from "./shared-bits.ts";
-export { copyInto, hasRoom, reserve, Slab } from "./slab.ts";
+export { checkedFrameEnd, copyInto, hasRoom, reserve, Slab } from "./slab.ts";
 export { FrameCutter, frameMeasurer, type StreamOptions } from "./stream/frame-cutter.ts";
 export { type FrameEnd, type FrameInstruction, type FrameSigns, lengthPrefix } from "./stream/instructions.ts";
 export { frameOnLine, type Line } from "./stream/line.ts";

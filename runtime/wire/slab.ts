@@ -1,7 +1,8 @@
 import { keepInThread, newMemory } from "#wire-platform";
+import { hasFormerMaps } from "./maps.ts";
 import { isBytes } from "./strings.ts";
 import type { Target } from "./target.ts";
-import { invalidValue, noRoom } from "./wire-error.ts";
+import { frameTooLarge, invalidValue, noRoom } from "./wire-error.ts";
 
 /**
  * Memory for encoded messages. Many small results share one piece of memory, which is much cheaper than a piece for
@@ -70,6 +71,13 @@ export function copyInto(frame: Uint8Array, target: Uint8Array, offset: number):
   if (frame.length > room) throw noRoom(frame.length, room);
   target.set(frame, offset);
   return offset + frame.length;
+}
+
+/** Returns the end of a frame that has been written, unless the frame is larger than the schema's `maxSize`. */
+export function checkedFrameEnd(start: number, end: number, maxSize: number): number {
+  // Encoders of 0.5.0 wrote such frames, and the entries of a log that they have answered must replay alike.
+  if (end - start > maxSize && !hasFormerMaps()) throw frameTooLarge(start, end - start, maxSize);
+  return end;
 }
 
 let shared = new Slab(slabBytes, true);

@@ -216,6 +216,11 @@ export function tooLarge(path: string, offset: number, size: number, unit: strin
   return new WireError("ERR_WIRE_TOO_LARGE", path, offset, problem);
 }
 
+/** The error for a frame that the schema's readers would refuse. It begins at `offset`. */
+export function frameTooLarge(offset: number, size: number, maxSize: number): WireError {
+  return new WireError("ERR_WIRE_TOO_LARGE", "frame", offset, `has ${size} bytes, maxSize is ${maxSize}`);
+}
+
 /** The error for a frame that does not fit into the rest of its buffer. */
 export function noRoom(size: number, room: number): WireError {
   return new WireError("ERR_WIRE_TOO_LARGE", "frame", 0, `has ${size} bytes, the target has room for ${room}`);

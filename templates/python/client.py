@@ -21,7 +21,7 @@ def main(names: str = "apples", count: str = "1", how: str = "add") -> None:
     else:
         submit_all(members, commands)
     for item in items:
-        print(f"{item}: {client.query(stock.Read(item)).count}")
+        print(f"{item}: {client.query(stock.Read(item=item)).count}")
 
 
 def submit_all(members: Members, commands: list[stock.Order | stock.Add]) -> None:

@@ -19,7 +19,7 @@ class Supplier:
         key = current_attempt().work_key
         # Jobs run in threads, whose lines would mix if the line's end were written by itself.
         print(f"fetched {job.count} {job.item} with the key {key}\n", end="", flush=True)
-        return stock.Fetched(job.count)
+        return stock.Fetched(count=job.count)
 
 
 def stop_on_signals() -> threading.Event:

@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import { emitPython } from "../../codegen/emit/python/emit-python.ts";
+import { generate } from "../../codegen/generate.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { documentOf } from "../support/document-of.ts";
 import { minimalSchema } from "./minimal-schema.ts";
 
 /** `npm run verify -- conformance` runs the packages. These are their texts. */
@@ -57,4 +59,12 @@ test("numbers that follow one another are read and written by one call", () => {
   const codec = files.get(`${folder}/codec.py`);
   expect(codec).toMatch(/size_max, from_\w+ = _HB\.unpack_from\(data, start\)/);
   expect(codec).toContain('raise wire.out_of_range("');
+});
+
+test("the classes of the short form take only keyword arguments, because it sorts their fields", () => {
+  const short = documentOf("service: bank\ncommands:\n  Pay: { args: { sender: string, receiver: string } }\n");
+  const options = { emit: ["python"], wireImport: "", importExtension: "", sourceName: "bank.yaml" } as const;
+  const texts = new Map(generate(short, options).map(({ name, text }) => [name, text]));
+  expect(texts.get("bank/messages.py")).toContain("@dataclass(slots=True, kw_only=True)\nclass Pay:");
+  expect(texts.get("bank/codec.py")).toContain("Pay(receiver=receiver, sender=sender)");
 });

@@ -78,7 +78,7 @@ function users({ definition }: BuiltService<Types>, options?: ServiceOptions, mi
 async function started(made: ReturnType<typeof users>, codec = first.clientCodec(1)) {
   const machine = testMachine(() => made, { codec, version: 1, twin: false });
   const session = await machine.session();
-  for (const id of [1, 2, 3]) await session.submit({ type: "Add", user: { id, level: 1 } });
+  for (const id of [1, 2, 3]) await session.submit({ type: "Add", user: { id } });
   return { machine, session };
 }
 
@@ -146,7 +146,7 @@ test("a server that is stopped, deployed and started serves its rows in the new 
     const place = { memberId: "a", address: "tcp://127.0.0.1:0", engine: lmdbEngine({ directory }) };
     await using server = await startServer({ ...place, stateMachine: users(release), telemetry });
     await using client = await connect({ members: { a: server.address }, codec: release.clientCodec(version) });
-    await client.submit({ type: "Add", user: { id: answers.length, level: 7 } });
+    await client.submit({ type: "Add", user: { id: answers.length, level: release === first ? undefined : 7 } });
     answers.push((await client.query({ type: "List" }))["users"]);
     const sizes = telemetry.figures().values.get("hawser.server.memory.size");
     expect(sizes?.find(({ attributes }) => attributes["part"] === "tables")?.value).toBeGreaterThan(

@@ -45,7 +45,7 @@ def call(_):
         sys.stdout.flush()
         client.submit(stock.Order(item="ordered", count=1))
 list(ThreadPoolExecutor(${CALLERS}).map(call, range(${CALLERS})))
-assert client.submit(stock.Reserve(item="none", count=1), idempotency_key='a "key"') == stock.TooFew(0)
+assert client.submit(stock.Reserve(item="none", count=1), idempotency_key='a "key"') == stock.TooFew(count=0)
 `;
 const GO_LEDGER = `package main
 
@@ -97,7 +97,7 @@ members = Members.from_environment()
 class Supplier:
     def fetch(self, job):
         print(members.extend(current_attempt(), 7200))
-        return stock.Fetched(job.count)
+        return stock.Fetched(count=job.count)
 service.Client(members.send).submit(stock.Order(item="slow", count=1))
 members.work(service, "Fetch", Supplier())
 try:

@@ -10,8 +10,9 @@ import { planDecoder } from "../../plan/plan-decoder.ts";
 import { planEncoderProgram } from "../../plan/plan-encoder-program.ts";
 import type { ScalePlan } from "../../plan/scales.ts";
 import type { Shape } from "../../plan/shapes.ts";
+import { fallbackLiteral } from "../../plan/zeroed-shapes.ts";
 import { Unsupported } from "../unsupported.ts";
-import { bareCode, CWriter, floatText, quoted, wrapped } from "./c-text.ts";
+import { address, bareCode, CWriter, floatText, member, quoted, target, wrapped } from "./c-text.ts";
 import { checksumParameters, printChecksum } from "./checksums.ts";
 import { CLiterals } from "./literals.ts";
 import { type CNames, checksumName } from "./names.ts";
@@ -41,7 +42,7 @@ export class CodecFile {
     this.model = model;
     this.types = types;
     this.names = types.names;
-    this.literals = new CLiterals(types);
+    this.literals = new CLiterals(types, (of, record, name) => this.written(of, record, name));
     this.decoders = planDecoder(model);
     this.encoders = planEncoderProgram(model, types.shapes);
     this.memoryType = memoryType;
@@ -100,6 +101,18 @@ export class CodecFile {
   literal(literal: Literal): string {
     const text = this.literals.initializer(literal);
     return this.types.isScalar(literal.shape) ? text : this.constant("constant", this.types.text(literal.shape), text);
+  }
+
+  /** The expression for a field as encoders write it: with its default in place of an empty option. It has an address. */
+  written(of: string, record: Shape, name: string): string {
+    const { types } = this;
+    const value = types.read(of, types.field(record, name));
+    const fallback = fallbackLiteral(types.shapes, record, name);
+    if (fallback === undefined) return value;
+    const option = target(`(${member(value, "has_value")} ? ${address(value)} : &${this.literal(fallback)})`);
+    return types.shapes.declaredField(record, name).isWrapped
+      ? types.read(option, types.value(fallback.shape))
+      : option;
   }
 
   scale({ parameters }: ScalePlan): string {

@@ -1,6 +1,6 @@
 import type { Model } from "../../model/model.ts";
 import { namedScales } from "../../plan/scales.ts";
-import { shapesOf } from "../../plan/shapes.ts";
+import { zeroedShapesOf } from "../../plan/zeroed-shapes.ts";
 import { customFunctions } from "../custom-functions.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
@@ -88,7 +88,7 @@ export function typesOf(model: Model, functions: string | undefined): CTypes {
   const runtime = [...runtimeOf(model, "h", 1), ...runtimeOf(model, "c", 1)].flatMap(({ names }) => names);
   const own = definitionsIn(functions ?? "").flatMap(({ names }) => names);
   const others = [`${model.protocol}_wire_to_line`, `${model.protocol}_wire_h`.toUpperCase()];
-  return new CTypes(shapesOf(model.all), new CNames(model.protocol, [...runtime, ...others], own));
+  return new CTypes(zeroedShapesOf(model.all), new CNames(model.protocol, [...runtime, ...others], own));
 }
 
 function runtimeOf(

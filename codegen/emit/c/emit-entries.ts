@@ -1,14 +1,16 @@
+import { byteCount } from "../../model/max-size.ts";
 import { checksOf } from "../../model/measure.ts";
 import type { Family, VersionModel } from "../../model/model.ts";
 import { acronymSnakeCase } from "../../model/naming.ts";
 import { planBounds } from "../../plan/bounds.ts";
 import type { DecoderFunction } from "../../plan/decoder-operations.ts";
 import type { EncoderEntry } from "../../plan/encoder-program.ts";
+import { frameSizeMax } from "../../plan/encoder-rules.ts";
 import { headerOf } from "../../plan/frame-header.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { distinctScales } from "../../plan/scales.ts";
 import type { Shape } from "../../plan/shapes.ts";
-import { byteCount, familiesWithEnds } from "../../stream/frame-ends.ts";
+import { familiesWithEnds } from "../../stream/frame-ends.ts";
 import { address, floatText, sized, target } from "./c-text.ts";
 import type { CodecFile } from "./codec-file.ts";
 import { narrowed, type Place } from "./places.ts";
@@ -225,6 +227,7 @@ export function emitEncode(file: CodecFile, family: Family): void {
   const isWithVersion = isVersioned(file.model);
   const names = familyNames(file.types, family);
   const entries = file.encoders.entries.get(family.name) ?? [];
+  const maxSize = frameSizeMax(file.model);
   const doc = `Writes the frame of a message${isWithVersion ? ", as a version has it," : ""} into \`room\` bytes, and gives its size. It may change all of these bytes, so the message must not point into them.`;
   const parameters = [
     `const ${names.type} *message`,
@@ -234,7 +237,9 @@ export function emitEncode(file: CodecFile, family: Family): void {
   file.publicFunction(names.encode, doc, parameters, (writer) => {
     const write = ({ header, key }: EncoderEntry) => {
       if (header.length > 0) writer.line(`wire_put(w, ${sized(header)});`);
-      writer.line(`return wire_end_encoding(w, ${printEncoder(file, key)}(w, message), size);`);
+      const call = `${printEncoder(file, key)}(w, message)`;
+      const result = maxSize === undefined ? call : `wire_limit_frame(w, ${call}, UINT64_C(${maxSize}))`;
+      writer.line(`return wire_end_encoding(w, ${result}, size);`);
     };
     writer.line("wire_codec codec, *w = &codec;");
     writer.line("wire_begin_encoding(w, frame, room, error);");

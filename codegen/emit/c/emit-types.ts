@@ -112,9 +112,9 @@ class TypesFile {
     const wire = tags && wireLine(...tags.map(describeTag), describeLifetime(record.lifetime));
     const lines = record.fields.flatMap(({ name }) => this.#field(record, name));
     this.#define(this.#types.text(record), [record.doc, wire], () => {
-      for (const [index, { part }] of record.fields.entries()) {
+      for (const [index, { part, isWrapped }] of record.fields.entries()) {
         if (isTag(part)) writer.doc(tagDoc(tags));
-        else writer.doc(part.doc, partWireLine(part, record.lifetime));
+        else writer.doc(part.doc, partWireLine(part, record.lifetime), isWrapped ? WRAPPED_DOC : undefined);
         writer.line(lines[index] as string);
       }
       if (lines.length === 0) writer.line("char unused; // C has no struct without members.");
@@ -150,3 +150,5 @@ class TypesFile {
     });
   }
 }
+
+const WRAPPED_DOC = "Without `has_value`, encoders write the default. Decoders always set it.";

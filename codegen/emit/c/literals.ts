@@ -13,8 +13,11 @@ export type Comparison = "<" | ">" | ">=" | "==" | "!=";
 /** Prints the defaults and constants of a schema, and comparisons with them. */
 export class CLiterals {
   readonly #types: CTypes;
+  readonly #written: FieldReader;
 
-  constructor(types: CTypes) {
+  /** `written` gives a field as encoders write it. */
+  constructor(types: CTypes, written: FieldReader) {
+    this.#written = written;
     this.#types = types;
   }
 
@@ -93,7 +96,11 @@ export class CLiterals {
           }),
         ];
       case "record":
-        return literal.entries.flatMap(([name, one]) => inner(value, types.field(shape, name), one));
+        return literal.entries.flatMap(([name, one]) =>
+          types.shapes.declaredField(shape, name).isWrapped && one.kind === "some"
+            ? this.#equal(this.#written(value, shape, name), one.of)
+            : inner(value, types.field(shape, name), one),
+        );
       case "untyped":
         throw cannotExpress("C", literal.value);
       default:
@@ -177,3 +184,5 @@ export function lacksProperty(property: Property, value: string): string {
     characterCount: `wire_characters(${member(value, "data")}, ${member(value, "size")})`,
   });
 }
+
+type FieldReader = (of: string, record: Shape, name: string) => string;

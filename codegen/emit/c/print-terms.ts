@@ -70,7 +70,7 @@ export class TermPrinter {
       }
       case "field": {
         const of = this.text(term.of);
-        if (term.of.shape.kind !== "unknownCase") return types.read(of, types.field(term.of.shape, term.name));
+        if (term.of.shape.kind !== "unknownCase") return this.#file.written(of, term.of.shape, term.name);
         return term.shape.kind === "integer" ? cast(types.text(term.shape), member(of, "tag")) : member(of, "bytes");
       }
       case "literal":

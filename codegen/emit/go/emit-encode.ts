@@ -1,5 +1,6 @@
 import type { Family } from "../../model/model.ts";
 import type { EncoderEntry } from "../../plan/encoder-program.ts";
+import { frameSizeMax } from "../../plan/encoder-rules.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import type { CodecFile } from "./codec-file.ts";
 import { bytesText, quoted } from "./go-text.ts";
@@ -34,6 +35,11 @@ export function emitEncode(file: CodecFile, family: Family): void {
         ]);
       const version = isWithVersion ? "int(version)" : first?.version;
       writer.block("if err != nil", () => writer.line(`return dst, err.forVersion(${version})`));
+      const maxSize = frameSizeMax(file.model);
+      if (maxSize !== undefined)
+        writer.block(`if int64(len(b)) > ${maxSize}`, () =>
+          writer.line(`return dst, wireFrameTooLarge(len(b), ${maxSize})`),
+        );
       writer.line("return joined(dst, b), nil");
     },
   }));

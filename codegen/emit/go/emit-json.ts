@@ -1,7 +1,8 @@
-import { jsonShapes } from "../../json/json-shapes.ts";
+import { type Shape as JsonShape, jsonShapes } from "../../json/json-shapes.ts";
 import { jsonLines } from "../../json-lines.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
+import type { Shapes } from "../../plan/shapes.ts";
 import type { CodecFile } from "./codec-file.ts";
 import { unmarked } from "./libraries.ts";
 import { goName, type PackageNames } from "./names.ts";
@@ -25,6 +26,9 @@ export function emitJson({ model, names, types: goTypes }: CodecFile, free: (nam
     types.set(`Go ${text}`, text);
     return { ...shape, goType: `Go ${text}` };
   });
+  const table = Object.fromEntries(
+    Object.entries(shapes).map(([name, shape]) => [name, withWrapped(name, shape, goTypes.shapes)]),
+  );
   for (const [name, { kind }] of Object.entries(shapes)) if (kind === "record") types.set(name, names.type(name));
   const hasAddress = [...types.values()].some((text) => text.includes("netip."));
   const text = `
@@ -43,9 +47,18 @@ func wireJSONTypes() map[string]reflect.Type {
 ${[...types].map(([name, type]) => `\ttypes["${name}"] = reflect.TypeFor[${type}]()\n`).join("")}\treturn types
 }
 
-const wireJSONText = \`${jsonLines(shapes, 120).replaceAll(/[^\n -_a-~]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`)}\`
+const wireJSONText = \`${jsonLines(table, 120).replaceAll(/[^\n -_a-~]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`)}\`
 `;
   return { text, runtime: ["json_own", "json_read", "json_shapes", "json_text", "json_write"] };
+}
+
+/** Marks the fields of a record in which nil stands for the default. */
+function withWrapped(name: string, shape: JsonShape, shapes: Shapes): object {
+  if (shape.kind !== "record") return shape;
+  const fields = shape.fields.map((field) =>
+    shapes.declaredField({ kind: "record", name }, field.name).isWrapped ? { ...field, isWrapped: true } : field,
+  );
+  return { ...shape, fields };
 }
 
 function familyFunctions(

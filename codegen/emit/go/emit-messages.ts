@@ -102,10 +102,10 @@ class MessagesFile {
     this.#begin(...docs);
     if (record.fields.length === 0) return void this.#writer.line(`${head}{}`);
     this.#writer.block(head, () => {
-      for (const [index, { name, shape, part }] of record.fields.entries()) {
+      for (const [index, { name, shape, part, isWrapped }] of record.fields.entries()) {
         if (index > 0) this.#writer.line("");
         if (isTag(part)) this.#writer.doc(tagDoc(record.tags));
-        else this.#writer.doc(part.doc, partWireLine(part, record.lifetime));
+        else this.#writer.doc(part.doc, partWireLine(part, record.lifetime), isWrapped ? WRAPPED_DOC : undefined);
         this.#writer.line(`${this.#types.field(record, name)} ${this.#types.text(shape)}`);
       }
     });
@@ -128,3 +128,5 @@ class MessagesFile {
     this.#writer.doc(...docs);
   }
 }
+
+const WRAPPED_DOC = "Encoders write the default for nil. Decoders never give nil.";

@@ -42,7 +42,7 @@ export class TermPrinter {
         return this.#texts.get(term) ?? fail(`${term.name} is used before it is declared`);
       case "field":
         if (term.of.shape.kind !== "unknownCase")
-          return `${receiver(inner(term.of))}.${types.field(term.of.shape, term.name)}`;
+          return types.written(receiver(inner(term.of)), term.of.shape, term.name, (one) => this.#file.fallback(one));
         if (term.shape.kind !== "integer") return `${receiver(inner(term.of))}.Data`;
         return term.shape.isSigned ? `int64(${receiver(inner(term.of))}.Tag)` : `${receiver(inner(term.of))}.Tag`;
       case "literal":

@@ -1,6 +1,7 @@
 import type { Property } from "../../plan/checks.ts";
 import type { Literal } from "../../plan/literals.ts";
 import type { IntegerShape, Shape, Shapes } from "../../plan/shapes.ts";
+import { fallbackLiteral } from "../../plan/zeroed-shapes.ts";
 import { lacksText } from "../property-text.ts";
 import { cannotExpress } from "../unsupported.ts";
 import { bytesText, quoted } from "./go-text.ts";
@@ -67,6 +68,23 @@ export class GoTypes {
     return found;
   }
 
+  /** The expression for a field as encoders write it. `spell` gives the expression for its fallback, which replaces nil. */
+  written(
+    of: string,
+    record: Shape,
+    name: string,
+    spell: (fallback: Literal) => string = (one) => this.literal(one),
+  ): string {
+    const access = `${of}.${this.field(record, name)}`;
+    const fallback = fallbackLiteral(this.shapes, record, name);
+    if (fallback === undefined) return access;
+    const inner = this.shapes.inside(fallback.shape);
+    const isPointer = this.needsPointer(inner);
+    const helper = isPointer ? undefined : orHelpers[this.#inGo(inner).kind];
+    const value = `${helper ?? "wireOr"}(${access}, ${spell(fallback)})`;
+    return isPointer && this.shapes.declaredField(record, name).isWrapped ? `*${value}` : value;
+  }
+
   literal(literal: Literal): string {
     const { shape } = literal;
     switch (literal.kind) {
@@ -99,7 +117,7 @@ export class GoTypes {
 
   /** The condition that an expression does not equal a literal. */
   differs(expression: string, literal: Literal): string {
-    const conditions = this.#equal(expression, literal);
+    const conditions = this.#equal(expression.startsWith("*") ? `(${expression})` : expression, literal);
     const text = conditions.join(" && ") || "true";
     return conditions.length === 1 && /^\S+ == /.test(text) ? text.replace("==", "!=") : `!(${text})`;
   }
@@ -129,7 +147,11 @@ export class GoTypes {
           ]),
         ];
       case "record":
-        return literal.entries.flatMap(([name, one]) => this.#equal(`${expression}.${this.field(shape, name)}`, one));
+        return literal.entries.flatMap(([name, one]) => {
+          if (!this.shapes.declaredField(shape, name).isWrapped || one.kind !== "some")
+            return this.#equal(`${receiver(expression)}.${this.field(shape, name)}`, one);
+          return this.#equal(`(${this.written(receiver(expression), shape, name)})`, one.of);
+        });
       default:
         if (literal.kind === "plain" && literal.value instanceof Uint8Array)
           return [`string(${expression}) == ${bytesText(literal.value)}`];
@@ -183,6 +205,12 @@ function floatText(number: number, bits: 32 | 64): string {
   if (!Number.isFinite(number)) return `float${bits}(${std.math}.Inf(${Math.sign(number)}))`;
   return Object.is(number, -0) ? `float${bits}(${std.math}.Copysign(0, -1))` : `float${bits}(${number})`;
 }
+
+const orHelpers: Partial<Record<Shape["kind"], string>> = {
+  bytes: "wireOrSlice",
+  list: "wireOrSlice",
+  map: "wireOrMap",
+};
 
 const plainTypes = {
   bool: "bool",

@@ -24,6 +24,8 @@ interface Component {
   readonly doc: string;
   /** The value that the short constructor gives it. Without one it is a parameter there. */
   readonly initial?: string | undefined;
+  /** The version that has added it, or 0 if the record has always had it. */
+  readonly since?: number;
 }
 
 /** Emits a struct, or a message or case of the sealed interface `union`. */
@@ -32,10 +34,11 @@ export function emitRecord(types: JavaTypes, record: RecordDeclaration, union?: 
   const components = types.components(record).map(({ name, shape, part }): Component => {
     const docs = isTag(part) ? [tagDoc(tags)] : [part.doc, partWireLine(part, lifetime), ...typeNotes(types, shape)];
     const doc = docText(docs.filter((text) => text !== undefined).join(" "));
+    const since = part.since > lifetime.since ? part.since : 0;
     if (part.default === undefined)
-      return { name, shape, doc, initial: shape.kind === "option" ? types.empty(shape) : undefined };
+      return { name, shape, doc, since, initial: shape.kind === "option" ? types.empty(shape) : undefined };
     const initial = types.wrapped(types.literal(literalOf(part.default, shape, types.shapes)), shape);
-    return { name, shape, doc, initial };
+    return { name, shape, doc, since, initial };
   });
   const wire = tags && wireLine(...tags.map(describeTag), describeLifetime(lifetime));
   const docs = [docText(record.doc), docText(wire)];
@@ -108,11 +111,22 @@ function parametersOf(types: JavaTypes, components: readonly Component[]): reado
 /** Programs that use these members still compile when a later version of the schema adds a field. */
 function writeDefaults(writer: JavaWriter, types: JavaTypes, { name, components }: JavaRecord): void {
   const required = components.filter(({ initial }) => initial === undefined);
-  const initials = components.map((component) => component.initial ?? memberName(component.name));
-  writer.member("Takes the required fields. The others are absent, or have their defaults.");
-  writer.block(listText(`public ${name}(`, parametersOf(types, required), ")"), () =>
-    writer.list("this(", initials, ");"),
-  );
+  const writeConstructor = (doc: string, given: readonly Component[]) => {
+    const values = components.map((one) => (given.includes(one) ? memberName(one.name) : String(one.initial)));
+    writer.member(`${doc} The others are absent, or have their defaults.`);
+    writer.block(listText(`public ${name}(`, parametersOf(types, given), ")"), () =>
+      writer.list("this(", values, ");"),
+    );
+  };
+  writeConstructor("Takes the required fields.", required);
+  // Each list of parameters contains the shorter ones, so constructors differ in their numbers.
+  const counts = new Set([required.length, components.length]);
+  const added = new Set(components.map(({ since = 0 }) => since).filter((since) => since > 0));
+  for (const version of added) {
+    const earlier = components.filter(({ since = 0, initial }) => since < version || initial === undefined);
+    if (!counts.has(earlier.length)) writeConstructor(`Takes the fields from before version ${version}.`, earlier);
+    counts.add(earlier.length);
+  }
   for (const changed of components.filter(({ initial }) => initial !== undefined)) {
     const { shape } = changed;
     const field = memberName(changed.name);

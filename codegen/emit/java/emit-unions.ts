@@ -1,4 +1,5 @@
 import type { Family } from "../../model/model.ts";
+import { frameSizeMax } from "../../plan/encoder-rules.ts";
 import { headerOf } from "../../plan/frame-header.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { shapesIn, type UnionDeclaration } from "../../plan/shapes.ts";
@@ -47,6 +48,12 @@ function writeEncode(writer: JavaWriter, codec: Codec, family: Family): void {
       writer.throwIf("version == null", `WireErrors.unsupportedVersion("version", 0, "null", "${known}")`);
     writer.line("WireWriter out = new WireWriter();");
     writer.chain(["try", write], [catchHead, rethrow]);
+    const maxSize = frameSizeMax(codec.model);
+    if (maxSize !== undefined)
+      writer.throwIf(
+        `out.size() > ${maxSize}L`,
+        `WireErrors.frameTooLarge("has " + out.size() + " bytes, maxSize is ${maxSize}")`,
+      );
     writer.line("return out.finish();");
   });
 }

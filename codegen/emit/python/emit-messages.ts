@@ -18,8 +18,8 @@ export interface MessagesModule {
 }
 
 /** Emits `messages.py`: dataclasses, enums and names for everything in the schema, with its docs. */
-export function emitMessages(model: Model): MessagesModule {
-  const file = new MessagesFile(model);
+export function emitMessages(model: Model, isKeywordOnly: boolean): MessagesModule {
+  const file = new MessagesFile(model, isKeywordOnly);
   file.versions();
   for (const type of model.all.types) file.type(type);
   const families = model.all.families.map(({ typeName }) => shapesOf(model.all).named(typeName));
@@ -31,13 +31,15 @@ export function emitMessages(model: Model): MessagesModule {
 class MessagesFile {
   readonly #model: Model;
   readonly #shapes: Shapes;
+  readonly #isKeywordOnly: boolean;
   readonly #writer = new PythonWriter();
   readonly #imports = new Imports();
   /** The names that are declared so far. */
   readonly #known = new Set<string>();
   #isAfterClass = false;
 
-  constructor(model: Model) {
+  constructor(model: Model, isKeywordOnly: boolean) {
+    this.#isKeywordOnly = isKeywordOnly;
     this.#model = model;
     this.#shapes = shapesOf(model.all);
   }
@@ -143,12 +145,12 @@ class MessagesFile {
     const { name, fields, lifetime } = record;
     const context = this.#context(family);
     this.#begin();
-    this.#writer.line(`@${this.#imports.use("dataclass")}(slots=True)`);
+    this.#writer.line(`@${this.#imports.use("dataclass")}(slots=True${this.#isKeywordOnly ? ", kw_only=True" : ""})`);
     this.#writer.block(`class ${className(name)}`, () => {
       this.#docs(...docs);
       const names = fieldNames(fields.map(({ part }) => part));
       if (fields.length > 0) this.#writer.line("");
-      const keywordOnly = keywordOnlyFrom([...names.keys()]);
+      const keywordOnly = this.#isKeywordOnly ? undefined : keywordOnlyFrom([...names.keys()]);
       for (const { part, shape } of fields) {
         if (part === keywordOnly) this.#writer.line(`_: ${this.#imports.use("KW_ONLY")}`);
         this.#writer.line(`${names.get(part)}: ${typeText(shape, context)}${this.#default(part, context)}`);

@@ -15,9 +15,11 @@ import { docstring } from "./python-text.ts";
 export function emitPython(
   model: Model,
   { sourceName, python = {} }: Pick<GenerateOptions, "sourceName" | "python">,
+  // The short form sorts fields by name, so their positions are not those that its author sees, and a new field moves them.
+  isKeywordOnly = false,
 ): readonly GeneratedFile[] {
-  const messages = emitMessages(model);
-  const codec = emitCodec(model, messages.declared);
+  const messages = emitMessages(model, isKeywordOnly);
+  const codec = emitCodec(model, messages.declared, isKeywordOnly);
   const [json, streams] = [emitJson(model), emitStreams(model)];
   const hasDecoder = streams.exported.length > 0 && !messages.declared.has("StreamDecoder");
   const texts = {

@@ -15,6 +15,7 @@ import type {
 } from "../../model/model.ts";
 import { paddedMessages } from "../../model/nested-padding.ts";
 import { isCheck, type Surroundings, type ValueOperation } from "../../plan/encoder-operations.ts";
+import { substitutesIn } from "../../plan/encoder-rules.ts";
 import { scalarSize, type WireValue } from "../../plan/fields.ts";
 import { deciderName, inheritedBy } from "../../plan/inherited.ts";
 import { flagAsInteger, isVarint, lengthsBefore, reservedSizeOf } from "../../plan/numbers.ts";
@@ -30,6 +31,7 @@ import { longerText, namedIn } from "./expressions.ts";
 import { memoryArgument } from "./frame-memory.ts";
 import { decidingText, type Variables } from "./inherited.ts";
 import type { LocalNames } from "./names.ts";
+import { memberName } from "./names.ts";
 import { bytesLiteral, type PythonWriter, quoted } from "./python-text.ts";
 import { annotation, canBeNull, hasNull } from "./value-types.ts";
 
@@ -77,7 +79,20 @@ export class ValueWriter {
   /** The expression for the earlier field, or its property, that selects a value's case or presence. */
   deciding(by: Decider): string {
     const earlier = this.#variables.fields.get(by.part) ?? "";
-    return decidingText(this.#context, by, earlier, this.#around.givenFields.get(by.part) as Step);
+    const text = decidingText(this.#context, by, earlier, this.#around.givenFields.get(by.part) as Step);
+    // An earlier field has been substituted when it was written, but its properties have not.
+    return by.decider === undefined ? text : this.#substituted(text, by.decider);
+  }
+
+  /** The expression for a value, with the `olderAs` of an enum value that the version lacks. */
+  #substituted(value: string, step: Step): string {
+    const { file, version } = this.#context;
+    const name = enumNameOf(step, version);
+    const substitutes = name === undefined ? [] : substitutesIn(file.model, version, name);
+    if (name === undefined || substitutes.length === 0) return value;
+    const type = file.type(name);
+    const entries = substitutes.map(({ lacking, written }) => `${lacking.number}: ${type}.${memberName(written.name)}`);
+    return `${file.constant("_OLDER", `{${entries.join(", ")}}`, `dict[int, ${type}]`)}.get(${value}, ${value})`;
   }
 
   #value(value: WireValue, local: string): void {
@@ -233,6 +248,8 @@ export class ValueWriter {
     const { min, max } = integerBounds(base);
     if (enumName !== undefined) {
       const [type, where] = [file.type(enumName), `${path}, ${at}`];
+      const older = this.#substituted(local, step);
+      if (older !== local) this.#writer.line(`${local} = ${older}`);
       const table = base.keepsUnknown ? undefined : file.enumTable(enumName, version);
       // Every version of an enum that keeps unknown numbers has every number.
       if (table === undefined)

@@ -1,4 +1,5 @@
 import type { Family } from "../../model/model.ts";
+import { frameSizeMax } from "../../plan/encoder-rules.ts";
 import { headerOf } from "../../plan/frame-header.ts";
 import { lengthField } from "../../plan/frame-length.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
@@ -97,8 +98,10 @@ function decode(file: CodecFile, family: Family, borrows: boolean): Lines {
 function encode(file: CodecFile, family: Family): readonly Lines[] {
   const hasVersion = isVersioned(file.model);
   const entries = file.encoders.entries.get(family.name) ?? [];
+  const maxSize = frameSizeMax(file.model);
+  const check = maxSize === undefined ? "" : `.and_then(|()| out.require_size(${maxSize}))`;
   const arms = entries.map(({ version, header, key }) => {
-    const write = `${printEncoder(file, key)}(out, self).map_err(|error| out.refuse(error, ${version}))`;
+    const write = `${printEncoder(file, key)}(out, self)${check}.map_err(|error| out.refuse(error, ${version}))`;
     return [
       `m::ProtocolVersion::V${version}`,
       [...(header.length === 0 ? [] : [`out.put(${bytesText(header)});`]), write],

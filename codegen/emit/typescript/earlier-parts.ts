@@ -9,6 +9,7 @@ import { depthText } from "../arithmetic-text.ts";
 import type { Context } from "./codec-file.ts";
 import { numberOfEnumName } from "./emit-enums.ts";
 import { typeText } from "./value-type.ts";
+import { writtenField } from "./written-values.ts";
 
 /** The expressions by which generated code refers to an earlier part. */
 export interface EarlierPart {
@@ -81,7 +82,11 @@ export interface Deciding {
 /** `step` is the type of the earlier part. */
 export function decidingText({ file, version }: Context, by: Decider, earlier: EarlierPart, step: Step): Deciding {
   const type = by.decider ?? step;
-  const value = [earlier.value, ...(by.path ?? [])].join(".");
+  let [value, shape] = [earlier.value, file.shapes.of(step)];
+  for (const name of by.path ?? []) {
+    value = writtenField(file, version, `${value}.${name}`, shape, name);
+    shape = file.shapes.field(shape, name);
+  }
   const [base, enumName] = [baseOf(type, version), enumNameOf(type, version)];
   const text = earlier.number ?? (enumName === undefined ? value : `${numberOfEnumName(file, enumName)}(${value})`);
   return { text, isFlag: base.kind === "number" && base.value === "boolean" };

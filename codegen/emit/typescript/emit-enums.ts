@@ -3,6 +3,7 @@ import { typeNamed } from "../../model/measure.ts";
 import type { NumberStep, VersionModel } from "../../model/model.ts";
 import { typeLayoutIn } from "../../plan/layouts.ts";
 import { type CodecFile, type CodecFunction, throwIf } from "./codec-file.ts";
+import { substituted } from "./written-values.ts";
 
 /**
  * Returns the name of the function that finds the name for a number on the wire: `readRejectionReason(tag, path,
@@ -64,6 +65,8 @@ function enumWriter(file: CodecFile, name: string, version: VersionModel): Codec
     parameters: [`value: ${file.type(name)}`, "path: string", "offset: number"],
     returns: "number",
     body: (writer) => {
+      const older = substituted(file, version, "value", { kind: "enum", name });
+      if (older !== "value") writer.writeLine(`value = ${older};`);
       if (step.keepsUnknown) {
         const { min, max } = integerBounds(step);
         writer.write("if (wire.isUnknownTag(value))").block(() => {

@@ -5,7 +5,6 @@ import { type LengthField, lengthField, lengthFields } from "../../plan/frame-le
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { type CodecFile, throwIf } from "./codec-file.ts";
 import { readVarint } from "./emit-varints.ts";
-import { narrowedTypes } from "./narrowed-types.ts";
 import { numberRead, numberSize } from "./number-functions.ts";
 import { printDecoder } from "./print-decoder.ts";
 
@@ -31,7 +30,7 @@ export function decodesInPlace(model: Model, family: Family): boolean {
 const countsFromStart = stepSearch(({ kind }) => kind === "padding" || kind === "function");
 
 function emitDecodeAt(file: CodecFile, { name, typeName }: Family): void {
-  const type = file.type(narrowedTypes(file.model.all).exact(typeName));
+  const type = file.type(file.narrowed.exact(typeName));
   file.function(`decode${typeName}At`, () => ({
     isExported: true,
     doc: [

@@ -27,19 +27,26 @@ import { shapeText } from "./value-type.ts";
 export function emitMessages(model: Model, options: GenerateOptions): string {
   const { all } = model;
   const statements = shapesOf(all).typesFirst.flatMap((one) => statementsOf(one, all));
-  const narrowed = narrowedTypes(all);
-  const declared = statements.map((statement) => withCases(statement, narrowed));
+  const narrowed = narrowedTypes(model, options);
+  const declared = statements.map((statement) => withCases(statement, narrowed, all));
   return printStructures([...imports(model, options), ...declared, ...narrowed.statements], options);
 }
 
-/** Gives an interface the parameter by which its exact type narrows some fields. */
-function withCases(statement: Statement, narrowed: NarrowedTypes): Statement {
+/** Gives an interface the parameter by which its exact type narrows some fields, and makes those with a default optional. */
+function withCases(statement: Statement, narrowed: NarrowedTypes, all: VersionModel): Statement {
   if (typeof statement !== "object" || statement.kind !== StructureKind.Interface) return statement;
   const { name, properties = [] } = statement;
+  const { fields } = shapesOf(all).declared("record", { kind: "record", name });
+  const optional = new Set(fields.filter((field) => narrowed.mayBeLeftOut(field)).map((field) => field.name));
   return {
     ...statement,
     typeParameters: narrowed.parameters(name),
-    properties: properties.map((one) => ({ ...one, type: narrowed.property(name, one.name, String(one.type)) })),
+    properties: properties.map((one) => {
+      const type = narrowed.property(name, one.name, String(one.type));
+      return optional.has(one.name)
+        ? { ...one, hasQuestionToken: true, type: `${type} | undefined` }
+        : { ...one, type };
+    }),
   };
 }
 

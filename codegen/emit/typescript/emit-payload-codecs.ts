@@ -1,3 +1,4 @@
+import { jsonLines } from "../../json-lines.ts";
 import { layoutDigests } from "../../layouts/layout-digests.ts";
 import { commentText } from "../../model/documentation.ts";
 import type { Family, Model } from "../../model/model.ts";
@@ -5,6 +6,7 @@ import { camelCase } from "../../model/naming.ts";
 import { answeringFamilies, type Call, callsOf, serviceOf, storedJobName } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import type { SchemaDocument } from "../../schema/document.ts";
+import { knownFields } from "./service/known-fields.ts";
 import { VersionGaps } from "./service/version-gaps.ts";
 
 /**
@@ -14,13 +16,17 @@ import { VersionGaps } from "./service/version-gaps.ts";
  * The declarations have no side effects, and each side gets only the directions that it needs. So a bundler can remove
  * unused ones.
  */
-export function payloadCodecs(model: Model, document: SchemaDocument | undefined): readonly string[] {
+export function payloadCodecs(
+  model: Model,
+  document: SchemaDocument | undefined,
+  decodedType: (name: string) => string,
+): readonly string[] {
   const hasVersion = isVersioned(model);
   const families = model.all.families.map((family) =>
     declaration(
       codecName(family),
       `Encodes and decodes the messages of the family \`${family.name}\`.`,
-      [encodeMember(family, hasVersion), decodeMember(family, hasVersion)],
+      [encodeMember(family, hasVersion), decodeMember(family, hasVersion, decodedType)],
       hasVersion,
     ),
   );
@@ -29,20 +35,35 @@ export function payloadCodecs(model: Model, document: SchemaDocument | undefined
   const gaps = serviceOf(model) && new VersionGaps(model, document);
   // In the long form the author has chosen the default of a removed field, and released workers answer with it.
   const shortFormGaps = document?.shortForm && gaps;
+  // HTTP refuses an unknown property of a call too.
+  const checked =
+    gaps === undefined ? [] : model.all.families.filter(({ name }) => name === "command" || name === "query");
+  const tables = checked.map(
+    (family) => `\nconst ${family.name}Fields: wire.KnownFields = ${jsonLines(knownFields(model, family), 120)};`,
+  );
   const sessions = sides.flatMap(({ name, doc, parts }) => {
     const members = model.all.families.flatMap((family) => {
       const part = parts[family.name];
       if (part === undefined) return [];
-      if (name === "serverCodec") return [partMember(family, part, hasVersion)];
+      if (part === "both") return [codecMember(family, hasVersion)];
+      const main =
+        part === "encode"
+          ? encodeMember(family, hasVersion, name === "clientCodec" && checked.includes(family))
+          : decodeMember(
+              family,
+              hasVersion,
+              decodedType,
+              name === "clientCodec" ? shortFormGaps?.usableSince(family.name) : {},
+            );
+      if (name === "serverCodec") return [partMember(family, main)];
       const extras = [...versionMembers(family, model, gaps), ...workMembers(family, model, shortFormGaps)];
-      const usableSince = shortFormGaps?.usableSince(family.name);
-      return [partMember(family, part, hasVersion, extras, answerTypes(family, calls), usableSince)];
+      return [partMember(family, main, extras, answerTypes(family, calls))];
     });
     return members.length === 0
       ? []
       : [declaration(name, doc, members, hasVersion, name === "clientCodec" ? newest : undefined)];
   });
-  return [...families, ...sessions];
+  return [...families, ...tables, ...sessions];
 }
 
 /** Suffix of the names of family codecs. */
@@ -59,37 +80,44 @@ interface CodecMember {
   readonly value: string;
 }
 
-function encodeMember({ typeName }: Family, hasVersion: boolean): CodecMember {
-  const value = hasVersion ? `(message) => encode${typeName}(message, version)` : `encode${typeName}`;
+/** With `isChecked` it refuses an unknown property. */
+function encodeMember({ name, typeName }: Family, hasVersion: boolean, isChecked = false): CodecMember {
+  const frame = `encode${typeName}(message${hasVersion ? ", version" : ""})`;
+  const result = isChecked ? `wire.withKnownFields(${frame}, message, ${name}Fields, "${typeName}")` : frame;
+  const value = hasVersion || isChecked ? `(message) => ${result}` : `encode${typeName}`;
   return { name: "encode", type: `(message: ${typeName}) => wire.EncodedFrame`, value };
 }
 
 /** `usableSince`: the oldest version of each message that has the fields of the client's types. */
-function decodeMember({ typeName }: Family, hasVersion: boolean, usableSince: object = {}): CodecMember {
+function decodeMember(
+  { typeName }: Family,
+  hasVersion: boolean,
+  decodedType: (name: string) => string,
+  usableSince: object = {},
+): CodecMember {
   const message =
     Object.keys(usableSince).length === 0
       ? `decode${typeName}(frame).message`
       : `wire.messageSince(decode${typeName}(frame), version, ${JSON.stringify(usableSince)})`;
   const value = hasVersion ? `(frame) => ${message}` : `decode${typeName}`;
-  return { name: "decode", type: `(frame: Uint8Array) => ${typeName}`, value };
+  return { name: "decode", type: `(frame: Uint8Array) => ${decodedType(typeName)}`, value };
 }
 
-/** A member that is a codec itself. `extras` are optional in its type, because programs may write such objects themselves. */
+/** A member that is the codec of a family. */
+function codecMember(family: Family, hasVersion: boolean): CodecMember {
+  const name = codecName(family);
+  // A schema may have a type of its own that is called `ReturnType`.
+  const type = hasVersion ? `globalThis.ReturnType<typeof ${name}>` : `typeof ${name}`;
+  return { name: family.name, type, value: hasVersion ? `${name}(version)` : name };
+}
+
+/** A member for one direction. `extras` are optional in its type, because programs may write such objects themselves. */
 function partMember(
   family: Family,
-  part: Part,
-  hasVersion: boolean,
+  main: CodecMember,
   extras: readonly CodecMember[] = [],
   answers: readonly string[] = [],
-  usableSince?: object,
 ): CodecMember {
-  if (part === "both") {
-    const name = codecName(family);
-    // A schema may have a type of its own that is called `ReturnType`.
-    const type = hasVersion ? `globalThis.ReturnType<typeof ${name}>` : `typeof ${name}`;
-    return { name: family.name, type, value: hasVersion ? `${name}(version)` : name };
-  }
-  const main = part === "encode" ? encodeMember(family, hasVersion) : decodeMember(family, hasVersion, usableSince);
   const types = [
     `readonly ${main.name}: ${main.type};`,
     ...extras.map((one) => `readonly ${one.name}?: ${one.type};`),

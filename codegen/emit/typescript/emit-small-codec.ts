@@ -13,6 +13,7 @@ import type {
   VersionModel,
 } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
+import { substitutesIn } from "../../plan/encoder-rules.ts";
 import { headerOf, wireNumberOf } from "../../plan/frame-header.ts";
 import { bodyIn, choiceOf } from "../../plan/frame-parts.ts";
 import { literalOf } from "../../plan/literals.ts";
@@ -43,7 +44,7 @@ export function emitSmallCodec(model: Model, since: number, options: GenerateOpt
   const families = model.all.families.map(({ name, typeName }) => {
     const forms = versions.flatMap((version) => {
       const family = version.families.find((candidate) => candidate.name === name);
-      return family ? [`${version.number}: ${new VersionForms(version, shapes, constants).family(family)}`] : [];
+      return family ? [`${version.number}: ${new VersionForms(model, version, shapes, constants).family(family)}`] : [];
     });
     return `
 const ${name}Frames = { magic: ${magic}, versions: { ${forms.join(", ")} } };
@@ -105,11 +106,13 @@ type Cases = ReadonlyMap<string, string>;
 
 /** Prints the forms of one version. */
 class VersionForms {
+  readonly #model: Model;
   readonly #version: VersionModel;
   readonly #shapes: Shapes;
   readonly #constants: Constants;
 
-  constructor(version: VersionModel, shapes: Shapes, constants: Constants) {
+  constructor(model: Model, version: VersionModel, shapes: Shapes, constants: Constants) {
+    this.#model = model;
     this.#version = version;
     this.#shapes = shapes;
     this.#constants = constants;
@@ -179,7 +182,12 @@ class VersionForms {
     if (step.kind === "choice")
       return this.#constant(constant, `wire.union("${name}", ${objectText([...this.#cases(step).values()])})`);
     if (step.kind !== "number" || step.names === undefined) return this.#constant(constant, this.#form(step));
-    const numbers = step.names.map((each) => `${each.name}: ${each.number}`);
+    // Decoders take the first name of a number, so the substitutes come last.
+    const substitutes = substitutesIn(this.#model, this.#version, name);
+    const numbers = [
+      ...step.names.map((each) => `${each.name}: ${each.number}`),
+      ...substitutes.map(({ lacking, written }) => `${lacking.name}: ${written.number}`),
+    ];
     const keepsUnknown = step.keepsUnknown ? ", true" : "";
     return this.#constant(
       constant,

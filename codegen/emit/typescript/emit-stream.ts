@@ -18,7 +18,7 @@ export function emitStream(model: Model, options: GenerateOptions): readonly Gen
     if ("reason" in end) return `\n// The family ${name} has no reader, because ${end.reason}.`;
     const message = isVersioned(model)
       ? `codec.Decoded${typeName}`
-      : `messages.${narrowedTypes(model.all).exact(typeName)}`;
+      : `messages.${narrowedTypes(model, options).exact(typeName)}`;
     return `
 ${commentText(`Reads the messages of the family \`${name}\` from a stream of bytes.`)}
 export const ${camelCase(typeName)}Stream: wire.MessageStream<${message}> = /* @__PURE__ */ wire.messageStream(

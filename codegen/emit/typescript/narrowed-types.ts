@@ -3,8 +3,10 @@ import { isAmong } from "../../model/conditions.ts";
 import { commentText } from "../../model/documentation.ts";
 import { isTag } from "../../model/frame.ts";
 import { baseOf } from "../../model/measure.ts";
-import type { Case, ChoiceStep, Family, Part, Plain, Step, VersionModel } from "../../model/model.ts";
-import { type RecordDeclaration, type Shape, shapesIn, shapesOf } from "../../plan/shapes.ts";
+import type { Case, ChoiceStep, Family, Model, Part, Plain, Step, VersionModel } from "../../model/model.ts";
+import { serviceOf } from "../../model/service-model.ts";
+import { type FieldDeclaration, type RecordDeclaration, type Shape, shapesIn, shapesOf } from "../../plan/shapes.ts";
+import type { GenerateOptions } from "../generated-file.ts";
 import { shapeText } from "./value-type.ts";
 
 /**
@@ -14,8 +16,12 @@ import { shapeText } from "./value-type.ts";
  * `ExactResourceRecord` is a union with a member for each case. The members are instances of the interface itself, with the
  * narrower fields as its argument. The compiler relates such instances in both directions, so a variable that a decoder has
  * initialized still takes a `ResourceRecord`.
+ *
+ * A field with a default is optional in the interface, so that a program still compiles when a version adds one. Decoders
+ * always give it, so the exact type requires it.
  */
 export class NarrowedTypes {
+  readonly areDefaultsOptional: boolean;
   readonly #all: VersionModel;
   readonly #declarations: ReadonlyMap<string, Declaration>;
   readonly #exactNames = new Map<string, string>();
@@ -23,17 +29,18 @@ export class NarrowedTypes {
   readonly #helper: string;
   readonly #parameter: string;
 
-  constructor(all: VersionModel) {
+  constructor(all: VersionModel, areDefaultsOptional: boolean) {
+    this.areDefaultsOptional = areDefaultsOptional;
     this.#all = all;
     this.#declarations = new Map(declarationsOf(all));
     this.#helper = this.#freeName("Narrowed");
     this.#parameter = this.#freeName("Case");
     const users = new Map<string, string[]>();
     const found = new Set<string>();
-    for (const [name, { shapes, properties = [] }] of this.#declarations) {
+    for (const [name, { shapes, properties = [], fields = [] }] of this.#declarations) {
       const use = (used: string) => String(users.get(used)?.push(name) ?? users.set(used, [name]));
       for (const shape of shapes) shapeText(shape, { use });
-      if (decisionsOf(properties).size > 0) found.add(name);
+      if (decisionsOf(properties).size > 0 || fields.some((field) => this.mayBeLeftOut(field))) found.add(name);
     }
     // The loop also visits the names that it adds.
     for (const name of found) {
@@ -47,9 +54,26 @@ export class NarrowedTypes {
     return this.#exactNames.get(name) ?? name;
   }
 
+  /** The type that a codec object gives. It stays the interface if that already requires every field that decoders give. */
+  decoded(name: string): string {
+    return this.hasFilledFields ? this.exact(name) : name;
+  }
+
+  /** Whether some field is optional only for encoders. */
+  get hasFilledFields(): boolean {
+    return [...this.#declarations.values()].some(({ fields = [] }) => fields.some((field) => this.mayBeLeftOut(field)));
+  }
+
+  /** Whether a field is optional only for encoders. */
+  mayBeLeftOut({ fallback, part }: FieldDeclaration): boolean {
+    return this.areDefaultsOptional && fallback !== undefined && part.step.kind !== "optional";
+  }
+
   /** The type parameters of an interface. */
   parameters(name: string): string[] {
-    return this.#exactNames.has(name) ? [`${this.#parameter} = unknown`] : [];
+    const declaration = this.#exactNames.has(name) ? this.#declarations.get(name) : undefined;
+    const isNarrowed = declaration !== undefined && this.#members(declaration).some((member) => member.size > 0);
+    return isNarrowed ? [`${this.#parameter} = unknown`] : [];
   }
 
   /** The type of a property of the interface `owner`. `wide` has all of its values. */
@@ -65,26 +89,46 @@ export class NarrowedTypes {
     const helper = `
 ${commentText("The type of a field in one case, or all that the field can have if the case does not constrain it.")}
 type ${this.#helper}<Fields, Name extends string, All> = Fields extends Record<Name, infer Type> ? Type : All;`;
+    const declarations = [...this.#declarations.values()];
+    const promise = [
+      this.hasFilledFields && "no field with a default is left out",
+      declarations.some(({ properties = [] }) => decisionsOf(properties).size > 0) &&
+        "a check of a field narrows the fields that it decides",
+    ]
+      .filter(Boolean)
+      .join(", and ");
     const types = [...this.#declarations].flatMap(([name, declaration]) => {
       if (!this.#exactNames.has(name)) return [];
       const members = this.#memberTexts(name, declaration).map((member) => `\n  | ${member}`);
-      const docs = commentText(`${name} as decoders return it: a check of a field narrows the fields that it decides.`);
+      const docs = commentText(`${name} as decoders return it: ${promise}.`);
       return [`\n${docs}\nexport type ${this.exact(name)} =${members.join("")};`];
     });
-    return [...types, ...[...this.#unions].map(([union, name]) => `\ntype ${name} = ${union};`), helper];
+    const hasCases = [...this.#exactNames.keys()].some((name) => this.parameters(name).length > 0);
+    return [
+      ...types,
+      ...[...this.#unions].map(([union, name]) => `\ntype ${name} = ${union};`),
+      ...(hasCases ? [helper] : []),
+    ];
   }
 
   #memberTexts(name: string, declaration: Declaration): readonly string[] {
     if (declaration.properties === undefined) return declaration.shapes.map((shape) => this.#exactType(shape));
-    return this.#members(declaration).map(
-      (member) => `${name}<{ ${[...member].map(([field, type]) => `${field}: ${type}`).join("; ")} }>`,
-    );
+    const filled = (declaration.fields ?? []).filter((field) => this.mayBeLeftOut(field));
+    return this.#members(declaration).map((member) => {
+      const narrower = [...member].map(([field, type]) => `${field}: ${type}`);
+      const required = filled.map(
+        (field) => `readonly ${field.name}: ${member.get(field.name) ?? shapeText(field.shape)}`,
+      );
+      const type = narrower.length === 0 ? name : `${name}<{ ${narrower.join("; ")} }>`;
+      return required.length === 0 ? type : `(${type} & { ${required.join("; ")} })`;
+    });
   }
 
   /** The narrower fields of an interface, for each combination of its cases. */
   #members(declaration: Declaration): readonly Fields[] {
     if (declaration.members !== undefined) return declaration.members;
-    const { properties = [], shapes } = declaration;
+    const { properties, shapes } = declaration;
+    if (properties === undefined) return [];
     const inner = shapes.flatMap((shape, index) => {
       const type = this.#exactType(shape);
       return type === shapeText(shape) ? [] : [[properties[index]?.name ?? "", type] as const];
@@ -139,14 +183,23 @@ type ${this.#helper}<Fields, Name extends string, All> = Fields extends Record<N
   }
 }
 
-/** The narrowed types of a schema, which are worked out once. */
-export function narrowedTypes(all: VersionModel): NarrowedTypes {
-  const types = typesByVersion.get(all) ?? new NarrowedTypes(all);
-  typesByVersion.set(all, types);
+/**
+ * The narrowed types of a schema, which are worked out once. A service must name every field, because a row that is built
+ * field by field would otherwise lose the value of a new one.
+ */
+export function narrowedTypes(
+  model: Model,
+  { isForRuntime }: Pick<GenerateOptions, "isForRuntime"> = {},
+): NarrowedTypes {
+  const areDefaultsOptional = isForRuntime !== true && serviceOf(model) === undefined;
+  const known = typesByModel.get(model);
+  const types =
+    known?.areDefaultsOptional === areDefaultsOptional ? known : new NarrowedTypes(model.all, areDefaultsOptional);
+  typesByModel.set(model, types);
   return types;
 }
 
-const typesByVersion = new WeakMap<VersionModel, NarrowedTypes>();
+const typesByModel = new WeakMap<Model, NarrowedTypes>();
 
 /** The types of some fields, by name. */
 type Fields = ReadonlyMap<string, string>;
@@ -155,6 +208,7 @@ type Fields = ReadonlyMap<string, string>;
 interface Declaration {
   readonly shapes: readonly Shape[];
   readonly properties?: readonly Part[];
+  readonly fields?: readonly FieldDeclaration[];
   readonly family?: Family | undefined;
   readonly tags?: readonly Plain[] | undefined;
   members?: readonly Fields[];
@@ -164,6 +218,7 @@ function* declarationsOf(all: VersionModel): Iterable<[string, Declaration]> {
   const record = ({ fields }: RecordDeclaration): Declaration => ({
     shapes: fields.map(({ shape }) => shape),
     properties: fields.map(({ part }) => part),
+    fields,
   });
   for (const one of shapesOf(all).typesFirst) {
     if (one.kind === "record") yield [one.name, record(one)];

@@ -9,6 +9,7 @@ import { depthName, outerName } from "./earlier-parts.ts";
 import { customSizer } from "./emit-custom-codecs.ts";
 import { literalText } from "./schema-literals.ts";
 import { codecType } from "./value-type.ts";
+import { writtenField } from "./written-values.ts";
 
 /**
  * An upper bound for the size of the frame of `message` in `version`. An unsupported version still needs space for the
@@ -169,7 +170,10 @@ class Printer {
     if (term.kind === "field") {
       const of = this.#text(term.of);
       // Only the function's own value is known to be an object.
-      return `${of}${of === this.#planned.value.name ? "." : "?."}${term.name}`;
+      const access = `${of}${of === this.#planned.value.name ? "." : "?."}${term.name}`;
+      return term.version === undefined
+        ? access
+        : writtenField(this.#file, term.version, access, term.of.shape, term.name);
     }
     const text = this.#texts.get(term);
     if (text === undefined) throw new Error(`a size cannot depend on this ${term.kind}`);

@@ -18,6 +18,7 @@ import { longestSampleSize, sampleSizeMax, signBitCount } from "./sample-values.
 import { TypeHomes } from "./type-homes.ts";
 import { type ValueSite, Variations } from "./variations.ts";
 import { contentOf, encoded, isField, type VectorMessage, type VectorSource, vectorSource } from "./vector-source.ts";
+import { type EncoderRules, encoderRules, isEncoded } from "./written-frames.ts";
 
 /** A message with its bytes, in the form in which JSON has it. */
 export interface GoldenVector {
@@ -78,6 +79,7 @@ interface Written {
 
 class GoldenVectors {
   readonly #source: VectorSource;
+  readonly #rules: EncoderRules;
   readonly #homes: TypeHomes;
   readonly #golden: Variations<unknown>;
   readonly #deciding: Variations<unknown>;
@@ -85,6 +87,7 @@ class GoldenVectors {
 
   constructor(source: VectorSource) {
     this.#source = source;
+    this.#rules = encoderRules(source.model, source.version);
     const homes = new TypeHomes(source);
     const held = new NestedMessages(source);
     this.#homes = homes;
@@ -236,7 +239,7 @@ class GoldenVectors {
   #vector(family: string, { id, value, note, decodeOnly }: Candidate, bytes: Uint8Array): GoldenVector {
     const message = jsonOfValue(value);
     const vector = { id, family, version: this.#source.version.number, message, hex: hexOf(bytes), note };
-    return decodeOnly ? { ...vector, decodeOnly } : vector;
+    return decodeOnly || !isEncoded(this.#rules, bytes, value) ? { ...vector, decodeOnly: true } : vector;
   }
 }
 

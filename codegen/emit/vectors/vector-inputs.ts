@@ -1,6 +1,7 @@
 import { wireNumber } from "../../interpret/read-frame.ts";
 import type { Model, VersionModel } from "../../model/model.ts";
 import { wrongVersionNumbers } from "./refused-vectors.ts";
+import { encoderRules } from "./written-frames.ts";
 
 /**
  * Returns a text with all that the vectors of a version take from the model. While it stays the same, one generator gives
@@ -18,7 +19,8 @@ export function vectorInputs(model: Model, version: VersionModel): string | unde
     (other, index) => index === 0 || other === version || isNamedByWrongNumber(other),
   );
   const { protocol, line } = model;
-  return JSON.stringify({ protocol, line, number: version.number, wrongNumbers, versions }, presentPart);
+  const rules = encoderRules(model, version);
+  return JSON.stringify({ protocol, line, rules, number: version.number, wrongNumbers, versions }, presentPart);
 }
 
 /** Drops the fields, cases and messages that a version lacks, and keeps the numbers that JSON would lose. */

@@ -6,6 +6,7 @@ import { checkOwnValue } from "./own-values.ts";
 import { type JsonLimits, parseJson } from "./parse-json.ts";
 import type { JsonShapes, JsonUnionShape } from "./shapes.ts";
 import type { JsonView, VersionedValue } from "./versions.ts";
+import { withDefaults } from "./with-defaults.ts";
 
 /** Turns the messages of a family into JSON, and JSON into messages. Its functions throw WireError, whose `path` names the field. */
 export interface JsonCodec<Message, Read = Message> {
@@ -59,13 +60,14 @@ export interface JsonCheck<Message> {
 
 /**
  * Generated code calls this for each family. The codecs in `versions` validate what was read. `versions` and `numbers`
- * list the newest version first.
+ * list the newest version first. With `fillsDefaults`, a message may leave out a field that has a default.
  */
 export function jsonCodec<Message, Read extends Message = Message>(
   shapes: JsonShapes,
   family: string,
   versions: () => readonly JsonCheck<Message>[],
   numbers: readonly number[] = [],
+  { fillsDefaults = false }: { readonly fillsDefaults?: boolean } = {},
 ): JsonCodec<Message, Read> {
   const union = shapes[family] as JsonUnionShape;
   let checks: readonly JsonCheck<Message>[] | undefined;
@@ -81,7 +83,11 @@ export function jsonCodec<Message, Read extends Message = Message>(
     throw new WireError("ERR_WIRE_UNSUPPORTED_VERSION", "version", 0, `is ${version}, ${expected}`);
   };
   const toJson = (message: Message, { version, view }: ToJsonOptions = {}): string => {
-    if (version === undefined) return new JsonWriter(shapes, false, view).message(message, union);
+    if (version === undefined)
+      return new JsonWriter(shapes, false, view).message(
+        fillsDefaults ? withDefaults(message, shapes, family) : message,
+        union,
+      );
     // The decoder gives a case that the version lacks in the form that its readers know.
     return new JsonWriter(shapes, false, { version }).message(encoded(message, checksOf(version))(), union);
   };

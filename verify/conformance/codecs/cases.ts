@@ -11,6 +11,7 @@ import { isList, isRecord, type Value, type ValueRecord } from "../../../codegen
 import { writeFrame } from "../../../codegen/interpret/write-frame.ts";
 import type { Family, VersionModel } from "../../../codegen/model/model.ts";
 import { hasPadding } from "../../../codegen/model/step-search.ts";
+import { frameSizeMax } from "../../../codegen/plan/encoder-rules.ts";
 import { isVersioned } from "../../../codegen/plan/frame-parts.ts";
 import { WireError } from "../../../runtime/wire/index.ts";
 import { type BuiltCodec, buildCodec } from "../../../test/support/build-codec.ts";
@@ -83,6 +84,7 @@ function isValid(
   if (holdsPadding && error.message.includes("its prefix can say at most")) return false;
   try {
     const { bytes } = writeFrame(version, family.name, message, functions);
+    if (bytes.length > (frameSizeMax(model) ?? Infinity)) return false;
     const { value } = readFrame(bytes, model, family.name, functions);
     return (
       value !== undefined && isDeepStrictEqual(plain(withDefaults(model, version, family.name, value)), plain(message))

@@ -67,7 +67,9 @@ const files: readonly string[] = [
     "signals",
     "strict",
   ].map((name) => `test/codegen/emit/steps/${name}.yaml`),
-  ...["chosen-null", "unlisted-text", "wide-counts"].map((name) => `verify/conformance/codecs/${name}.yaml`),
+  ...["added-parts", "chosen-null", "unlisted-text", "wide-counts"].map(
+    (name) => `verify/conformance/codecs/${name}.yaml`,
+  ),
   ...["derived", "packed"].map((name) => `verify/conformance/scodec/${name}.yaml`),
   ...protocolNames.map((name) => `schema/protocols/${name}.yaml`),
   `test/support/${otherSteps}.yaml`,

@@ -73,7 +73,7 @@ test.skipIf(lacks("gcc", "--version") || lacks("clang", "--version"))(
     int main(void) {
       pump_start start = pump_start_defaults;
       start.goal.type = PUMP_GOAL_LEVEL;
-      printf("%d %d %.17g ", start.retries, start.limits.most, start.gain);
+      printf("%d %d %.17g ", start.retries.value, start.limits.most.value, start.gain.value);
       show((pump_client_message){PUMP_START, {.start = start}});
       show((pump_client_message){PUMP_FLOW, {.flow = {strtod("4294967.295", NULL)}}});
       show((pump_client_message){PUMP_FLOW, {.flow = {strtod("4294967.296", NULL)}}});

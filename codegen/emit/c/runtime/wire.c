@@ -216,6 +216,13 @@ static inline void wire_begin_encoding(wire_codec *w, uint8_t *frame, size_t roo
 /** Its address stands for bytes that are only counted. With it as the frame, an encoder gives the frame's size. */
 static const uint8_t wire_no_bytes[1] = {0};
 
+/** Refuses a frame that is larger than the schema's `maxSize`. More room would not help, so this replaces NO_ROOM. */
+static ptrdiff_t wire_limit_frame(wire_codec *w, ptrdiff_t result, uint64_t max_size) {
+  if (result < 0 || w->used + w->counted <= max_size) return result;
+  w->is_full = false;
+  return wire_fail(w, PROTO_WIRE_TOO_LARGE, 0, "frame");
+}
+
 static proto_wire_code wire_end_encoding(wire_codec *w, ptrdiff_t result, size_t *size) {
   if (w->is_full && (w->memory != wire_no_bytes || w->counted >= WIRE_COUNTED_MAX))
     result = wire_refuse(w, PROTO_WIRE_NO_ROOM, (ptrdiff_t)w->used);

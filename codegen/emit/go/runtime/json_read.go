@@ -166,7 +166,7 @@ func (s *wireJSONShapes) readRecord(j *wireJSON, record *wireJSONShape, hasType 
 			// The text of a default has today's names, and the fields of all versions.
 			j.keys, j.items, reader = append(j.keys, key), append(j.items, given), s.in(0)
 		}
-		if given.kind != 0 && field.isOptional {
+		if given.kind != 0 && field.isOptional || field.isWrapped {
 			value = wireJSONPresent(value)
 		}
 		if given.kind != 0 || !field.isOptional {

@@ -82,6 +82,9 @@ type wireJSONField struct {
 
 	isOptional, isNullAbsent, decides bool
 
+	// isWrapped says that nil stands for otherwise.
+	isWrapped bool
+
 	// otherwise is the JSON text that stands for the field if it is left out.
 	otherwise string
 
@@ -143,6 +146,7 @@ func (j *wireJSON) shape() *wireJSONShape {
 			when:      conditional.get("choice").shape(), isNot: conditional.get("isNot").kind == 't',
 			isOptional: field.get("isOptional").kind == 't', decides: field.get("decides").kind == 't',
 			isNullAbsent: field.get("isNullAbsent").kind == 't', versions: field.get("versions"),
+			isWrapped: field.get("isWrapped").kind == 't',
 		})
 	}
 	if cases := j.get("cases"); shape.kind == "union" {

@@ -114,7 +114,14 @@ func (w *wireJSONWriter) record(value reflect.Value, record *wireJSONShape, name
 	for at, field := range record.fields {
 		given, written, key := value.Field(at), &wireJSON{}, w.shapes.key(&field)
 		if key != "" && (!field.isOptional || !given.IsNil()) {
-			if field.isOptional {
+			if field.isWrapped && given.IsNil() {
+				given = reflect.New(given.Type()).Elem()
+				fallback, _ := wireJSONParse([]byte(field.otherwise))
+				if err := w.shapes.in(0).read(fallback, field.shape, wireJSONPresent(given), deciders); err != nil {
+					return within(err, "."+field.name)
+				}
+			}
+			if field.isOptional || field.isWrapped {
 				given = reflect.Indirect(given)
 			}
 			w.add(`"`, key, `":`)

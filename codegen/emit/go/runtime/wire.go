@@ -149,6 +149,10 @@ func invalidText(path string, offset int, encoding string) *WireError {
 	return fail(CodeInvalidText, path, offset, "is not valid %s", encoding)
 }
 
+func wireFrameTooLarge(size int, maxSize int64) *WireError {
+	return fail(CodeTooLarge, "frame", 0, "has %d bytes, maxSize is %d", size, maxSize)
+}
+
 func wireRepeatedKey(path string, offset int) *WireError {
 	return fail(CodeInvalidValue, path, offset, "has a repeated key")
 }
@@ -743,4 +747,29 @@ func packed(b []byte, start, used int) []byte {
 // isRefused takes the results of a decoder.
 func isRefused[T any](_ T, _ int, err *WireError) bool {
 	return err != nil
+}
+
+// wireOr returns the value of a field, or its default if a program has left it out.
+func wireOr[T comparable](value, fallback T) T {
+	var none T
+	if value == none {
+		return fallback
+	}
+	return value
+}
+
+// wireOrSlice is wireOr for bytes and lists. An empty slice that is not nil is a value.
+func wireOrSlice[S ~[]E, E any](value, fallback S) S {
+	if value == nil {
+		return fallback
+	}
+	return value
+}
+
+// wireOrMap is wireOr for maps.
+func wireOrMap[M ~map[string]V, V any](value, fallback M) M {
+	if value == nil {
+		return fallback
+	}
+	return value
 }

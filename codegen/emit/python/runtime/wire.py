@@ -140,6 +140,10 @@ def invalid_utf8(path: str, offset: int) -> WireError:
     return WireError("ERR_WIRE_INVALID_UTF8", path, offset, "is not valid UTF-8")
 
 
+def frame_too_large(size: int, max_size: int) -> WireError:
+    return WireError("ERR_WIRE_TOO_LARGE", "frame", 0, f"has {size} bytes, maxSize is {max_size}")
+
+
 def repeated_key(path: str, offset: int) -> WireError:
     return WireError("ERR_WIRE_INVALID_VALUE", path, offset, "has a repeated key")
 

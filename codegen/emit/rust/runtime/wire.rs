@@ -202,6 +202,7 @@ errors! {
     invalid_text(encoding) => InvalidText "is not valid {encoding}";
     too_deep(depth) => TooDeep "is nested more than {depth} deep";
     invalid_value(value, expected) => InvalidValue "is {value}, expected {expected}";
+    frame_too_large(size, most) => TooLarge "has {size} bytes, maxSize is {most}";
     repeated_key() => InvalidValue "has a repeated key";
     wrong_bytes(found, expected) => InvalidValue "is {found}, expected {expected}";
     other_size(size, unit, field, given) => InvalidValue "has {size} {unit}, but {field} says {given}";
@@ -736,6 +737,16 @@ impl<'a> Writer<'a> {
     pub(super) fn new(bytes: &'a mut Vec<u8>) -> Self {
         let start = bytes.len();
         Self { bytes, start }
+    }
+
+    /// Refuses a frame that is larger than the schema's `maxSize`.
+    #[inline]
+    pub(super) fn require_size(&self, max_size: u64) -> Result<(), WireError> {
+        let size = self.offset();
+        if size as u64 > max_size {
+            return Err(frame_too_large("frame", 0, size, max_size));
+        }
+        Ok(())
     }
 
     /// Takes the frame back. Versions share functions, so only the caller can name the version.

@@ -28,6 +28,7 @@ import type {
 import { camelCase } from "../../../model/naming.ts";
 import { containsMessages } from "../../../model/step-search.ts";
 import { unlistedTag } from "../../../model/unused-tag.ts";
+import { frameSizeMax } from "../../../plan/encoder-rules.ts";
 import { literalOf } from "../../../plan/literals.ts";
 import { referencesWithin } from "../../../plan/references.ts";
 import { shapesOf } from "../../../plan/shapes.ts";
@@ -180,7 +181,8 @@ class ArbitrariesFile {
     const [own, { all }] = [{ kind: "sequence", parts } as const, this.#model];
     // A message can be writable alone and not inside another one, where its padding has another size.
     const inner = held !== undefined && containsMessages(own, all) ? [held] : [];
-    if (![own, ...inner].some((step) => hasByteConditions(step, all))) return "";
+    const hasLimit = !this.#options.isForRuntime && frameSizeMax(this.#model) !== undefined;
+    if (!hasLimit && ![own, ...inner].some((step) => hasByteConditions(step, all))) return "";
     this.#functions.add(`encode${typeName}`);
     this.#sharedFunctions.add("$writable");
     const version = this.#conditions.isVersioned ? `, ${this.#versionArgument()}` : "";

@@ -151,8 +151,8 @@ function member(doc: string, declaration: string): string {
   return `${doc.trim() && `${commentText(doc)}\n`}${declaration}`.replaceAll(/^/gm, "  ");
 }
 
-function decodedType({ all }: Model, record: RecordDeclaration): string {
-  return `messages.${narrowedTypes(all).exact(record.name)}`;
+function decodedType(model: Model, record: RecordDeclaration): string {
+  return `messages.${narrowedTypes(model).exact(record.name)}`;
 }
 
 function variantsOf({ all }: Model, family: Family): readonly Variant[] {

@@ -9,8 +9,8 @@ import { baseOf } from "../../../../codegen/model/measure.ts";
 import type { Family, Model, Part, SequenceStep, Step, VersionModel } from "../../../../codegen/model/model.ts";
 import { messagesIn } from "../../../../codegen/plan/frame-parts.ts";
 import { framedMessage } from "../../../../codegen/plan/framed-messages.ts";
-import { shapesOf } from "../../../../codegen/plan/shapes.ts";
 import { tagOf } from "../../../../codegen/plan/tags.ts";
+import { zeroedShapesOf } from "../../../../codegen/plan/zeroed-shapes.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
 import { caseHolding } from "../misplaced.ts";
 
@@ -36,7 +36,7 @@ export class GoValues {
     const type = found.find((one) => one.type.name === name)?.type;
     if (type === undefined || family === undefined) throw new Error(`no message is called ${name}`);
     const { parts } = framedMessage(all, family, name);
-    return this.#typed(`*${names.type(type.typeName)}`, this.#record(value, { kind: "sequence", parts }));
+    return this.#typed(`*${names.type(type.typeName)}`, this.#record(value, { kind: "sequence", parts, type }));
   }
 
   #typed(type: string, value: GoValue): GoValue {
@@ -49,9 +49,16 @@ export class GoValues {
       const own = value[part.name ?? ""];
       const given = own === undefined && !isAbsent(part, value, this.#version) ? this.#defaultOf(part) : own;
       if (given === undefined) return [];
+      // Nil stands for the default of such a field, so null needs one more pointer.
+      if (given === null && this.#isWrapped(step, part)) return [[field, { null: null }] as const];
       return [[field, this.#value(given, part.step, known)] as const];
     });
     return Object.fromEntries(fields);
+  }
+
+  #isWrapped({ type }: SequenceStep, { name = "" }: Part): boolean {
+    const shapes = zeroedShapesOf(this.#context.all);
+    return type !== undefined && shapes.declaredField({ kind: "record", name: type.typeName }, name).isWrapped === true;
   }
 
   /** A field that a vector leaves out has its default. */
@@ -90,7 +97,7 @@ export class GoValues {
           : typeof value === "string" && wantsBytes
       )
         throw new Error("the Go program gets bytes as a text, so it cannot tell the two apart");
-      const shapes = shapesOf(all);
+      const shapes = zeroedShapesOf(all);
       if (value === null && shapes.resolved(shapes.of(chosen, family)).kind !== "option")
         throw new Error("Go would put the zero value of the case in the place of null");
       // A spoiled message can have a number where its case wants a text or a slice. As a text it could be valid, so it keeps its type.
@@ -135,7 +142,7 @@ function spellingOf(model: Model): Spelling {
   const known = spellings.get(model);
   if (known !== undefined) return known;
   const names = new PackageNames(model);
-  const types = new GoTypes(shapesOf(model.all), names);
+  const types = new GoTypes(zeroedShapesOf(model.all), names);
   const spelling: Spelling = { names, typeOf: (step, family) => unmarked(types.text(types.shapes.of(step, family))) };
   spellings.set(model, spelling);
   return spelling;
