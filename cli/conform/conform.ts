@@ -19,13 +19,13 @@ Usage:
 Options:
   --schema FILE            the schema of the protocol (required)
   --only PATTERN           run only these tests, such as 'v2/*' or '*/client.*'; can be repeated
-  --known-failures FILE    tests that are expected to fail, with one id or pattern in each line
-  --update                 create or update that file, so that it lists the tests that fail now
+  --known-failures FILE    tests that are expected to fail or be skipped, with one id or pattern in each line
+  --update                 create or update that file, so that it lists the tests that do not pass now
   --exact-errors           an error must also have hawser's code, path and offset
   --timeout SECONDS        how long to wait for each answer (default: ${defaultTimeoutSeconds})
 
-Exits with 1 if a test fails unexpectedly, the known failures are out of date, or no test passes. Exits with 2 if the
-adapter cannot be used.
+Exits with 1 if a test that is not listed fails or is skipped, the list is out of date, or no test passes. Exits with 2
+if the adapter cannot be used.
 
 Example:
   hawser conform --schema sensor.yaml -- python3 adapter.py`,

@@ -1,9 +1,10 @@
-export type Status = "passed" | "failed" | "skipped";
+/** An adapter has `skipped` a test, and `--only` leaves tests `unselected`. */
+export type Status = "passed" | "failed" | "skipped" | "unselected";
 
 /** The status of every test of a schema, by its id. */
 export type Statuses = ReadonlyMap<string, Status>;
 
-/** A list of tests that must fail. Each line has an id or a pattern, and `#` starts a comment. */
+/** A list of tests that must fail or be skipped. Each line has an id or a pattern, and `#` starts a comment. */
 export class KnownFailures {
   readonly #lines: readonly { readonly text: string; readonly pattern: string }[];
 
@@ -24,15 +25,19 @@ export class KnownFailures {
     );
   }
 
-  /** The text that fits these statuses. It keeps comments, and the entries of skipped tests, which may still fail. */
+  /** The text that fits these statuses. It keeps comments, and the entries of unselected tests, which may still fail. */
   updated(statuses: Statuses): string {
     const kept = this.#lines.flatMap(({ text, pattern }) => {
       if (problemsOf(pattern, statuses).length === 0) return [text];
       const remaining = idsMatching(pattern, statuses).filter((id) => statuses.get(id) !== "passed");
       return remaining.map((id) => text.replace(pattern, () => id));
     });
-    const added = [...statuses.keys()].filter((id) => statuses.get(id) === "failed" && !this.has(id));
-    return [...kept, ...added].map((line) => `${line}\n`).join("");
+    return [...kept, ...this.unlisted(statuses, ["failed", "skipped"])].map((line) => `${line}\n`).join("");
+  }
+
+  /** The tests with one of these statuses that the list lacks. */
+  unlisted(statuses: Statuses, wanted: readonly Status[]): readonly string[] {
+    return [...statuses].filter(([id, status]) => wanted.includes(status) && !this.has(id)).map(([id]) => id);
   }
 }
 

@@ -34,7 +34,7 @@ export async function runConformance(
   const tests = testCases(codecs, exactErrors);
   const selected = selectTests(tests, only);
   const run = new TestRun(adapter, known, output);
-  for (const test of tests) if (!selected.has(test)) run.skip(test, "not selected by --only");
+  for (const test of tests) if (!selected.has(test)) run.skip(test, "not selected by --only", "unselected");
   const exitedCleanly = await run.run([...selected]);
 
   if (update && path !== undefined) {
@@ -48,11 +48,16 @@ export async function runConformance(
   const outdated = known.problems(run.statuses);
   for (const problem of outdated) output.print(`FAIL ${path}:${problem} (--update removes it)`);
   for (const [reason, count] of run.skips) output.print(`skipped ${count}: ${shortened(reason)}`);
-  const { passed, failed, expected, skipped } = countStatuses(run.statuses, known);
+  const unlisted = known.unlisted(run.statuses, ["skipped"]);
+  if (unlisted.length > 0) {
+    const skips = `${countText(unlisted.length, "skipped test")}, such as ${unlisted[0]}`;
+    output.print(`FAIL no file lists ${skips} (--known-failures FILE --update lists them)`);
+  }
+  const { passed, failed, expected, skipped, unselected } = countStatuses(run.statuses, known);
   if (passed === 0) output.print("FAIL no test passed");
-  const counts = `${passed} passed, ${failed} failed, ${countText(expected, "known failure")}, ${skipped} skipped`;
+  const counts = `${passed} passed, ${failed} failed, ${countText(expected, "known failure")}, ${skipped + unselected} skipped`;
   output.print(`${codecs.model.protocol}: ${counts}`);
-  return passed > 0 && failed === 0 && outdated.length === 0 && exitedCleanly ? 0 : 1;
+  return passed > 0 && failed === 0 && outdated.length + unlisted.length === 0 && exitedCleanly ? 0 : 1;
 }
 
 function selectTests(tests: readonly TestCase[], patterns: readonly string[]): ReadonlySet<TestCase> {
@@ -66,7 +71,7 @@ function selectTests(tests: readonly TestCase[], patterns: readonly string[]): R
 }
 
 function countStatuses(statuses: Statuses, known: KnownFailures) {
-  const counts = { passed: 0, failed: 0, expected: 0, skipped: 0 };
+  const counts = { passed: 0, failed: 0, expected: 0, skipped: 0, unselected: 0 };
   for (const [id, status] of statuses) counts[status === "failed" && known.has(id) ? "expected" : status]++;
   return counts;
 }

@@ -24,8 +24,8 @@ export class TestRun {
     this.#output = output;
   }
 
-  skip(test: TestCase, reason: string): void {
-    this.statuses.set(test.id, "skipped");
+  skip(test: TestCase, reason: string, status: "skipped" | "unselected" = "skipped"): void {
+    this.statuses.set(test.id, status);
     this.skips.set(reason, (this.skips.get(reason) ?? 0) + 1);
   }
 
@@ -75,8 +75,6 @@ export class TestRun {
       throw new CommandError(`the adapter gave no valid answer to its first request: ${hint}`);
     }
     if (isTimeout && ++this.#timeouts === timeoutsMax)
-      throw new CommandError(
-        `stopped after ${timeoutsMax} timeouts: skip these tests, or list them in --known-failures`,
-      );
+      throw new CommandError(`stopped after ${timeoutsMax} timeouts: list these tests in --known-failures`);
   }
 }

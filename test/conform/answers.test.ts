@@ -70,8 +70,8 @@ test("a pattern matches like its regular expression", async () => {
   );
 });
 
-test("an updated list has the failed tests, and the skipped ones that it had before", async () => {
-  const results = fc.array(fc.tuple(textOf("ab"), fc.constantFrom("passed", "failed", "skipped")));
+test("an updated list has the failed and skipped tests, and the unselected ones that it had before", async () => {
+  const results = fc.array(fc.tuple(textOf("ab"), fc.constantFrom("passed", "failed", "skipped", "unselected")));
   await fc.assert(
     fc.property(fc.array(textOf("ab* #")), results, (lines, entries) => {
       const statuses = new Map(entries);
@@ -79,7 +79,7 @@ test("an updated list has the failed tests, and the skipped ones that it had bef
       const after = new KnownFailures(before.updated(statuses));
       expect(after.problems(statuses)).toEqual([]);
       for (const [id, status] of statuses)
-        expect(after.has(id)).toBe(status === "skipped" ? before.has(id) : status === "failed");
+        expect(after.has(id)).toBe(status === "unselected" ? before.has(id) : status !== "passed");
     }),
   );
 });

@@ -73,8 +73,17 @@ test("a banner in Latin-1, and a colour code before an answer, fail nothing", as
   expect(run).toMatchObject(outcome(0, "adapter: gr\ufffd\ufffd dich"));
 });
 
-test("skips are counted, and a run that tests nothing fails", async () => {
-  expect(await conform(onEncode("answer = { skip: 'later' }"))).toMatchObject(outcome(0, "skipped 1: later"));
+test("a skip fails the run unless the file lists it", async () => {
+  const skip = onEncode("answer = { skip: 'later' }");
+  expect(await conform(skip)).toMatchObject(outcome(1, "FAIL no file lists 1 skipped test, such as v1/encode/m.M"));
+  writeFileSync(list, "");
+  expect(await conform(skip, "--known-failures", list)).toMatchObject({ exitCode: 1 });
+  expect(await conform(skip, "--known-failures", list, "--update")).toMatchObject({ exitCode: 0 });
+  expect(readFileSync(list, "utf8")).toBe("v1/encode/m.M\n");
+  expect(await conform(skip, "--known-failures", list)).toMatchObject(outcome(0, "skipped 1: later"));
+});
+
+test("--only leaves tests out, and a run that tests nothing fails", async () => {
   expect(await conform("", "--only", "*code/m.M")).toMatchObject(outcome(0, "by --only\np: 2 passed"));
   expect(await conform("answer = { skip: 'later' }")).toMatchObject(outcome(1, "no test passed"));
 });

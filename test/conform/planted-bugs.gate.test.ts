@@ -31,7 +31,21 @@ const source = readFileSync(join(import.meta.dirname, "planted-bugs.child.ts"), 
 writeFileSync(adapter, transformSync(source, { loader: "ts" }).code);
 
 const conform = (bug: string) =>
-  runHawser(["conform", "--schema", schema, "--timeout", "600", "--", process.execPath, adapter, bug]);
+  runHawser([
+    "conform",
+    "--schema",
+    schema,
+    "--timeout",
+    "600",
+    "--only",
+    "*/decode/*",
+    "--only",
+    "*/refuse/*",
+    "--",
+    process.execPath,
+    adapter,
+    bug,
+  ]);
 
 test("the decoder passes without a bug", async () => {
   const { exitCode, printed } = await conform("none");
