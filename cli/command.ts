@@ -70,7 +70,7 @@ interface OptionConfigs {
   };
 }
 
-type ParsedOptions<Options extends OptionConfigs> = ReturnType<
+export type ParsedOptions<Options extends OptionConfigs> = ReturnType<
   typeof parseArgs<{ args: string[]; allowPositionals: true; options: Options }>
 >;
 
@@ -82,6 +82,7 @@ export function parseOptions<Options extends OptionConfigs>(
   args: readonly string[],
   options: Options,
 ): ParsedOptions<Options> {
+  refuseTilde(command, args);
   try {
     return parseArgs({ args: joinKeys(args), allowPositionals: true, options });
   } catch (error) {
@@ -93,6 +94,20 @@ export function parseOptions<Options extends OptionConfigs>(
         ? complaint.charAt(0).toLowerCase() + complaint.slice(1)
         : `--${dashed} has no value, or one that begins with a dash: write --${dashed}=VALUE`;
     throw usageError(command, message, { cause: error });
+  }
+}
+
+/** The items of an option such as `--emit a,b`. If the option is repeated, its lists add up. */
+export function listItems(lists: readonly string[] | undefined): readonly string[] | undefined {
+  return lists && [...new Set(lists.flatMap((list) => list.split(",")).map((item) => item.trim()))];
+}
+
+/** Most shells leave the `~` of `--out=~/g` as it is, and the command would make a folder of that name. */
+function refuseTilde(command: string, args: readonly string[]): void {
+  for (const arg of args.slice(0, args.includes("--") ? args.indexOf("--") : undefined)) {
+    const [, option, value] = /^(--[\w-]+)=(~(?:\/.*)?)$/s.exec(arg) ?? [];
+    if (option !== undefined)
+      throw usageError(command, `the shell does not expand the ~ of ${arg}: write ${option} ${value}`);
   }
 }
 

@@ -1,11 +1,11 @@
 import { byteCount } from "../../codegen/model/max-size.ts";
-import { CommandError } from "../command.ts";
+import { CommandError, listItems } from "../command.ts";
 
 /** The options with which `decode` and `try` read traffic. */
 export const trafficOptions = {
-  family: { type: "string" },
-  client: { type: "string" },
-  server: { type: "string" },
+  family: { type: "string", multiple: true },
+  client: { type: "string", multiple: true },
+  server: { type: "string", multiple: true },
   port: { type: "string", multiple: true },
   "length-prefix": { type: "string" },
   "max-size": { type: "string" },
@@ -33,17 +33,17 @@ export interface TrafficOptions {
 
 export type PrefixBytes = 1 | 2 | 3 | 4;
 
-type Values = Partial<Record<"family" | "client" | "server" | "length-prefix" | "max-size", string | undefined>> & {
-  readonly port?: readonly string[] | undefined;
-  readonly raw?: boolean | undefined;
-};
+type Values = Partial<
+  Record<"family" | "client" | "server" | "port", readonly string[] | undefined> &
+    Record<"length-prefix" | "max-size", string | undefined> & { raw: boolean | undefined }
+>;
 
 export function parseTrafficOptions(values: Values): TrafficOptions {
   return {
-    family: values.family?.split(","),
-    client: values.client?.split(","),
-    server: values.server?.split(","),
-    ports: (values.port ?? []).flatMap((list) => list.split(",")).map((port) => wholeNumber("--port", port, 0, 65_535)),
+    family: listItems(values.family),
+    client: listItems(values.client),
+    server: listItems(values.server),
+    ports: (listItems(values.port) ?? []).map((port) => wholeNumber("--port", port, 0, 65_535)),
     prefixBytes: parsePrefix(values["length-prefix"]),
     maxSize: parseSize(values["max-size"]),
     isRaw: values.raw === true,

@@ -13,7 +13,9 @@ import {
   CommandError,
   type CommandOutput,
   type ExitCode,
+  listItems,
   onlySchema,
+  type ParsedOptions,
   parseOptions,
   usageError,
 } from "../command.ts";
@@ -37,7 +39,7 @@ Usage:
 Options:
   --out DIR                     directory for the generated files; created if it does not exist
   --emit NAME,…                 outputs from the list below (default: typescript); all stands for every
-                                output except ${namedOnly.join(", ")}
+                                output except ${namedOnly.join(", ")}; can be repeated
   --check                       write nothing; list files that are not up to date and exit with 1
   --wire-import MODULE          the module with the wire runtime for the codec (default: hawser/wire)
   --import-extension EXT        how generated files import each other: .js (default), none (for Next.js), or .ts (needs
@@ -237,7 +239,7 @@ function fileText({ path, otherSchema }: OutputChange): string {
 /** The options that say where generated files go and what they import. */
 export const targetOptions = {
   out: { type: "string" },
-  emit: { type: "string" },
+  emit: { type: "string", multiple: true },
   "wire-import": { type: "string" },
   "import-extension": { type: "string" },
   "java-package": { type: "string" },
@@ -246,7 +248,7 @@ export const targetOptions = {
 /** Reads the options of `targetOptions`. `command` is named in errors. */
 export function parseTarget(
   command: string,
-  values: { readonly [Name in keyof typeof targetOptions]?: string | undefined },
+  values: ParsedOptions<typeof targetOptions>["values"],
 ): Omit<GenerateTask, "schema" | "check"> {
   const { out } = values;
   if (!out) throw usageError(command, `${command} needs --out DIR`);
@@ -258,7 +260,7 @@ export function parseTarget(
   const wireImport = values["wire-import"] ?? "hawser/wire";
   if (!/^[^\s"'`\\]+$/.test(wireImport))
     throw new CommandError(`--wire-import is a module, such as hawser/wire, not "${wireImport}"`);
-  const emit = parseEmit(values.emit ?? "typescript");
+  const emit = parseEmit(listItems(values.emit) ?? ["typescript"]);
   const javaPackage = values["java-package"];
   if (javaPackage === undefined) return { out, emit, wireImport, importExtension };
   if (!emit.includes("java")) throw usageError(command, "--java-package needs --emit java");
@@ -269,13 +271,13 @@ export function parseTarget(
   return { out, emit, wireImport, importExtension, javaPackage };
 }
 
-function parseEmit(text: string): readonly OutputName[] {
-  const names = text.split(",").flatMap((word) => {
-    if (word.trim() === "all") return outputNames.filter((name) => !namedOnly.includes(name));
-    const name = outputNames.find((candidate) => candidate === word.trim());
+function parseEmit(words: readonly string[]): readonly OutputName[] {
+  const names = words.flatMap((word) => {
+    if (word === "all") return outputNames.filter((name) => !namedOnly.includes(name));
+    const name = outputNames.find((candidate) => candidate === word);
     if (name !== undefined) return name;
-    const suggestion = didYouMean(word.trim(), outputNames);
-    const problem = `--emit takes ${outputNames.join(", ")} or all, not "${word.trim()}"`;
+    const suggestion = didYouMean(word, outputNames);
+    const problem = `--emit takes ${outputNames.join(", ")} or all, not "${word}"`;
     throw new CommandError(suggestion === undefined ? problem : `${problem}; ${suggestion}`);
   });
   return [...new Set(names)];

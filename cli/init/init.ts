@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { reasonOf } from "../../codegen/output.ts";
-import { type Command, CommandError, parseOptions, usageError } from "../command.ts";
+import { type Command, CommandError, listItems, parseOptions, usageError } from "../command.ts";
 import { NewFiles } from "./new-files.ts";
 import { otherLanguages } from "./other-languages.ts";
 import { pack, packageRoot } from "./own-package.ts";
@@ -36,13 +36,17 @@ Example:
   hawser init sensors --protocol && cd sensors && npm install && npm test`,
 
   async run(args, output) {
-    const options = { with: { type: "string" }, protocol: { type: "boolean" }, react: { type: "boolean" } } as const;
+    const options = {
+      with: { type: "string", multiple: true },
+      protocol: { type: "boolean" },
+      react: { type: "boolean" },
+    } as const;
     const { positionals, values } = parseOptions("init", args, options);
     const [directory, ...more] = positionals;
     if (!directory) throw usageError("init", "init needs a directory");
     if (more.length > 0) throw new CommandError(`init takes one directory, got ${positionals.join(" ")}`);
     const kind = values.protocol ? "protocol" : "service";
-    const added = parseWith(values.with, kind);
+    const added = parseWith(listItems(values.with) ?? [], kind);
     const languages = added.flatMap((name) => otherLanguages.filter((language) => language === name));
     const parts = [...(values.react ? (["react"] as const) : []), ...PARTS.filter((name) => added.includes(name))];
     if (values.protocol && values.react)
@@ -59,11 +63,10 @@ type Choice = Pick<Project, "kind" | "languages" | "parts">;
 
 const PARTS = ["cluster", "keys"] as const;
 
-function parseWith(text: string | undefined, kind: Choice["kind"]): readonly string[] {
-  const names = text === undefined ? [] : text.split(",").map((word) => word.trim());
+function parseWith(names: readonly string[], kind: Choice["kind"]): readonly string[] {
   const known: readonly string[] = kind === "protocol" ? otherLanguages : [...otherLanguages, ...PARTS];
   const unknown = names.find((name) => !known.includes(name));
-  if (unknown === undefined) return [...new Set(names)];
+  if (unknown === undefined) return names;
   throw new CommandError(`--with has "${unknown}", but a ${kind} can have only: ${known.join(", ")}`);
 }
 

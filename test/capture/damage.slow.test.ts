@@ -92,11 +92,13 @@ describe.each(protocols)(`$name (HAWSER_SEED=${seed})`, ({ codecs, family, frame
       const intact = Buffer.from(frames[hurt] ?? []);
       frames[hurt] = damages[run % damages.length]?.(Buffer.from(frames[hurt] ?? [])) ?? hex("");
       const [bytes, offsets] = [Buffer.concat(frames), offsetsOf(frames)];
-      const result = await decoded(codecs, bytes, { family });
-      expect(await decoded(codecs, piecesOf(bytes, [1 + below(50), 1 + below(9)]), { family })).toMatchObject({
-        lines: result.lines,
-        exitCode: result.exitCode,
-      });
+      const result = await decoded(codecs, bytes, { family: [family] });
+      expect(await decoded(codecs, piecesOf(bytes, [1 + below(50), 1 + below(9)]), { family: [family] })).toMatchObject(
+        {
+          lines: result.lines,
+          exitCode: result.exitCode,
+        },
+      );
       // Without a checksum the damaged frame can be valid. If it ends where a frame does, nothing shows the damage.
       const isHidden = codecs !== receiver && result.exitCode === 0;
       const isCompared = (offset: number | undefined) => codecs === receiver || offset !== offsets[hurt];
@@ -119,7 +121,7 @@ describe.each(protocols)(`$name (HAWSER_SEED=${seed})`, ({ codecs, family, frame
       const [from = 0, to = 0] = starts.slice(lost);
       const sent = pieces.map((payload, index) => ({ payload, sequence: 100 + (starts[index] ?? 0) }));
       const file = pcap([{ sequence: 99, flags: "S" }, ...sent.toSpliced(lost, 1)].map((one) => ipv4(one)));
-      const { lines, exitCode } = await decoded(codecs, file, { family });
+      const { lines, exitCode } = await decoded(codecs, file, { family: [family] });
       const whole = frames.flatMap(({ length }, index) => {
         const offset = offsets[index] ?? 0;
         const packet = starts.findLastIndex((start) => start < offset + length) + (offset < from ? 2 : 1);

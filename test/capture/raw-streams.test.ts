@@ -38,7 +38,7 @@ describe("decode", () => {
     await fc.assert(
       fc.property(fc.array(noise, { minLength: 1, maxLength: 4 }), cuts, async (noises, sizes) => {
         const bytes = Buffer.concat([frame, ...noises.flatMap((other) => [other, frame])]);
-        const result = await decoded(modbus, piecesOf(bytes, sizes), { family: "request" });
+        const result = await decoded(modbus, piecesOf(bytes, sizes), { family: ["request"] });
         const skipped = result.notes.map((note) => Number(/skipped (\d+) byte/.exec(note)?.[1] ?? 0));
         expect(result.lines).toHaveLength(noises.length + 1);
         expect(skipped.reduce((sum, count) => sum + count, 0)).toBe(Buffer.concat(noises).length);
@@ -63,7 +63,7 @@ describe("decode", () => {
 
   test("refuses options that cannot apply", async () => {
     await expect(decoded(mqtt, publish(1), { port: ["1883"] })).rejects.toThrow("no directions or ports");
-    await expect(decoded(mqtt, publish(1), { family: "paket" })).rejects.toThrow('no family "paket", it has packet');
+    await expect(decoded(mqtt, publish(1), { family: ["paket"] })).rejects.toThrow('no family "paket", it has packet');
     await expect(decoded(mqtt, publish(1), { port: ["70000"] })).rejects.toThrow("from 0 to 65535");
   });
 });
@@ -77,7 +77,7 @@ describe("encode", () => {
         readFileSync(join(import.meta.dirname, `../protocols/frames/${name}.json`), "utf8"),
       );
       for (const { family, bytes } of frames) {
-        const { lines } = await decoded(codecs, bytes, { family });
+        const { lines } = await decoded(codecs, bytes, { family: family === undefined ? undefined : [family] });
         const { printed } = await encoded(codecs, lines.map((line) => JSON.stringify(line)).join("\n"));
         expect(printed).toEqual([Buffer.from(bytes).toString("hex")]);
       }
@@ -92,7 +92,7 @@ describe("encode", () => {
         readFileSync(join(import.meta.dirname, `../protocols/frames/${name}.json`), "utf8"),
       );
       for (const { family, bytes } of frames) {
-        const { lines } = await decoded(codecs, bytes, { family }, true);
+        const { lines } = await decoded(codecs, bytes, { family: family === undefined ? undefined : [family] }, true);
         const { printed } = await encoded(codecs, lines.map((line) => JSON.stringify(line)).join("\n"));
         expect(printed).toEqual([Buffer.from(bytes).toString("hex")]);
       }

@@ -91,7 +91,7 @@ describe("a reply of Modbus RTU whose registers look like a frame", async () => 
   });
 
   test("is what decode prints", async () => {
-    const { lines } = await decoded(modbus, Buffer.concat([hex("00"), reply, reply, reply]), { family: "response" });
+    const { lines } = await decoded(modbus, Buffer.concat([hex("00"), reply, reply, reply]), { family: ["response"] });
     expect(lines.map(({ message }) => message)).toMatchObject(replies);
   });
 

@@ -163,15 +163,15 @@ describe("families", () => {
     { ...ports, sequence: 7, payload, isFromServer: true },
   ];
   const familiesOf = async (all: readonly Sent[], options: Parameters<typeof decoded>[2]) =>
-    (await decoded(await modbus, capture(all), options)).lines.map(({ family }) => family);
-  const both = { client: "request", server: "response" };
+    (await decoded(await modbus, capture(all), options)).lines.map(({ family: [family] }) => family);
+  const both = { client: ["request"], server: ["response"] };
   const high = { clientPort: 1000, serverPort: 5020 };
 
   test("the client is the side with the SYN, or without the given port, or with the higher port", async () => {
     expect(await familiesOf([{ ...high, ...syn }, ...talk(high)], both)).toEqual(["request", "response"]);
     expect(await familiesOf(talk(high), { ...both, port: ["5020"] })).toEqual(["request", "response"]);
     expect(await familiesOf(talk({ serverPort: 502 }), {})).toEqual(["request", "response"]);
-    expect(await familiesOf(talk({ serverPort: 502 }), { server: "response" })).toEqual(["response"]);
+    expect(await familiesOf(talk({ serverPort: 502 }), { server: ["response"] })).toEqual(["response"]);
   });
 
   test("a connection of PostgreSQL changes its family, and opens with a lone byte", async () => {
