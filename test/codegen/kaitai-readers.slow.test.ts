@@ -26,7 +26,9 @@ async function readersOf(path: string, schema?: string) {
   if (!loaded.ok) throw new Error(`${path} has problems`);
   const model = lowerSchema(loaded.document);
   const readers = new Map<string, Read>();
-  for (const { text } of emitKaitai(model, { sourceName: path })) {
+  // A file in `javascript/` follows the usual one, and replaces it here.
+  for (const { name, text } of emitKaitai(model, { sourceName: path })) {
+    if (name.includes("/java/")) continue;
     const ksy = parse(text);
     const [source = ""] = Object.values(await compiler.compile("javascript", ksy, null, false));
     const exported: Record<string, new (stream: unknown) => unknown> = {};
@@ -37,21 +39,31 @@ async function readersOf(path: string, schema?: string) {
   return { model, readers };
 }
 
-test.each(composingSchemas)("the readers of %s take every golden vector to its end", async (path) => {
-  const { model, readers } = await readersOf(path);
-  const refused = model.versions.flatMap((version) =>
-    goldenVectors(model, version).flatMap(({ id, family, hex }) => {
-      try {
-        (readers.get(`${model.protocol}_v${version.number}_${family}`) as Read)(hex);
-        return [];
-      } catch (error) {
-        return [`${id}: ${error}`];
-      }
-    }),
-  );
-  // In JavaScript a number that fills no whole bytes has at most 32 bits.
-  expect(refused.filter((text) => !/^bus\.Odometer.*tried to read 44 bits/.test(text))).toEqual([]);
-});
+const wideSchemas = ["verify/conformance/schemas/numbers.yaml", "test/codegen/emit/every-type.yaml", "schema/log.yaml"];
+
+function hasUnsafeNumber(message: unknown): boolean {
+  const numbers = JSON.stringify(message).matchAll(/"\$bigint":"(-?\d+)"/g);
+  return numbers.some(([, digits]) => !Number.isSafeInteger(Number(digits)));
+}
+
+test.each([...composingSchemas, ...wideSchemas])(
+  "the readers of %s take every golden vector to its end",
+  async (path) => {
+    const { model, readers } = await readersOf(path);
+    const refused = model.versions.flatMap((version) =>
+      goldenVectors(model, version).flatMap(({ id, family, hex, message }) => {
+        try {
+          (readers.get(`${model.protocol}_v${version.number}_${family}`) as Read)(hex);
+          return [];
+        } catch (error) {
+          return hasUnsafeNumber(message) ? [] : [`${id}: ${error}`];
+        }
+      }),
+    );
+    // In JavaScript a number that fills no whole bytes has at most 32 bits.
+    expect(refused.filter((text) => !/^bus\.Odometer.*tried to read 44 bits/.test(text))).toEqual([]);
+  },
+);
 
 test("signals of both orders are read as their raw numbers", async () => {
   const { readers } = await readersOf("test/codegen/emit/steps/signals.yaml");

@@ -57,9 +57,13 @@ test("names that Nim takes for one are told apart", () => {
 describe("the .ksy of a family", () => {
   const files = kaitaiFiles("schema/messages.yaml");
 
-  test("is one for each version", () => {
+  test("is one for each version, and one for JavaScript, because the protocol has 64-bit numbers", () => {
     expect([...files.keys()]).toEqual(
-      versions.flatMap((version) => [`kaitai/zraft_v${version}_client.ksy`, `kaitai/zraft_v${version}_server.ksy`]),
+      versions.flatMap((version) =>
+        ["client", "server"].flatMap((family) =>
+          ["", "javascript/"].map((folder) => `kaitai/${folder}zraft_v${version}_${family}.ksy`),
+        ),
+      ),
     );
   });
 
@@ -91,7 +95,7 @@ test("prose can end no comment of a generated reader", () => {
 });
 
 test("only the file for Java renames the attribute short", () => {
-  const [usual, forJava] = kaitaiFiles("schema/protocols/bitcoin.yaml");
+  const [usual, , forJava] = kaitaiFiles("schema/protocols/bitcoin.yaml");
   expect(usual?.[1]).toMatch(/For Java, compile java\/.*id: short\n/s);
   expect(forJava).toEqual([usual?.[0].replace("/", "/java/"), expect.stringContaining("id: f_short\n")]);
 });

@@ -9,7 +9,7 @@ import { runLanguage } from "./run-language.ts";
 import { type Subject, subjectsOf } from "./subjects.ts";
 
 const numbers = [
-  [{ type: "v32" }, [0, 127, 128, 300, 2 ** 31 - 1]],
+  [{ type: "v32" }, [0, 127, 128, 300, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1]],
   [{ type: "z32" }, [0, -1, 64, -65, 2 ** 31 - 1, -(2 ** 31)]],
   [{ type: "v64" }, [1n, 2n ** 31n, 1_767_225_600_000n, 2n ** 63n - 1n]],
   [{ type: "z64" }, [-1n, 2n ** 31n, -1_767_225_600_000n, 2n ** 63n - 1n, -(2n ** 63n)]],
@@ -25,8 +25,10 @@ const numbers = [
 function subjectOf(name: string, schema: object): Subject {
   const file = `${name}.yaml`;
   const [subject] = subjectsOf(file, stringify(completed(stringify(schema), name)), () => []) as [Subject];
-  // The last file is that for Java, whose names suit all languages.
-  const { text } = emitKaitai(subject.model, { sourceName: file }).at(-1)!;
+  // The file for Java, if there is one, has names that suit all languages.
+  const { text } = emitKaitai(subject.model, { sourceName: file }).findLast(
+    ({ name }) => !name.includes("/javascript/"),
+  )!;
   // The programs that print readings understand few conditions, so these attributes do without `if`.
   const ksy = parse(text, (_, value) => {
     const { id = "", if: condition } = value as { id?: string; if?: string };
@@ -47,11 +49,11 @@ function withFrames(subject: Subject, complete: Frames, truncated: Frames): Subj
 }
 
 /** Each message has its number a second time, as a plain `i64`. If the two differ, the reader asks for a byte too many. */
-function comparing(subject: Subject, messages: readonly { type: string; plain: bigint }[], value = "value"): Subject {
+function comparing(subject: Subject, messages: readonly { type: string; plain: bigint }[]): Subject {
   const ksy = parse(subject.ksy);
   const bodies = Object.values<{ seq: object[] }>(ksy.types).filter(({ seq }) => /"plain"/.test(JSON.stringify(seq)));
   expect(bodies).toHaveLength(new Set(messages.map(({ type }) => type)).size);
-  for (const { seq } of bodies) seq.push({ id: "missing", size: `joined.${value}.as<s8> == plain.as<s8> ? 0 : 1` });
+  for (const { seq } of bodies) seq.push({ id: "missing", size: `joined.value.as<s8> == plain.as<s8> ? 0 : 1` });
   const framesWith = (flipped: bigint) =>
     messages.map((message) => ({
       id: `${message.type} ${message.plain}`,
@@ -119,13 +121,12 @@ function decidingSubject(byteOrder: "big" | "little"): Subject {
   return withFrames(subject, frames, truncated);
 }
 
-/** The `value` of these numbers does not fit an `int`. */
+/** A condition compares a number that does not fit an `int`. */
 function wideSubject(): Subject {
   const fields = { joined: { type: "v32", example: 301 }, large: { type: "u8", when: "joined>300" }, plain: "i64" };
   return comparing(
     subjectOf("wide", { messages: { M0: { tag: 0, fields } } }),
     [2 ** 31, 2 ** 32 - 1].map((joined) => ({ type: "M0", joined, large: 7, plain: BigInt(joined) })),
-    "wide_value",
   );
 }
 
@@ -137,7 +138,6 @@ function parameterSubject(): Subject {
   return comparing(
     subjectOf("passed", { types, messages: { M0: { tag: 0, fields } } }),
     [2 ** 31, 2 ** 32 - 1].map((joined) => ({ type: "M0", joined, inner, plain: BigInt(joined) })),
-    "wide_value",
   );
 }
 
@@ -150,8 +150,8 @@ test.for(languages)("readers in $name compute varints and numbers of odd widths"
     decidingSubject("big"),
     decidingSubject("little"),
   ];
-  // Kaitai's compiler leaves parameters out for Perl, and our driver for Rust cannot pass them.
-  if (!["Perl", "Rust"].includes(language.name)) subjects.push(parameterSubject());
+  // Our driver for Rust cannot pass parameters.
+  if (language.name !== "Rust") subjects.push(parameterSubject());
   const { failures, isSkipped, toolchain } = await runLanguage(reader, subjects);
   skip(isSkipped && process.env["CI"] === undefined, toolchain);
   expect({ failures, isSkipped }).toEqual({ failures: [], isSkipped: false });

@@ -213,17 +213,6 @@ const php: Language = {
   build: () => ["php", "driver.php"],
 };
 
-const perl: Language = {
-  name: "Perl",
-  target: "perl",
-  tools: [{ command: "perl", version: ["-e", "print qq(perl $^V)"] }],
-  runtime: "our own",
-  validates: false,
-  refusesBadText: false,
-  folder: "perl",
-  build: () => ["perl", "driver.pl"],
-};
-
 const lua: Language = {
   name: "Lua",
   target: "lua",
@@ -287,4 +276,4 @@ const nim: Language = {
 };
 
 /** All languages except JavaScript, which runs in this process. */
-export const languages: readonly Language[] = [python, java, go, rust, cpp, ruby, php, perl, lua, csharp, nim];
+export const languages: readonly Language[] = [python, java, go, rust, cpp, ruby, php, lua, csharp, nim];

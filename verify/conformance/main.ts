@@ -12,7 +12,7 @@ import { type Language, languages } from "./languages.ts";
 import { type Answer, judge, type Outcome, runLanguage } from "./run-language.ts";
 import { allSubjects, type Subject } from "./subjects.ts";
 
-/** Tests hawser's codecs in six languages, and the readers of Kaitai Struct in twelve. Returns the exit code. */
+/** Tests hawser's codecs in six languages, and the readers of Kaitai Struct in eleven. Returns the exit code. */
 async function conformance(
   only: readonly string[] | undefined,
   randomMessages: number,

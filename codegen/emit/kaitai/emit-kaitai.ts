@@ -5,15 +5,16 @@ import type { Family, Model, Part, VersionModel } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
+import { withExactNumbers } from "./javascript-numbers.ts";
 import { KnownNumbers } from "./known-numbers.ts";
-import type { Ksy, KsyAttribute } from "./ksy.ts";
-import { type Content, KsyFile } from "./ksy-file.ts";
+import type { Ksy, KsyAttribute, KsyType } from "./ksy.ts";
+import { type Content, KsyFile, type Target } from "./ksy-file.ts";
 import { messageType } from "./message-types.ts";
 import { Sequence } from "./sequence.ts";
 
 /**
- * Emits a .ksy file for each version of each family: `kaitai/zraft_v2_client.ksy`. Where Java needs a different file,
- * `kaitai/java/` has one of the same name.
+ * Emits a .ksy file for each version of each family: `kaitai/zraft_v2_client.ksy`. Where Java or JavaScript needs a
+ * different file, `kaitai/java/` or `kaitai/javascript/` has one of the same name.
  */
 export function emitKaitai(model: Model, options: Pick<GenerateOptions, "sourceName">): GeneratedFile[] {
   return model.versions.flatMap((version) =>
@@ -21,13 +22,15 @@ export function emitKaitai(model: Model, options: Pick<GenerateOptions, "sourceN
       .filter(({ frame }) => sequencesOf(frame).length > 0)
       .flatMap((family) => {
         const name = `${ksyId(model, version, family)}.ksy`;
-        const usual = ksyOf(model, version, family, false);
-        const forJava = ksyOf(model, version, family, true);
-        if (isDeepStrictEqual(usual, forJava)) return [{ name: `kaitai/${name}`, text: printKsy(usual, options) }];
-        const doc = `${usual.doc}\n\nFor Java, compile java/${name} instead of this file.`;
+        const usual = ksyOf(model, version, family, "any");
+        const others = Object.entries(languages).flatMap(([target, language]) => {
+          const ksy = ksyOf(model, version, family, target as Target);
+          return isDeepStrictEqual(ksy, usual) ? [] : [{ path: `${target}/${name}`, language, ksy }];
+        });
+        const hints = others.map(({ path, language }) => `For ${language}, compile ${path} instead of this file.`);
         return [
-          { name: `kaitai/${name}`, text: printKsy({ ...usual, doc }, options) },
-          { name: `kaitai/java/${name}`, text: printKsy(forJava, options) },
+          { name: `kaitai/${name}`, text: printKsy({ ...usual, doc: [usual.doc, ...hints].join("\n\n") }, options) },
+          ...others.map(({ path, ksy }) => ({ name: `kaitai/${path}`, text: printKsy(ksy, options) })),
         ];
       }),
   );
@@ -42,9 +45,11 @@ export function ksyId(
   return `${protocol}_v${number}_${snakeCase(name)}`;
 }
 
-function ksyOf(model: Model, version: VersionModel, family: Family, isForJava: boolean): Ksy {
-  const file = new KsyFile(model, version, family, attributesOf, isForJava);
-  const seq = frameAttributes(file);
+function ksyOf(model: Model, version: VersionModel, family: Family, target: Target): Ksy {
+  const file = new KsyFile(model, version, family, attributesOf, target);
+  const exact = (type: KsyType) => (target === "javascript" ? withExactNumbers(file, type) : type);
+  const frame = exact({ seq: frameAttributes(file) });
+  const types = Object.fromEntries(Object.entries(file.types).map(([name, type]) => [name, exact(type)]));
   const { protocol, doc } = model;
   return {
     meta: {
@@ -55,8 +60,9 @@ function ksyOf(model: Model, version: VersionModel, family: Family, isForJava: b
       "bit-endian": "be",
     },
     doc: `${doc}\n\nVersion ${version.number}: ${version.doc}`,
-    seq,
-    types: file.types,
+    ...frame,
+    // Making the numbers exact can add types.
+    types: { ...file.types, ...types },
     ...(Object.keys(file.enums).length === 0 ? {} : { enums: file.enums }),
   };
 }
@@ -106,3 +112,5 @@ function commentSafe(doc: string): string {
     .replaceAll("]##", "] ##")
     .replaceAll("\\", "\\\\");
 }
+
+const languages = { javascript: "JavaScript", java: "Java" } as const;

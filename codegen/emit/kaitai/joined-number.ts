@@ -16,5 +16,5 @@ export function joinedNumber([highest, ...others]: readonly Piece[], bits: numbe
     (high, low) => `((${high})${cast} * ${2 ** low.bits}${cast})${cast} + (${low.expression})${cast}`,
     highest?.expression ?? "0",
   );
-  return bits > 32 ? `(${joined})${cast}` : joined;
+  return bits >= 32 ? `(${joined})${cast}` : joined;
 }

@@ -75,8 +75,7 @@ export class KnownNumbers {
 
   /** The number of an earlier attribute, or its text, for a type that compares it with `listed`. */
   argument(name: string, listed: readonly Plain[]): string {
-    const found = this.#find(name);
-    return wideValueOf(found) ?? numberOf(found, listed);
+    return numberOf(this.#find(name), listed);
   }
 
   /** The expression for the size that a length or count field stands for. */
@@ -101,9 +100,8 @@ export class KnownNumbers {
     if (is === undefined) return isBit(decider.step) && !isWrapped(decider) ? decider.path : `${number} != 0`;
     // Rust's readers compare operands of different types in 32 signed bits.
     const isWide = decider.step.kind === "number" && decider.step.bits >= 32;
-    const whole = wideValueOf(decider) ?? number;
     const compared = (operator: string, value: Plain) =>
-      isWide ? `${whole}.as<s8> ${operator} (${value}).as<s8>` : `${number} ${operator} ${JSON.stringify(value)}`;
+      isWide ? `${number}.as<s8> ${operator} (${value}).as<s8>` : `${number} ${operator} ${JSON.stringify(value)}`;
     const terms = [
       ...is.map((one) => compared(isNot ? "!=" : "==", one)),
       ...ranges.map(({ min, max }) => `${isNot ? "not " : ""}(${compared(">=", min)} and ${compared("<=", max)})`),
@@ -189,10 +187,6 @@ function isWrapped({ form }: Known): boolean {
   return form?.kind === "wrapped";
 }
 
-function wideValueOf({ path, step, form }: Found): string | undefined {
-  return form === undefined && hasWideValue(step) ? `${path}.wide_value` : undefined;
-}
-
 function numberOf(found: Found, listed: readonly Plain[]): string {
   const { path, step, isNamed, form } = found;
   if (step.kind === "bytes" && form !== undefined)
@@ -262,11 +256,6 @@ function isBit(step: BaseStep): boolean {
 /** Whether a number has a type of its own, with the number as its `value`. */
 export function isOwnNumber(step: NumberStep): boolean {
   return step.coding !== "fixed" || step.longer !== undefined || isInPieces(step);
-}
-
-/** The `value` of a `v32` is an `int`, which released programs rely on. It is negative from 2^31 in some languages. */
-export function hasWideValue(step: BaseStep): boolean {
-  return step.kind === "number" && step.coding === "base128" && step.bits === 32 && (step.bytesMax ?? 5) >= 5;
 }
 
 /** Whether a number of whole bytes has a width that readers do not have. JavaScript reads up to 32 single bits. */

@@ -22,14 +22,16 @@ export interface Content {
 /** Makes the attributes of a type. Nested types need this function too. */
 export type AttributesOf = (file: KsyFile, content: Content) => readonly KsyAttribute[];
 
+/** The file for one language avoids what that language cannot compile or gets wrong, even where that changes the reader. */
+export type Target = "any" | "java" | "javascript";
+
 /** Collects the parts of a .ksy file. Types and enums are created when they are first needed. */
 export class KsyFile {
   readonly version: VersionModel;
   readonly family: Family;
   /** The order of bytes that types have without a suffix. */
   readonly order: "big" | "little";
-  /** The file avoids what Java cannot compile, even where that would change the readers in other languages. */
-  readonly isForJava: boolean;
+  readonly target: Target;
   readonly #names = new UniqueNames();
   readonly #nameByKey = new Map<string, string>();
   readonly #types = new Map<string, KsyType>();
@@ -37,8 +39,8 @@ export class KsyFile {
 
   readonly #attributesOf: AttributesOf;
 
-  constructor({ all }: Model, version: VersionModel, family: Family, attributesOf: AttributesOf, isForJava: boolean) {
-    this.isForJava = isForJava;
+  constructor({ all }: Model, version: VersionModel, family: Family, attributesOf: AttributesOf, target: Target) {
+    this.target = target;
     this.version = version;
     this.family = family;
     this.order = all.byteOrder;

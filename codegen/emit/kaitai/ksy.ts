@@ -1,8 +1,7 @@
 /** The content of a .ksy file, in the terms of Kaitai Struct. Keys are printed in this order. */
-export interface Ksy {
+export interface Ksy extends KsyType {
   readonly meta: Readonly<Record<string, string | number>>;
   readonly doc: string;
-  readonly seq: readonly KsyAttribute[];
   readonly types: Readonly<Record<string, KsyType>>;
   readonly enums?: Readonly<Record<string, KsyEnum>>;
 }
@@ -17,6 +16,7 @@ export interface KsyType {
 /** A value that a reader computes, or reads at a place of its own, when it is first needed. */
 export interface KsyInstance {
   readonly doc?: string;
+  readonly if?: string;
   readonly pos?: string;
   readonly type?: string;
   readonly value?: string;

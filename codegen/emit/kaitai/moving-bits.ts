@@ -5,6 +5,7 @@ import { snakeCase } from "../../model/naming.ts";
 import { numberOrder } from "../../model/placement.ts";
 import { messagesOf } from "../../plan/frame-parts.ts";
 import { tagOf } from "../../plan/tags.ts";
+import { inexactRefusal } from "./javascript-numbers.ts";
 import { joinedNumber } from "./joined-number.ts";
 import { KnownNumbers, scaledText } from "./known-numbers.ts";
 import { docPart, type KsyAttribute, withCondition } from "./ksy.ts";
@@ -146,7 +147,10 @@ export class MovingBits {
     const count = step.bits / 8;
     const bytes = Array.from({ length: count }, (_, index) => ({ expression: `groups[${index}]`, bits: 8 }));
     return this.#file.type(`swapped ${count}`, `n_swapped_${step.bits}`, () => ({
-      seq: [{ id: "groups", type: "b8", repeat: "expr", "repeat-expr": count }],
+      seq: [
+        { id: "groups", type: "b8", repeat: "expr", "repeat-expr": count },
+        ...inexactRefusal(this.#file, step.bits),
+      ],
       instances: { value: { value: joinedNumber(bytes.toReversed(), step.bits) } },
     }));
   }

@@ -1,7 +1,8 @@
 import type { Checks, NumberStep, Range } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
+import { inexactRefusal } from "./javascript-numbers.ts";
 import { joinedNumber } from "./joined-number.ts";
-import { hasEnum, hasWideValue, isInPieces, isOwnNumber } from "./known-numbers.ts";
+import { hasEnum, isInPieces, isOwnNumber } from "./known-numbers.ts";
 import { type KsyAttribute, type KsyInstance, type KsyValid, nothing, refusal } from "./ksy.ts";
 import { type KsyFile, namedKey } from "./ksy-file.ts";
 import { fieldId, UniqueNames, valueId } from "./names.ts";
@@ -66,27 +67,32 @@ function varintType(file: KsyFile, step: NumberStep): string {
           { id: "groups", type: "u1", repeat: "until", "repeat-until": `_ < 128 or groups.size > ${count}` },
           ...overlongRefusal(overlong),
           refusal("too_large", `A number with more than ${bits} bits is refused.`, tooLarge),
+          ...inexactRefusal(file, bits),
         ],
-        instances: varintInstances(step, count),
+        instances: varintInstances(file, step, count),
       };
     },
   );
 }
 
-function varintInstances(step: NumberStep, count: number): Readonly<Record<string, KsyInstance>> {
-  const { bits, coding } = step;
+function varintInstances(file: KsyFile, step: NumberStep, count: number): Readonly<Record<string, KsyInstance>> {
+  const { bits, coding, bytesMax = count } = step;
   const higher = Array.from({ length: count - 1 }, (_, position) => count - 1 - position).map((index) => ({
     expression: `(groups.size > ${index} ? groups[${index}] : 0) & 127`,
     bits: 7,
   }));
-  const all = { value: joinedNumber([...higher, { expression: "groups[0] & 127", bits: 7 }], bits) };
-  const doc = "Negative from 2^31 on in Java, C#, C++ and Rust. Read wide_value for such numbers.";
-  if (hasWideValue(step)) return { value: { doc, ...all }, wide_value: { value: `(${all.value}).as<s8>` } };
+  // With fewer than five bytes, a number of 32 bits fits an `int`.
+  const width = bits === 32 ? Math.min(bits, 7 * bytesMax) : bits;
+  const all = { value: joinedNumber([...higher, { expression: "groups[0] & 127", bits: 7 }], width) };
+  if (coding !== "zigzag" && width === 32)
+    return { value: all, wide_value: { doc: "The same as value.", value: "value" } };
   if (coding !== "zigzag") return { value: all };
   // All bits may not fit a signed type, which is the only kind in some languages.
   const half = { value: joinedNumber([...higher, { expression: "(groups[0] & 127) >> 1", bits: 6 }], bits - 1) };
   const negative = bits > 32 ? "((-half).as<s8> - 1.as<s8>).as<s8>" : "-half - 1";
-  return { bits: all, half, value: { value: `(groups[0] & 1) == 0 ? half : ${negative}` } };
+  const value = { value: `(groups[0] & 1) == 0 ? half : ${negative}` };
+  // All bits are twice the number, which a float may not hold.
+  return file.target === "javascript" && bits > 53 ? { half, value } : { bits: all, half, value };
 }
 
 function formSuffix({ bytesMax, isShortest }: NumberStep): string {
@@ -119,7 +125,7 @@ function piecesType(file: KsyFile, { bits, order, isSigned }: NumberStep): strin
     const seq = pieces.map(({ id, type }) => ({ id, type }));
     return {
       doc: `A number of ${bits / 8} bytes.`,
-      seq: order === "little" ? seq.toReversed() : seq,
+      seq: [...(order === "little" ? seq.toReversed() : seq), ...inexactRefusal(file, bits)],
       instances: { value: { value } },
     };
   });
@@ -133,7 +139,7 @@ function longerType(file: KsyFile, step: NumberStep): string {
   const types = longer.map((one) => (one === null ? undefined : numberType(file, one)));
   const name = `n_${numberType(file, short)}_${types.map((type) => type ?? "none").join("_")}${formSuffix(step)}`;
   // `short` is a reserved word of Java and C++, but programs in other languages use this name.
-  const marker = file.isForJava ? fieldId("short") : "short";
+  const marker = file.target === "java" ? fieldId("short") : "short";
   return file.type(`longer ${name}`, name, () => {
     const others = types.flatMap((type, index) =>
       type === undefined
@@ -180,7 +186,7 @@ export function enumPart(file: KsyFile, step: NumberStep, typeName: string): Pic
 }
 
 /**
- * Refuses values that are not in the list. Rust and Perl accept values that `in-enum` should refuse, but respect this
+ * Refuses values that are not in the list. Rust accepts values that `in-enum` should refuse, but respects this
  * condition.
  */
 export function oneOf(values: readonly (number | string)[]): KsyValid {

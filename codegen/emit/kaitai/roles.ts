@@ -3,6 +3,7 @@ import { numberOf } from "../../plan/constants.ts";
 import { constantBytes } from "../constant-bytes.ts";
 import { isOwnNumber } from "./known-numbers.ts";
 import { type KsyAttribute, withDoc } from "./ksy.ts";
+import type { Target } from "./ksy-file.ts";
 import { fieldId, UniqueNames, valueId } from "./names.ts";
 import type { PlacedValue } from "./placed-value.ts";
 import type { ShiftedForm } from "./shifted-forms.ts";
@@ -11,6 +12,7 @@ interface Place {
   /** Absent if the value is not read bit by bit. */
   readonly form: ShiftedForm | undefined;
   readonly isWithinByte: boolean;
+  readonly target: Target;
 }
 
 /** Adds the validation or doc for a field that the encoder computes to one of the field's attributes. */
@@ -18,13 +20,17 @@ export function withRole(
   attribute: KsyAttribute,
   { name, step, doc }: PlacedValue,
   role: Role | undefined,
-  { form, isWithinByte }: Place,
+  { form, isWithinByte, target }: Place,
 ): KsyAttribute {
   const half = (["high", "low"] as const).find((one) => attribute.id === fieldId(name, one));
   if (attribute.id !== fieldId(name) && (half === undefined || role?.kind !== "constant")) return attribute;
+  // JavaScript would refuse most checksums of this width, and a constant that it cannot hold.
+  const isWide = step.kind === "number" && step.coding === "fixed" && step.bits > 53 && form === undefined;
+  const { type: _, valid: __, ...untyped } = attribute;
+  const exact = target === "javascript" && isWide ? { ...untyped, size: step.bits / 8 } : attribute;
   if (role?.kind === "check") {
     const note = `By the function ${role.function}, which Kaitai Struct does not have: not checked.`;
-    return withDoc(attribute, doc === undefined ? note : `${doc}\n\n${note}`);
+    return withDoc(exact, doc === undefined ? note : `${doc}\n\n${note}`);
   }
   if (role?.kind === "magic") return withContents(attribute, [...Buffer.from(role.value)], isWithinByte);
   if (role?.kind !== "constant" && role?.kind !== "version") return attribute;
@@ -41,7 +47,7 @@ export function withRole(
     return { ...attribute, valid: `${attribute.enum}::${ids[named]}` };
   }
   const number = Number(numberOf(role.value, step));
-  if (!Number.isSafeInteger(number)) return attribute;
+  if (!Number.isSafeInteger(number)) return exact;
   if (form !== undefined) return withBits(attribute, step, BigInt.asUintN(step.bits, BigInt(number)), form, half);
   return { ...attribute, valid: isOwnNumber(step) ? { expr: `_.value == ${number}` } : literal(number) };
 }

@@ -125,7 +125,9 @@ export class Sequence {
     const attributes = form === undefined ? this.#whole(value) : this.#shifted(value, form);
     const isNamed = attributes.some((one) => one.id === id && one.enum !== undefined);
     this.#known.add(value.name, { id, step: value.step, isNamed, form });
-    this.seq.push(...attributes.map((one) => withRole(one, value, part.role, { form, isWithinByte })));
+    this.seq.push(
+      ...attributes.map((one) => withRole(one, value, part.role, { form, isWithinByte, target: this.#file.target })),
+    );
   }
 
   #shifted(value: PlacedValue, form: ShiftedForm): KsyAttribute[] {

@@ -17,7 +17,7 @@ export function switchOn(
   const plain = { "switch-on": expression, cases: Object.fromEntries(cases) };
   if (step === "enum" || step.kind !== "number") return plain;
   if (isNarrow(step)) return { ...plain, "switch-on": `${expression}.as<s4>` };
-  if (!file.isForJava) return plain;
+  if (file.target !== "java") return plain;
   const tests = cases.map(([value], index) => (value === "_" ? "" : `${expression} == ${value} ? ${index} : `));
   return {
     "switch-on": tests.join("") + cases.length,

@@ -1,4 +1,7 @@
-/** Prints the field `value` of a frame, as Kaitai's unchanged runtime reads it: `kaitai.child.ts KSY HEX`. */
+/**
+ * Prints the field `value` of each frame, as Kaitai's unchanged runtime reads it: `kaitai-javascript.child.ts KSY HEX…`.
+ * Other tests correct that runtime, so this needs a process of its own.
+ */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
@@ -6,7 +9,7 @@ import compiler from "kaitai-struct-compiler";
 import { parse } from "yaml";
 import type { Untyped } from "../support/short-project.ts";
 
-const [path, hex] = process.argv.slice(2) as [string, string];
+const [path = "", ...frames] = process.argv.slice(2);
 const require = createRequire(import.meta.url);
 const KaitaiStream = require("kaitai-struct/KaitaiStream");
 const [source = ""] = Object.values(
@@ -15,4 +18,12 @@ const [source = ""] = Object.values(
 const exports = {};
 compileFunction(source, ["exports", "module", "require"])(exports, { exports }, require);
 const [Reader]: Untyped[] = Object.values(exports);
-console.log(String(new Reader(new KaitaiStream(Buffer.from(hex, "hex"))).message.body.value));
+for (const hex of frames) {
+  try {
+    const [read] = [new Reader(new KaitaiStream(Buffer.from(hex, "hex"))).message.body.value].flat();
+    console.log(String(read?.value ?? read));
+  } catch (error) {
+    if (!(error instanceof Error) || !error.name.startsWith("Validation")) throw error;
+    console.log("refused");
+  }
+}
