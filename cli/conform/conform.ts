@@ -1,12 +1,28 @@
-import { type Command, parseOptions, usageError } from "../command.ts";
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import {
+  type Command,
+  type CommandOutput,
+  type ExitCode,
+  type ParsedOptions,
+  parseOptions,
+  usageError,
+} from "../command.ts";
+import type { FamilyCodecs } from "../frames/family-codecs.ts";
+import { requireJavaPackage } from "../generate/generate.ts";
 import { loadSchemaFile } from "../schema/schema-file.ts";
+import type { GeneratedTarget } from "./generated-codec.ts";
+import { languageNames } from "./languages.ts";
 import { defaultTimeoutSeconds, timeoutSecondsMax } from "./limits.ts";
+import type { ConformanceOptions } from "./run-conformance.ts";
 
 export const conformCommand: Command = {
   name: "conform",
   summary: "test a codec in any language against a schema's vectors",
-  usage: `Starts PROGRAM, an adapter around your codec, asks it to decode and encode the schema's test vectors, and prints each
-difference. The adapter answers each line of JSON on its standard input with one on its standard output:
+  usage: `Asks a codec to decode and encode the schema's test vectors, and prints each difference. With --language it generates,
+builds and tests hawser's code. For any other codec it starts PROGRAM, an adapter that answers each line of JSON on its
+standard input with one on its standard output:
 
   {"id","action":"decode","family","version","hex"}      ->  {"id","message"}
   {"id","action":"encode","family","version","message"}  ->  {"id","hex"}
@@ -14,55 +30,106 @@ difference. The adapter answers each line of JSON on its standard input with one
 It can also answer {"id","error":"why"} or {"id","skip":"why"}. docs/protocols/conformance.md has an example.
 
 Usage:
+  hawser conform OPTIONS --language NAME
   hawser conform OPTIONS -- PROGRAM [ARGUMENT...]
 
 Options:
   --schema FILE            the schema of the protocol (required)
+  --language NAME          ${languageNames.join(", ")}
+  --generated DIR          test the code that hawser generate has written to DIR, in place of new code
+  --java-package NAME      the package that hawser generate was given
   --only PATTERN           run only these tests, such as 'v2/*' or '*/client.*'; can be repeated
   --known-failures FILE    tests that are expected to fail or be skipped, with one id or pattern in each line
   --update                 create or update that file, so that it lists the tests that do not pass now
-  --exact-errors           an error must also have hawser's code, path and offset
+  --exact-errors           a decoder's error must also have hawser's code, path and offset, as with --language
   --timeout SECONDS        how long to wait for each answer (default: ${defaultTimeoutSeconds})
 
 Exits with 1 if a test that is not listed fails or is skipped, the list is out of date, or no test passes. Exits with 2
-if the adapter cannot be used.
+if the code cannot be built, or the adapter cannot be used.
 
-Example:
+Examples:
+  hawser conform --schema sensor.yaml --language go
   hawser conform --schema sensor.yaml -- python3 adapter.py`,
 
   async run(args, output) {
     const separator = args.includes("--") ? args.indexOf("--") : args.length;
-    const [program, ...programArgs] = args.slice(separator + 1);
-    const { values, positionals } = parseOptions("conform", args.slice(0, separator), {
-      schema: { type: "string" },
-      only: { type: "string", multiple: true },
-      "known-failures": { type: "string" },
-      update: { type: "boolean" },
-      "exact-errors": { type: "boolean" },
-      timeout: { type: "string" },
-    });
-    if (values.schema === undefined || !program || positionals.length > 0)
-      throw usageError("conform", "conform needs --schema FILE, then -- and the command that starts the adapter");
-    if (values.update && values["known-failures"] === undefined)
-      throw usageError("conform", "--update needs --known-failures FILE");
-    const timeoutSeconds = Number(values.timeout ?? defaultTimeoutSeconds);
-    if (!(timeoutSeconds > 0 && timeoutSeconds <= timeoutSecondsMax))
+    const command = args.slice(separator + 1);
+    const { values, positionals } = parseOptions("conform", args.slice(0, separator), conformOptions);
+    const { schema } = values;
+    if (schema === undefined || positionals.length > 0 || (values.language === undefined) === !command[0])
       throw usageError(
         "conform",
-        `--timeout is ${values.timeout}, expected seconds above 0 and up to ${timeoutSecondsMax}`,
+        "conform needs --schema FILE, and either --language NAME or -- and the command that starts an adapter",
       );
-
-    const document = await loadSchemaFile(values.schema, output);
+    const target = targetOf(schema, values);
+    const options = optionsOf(values);
+    const document = await loadSchemaFile(schema, output);
     if (document === undefined) return 1;
     const { FamilyCodecs } = await import("../frames/family-codecs.ts");
+    const codecs = await FamilyCodecs.load(document, schema);
+    if (target !== undefined) return testGenerated(codecs, target, options, output);
     const { runConformance } = await import("./run-conformance.ts");
-    const options = {
-      adapter: { program, args: programArgs, timeoutSeconds },
-      only: values.only ?? [],
-      knownFailuresPath: values["known-failures"],
-      update: values.update ?? false,
-      exactErrors: values["exact-errors"] ?? false,
-    };
-    return runConformance(await FamilyCodecs.load(document, values.schema), options, output);
+    const { testCases } = await import("./test-cases.ts");
+    return runConformance(codecs, testCases(codecs, values["exact-errors"] ?? false), command, options, output);
   },
 };
+
+async function testGenerated(
+  codecs: FamilyCodecs,
+  target: GeneratedTarget,
+  options: ConformanceOptions,
+  output: CommandOutput,
+): Promise<ExitCode> {
+  const { buildCodec } = await import("./generated-codec.ts");
+  const { generatedTests } = await import("./generated-tests.ts");
+  const { runConformance } = await import("./run-conformance.ts");
+  // Generated code imports custom functions by a relative path, which must not lead through a link.
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "hawser-conform-")));
+  try {
+    const built = await buildCodec(codecs.model, target, folder, output);
+    if (built === undefined) return 1;
+    const tests = generatedTests(codecs, built.check, output.printError);
+    return await runConformance(codecs, tests, built.command ?? [], options, output);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+type Values = ParsedOptions<typeof conformOptions>["values"];
+
+function targetOf(schema: string, values: Values): GeneratedTarget | undefined {
+  const { language: [name, other] = [], generated, "java-package": javaPackage } = values;
+  const language = languageNames.find((one) => one === name);
+  if (other !== undefined || (name !== undefined && language === undefined))
+    throw usageError("conform", `--language takes one of ${languageNames.join(", ")}, not ${values.language}`);
+  if (javaPackage !== undefined && language !== "java")
+    throw usageError("conform", "--java-package needs --language java");
+  if (javaPackage !== undefined) requireJavaPackage(javaPackage);
+  if (language !== undefined) return { schema, language, generated, javaPackage };
+  if (generated !== undefined) throw usageError("conform", "--generated needs --language NAME");
+  return undefined;
+}
+
+function optionsOf(values: Values): ConformanceOptions {
+  const { only = [], update = false, "known-failures": knownFailuresPath } = values;
+  if (update && knownFailuresPath === undefined) throw usageError("conform", "--update needs --known-failures FILE");
+  const timeoutSeconds = Number(values.timeout ?? defaultTimeoutSeconds);
+  if (!(timeoutSeconds > 0 && timeoutSeconds <= timeoutSecondsMax))
+    throw usageError(
+      "conform",
+      `--timeout is ${values.timeout}, expected seconds above 0 and up to ${timeoutSecondsMax}`,
+    );
+  return { only, update, knownFailuresPath, timeoutSeconds };
+}
+
+const conformOptions = {
+  schema: { type: "string" },
+  language: { type: "string", multiple: true },
+  generated: { type: "string" },
+  "java-package": { type: "string" },
+  only: { type: "string", multiple: true },
+  "known-failures": { type: "string" },
+  update: { type: "boolean" },
+  "exact-errors": { type: "boolean" },
+  timeout: { type: "string" },
+} as const;

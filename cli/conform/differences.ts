@@ -43,3 +43,9 @@ export function jsonText(json: unknown): string {
 export function shortened(text: string): string {
   return text.length > shownLengthMax ? `${text.slice(0, shownLengthMax)}…` : text;
 }
+
+/** Keeps the start and the end of a long text, because the reason often follows a long message. */
+export function shortenedInside(text: string): string {
+  const half = 2 * shownLengthMax;
+  return text.length > 2 * half ? `${text.slice(0, half)} … ${text.slice(-half)}` : text;
+}

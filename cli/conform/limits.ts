@@ -15,3 +15,6 @@ export const noiseLinesMax: number = 20;
 
 /** Characters of a value in a report. Some vectors have 64 KiB. */
 export const shownLengthMax: number = 200;
+
+/** Bytes that a compiler may print. The warnings about a large schema exceed the 1 MiB that Node allows by default. */
+export const compilerOutputBytesMax: number = 67_108_864;

@@ -6,24 +6,24 @@ import { inStyleOf } from "../../codegen/text-file.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import type { FamilyCodecs } from "../frames/family-codecs.ts";
 import { countText, readTextFile } from "../schema/schema-file.ts";
-import type { AdapterCommand } from "./adapter-process.ts";
 import { shortened } from "./differences.ts";
 import { KnownFailures, matches, type Statuses } from "./known-failures.ts";
-import { type TestCase, testCases } from "./test-cases.ts";
 import { TestRun } from "./test-run.ts";
+import type { Test } from "./vector-tests.ts";
 
-interface ConformanceOptions {
-  readonly adapter: AdapterCommand;
+export interface ConformanceOptions {
+  readonly timeoutSeconds: number;
   readonly only: readonly string[];
   readonly knownFailuresPath: string | undefined;
   readonly update: boolean;
-  readonly exactErrors: boolean;
 }
 
-/** Runs the tests of a schema, compares their results with the known failures, and prints a summary. */
+/** Runs the tests of a schema, compares their results with the known failures, and prints a summary. The command starts at the first request. */
 export async function runConformance(
   codecs: FamilyCodecs,
-  { adapter, only, knownFailuresPath: path, update, exactErrors }: ConformanceOptions,
+  tests: readonly Test[],
+  [program = "", ...args]: readonly string[],
+  { timeoutSeconds, only, knownFailuresPath: path, update }: ConformanceOptions,
   output: CommandOutput,
 ): Promise<ExitCode> {
   const knownText = path === undefined || (update && !existsSync(path)) ? "" : await readTextFile(path);
@@ -31,9 +31,8 @@ export async function runConformance(
   for (const { family, message, version, problem } of missingVectors(codecs.model, codecs.functions))
     output.printError(`warning: ${family}.${message} has no vectors in version ${version}: ${problem}`);
 
-  const tests = testCases(codecs, exactErrors);
   const selected = selectTests(tests, only);
-  const run = new TestRun(adapter, known, output);
+  const run = new TestRun({ program, args, timeoutSeconds }, known, output);
   for (const test of tests) if (!selected.has(test)) run.skip(test, "not selected by --only", "unselected");
   const exitedCleanly = await run.run([...selected]);
 
@@ -60,7 +59,7 @@ export async function runConformance(
   return passed > 0 && failed === 0 && outdated.length + unlisted.length === 0 && exitedCleanly ? 0 : 1;
 }
 
-function selectTests(tests: readonly TestCase[], patterns: readonly string[]): ReadonlySet<TestCase> {
+function selectTests(tests: readonly Test[], patterns: readonly string[]): ReadonlySet<Test> {
   if (patterns.length === 0) return new Set(tests);
   const unused = patterns.find((pattern) => !tests.some(({ id }) => matches(pattern, id)));
   if (unused !== undefined)

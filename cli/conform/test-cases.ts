@@ -1,19 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
-import { type GoldenVector, goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
-import { type RefusedVector, refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
-import { hexOf } from "../../codegen/interpret/value.ts";
+import { withDefaults } from "../../codegen/drivers/with-defaults.ts";
+import type { GoldenVector } from "../../codegen/emit/vectors/golden-vectors.ts";
+import type { RefusedVector } from "../../codegen/emit/vectors/refused-vectors.ts";
+import type { UnencodableVector } from "../../codegen/emit/vectors/unencodable-vectors.ts";
+import { hexOf, valueOfJson } from "../../codegen/interpret/value.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { type FamilyCodec, type FamilyCodecs, typeOf } from "../frames/family-codecs.ts";
-import type { Answer } from "./answers.ts";
+import { type Answer, parseAnswer } from "./answers.ts";
 import { frameDifferences, isJsonObject, jsonDifferences, jsonText, shortened } from "./differences.ts";
+import { type Test, type VectorTest, vectorTests } from "./vector-tests.ts";
 
 /** One request to an adapter. */
-export interface TestCase {
-  /** `v1/decode/client.Query.payload/empty` */
-  readonly id: string;
-  readonly note: string;
-  /** The frame or the message that the request carries. */
-  readonly input: string;
+export interface TestCase extends Test {
   readonly request: string;
   /** Describes what is wrong with an answer. The test passes if the result is empty. */
   differences(answer: CodecAnswer): readonly string[];
@@ -21,22 +19,27 @@ export interface TestCase {
 
 type CodecAnswer = Exclude<Answer, { kind: "skip" }>;
 
-/** The tests for all vectors of a schema. Each direction has its own test, so that two bugs cannot cancel out. */
+/** What a request carries, and how its answer is judged. */
+type Task = Pick<TestCase, "input" | "differences">;
+
+/** The tests for an adapter. */
 export function testCases(codecs: FamilyCodecs, exactErrors: boolean): readonly TestCase[] {
-  const { model, functions } = codecs;
-  return model.versions.flatMap((version) => [
-    ...goldenVectors(model, version, functions).flatMap((vector) => {
-      const codec = codecs.named(vector.family);
-      const { message } = codec.decode(Buffer.from(vector.hex, "hex"));
-      const decode = decodeTest(vector, codec, message);
-      return vector.decodeOnly ? [decode] : [decode, encodeTest(vector, codec, message)];
-    }),
-    ...refusedVectors(model, version, functions).map((vector) => refuseTest(vector, exactErrors)),
-  ]);
+  return vectorTests(codecs).flatMap((test) => {
+    const task = taskOf(test, codecs, exactErrors);
+    return task === undefined ? [] : [testCase(test, task)];
+  });
 }
 
-function decodeTest(vector: GoldenVector, codec: FamilyCodec, message: unknown): TestCase {
-  return testCase("decode", vector, vector.hex, (answer) => {
+function taskOf({ kind, vector }: VectorTest, codecs: FamilyCodecs, exactErrors: boolean): Task | undefined {
+  if (kind === "refuse") return refuseTask(vector, exactErrors);
+  if (kind === "refuse-encode") return refuseEncodeTask(vector, codecs);
+  const codec = codecs.named(vector.family);
+  const { message } = codec.decode(Buffer.from(vector.hex, "hex"));
+  return (kind === "decode" ? decodeTask : encodeTask)(vector, codec, message);
+}
+
+function decodeTask(vector: GoldenVector, codec: FamilyCodec, message: unknown): Task {
+  const differences = (answer: CodecAnswer) => {
     if (answer.kind !== "message") return [`expected a message, got ${answerText(answer)}`];
     const differencesIn = (version: number | undefined) => {
       // Reading and writing removes differences of spelling, such as null for an absent field.
@@ -49,37 +52,48 @@ function decodeTest(vector: GoldenVector, codec: FamilyCodec, message: unknown):
     // A codec for several versions usually has one type for a message, with the fields of all of them.
     const inAllVersions = differencesIn(undefined);
     return inAllVersions.length < inVersion.length ? inAllVersions : inVersion;
-  });
+  };
+  return { input: vector.hex, differences };
 }
 
-function encodeTest(vector: GoldenVector, codec: FamilyCodec, message: unknown): TestCase {
-  return testCase("encode", vector, codec.writeJson(message, vector.version), (answer) => {
+function encodeTask(vector: GoldenVector, codec: FamilyCodec, message: unknown): Task {
+  const differences = (answer: CodecAnswer) => {
     if (answer.kind !== "hex") return [`expected a frame, got ${answerText(answer)}`];
     if (answer.hex === vector.hex || differsOnlyInMapOrder(answer.hex, vector, codec)) return [];
     return frameDifferences(answer.hex, vector.hex);
-  });
+  };
+  return { input: codec.writeJson(message, vector.version), differences };
 }
 
-function refuseTest(vector: RefusedVector, exactErrors: boolean): TestCase {
-  const { code, path, offset } = vector;
-  return testCase("refuse", vector, vector.hex, (answer) => {
+function refuseTask({ hex, code, path, offset }: RefusedVector, exactErrors: boolean): Task {
+  const differences = (answer: CodecAnswer) => {
     if (answer.kind !== "error") return [`expected an error at ${path}, got ${answerText(answer)}`];
     return exactErrors ? jsonDifferences(answer.details, { code, path, offset }, "error") : [];
-  });
+  };
+  return { input: hex, differences };
 }
 
-function testCase(
-  kind: "decode" | "encode" | "refuse",
-  vector: GoldenVector | RefusedVector,
-  input: string,
-  differences: TestCase["differences"],
-): TestCase {
+/** Returns `undefined` for a message that has no JSON, such as one with a `u53` of 2^53. */
+function refuseEncodeTask({ family, version, message }: UnencodableVector, codecs: FamilyCodecs): Task | undefined {
+  const layout = codecs.model.versions.find(({ number }) => number === version) ?? codecs.model.all;
+  const value = withDefaults(codecs.model, layout, family, valueOfJson(message));
+  const input = unlessRefused(() => codecs.named(family).writeJson(value, version));
+  const differences = (answer: CodecAnswer) =>
+    answer.kind === "error" ? [] : [`expected an error, got ${answerText(answer)}`];
+  return input === undefined ? undefined : { input, differences };
+}
+
+function testCase({ id, kind, vector }: VectorTest, { input, differences }: Task): TestCase {
   const { family, version, note } = vector;
-  const id = `v${version}/${kind}/${vector.id}`;
+  const isEncoding = kind === "encode" || kind === "refuse-encode";
   // The message stays a text, because JSON.stringify would lose the sign of -0.
-  const task = kind === "encode" ? `"action":"encode","message":${input}` : `"action":"decode","hex":"${input}"`;
-  const request = `{"id":${JSON.stringify(id)},"family":"${family}","version":${version},${task}}`;
-  return { id, note, input, request: asAscii(request), differences };
+  const task = isEncoding ? `"action":"encode","message":${input}` : `"action":"decode","hex":"${input}"`;
+  const request = asAscii(`{"id":${JSON.stringify(id)},"family":"${family}","version":${version},${task}}`);
+  const run: Test["run"] = async (ask) => {
+    const answer = parseAnswer(await ask(request), id);
+    return answer.kind === "skip" ? { skip: answer.reason } : { differences: differences(answer) };
+  };
+  return { id, note, input, request, differences, run };
 }
 
 /** An adapter can then read its input in any locale. */

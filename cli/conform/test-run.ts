@@ -1,10 +1,10 @@
 import { CommandError, type CommandOutput } from "../command.ts";
 import { type AdapterCommand, AdapterProcess, AdapterTimeout } from "./adapter-process.ts";
-import { AdapterError, parseAnswer } from "./answers.ts";
+import { AdapterError } from "./answers.ts";
 import { shortened } from "./differences.ts";
 import type { KnownFailures, Status } from "./known-failures.ts";
 import { timeoutsMax } from "./limits.ts";
-import type { TestCase } from "./test-cases.ts";
+import type { Test } from "./vector-tests.ts";
 
 /** Runs tests and prints their failures. It sends one request at a time, so a crash or a hang belongs to one test. */
 export class TestRun {
@@ -24,13 +24,13 @@ export class TestRun {
     this.#output = output;
   }
 
-  skip(test: TestCase, reason: string, status: "skipped" | "unselected" = "skipped"): void {
+  skip(test: Test, reason: string, status: "skipped" | "unselected" = "skipped"): void {
     this.statuses.set(test.id, status);
     this.skips.set(reason, (this.skips.get(reason) ?? 0) + 1);
   }
 
   /** Returns whether the adapter exited cleanly after the last test. Throws CommandError if it cannot be used. */
-  async run(tests: readonly TestCase[]): Promise<boolean> {
+  async run(tests: readonly Test[]): Promise<boolean> {
     try {
       for (const test of tests) await this.#runTest(test);
       await this.#adapter?.finish();
@@ -44,23 +44,25 @@ export class TestRun {
     }
   }
 
-  async #runTest(test: TestCase): Promise<void> {
-    this.#adapter ??= await AdapterProcess.start(this.#command, this.#output);
+  async #runTest(test: Test): Promise<void> {
     try {
-      const answer = parseAnswer(await this.#adapter.ask(test.request), test.id);
+      const result = await test.run(async (request) => {
+        this.#adapter ??= await AdapterProcess.start(this.#command, this.#output);
+        return this.#adapter.ask(request);
+      });
       this.#hasAnswered = true;
-      if (answer.kind === "skip") this.skip(test, answer.reason);
-      else this.#record(test, test.differences(answer));
+      if ("skip" in result) this.skip(test, result.skip);
+      else this.#record(test, result.differences);
     } catch (error) {
       if (!(error instanceof AdapterError)) throw error;
-      this.#adapter.kill();
+      this.#adapter?.kill();
       this.#adapter = undefined;
       this.#record(test, [error.message]);
       if (!this.#known.has(test.id)) this.#stopIfUnusable(error instanceof AdapterTimeout);
     }
   }
 
-  #record(test: TestCase, differences: readonly string[]): void {
+  #record(test: Test, differences: readonly string[]): void {
     this.statuses.set(test.id, differences.length === 0 ? "passed" : "failed");
     if (differences.length === 0 || this.#known.has(test.id)) return;
     this.#output.print(`FAIL ${test.id}: ${test.note}`);

@@ -264,11 +264,13 @@ export function parseTarget(
   const javaPackage = values["java-package"];
   if (javaPackage === undefined) return { out, emit, wireImport, importExtension };
   if (!emit.includes("java")) throw usageError(command, "--java-package needs --emit java");
-  if (!isPackageName(javaPackage))
-    throw new CommandError(
-      `--java-package is a name without reserved words, such as com.example.orders, not "${javaPackage}"`,
-    );
+  requireJavaPackage(javaPackage);
   return { out, emit, wireImport, importExtension, javaPackage };
+}
+
+export function requireJavaPackage(name: string): void {
+  if (isPackageName(name)) return;
+  throw new CommandError(`--java-package is a name without reserved words, such as com.example.orders, not "${name}"`);
 }
 
 function parseEmit(words: readonly string[]): readonly OutputName[] {

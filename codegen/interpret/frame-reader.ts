@@ -38,6 +38,7 @@ import {
   invalidValue,
   lengthOutOfRange,
   noTypeFor,
+  repeatedKey,
   tooDeep,
   trailingBytes,
   truncatedEntries,
@@ -176,7 +177,9 @@ export class FrameReader {
         this.#cursor.note(this.#cursor.bit, { path, doc: place.doc }, "empty");
       this.#values.check(place, { value: undefined, size: items.length });
     }
-    return key === undefined ? items.map(([, value]) => value) : Object.fromEntries(items);
+    if (key === undefined) return items.map(([, value]) => value);
+    if (new Set(items.map(([name]) => name)).size < items.length) throw repeatedKey(path, at);
+    return Object.fromEntries(items);
   }
 
   /** Whether a list without a count ends here. Passes over its terminator. */

@@ -33,7 +33,7 @@ import { checksum, type OwnFunctions, ownType } from "./functions.ts";
 import { chosenBy, deciding, isAnnounced, type Known, knownAs, outerEntries } from "./names.ts";
 import { Nesting } from "./nesting.ts";
 import { integerOf, NotEncodable } from "./number-form.ts";
-import { isList, type Value, type ValueRecord, WrittenMessage } from "./value.ts";
+import { isList, type Value, type ValueRecord, WrittenEntries, WrittenMessage } from "./value.ts";
 
 /** What a frame is written with. */
 export interface WritingContext {
@@ -234,7 +234,7 @@ export class FrameWriter {
         this.#out.within(`[${index}]`, item, () => this.#write(item, one, sources));
       }
     } else {
-      const entries = Object.entries(recordOf(value));
+      const entries = value instanceof WrittenEntries ? value.entries : Object.entries(recordOf(value));
       this.#writeSize("count", extent, entries.length, sources);
       for (const [index, [name, one]] of entries.entries()) {
         const number = index === 0 ? "" : `[${index}]`;

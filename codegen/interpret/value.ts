@@ -3,7 +3,16 @@
  * its fields by name, and `type` is the name of the case or message. Absent values are omitted.
  */
 export type Value =
-  boolean | number | bigint | string | null | Uint8Array | readonly Value[] | ValueRecord | WrittenMessage;
+  | boolean
+  | number
+  | bigint
+  | string
+  | null
+  | Uint8Array
+  | readonly Value[]
+  | ValueRecord
+  | WrittenMessage
+  | WrittenEntries;
 
 export interface ValueRecord {
   readonly [name: string]: Value | undefined;
@@ -17,6 +26,15 @@ export class WrittenMessage {
   constructor(message: ValueRecord, bytes: Uint8Array) {
     this.message = message;
     this.bytes = bytes;
+  }
+}
+
+/** The entries of a map, which unlike those of an object can repeat a key. */
+export class WrittenEntries {
+  readonly entries: readonly (readonly [string, Value | undefined])[];
+
+  constructor(entries: WrittenEntries["entries"]) {
+    this.entries = entries;
   }
 }
 
@@ -35,13 +53,23 @@ export function jsonOfValue(value: Value): unknown {
   return Object.fromEntries(entries.map(([name, item]) => [name, jsonOfValue(item)]));
 }
 
+/** The reverse of `jsonOfValue`. */
+export function valueOfJson(json: unknown): Value {
+  if (typeof json !== "object" || json === null) return json as Value;
+  if (Array.isArray(json)) return json.map(valueOfJson);
+  if ("$bigint" in json) return BigInt(String(json.$bigint));
+  if ("$float" in json) return Number(json.$float);
+  if ("$bytes" in json) return new Uint8Array(Buffer.from(String(json.$bytes), "hex"));
+  return Object.fromEntries(Object.entries(json).map(([name, item]) => [name, valueOfJson(item)]));
+}
+
 export function hexOf(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString("hex");
 }
 
 export function isRecord(value: Value | undefined): value is ValueRecord {
   if (typeof value !== "object" || value === null || isList(value)) return false;
-  return !(value instanceof Uint8Array) && !(value instanceof WrittenMessage);
+  return !(value instanceof Uint8Array) && !(value instanceof WrittenMessage) && !(value instanceof WrittenEntries);
 }
 
 export function isList(value: Value | undefined): value is readonly Value[] {

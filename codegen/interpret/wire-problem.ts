@@ -83,6 +83,10 @@ export function invalidValue(path: string, offset: number, value: WireScalar, ex
   return new WireProblem("ERR_WIRE_INVALID_VALUE", path, offset, `is ${describe(value)}, expected ${expected}`);
 }
 
+export function repeatedKey(path: string, offset: number): WireProblem {
+  return new WireProblem("ERR_WIRE_INVALID_VALUE", path, offset, "has a repeated key");
+}
+
 /** The bytes differ from a constant or a checksum. */
 export function wrongBytes(path: string, offset: number, found: string, expected: string): WireProblem {
   return new WireProblem("ERR_WIRE_INVALID_VALUE", path, offset, `is ${found}, expected ${expected}`);

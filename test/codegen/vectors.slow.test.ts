@@ -2,10 +2,12 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
+import { withDefaults } from "../../codegen/drivers/with-defaults.ts";
 import { sourceOfGenerated } from "../../codegen/emit/generated-header.ts";
 import { type GoldenVector, goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { refusalRules } from "../../codegen/emit/vectors/refusal-rules.ts";
 import { type RefusedVector, refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
+import { unencodableVectors } from "../../codegen/emit/vectors/unencodable-vectors.ts";
 import { exampleDigests } from "../../codegen/evolution/examples.ts";
 import { resolveProjection } from "../../codegen/evolution/projected-version.ts";
 import { projectVersion } from "../../codegen/evolution/projection.ts";
@@ -13,13 +15,15 @@ import { digestsOf } from "../../codegen/evolution/views.ts";
 import { generate } from "../../codegen/generate.ts";
 import type { OwnFunctions } from "../../codegen/interpret/functions.ts";
 import type { ValueRecord } from "../../codegen/interpret/value.ts";
+import { valueOfJson } from "../../codegen/interpret/value.ts";
 import { writeFrame } from "../../codegen/interpret/write-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { sequencesOf } from "../../codegen/model/measure.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { parseVectors, withDefaults } from "../../verify/conformance/vector-files.ts";
+import { WireError } from "../../runtime/wire/index.ts";
+import { parseVectors } from "../../verify/conformance/vector-files.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
 import { documentOf } from "../support/document-of.ts";
@@ -81,6 +85,8 @@ describe.each(schemas)("%s", async (file) => {
     expect(members.filter((member) => !vectors.some(({ id }) => id.endsWith(`/${member}`)))).toEqual(inNoFrame);
     const refused = refusedVectors(model, version, functions).map(({ id }) => id);
     expect(new Set(refused).size).toBe(refused.length);
+    const unencodable = unencodableVectors(model, version, functions).map(({ id }) => id);
+    expect(new Set(unencodable).size).toBe(unencodable.length);
   });
 });
 
@@ -159,7 +165,9 @@ test("the same schema gives the same files", () => {
   const options = { emit: ["vectors"], wireImport: "", importExtension: ".ts", sourceName: "packed.yaml" } as const;
   const files = generate(document, options);
   expect(files.map(({ name }) => name)).toEqual(
-    ["packed-v1", "packed-v2"].flatMap((name) => [`vectors/${name}.json`, `vectors/${name}-refused.json`]),
+    ["packed-v1", "packed-v2"].flatMap((name) =>
+      ["", "-refused", "-unencodable"].map((end) => `vectors/${name}${end}.json`),
+    ),
   );
   expect(generate(document, options)).toEqual(files);
   expect(files.filter(({ text }) => sourceOfGenerated(text) === undefined)).toEqual([]);
@@ -214,6 +222,8 @@ function expectAgreement(model: Model, functions: OwnFunctions, built: ReadonlyM
     for (const { id, family, hex, code, path, offset } of refusedVectors(model, version, functions)) {
       expect({ id, ...refusalOf(built.get(family), Buffer.from(hex, "hex")) }).toEqual({ id, code, path, offset });
     }
+    for (const { id, family, message } of unencodableVectors(model, version, functions))
+      expect(() => built.get(family)?.encode(valueOfJson(message), version.number), id).toThrow(WireError);
   }
 }
 
@@ -239,7 +249,9 @@ function vectorsOf(document: SchemaDocument, number: number): readonly string[] 
   const version = model.versions.find((candidate) => candidate.number === number);
   if (version === undefined) throw new Error(`there is no version ${number}`);
   const golden = goldenVectors(model, version);
-  return [...golden, ...refusedVectors(model, version)].map((vector) => JSON.stringify(vector));
+  return [...golden, ...refusedVectors(model, version), ...unencodableVectors(model, version)].map((vector) =>
+    JSON.stringify(vector),
+  );
 }
 
 /** A schema after some random edits; `undefined` if the result is invalid. */

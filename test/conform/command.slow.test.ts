@@ -15,7 +15,8 @@ function conform(change: string, ...options: string[]): Promise<Outcome> {
   const adapter = `require("node:readline").createInterface(process.stdin).on("line", (line) => {
     const { id, action, hex, message } = JSON.parse(line);
     let answer = { error: "invalid" };
-    if (action === "encode") answer = { hex: Buffer.from([7, message.n]).toString("hex") };
+    if (action === "encode" && message.n >= 0 && message.n < 256)
+      answer = { hex: Buffer.from([7, message.n]).toString("hex") };
     else if (/^07..$/.test(hex)) answer = { message: { type: "M", n: parseInt(hex.slice(2), 16) } };
     ${change};
     console.log(JSON.stringify({ id, ...answer }));
@@ -104,7 +105,12 @@ test("an adapter that never answers stops the run, unless its hang is known", as
 
 test.each([
   [["--", join(folder, "missing")], "cannot start"],
-  [["adapter"], "then -- and the command"],
+  [["adapter"], "-- and the command"],
+  [["--language", "go", "--", "adapter"], "either --language NAME or"],
+  [["--language", "cobol"], "--language takes one of typescript, python, go, rust, java, c, not cobol"],
+  [["--language", "go", "--language", "c"], "--language takes one of"],
+  [["--generated", folder, "--", "adapter"], "--generated needs --language"],
+  [["--language", "typescript", "--generated", folder], "has no messages.ts: --generated takes the --out"],
   [["--update", "--", "adapter"], "--update needs"],
   [["--timeout", "soon", "--", "adapter"], "--timeout is soon"],
   [["--only", "v9/*", "--", "adapter"], "matches no test"],
@@ -123,7 +129,7 @@ describe("known failures", () => {
 
   test("must exist and fail, and --update repairs the list", async () => {
     writeFileSync(list, "# ours\nv1/gone\n*code/m.M # crashes\nv1/refuse/*\n");
-    const options = ["--known-failures", list, "--only", "*code/*"];
+    const options = ["--known-failures", list, "--only", "*/decode/*", "--only", "*/encode/*"];
     const run = await conform(crash, ...options);
     expect(run).toMatchObject(outcome(1, "failures.txt:2: v1/gone matches no test"));
     expect(run.stdout).toContain("failures.txt:3: v1/decode/m.M passes now");

@@ -1,4 +1,4 @@
-/** An adapter for the schema of planted-bugs.gate.test.ts, with a decoder by hand. The argument names the bug that it has. */
+/** An adapter for the schema of planted-bugs.gate.test.ts, with a decoder by hand, and an encoder for one message. The argument names the bug that it has. */
 import { createInterface } from "node:readline";
 
 const has = (bug: string) => process.argv[2] === bug;
@@ -47,9 +47,15 @@ class Reader {
     return items;
   }
 
+  entries<Item>(read: () => Item): (readonly [string, Item])[] {
+    const entries = this.list(1, () => [this.text(), read()] as const);
+    if (new Map(entries).size < entries.length && !has("takes a repeated key")) throw new Error("a key is repeated");
+    return entries;
+  }
+
   tree(depth: number): object {
     if (depth > 3 && !has("takes any depth of maps")) throw new Error("the tree is too deep");
-    return { children: Object.fromEntries(this.list(1, () => [this.text(), this.tree(depth + 1)])) };
+    return { children: Object.fromEntries(this.entries(() => this.tree(depth + 1))) };
   }
 
   end(): void {
@@ -69,7 +75,7 @@ const fieldsByTag: Record<number, (reader: Reader) => object> = {
     return { type: "Samples", numbers: has("sorts a list") ? numbers.sort((a, b) => a - b) : numbers };
   },
   3(reader) {
-    const entries = reader.list(1, () => [reader.text(), reader.unsigned(1)] as const);
+    const entries = reader.entries(() => reader.unsigned(1));
     const values = entries.map(([, value]) => value);
     if (has("mixes up the values of a map")) values.reverse();
     const counts: Record<string, unknown> = has("assigns to __proto__") ? {} : Object.create(null);
@@ -105,7 +111,22 @@ const fieldsByTag: Record<number, (reader: Reader) => object> = {
     return { type: "Span", from, to };
   },
   8: (reader) => ({ type: "Plant", tree: reader.tree(1) }),
+  9(reader) {
+    const [level, title, note] = [reader.unsigned(1), reader.text(), reader.text()];
+    const size = has("counts characters") ? [...title].length : Buffer.byteLength(title);
+    if (size < 1 || size > 200) throw new Error("the title has another length");
+    return { type: "Post", level, title, note };
+  },
 };
+
+function encodePost({ level, title, note }: { level: number; title: string; note: string }): object {
+  const size = has("limits characters") ? [...title].length : Buffer.byteLength(title);
+  if ((size < 1 || size > 200) && !has("ignores a constraint")) return { error: "the title has another length" };
+  if ((level < 0 || level > 255) && !has("wraps a number")) return { error: "the level does not fit" };
+  if (Buffer.byteLength(note) > 255 && !has("wraps a length")) return { error: "the note does not fit" };
+  const texts = [title, note].flatMap((text) => [Buffer.byteLength(text), ...Buffer.from(text)]);
+  return { hex: Buffer.from([9, level, ...texts]).toString("hex") };
+}
 
 function decode(hex: string): object {
   try {
@@ -119,6 +140,6 @@ function decode(hex: string): object {
 }
 
 for await (const line of createInterface(process.stdin)) {
-  const { id, action, hex } = JSON.parse(line);
-  console.log(JSON.stringify({ id, ...(action === "encode" ? { skip: "only a decoder" } : decode(hex)) }));
+  const { id, action, hex, message } = JSON.parse(line);
+  console.log(JSON.stringify({ id, ...(action === "encode" ? encodePost(message) : decode(hex)) }));
 }

@@ -25,29 +25,17 @@ messages:
     Route: { tag: 6, fields: { stops: "list<u8, Stop>" } }
     Span: { tag: 7, fields: { from: Point, to: Point } }
     Plant: { tag: 8, fields: { tree: Tree } }
+    Post: { tag: 9, fields: { level: u8, title: { type: string<u8>, length: 1..200 }, note: string<u8> } }
 `,
 );
 const source = readFileSync(join(import.meta.dirname, "planted-bugs.child.ts"), "utf8");
 writeFileSync(adapter, transformSync(source, { loader: "ts" }).code);
 
+const only = ["*/decode/*", "*/refuse/*", "*encode/all.Post*"].flatMap((pattern) => ["--only", pattern]);
 const conform = (bug: string) =>
-  runHawser([
-    "conform",
-    "--schema",
-    schema,
-    "--timeout",
-    "600",
-    "--only",
-    "*/decode/*",
-    "--only",
-    "*/refuse/*",
-    "--",
-    process.execPath,
-    adapter,
-    bug,
-  ]);
+  runHawser(["conform", "--schema", schema, "--timeout", "600", ...only, "--", process.execPath, adapter, bug]);
 
-test("the decoder passes without a bug", async () => {
+test("the codec passes without a bug", async () => {
   const { exitCode, printed } = await conform("none");
   expect(exitCode, printed).toBe(0);
 });
@@ -70,6 +58,12 @@ test.each([
   ["reads a count as signed", "refuse/all.Path.points/count-sign"],
   ["refuses a count with a sign bit", "decode/all.Samples.numbers/32768"],
   ["cuts a length to 16 bits", "refuse/all.Blob.data/length-bit-16"],
-])("conform finds a decoder that %s", async (bug, vector) => {
+  ["takes a repeated key", "refuse/all.Tally.counts/repeated-key"],
+  ["counts characters", "refuse/all.Post.title/length-above-in-bytes"],
+  ["limits characters", "refuse-encode/all.Post.title/length-above-in-bytes"],
+  ["ignores a constraint", "refuse-encode/all.Post.title/length-below"],
+  ["wraps a number", "refuse-encode/all.Post.level/range-above"],
+  ["wraps a length", "refuse-encode/all.Post.note/length-above"],
+])("conform finds a codec that %s", async (bug, vector) => {
   expect(await conform(bug)).toMatchObject({ exitCode: 1, printed: expect.stringContaining(`FAIL v1/${vector}:`) });
 });

@@ -38,9 +38,7 @@ export const refused: readonly Refusal[] = [
 
 function generatedNames(areRefused: boolean): readonly string[] {
   if (!existsSync(generated)) return [];
-  return readdirSync(generated).filter(
-    (name) => name.endsWith(".json") && name.endsWith("-refused.json") === areRefused,
-  );
+  return readdirSync(generated).filter((name) => (areRefused ? /-refused\.json$/ : /-v\d+\.json$/).test(name));
 }
 
 function read<T>(folder: string, name: string): readonly T[] {

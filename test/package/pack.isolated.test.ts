@@ -457,6 +457,9 @@ export { ${names.join(", ")} };
     ["explain", "7a72616674 01 03 000000000000002a"],
     // The generator finds the runtimes of other languages beside one of its modules.
     ["generate", schema, "--out", join(consumer, "python"), "--emit", "python"],
+    // The drivers have source files too.
+    ["conform", "--schema", schema, "--language", "python"],
+    ["conform", "--schema", schema, "--language", "typescript"],
     ["keygen", "server", "--directory", join(consumer, "keys")],
     [
       "generate",

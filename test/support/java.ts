@@ -3,6 +3,7 @@ import { execFile, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { QUICK_START } from "../../codegen/drivers/java/java-driver.ts";
 import { buildOnce } from "./build-once.ts";
 
 /** For `test.skipIf`, in a test whose name ends with "(needs javac and mvn)". CI skips nothing. */
@@ -91,5 +92,3 @@ function pomOf(artifacts: readonly string[]): string {
 
 const DEPENDENCY_PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0";
 const SCALA_COMPILER = "org.scala-lang:scala3-compiler_3:3.10.0";
-/** Short programs end before the JVM's second compiler and its parallel collector pay off. */
-const QUICK_START = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];

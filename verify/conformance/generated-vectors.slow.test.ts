@@ -3,11 +3,12 @@ import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, test } from "vitest";
 import { projectTasks } from "../../cli/project/tasks.ts";
+import { withDefaults } from "../../codegen/drivers/with-defaults.ts";
 import { refusalRules } from "../../codegen/emit/vectors/refusal-rules.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { codecsOf } from "../../test/support/build-codec.ts";
-import { type GoldenFile, parseVectors, type RefusedFile, withDefaults } from "./vector-files.ts";
+import { type GoldenFile, parseVectors, type RefusedFile } from "./vector-files.ts";
 
 /** Tests hawser's codec with the vectors for other implementations, as the package contains them. */
 const root = join(import.meta.dirname, "../..");
@@ -24,10 +25,12 @@ describe.each(schemas)("$schema", async ({ schema, out }) => {
   const codecs = codecsOf(document, await import(join(root, out, "codec.ts")));
   const folder = join(root, out, "vectors");
 
-  test("there is a pair of files for each version, of the shape that is documented", () => {
+  test("there is a set of files for each version, of the shape that is documented", () => {
     const files = readdirSync(folder).sort();
     const names = model.versions.map(({ number }) => `${model.protocol}-v${number}`);
-    expect(files).toEqual(names.flatMap((name) => [`${name}-refused.json`, `${name}.json`]));
+    expect(files).toEqual(
+      names.flatMap((name) => [`${name}-refused.json`, `${name}-unencodable.json`, `${name}.json`]),
+    );
     for (const file of files) {
       expect(isVectors(JSON.parse(readFileSync(join(folder, file), "utf8"))), `${file} ${isVectors.errors}`).toBe(true);
     }

@@ -2,10 +2,11 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { withDefaults } from "../../codegen/drivers/with-defaults.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { type BuiltCodec, buildCodec } from "../../test/support/build-codec.ts";
 import type { FrameVector, Subject } from "./subjects.ts";
-import { parseVectors, withDefaults } from "./vector-files.ts";
+import { parseVectors } from "./vector-files.ts";
 
 /** The result of hawser's codec for frames that another language has written. */
 export interface WrittenFrames {

@@ -26,7 +26,7 @@ const commandLine = within(
   "cli",
   "main.ts all-commands.ts command.ts discreet-command.ts describe.ts input-file.ts process-output.ts progress.ts",
 );
-const otherOutputs = within("codegen/emit", "c dissector go java kaitai manual python rust");
+const otherOutputs = [...within("codegen/emit", "c dissector go java kaitai manual python rust"), "codegen/drivers"];
 /** The generator as far as TypeScript needs it. */
 export const generator: Paths = [
   "codegen",

@@ -1,4 +1,4 @@
-import { isList, isRecord, type Value } from "../../interpret/value.ts";
+import { isList, isRecord, type Value, WrittenEntries } from "../../interpret/value.ts";
 import {
   type AcceptedValues,
   acceptedValues,
@@ -10,7 +10,7 @@ import type { Scaling, Step } from "../../model/model.ts";
 import { physicalOf } from "../../model/scaling.ts";
 import { unusedTag } from "../../model/unused-tag.ts";
 import type { RefusalRule } from "./refusal-rules.ts";
-import { bytesOfSize, sampleSizeMax, textOfSize } from "./sample-values.ts";
+import { bytesOfSize, sampleSizeMax, textOfSize, wideTextOfSize } from "./sample-values.ts";
 import type { ValueSite, Variation } from "./variations.ts";
 import { contentOf, numberIn, typeNameOf, type VectorSource } from "./vector-source.ts";
 
@@ -24,6 +24,7 @@ export function refusedValues(site: ValueSite, source: VectorSource): readonly B
   return [
     ...outside(site, base, decode, natural),
     ...unsafeIntegers(base),
+    ...repeatedKeys(base, site.value),
     ...unlisted(base, typeNameOf(site.step, source.version) ?? ""),
   ];
 }
@@ -49,7 +50,12 @@ export function brokenValue(name: string, kind: RefusalRule, value: Value, note:
 }
 
 /** Values of a type that `outer` accepts and `inner` refuses for exactly one reason. */
-function outside(site: ValueSite, base: Step, inner: AcceptedValues, outer: AcceptedValues): readonly BrokenValue[] {
+export function outside(
+  site: ValueSite,
+  base: Step,
+  inner: AcceptedValues,
+  outer: AcceptedValues,
+): readonly BrokenValue[] {
   switch (base.kind) {
     case "number":
       if (base.value !== "number" && base.value !== "bigint") return [];
@@ -62,7 +68,7 @@ function outside(site: ValueSite, base: Step, inner: AcceptedValues, outer: Acce
       );
     case "bytes":
       if (base.form === "utf8") return outsideTexts(String(site.value), inner, outer);
-      if (base.form !== "bytes" || base.extent.kind === "fixed") return [];
+      if (base.form !== "bytes") return [];
       return outsideSizes(inner, outer).map(({ end, size, note }) => {
         return brokenValue(`length-${end}`, "length", bytesOfSize(size), note);
       });
@@ -115,10 +121,19 @@ function outsideTexts(example: string, inner: AcceptedValues, outer: AcceptedVal
     });
   return [
     ...sized,
+    ...tooManyBytes(example, inner, anyLength),
     ...excluded.map((text) => brokenValue(`not-${JSON.stringify(text)}`, "not", text, "A text that is not allowed.")),
     ...outsideCharacters(example, inner, outer),
     ...patterns,
   ];
+}
+
+/** A text that is too long in bytes, but not in characters. */
+function tooManyBytes(example: string, { extent }: AcceptedValues, anyLength: AcceptedValues): readonly BrokenValue[] {
+  if (extent === undefined || extent.max >= sampleSizeMax) return [];
+  const text = wideTextOfSize(Number(extent.max) + 1, example, anyLength);
+  const note = `The largest is ${extent.max}, which counts bytes and not characters.`;
+  return text === undefined ? [] : [brokenValue("length-above-in-bytes", "length", text, note)];
 }
 
 function outsideCharacters(example: string, inner: AcceptedValues, outer: AcceptedValues): readonly BrokenValue[] {
@@ -163,6 +178,14 @@ function ofCount(value: Value, count: number): Value | undefined {
   const entries = isRecord(value) ? Object.entries(value) : [];
   // Keys cannot be added without knowing their type. Constraints on maps are mostly about too few entries anyway.
   return entries.length < count ? undefined : Object.fromEntries(entries.slice(0, count));
+}
+
+/** A map whose last entry repeats its first. It keeps its count if it can, because that may be constrained. */
+function repeatedKeys(base: Step, value: Value): readonly BrokenValue[] {
+  const [first, ...others] = base.kind === "list" && isRecord(value) ? Object.entries(value) : [];
+  if (first === undefined) return [];
+  const entries = new WrittenEntries([first, ...others.slice(0, -1), first]);
+  return [brokenValue("repeated-key", "repeated-key", entries, "The last entry has the key of the first.")];
 }
 
 /** 64-bit integers outside JavaScript's safe range. */

@@ -3,20 +3,23 @@ import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
 import { goldenVectors } from "./golden-vectors.ts";
 import { refusedVectors } from "./refused-vectors.ts";
+import { unencodableVectors } from "./unencodable-vectors.ts";
 import { vectorInputs } from "./vector-inputs.ts";
 
-/** Emits two files for each version: valid messages with their bytes, and invalid frames with their errors. */
+/** Emits three files for each version: valid messages with their bytes, invalid frames with their errors, and invalid messages. */
 export function emitVectors(model: Model, options: GenerateOptions): readonly GeneratedFile[] {
   return model.versions.flatMap((version) => {
     const golden = `vectors/${model.protocol}-v${version.number}.json`;
     const refused = `vectors/${model.protocol}-v${version.number}-refused.json`;
+    const unencodable = `vectors/${model.protocol}-v${version.number}-unencodable.json`;
     const inputs = options.earlierVectors && vectorInputs(model, version);
-    const earlier = inputs === undefined ? undefined : options.earlierVectors?.([golden, refused], inputs);
+    const earlier = inputs === undefined ? undefined : options.earlierVectors?.([golden, refused, unencodable], inputs);
     if (earlier !== undefined) return earlier;
     const file = (vectors: readonly object[]) => vectorsFile(model, version, options, vectors);
     return [
       { name: golden, text: file(goldenVectors(model, version, options.functions)) },
       { name: refused, text: file(refusedVectors(model, version, options.functions)) },
+      { name: unencodable, text: file(unencodableVectors(model, version, options.functions)) },
     ];
   });
 }

@@ -22,6 +22,7 @@ export const refusalRules = {
   "count-beyond": "ERR_WIRE_TRUNCATED",
   "count-negative": "ERR_WIRE_OUT_OF_RANGE",
   count: "ERR_WIRE_OUT_OF_RANGE",
+  "repeated-key": "ERR_WIRE_INVALID_VALUE",
   overlong: "ERR_WIRE_OUT_OF_RANGE",
   depth: "ERR_WIRE_TOO_DEEP",
   unused: "ERR_WIRE_INVALID_VALUE",

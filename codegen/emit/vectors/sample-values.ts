@@ -1,5 +1,5 @@
 import { type AcceptedValues, isAcceptedText } from "../../model/accepted-values.ts";
-import { charactersOf, decodeText, escapedUtf8, isUtf16 } from "../../model/encodings.ts";
+import { charactersOf, decodeText, encodeText, escapedUtf8, isUtf16 } from "../../model/encodings.ts";
 
 /** A value, and its name in the id of a vector. */
 export interface NamedSample<Sample> {
@@ -99,6 +99,13 @@ export function textSamples(
   const most = accepted.characters?.max;
   if (most !== undefined && most <= sampleSizeMax)
     written.push({ name: "most-characters", value: "😀".repeat(Number(most)), note: "Each code point counts once." });
+  const wide = extent.min <= sampleSizeMax ? wideTextOfSize(Number(extent.min), example, accepted) : undefined;
+  if (wide !== undefined)
+    written.push({
+      name: "shortest-in-bytes",
+      value: wide,
+      note: `The shortest, ${extent.min} bytes in fewer characters.`,
+    });
   return [...sized, ...written.filter(({ value }) => isAcceptedText(value, accepted))];
 }
 
@@ -154,6 +161,14 @@ export function textOfSize(byteCount: number, example: string, accepted: Accepte
   const texts = fillings.map((filling) => filling.repeat(Math.ceil(size / filling.length)).slice(0, size));
   const last = ascii.at(-1) ?? "a";
   return [...texts, ascii.slice(0, size).padEnd(size, last)].find((text) => isAcceptedText(text, accepted));
+}
+
+/** An accepted text of this size that ends in a character of two bytes in UTF-8, so it has fewer characters than bytes. */
+export function wideTextOfSize(byteCount: number, example: string, accepted: AcceptedValues): string | undefined {
+  if (byteCount < 2) return undefined;
+  const start = textOfSize(byteCount - 2, example, { extent: undefined, not: [], patterns: [] });
+  const text = `${start}é`;
+  return encodeText(text, accepted.encoding)?.length === byteCount && isAcceptedText(text, accepted) ? text : undefined;
 }
 
 export function bytesOfSize(size: number): Uint8Array {

@@ -24,7 +24,7 @@ let count = 0;
 for (let index = 0; index < paths.length; index += 2) {
   const [path = "", directory = ""] = paths.slice(index);
   const codec: Codec = await import(pathToFileURL(path).href);
-  for (const name of readdirSync(directory)) {
+  for (const name of readdirSync(directory).filter((one) => !one.endsWith("-unencodable.json"))) {
     const { vectors }: { readonly vectors: readonly Vector[] } = JSON.parse(
       readFileSync(join(directory, name), "utf8"),
     );

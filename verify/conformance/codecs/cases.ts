@@ -1,13 +1,15 @@
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import type { GoldenVector } from "../../../codegen/emit/vectors/golden-vectors.ts";
-import type { RefusedVector } from "../../../codegen/emit/vectors/refused-vectors.ts";
-import { generate } from "../../../codegen/generate.ts";
+import { anyRefusal, type Case as DriverCase } from "../../../codegen/drivers/driver.ts";
+import { withDefaults } from "../../../codegen/drivers/with-defaults.ts";
+import { goldenVectors } from "../../../codegen/emit/vectors/golden-vectors.ts";
+import { refusedVectors } from "../../../codegen/emit/vectors/refused-vectors.ts";
+import { unencodableVectors } from "../../../codegen/emit/vectors/unencodable-vectors.ts";
 import type { OwnFunctions } from "../../../codegen/interpret/functions.ts";
 import { loadFunctions } from "../../../codegen/interpret/load-functions.ts";
 import { NotEncodable } from "../../../codegen/interpret/number-form.ts";
 import { readFrame } from "../../../codegen/interpret/read-frame.ts";
-import { isList, isRecord, type Value, type ValueRecord } from "../../../codegen/interpret/value.ts";
+import { isList, isRecord, type Value, type ValueRecord, valueOfJson } from "../../../codegen/interpret/value.ts";
 import { writeFrame } from "../../../codegen/interpret/write-frame.ts";
 import type { Family, VersionModel } from "../../../codegen/model/model.ts";
 import { hasPadding } from "../../../codegen/model/step-search.ts";
@@ -18,30 +20,16 @@ import { type BuiltCodec, buildCodec } from "../../../test/support/build-codec.t
 import { tries } from "../../../test/support/effort.ts";
 import { otherSteps, protocolFrames, protocolNames } from "../../../test/support/protocol-frames.ts";
 import { RandomMessages } from "../../../test/support/random-message.ts";
-import { parseVectors, type VectorFile, withDefaults } from "../vector-files.ts";
+import { parseVectors } from "../vector-files.ts";
 import { type CheckedSchema, root } from "./schemas.ts";
 
 /** The columns of the table. */
 export type Column = "vectors" | "rejected" | "written" | "unwritable" | "random";
 
-/** What a codec must do with one frame or message. */
-export interface Case {
+/** A case of a driver, with its place in the report. */
+export interface Case extends DriverCase {
   readonly id: string;
   readonly columns: readonly Column[];
-  readonly family: Family;
-  /** Absent if frames carry none. */
-  readonly version: number | undefined;
-  /** Absent if no encoder may write the message. */
-  readonly frame?: Uint8Array;
-  /** Absent if decoders must refuse the frame, and for random messages, which only have to become the same bytes again. */
-  readonly message?: ValueRecord;
-  /** The error of the decoder, or that of the encoder if there is no frame. */
-  readonly refusal?: Refusal;
-  readonly decodeOnly?: boolean;
-  /** Encoders write the frame for the message, but decoders can give another one: a scale rounds a value, or the version drops it. */
-  readonly isRounded?: boolean;
-  /** The language also tries the message with values of other types in it. */
-  readonly isVaried?: boolean;
 }
 
 export interface SchemaCases {
@@ -52,8 +40,6 @@ export interface SchemaCases {
   /** Random messages about which they disagree. */
   readonly failures: readonly string[];
 }
-
-type Refusal = Pick<WireError, "code" | "path" | "offset">;
 
 /** Makes the cases of a schema: its vectors, frames from specifications, and what the codec for TypeScript does with random messages. */
 export async function casesOf(schema: CheckedSchema, folder: string, random: () => number): Promise<SchemaCases> {
@@ -113,31 +99,34 @@ function givenCases(
     const common = { id: JSON.stringify(message), family, version: undefined, message };
     return frame instanceof WireError
       ? { ...common, columns: ["unwritable"], refusal: frame }
-      : { ...common, columns: ["written"], frame, isRounded };
+      : { ...common, columns: ["written"], frame, encodeOnly: isRounded };
   });
   return [...read, ...written];
 }
 
-function vectorsOf({ file, document, model }: CheckedSchema, functions: OwnFunctions): readonly Case[] {
-  const options = { emit: ["vectors"], wireImport: "", importExtension: ".ts", sourceName: file, functions } as const;
-  return generate(document, options).flatMap(({ text }) => {
-    const { vectors } = parseVectors<VectorFile<GoldenVector | RefusedVector>>(text);
-    return vectors.map((vector): Case => {
-      const version = isVersioned(model) ? vector.version : undefined;
-      const common = { id: vector.id, family: familyOf(model.all.families, vector.family), version };
-      const frame = Buffer.from(vector.hex, "hex");
-      if ("code" in vector) return { ...common, columns: ["rejected"], frame, refusal: vector as Refusal };
-      const decodeOnly = vector.decodeOnly === true;
-      const columns = decodeOnly ? (["vectors"] as const) : (["vectors", "written"] as const);
+function vectorsOf({ model }: CheckedSchema, functions: OwnFunctions): readonly Case[] {
+  return model.versions.flatMap((version) => {
+    const common = ({ id, family }: { readonly id: string; readonly family: string }) => {
       return {
-        ...common,
-        columns,
-        frame,
-        message: vector.message as ValueRecord,
-        decodeOnly,
-        isVaried: !vector.id.includes("/"),
+        id,
+        family: familyOf(model.all.families, family),
+        version: isVersioned(model) ? version.number : undefined,
       };
+    };
+    const golden = goldenVectors(model, version, functions).map((vector): Case => {
+      const { id, hex, message, decodeOnly = false } = vector;
+      const columns = decodeOnly ? (["vectors"] as const) : (["vectors", "written"] as const);
+      const given = { frame: Buffer.from(hex, "hex"), message: valueOfJson(message) as ValueRecord };
+      return { ...common(vector), ...given, columns, decodeOnly, isVaried: !id.includes("/") };
     });
+    const refused = refusedVectors(model, version, functions).map((vector): Case => {
+      return { ...common(vector), columns: ["rejected"], frame: Buffer.from(vector.hex, "hex"), refusal: vector };
+    });
+    const unencodable = unencodableVectors(model, version, functions).map((vector): Case => {
+      const message = valueOfJson(vector.message) as ValueRecord;
+      return { ...common(vector), columns: ["unwritable"], message, refusal: anyRefusal };
+    });
+    return [...golden, ...refused, ...unencodable];
   });
 }
 
@@ -221,7 +210,7 @@ function movedCases(
 ): readonly Case[] {
   const common = { id, family, version: to.number, message: inKeyOrder(read) as ValueRecord };
   const frame = outcome(() => codec.encode(common.message, to.number).slice());
-  if (!(frame instanceof WireError)) return [{ ...common, columns: ["written"], frame, isRounded: true }];
+  if (!(frame instanceof WireError)) return [{ ...common, columns: ["written"], frame, encodeOnly: true }];
   return [{ ...common, columns: ["unwritable"], refusal: frame }];
 }
 

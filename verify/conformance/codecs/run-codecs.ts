@@ -1,18 +1,18 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isDeepStrictEqual } from "node:util";
-import { fieldsOf } from "../../../codegen/model/measure.ts";
+import { shortenedInside } from "../../../cli/conform/differences.ts";
+import { type DrivenCodec, inexpressible, requestOf } from "../../../codegen/drivers/driver.ts";
+import { problemInTypeScript } from "../../../codegen/drivers/typescript.ts";
 import type { Family } from "../../../codegen/model/model.ts";
 import { isVersioned, messagesIn } from "../../../codegen/plan/frame-parts.ts";
-import { WireError } from "../../../runtime/wire/index.ts";
 import type { BuiltCodec } from "../../../test/support/build-codec.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
 import type { Outcome } from "../run-language.ts";
-import { withDefaults } from "../vector-files.ts";
 import { c } from "./c/c.ts";
-import { type Case, type Column, casesOf, outcome, plain } from "./cases.ts";
+import { type Case, type Column, casesOf } from "./cases.ts";
+import { DriverProcess } from "./driver-process.ts";
 import { go } from "./go/go.ts";
 import { java } from "./java/java.ts";
 import type { BuiltPackages, CodecLanguage } from "./language.ts";
@@ -30,7 +30,7 @@ export async function runCodecs(
   if (!["TypeScript", ...languages.map(({ name }) => name)].some(isChosen)) return [];
   const folder = mkdtempSync(join(tmpdir(), "hawser-codecs-"));
   const modules = mkdtempSync(join(import.meta.dirname, "tmp-"));
-  const started: BuiltPackages[] = [];
+  const started: DriverProcess[] = [];
   try {
     const typescript = isChosen("TypeScript") ? new Tally("TypeScript", `Node.js ${process.version}`) : undefined;
     const found = languages
@@ -39,28 +39,27 @@ export async function runCodecs(
     const others = found.filter(({ tally }) => !tally.isSkipped);
     const builds = others.map(async ({ language, tally }) => {
       mkdirSync(join(folder, language.name));
-      const built = await language.build(
-        join(folder, language.name),
-        schemas.map((one) => language.supported?.(one) ?? one),
-      );
-      started.push(built);
+      const supported = schemas.map((one) => language.supported?.(one) ?? one);
+      const built = await language.build(join(folder, language.name), supported);
+      const process = new DriverProcess();
+      started.push(process);
       tally.failures.push(...built.complaints);
-      return { language, tally, built };
+      return { language, tally, supported, built, folder: join(folder, language.name), process };
     });
     // The folder is removed only when no build writes to it any more.
     await Promise.allSettled(builds);
     const ready = await Promise.all(builds);
     const tallies = [...(typescript === undefined ? [] : [typescript]), ...found.map(({ tally }) => tally)];
     const random = seededRandom(seed);
-    for (const schema of schemas) {
+    for (const [index, schema] of schemas.entries()) {
       const { cases, codecs, skipped, failures } = await casesOf(schema, modules, random);
       if (typescript !== undefined) checkTypeScript(typescript, schema, codecs, cases);
       typescript?.failures.push(...failures);
       await Promise.all(
         ready.map(async (one) => {
-          const own = one.language.supported?.(schema) ?? schema;
+          const own = one.supported[index] ?? schema;
           const ownCases = own === schema ? cases : (await casesOf(own, modules, seededRandom(seed))).cases;
-          await checkWith(one, join(folder, one.language.name, "cases.json"), own, ownCases);
+          await checkWith(one, own, index, ownCases);
         }),
       );
       for (const tally of tallies.filter(({ isSkipped }) => !isSkipped)) {
@@ -70,7 +69,7 @@ export async function runCodecs(
     }
     return tallies.map((tally) => tally.outcome(seed));
   } finally {
-    for (const built of started) built.stop?.();
+    for (const process of started) process.stop();
     for (const one of [folder, modules]) rmSync(one, { recursive: true });
   }
 }
@@ -106,7 +105,7 @@ class Tally {
       this.#counts[column].all++;
       if (problem === undefined) this.#counts[column].passed++;
     }
-    if (problem !== undefined) this.failures.push(`${file} ${family.name} ${id}: ${shortened(problem)}`);
+    if (problem !== undefined) this.failures.push(`${file} ${family.name} ${id}: ${shortenedInside(problem)}`);
   }
 
   /** Skips a case that the language's types cannot express. That is a failure unless the message is invalid. */
@@ -149,60 +148,39 @@ function tallyOf({ name, version: [command = "", ...args] }: CodecLanguage): Tal
   return status === 0 ? new Tally(name, stdout.split("\n")[0] ?? "") : new Tally(name, `no ${command}`, true);
 }
 
-async function checkWith(
-  {
-    language,
-    tally,
-    built,
-  }: { readonly language: CodecLanguage; readonly tally: Tally; readonly built: BuiltPackages },
-  file: string,
-  schema: CheckedSchema,
-  cases: readonly Case[],
-): Promise<void> {
-  const lines: string[] = [];
-  const written: Case[] = [];
-  for (const one of cases) {
-    const message = expressed(language, schema, one);
-    if (message === undefined) {
-      tally.skip(schema, one);
-      continue;
-    }
-    written.push(one);
-    const { frame, refusal, decodeOnly, isRounded } = one;
-    const hex = frame === undefined ? undefined : Buffer.from(frame).toString("hex");
-    // Only TypeScript represents an unnamed number as an object, so only its errors have `.unknown` in their path.
-    const isUnnamed = frame === undefined && hasUnnamedNumber(one.message) && !hasLookalikeStruct(schema);
-    const path = isUnnamed ? refusal?.path.replace(/\.unknown$/, "") : refusal?.path;
-    lines.push(
-      JSON.stringify({ hex, decodeOnly, isRounded, code: refusal?.code, path, offset: refusal?.offset, ...message }),
-    );
-  }
-  writeFileSync(file, lines.map((line) => `${line}\n`).join(""));
-  const { output, errors, status } = await built.check(schema, file);
-  if (status !== 0) {
-    tally.failures.push(`${schema.file}: ${errors.slice(-2_000)}`);
-    return;
-  }
-  const problems = new Map(
-    output
-      .split("\n")
-      .slice(0, -1)
-      .map((line) => [Number.parseInt(line, 10), line.slice(line.indexOf(" ") + 1)] as const),
-  );
-  for (const [index, one] of written.entries()) {
-    const problem = problems.get(index);
-    if (problem === "-") tally.skip(schema, one);
-    else tally.add(schema, one, problem);
-  }
+/** A language with its built packages. */
+interface Ready {
+  readonly language: CodecLanguage;
+  readonly tally: Tally;
+  readonly built: BuiltPackages;
+  readonly folder: string;
+  readonly process: DriverProcess;
 }
 
-/** A case for a language; `undefined` if the message is invalid and the language's types cannot express it. */
-function expressed(language: CodecLanguage, schema: CheckedSchema, one: Case): object | undefined {
-  try {
-    return language.messageOf(schema, one);
-  } catch (error) {
-    if (one.columns.includes("unwritable")) return undefined;
-    throw error;
+/** `index` is that of the schema among those that were built. */
+async function checkWith(
+  { language: { driver }, tally, built, folder, process }: Ready,
+  schema: CheckedSchema,
+  index: number,
+  cases: readonly Case[],
+): Promise<void> {
+  const codec = built.codecs[index] as DrivenCodec;
+  const asked = cases.flatMap((one) => {
+    const request = requestOf(driver, codec, one);
+    if (request === undefined) tally.skip(schema, one);
+    return request === undefined ? [] : [{ one, request }];
+  });
+  const command = built.command?.(codec) ?? driver.command(folder, codec);
+  const requests = asked.map(({ request }) => request);
+  const answers = await process.answers(command, requests).catch((error) => {
+    tally.failures.push(`${schema.file}: ${error}`);
+    return [];
+  });
+  for (const [at, answer] of answers.entries()) {
+    const one = asked[at]?.one as Case;
+    const problem = driver.problem(codec, one, answer);
+    if (problem === inexpressible) tally.skip(schema, one);
+    else tally.add(schema, one, problem);
   }
 }
 
@@ -214,47 +192,6 @@ function checkTypeScript(
 ): void {
   for (const one of cases) {
     const codec = codecs.get(one.family.name);
-    if (codec !== undefined) tally.add(schema, one, problemOf(schema, codec, one));
+    if (codec !== undefined) tally.add(schema, one, problemInTypeScript(schema.model, codec, one));
   }
-}
-
-function problemOf({ model }: CheckedSchema, codec: BuiltCodec, one: Case): string | undefined {
-  const { family, frame, message, refusal, decodeOnly, isRounded, version = model.versions[0]?.number ?? 1 } = one;
-  const found = outcome(() => (frame === undefined ? codec.encode(message, version) : codec.decode(frame)));
-  if (found instanceof WireError || refusal !== undefined) {
-    const isSame =
-      found instanceof WireError &&
-      found.code === refusal?.code &&
-      found.path === refusal.path &&
-      found.offset === refusal.offset;
-    return isSame ? undefined : `gives ${found}, expected ${refusal?.code} at ${refusal?.path}`;
-  }
-  const layout = model.versions.find(({ number }) => number === version);
-  if (layout !== undefined && message !== undefined && !isRounded) {
-    const expected = withDefaults(model, layout, family.name, message);
-    if (!isDeepStrictEqual(plain(found), plain(expected))) return `is read as ${JSON.stringify(plain(found))}`;
-  }
-  if (decodeOnly === true || frame === undefined) return undefined;
-  const written = outcome(() => codec.encode(isRounded ? message : found, version));
-  if (written instanceof WireError) return `is not written: ${written.message}`;
-  return Buffer.compare(written, frame) === 0 ? undefined : `is written as ${Buffer.from(written).toString("hex")}`;
-}
-
-/** Keeps the start and the end of a long text, because the reason often follows a long message. */
-function shortened(problem: string): string {
-  return problem.length <= 1_000 ? problem : `${problem.slice(0, 500)} … ${problem.slice(-500)}`;
-}
-
-/** Whether a struct has `unknown` as its only field, so that its values look like an enum without a name. */
-function hasLookalikeStruct({ model }: CheckedSchema): boolean {
-  return model.all.types.some(
-    ({ step }) => step.kind === "sequence" && `${fieldsOf(step).map(({ name }) => name)}` === "unknown",
-  );
-}
-
-/** Whether a value has an enum or union without a name, and not only a field that is called `unknown`. */
-function hasUnnamedNumber(value: unknown): boolean {
-  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return false;
-  const isUnnamed = "unknown" in value && Object.keys(value).every((key) => key === "unknown" || key === "bytes");
-  return isUnnamed || Object.values(value).some(hasUnnamedNumber);
 }

@@ -50,7 +50,7 @@ export class Samples {
     };
     this.vectors = [...examined.files("vectors").values()]
       .flatMap((text) => parseVectors<VectorFile<GoldenVector | RefusedVector>>(text).vectors)
-      .filter((vector) => vector.family === family.name && vector.hex.length < 2_000);
+      .filter((vector) => vector.family === family.name && "hex" in vector && vector.hex.length < 2_000);
     const golden = this.vectors.filter((vector) => "message" in vector);
     const arbitrary = examined.module("./arbitraries.js")[camelCase(family.typeName)] as (
       version: number,

@@ -1,11 +1,9 @@
-import { readFileSync } from "node:fs";
-import { isDeepStrictEqual } from "node:util";
+import { cDriver } from "../../../../codegen/drivers/c/c-driver.ts";
+import type { DrivenCodec } from "../../../../codegen/drivers/driver.ts";
 import { lowerSchema } from "../../../../codegen/model/lower.ts";
-import type { Family } from "../../../../codegen/model/model.ts";
 import type { CodecLanguage } from "../language.ts";
 import type { CheckedSchema } from "../schemas.ts";
-import { type CValue, CValues } from "./c-value.ts";
-import { type Answer, type Machine, Program, sanitized, typesIn } from "./program.ts";
+import { type Machine, Program, sanitized } from "./program.ts";
 
 /** The codecs in C, as a machine runs them. */
 function cOn(name: string, machine: Machine): CodecLanguage {
@@ -13,26 +11,17 @@ function cOn(name: string, machine: Machine): CodecLanguage {
     name,
     version:
       machine.emulator === undefined ? [machine.compiler[0] ?? "", "--version"] : [machine.emulator, "--version"],
+    driver: cDriver,
     supported: withoutPatterns,
 
     async build(folder, schemas) {
-      const programs = new Map(schemas.map((schema) => [schema.file, new Program(folder, schema)]));
+      const programs = schemas.map((schema) => new Program(folder, schema));
       const complaints: string[] = [];
-      for (const program of programs.values())
+      for (const program of programs)
         await program.build("check", machine).catch((error) => complaints.push(`${program.folder}: ${error}`));
-      const check = (schema: CheckedSchema, cases: string) =>
-        problemsOf(schema, programs.get(schema.file) as Program, machine, cases).then(
-          (output) => ({ output, errors: "", status: 0 }),
-          (error) => ({ output: "", errors: String(error), status: 1 }),
-        );
-      return { complaints, check };
+      const command = (codec: DrivenCodec) => programs.find((one) => one.codec === codec)?.command(machine) ?? [];
+      return { complaints, codecs: programs.map(({ codec }) => codec), command };
     },
-
-    messageOf: (schema, { family, message, version = 0 }) => ({
-      family: schema.model.all.families.indexOf(family),
-      version,
-      message: message && new CValues(typesIn(schema), schema.model, family, version || 1).message(message),
-    }),
   };
 }
 
@@ -58,56 +47,4 @@ export function withoutPatterns(schema: CheckedSchema): CheckedSchema {
   };
   const document = strip(schema.document) as CheckedSchema["document"];
   return isChanged ? { ...schema, document, model: lowerSchema(document) } : schema;
-}
-
-/** A line of the file of cases. */
-interface Line extends Pick<Answer, "hex" | "code" | "path" | "offset"> {
-  readonly family: number;
-  readonly version: number;
-  readonly message?: CValue;
-  readonly decodeOnly?: boolean;
-  readonly isRounded?: boolean;
-}
-
-/** Gives the number of each case that fails, and the reason. */
-async function problemsOf(schema: CheckedSchema, program: Program, machine: Machine, file: string): Promise<string> {
-  const cases = readFileSync(file, "utf8")
-    .split("\n")
-    .slice(0, -1)
-    .map((line): Line => JSON.parse(line));
-  const tasks = cases.map(({ family, version, hex, message, isRounded }) =>
-    hex === undefined || isRounded
-      ? `M ${family.toString(16)} ${version.toString(16)} ${JSON.stringify(message)}`
-      : `F ${family.toString(16)} "${hex}"`,
-  );
-  const answers = await program.answers(tasks, machine);
-  return cases
-    .map((one, index) => {
-      const problem = problemOf(schema, one, answers[index] ?? {});
-      return problem === undefined ? "" : `${index} ${problem}, for ${tasks[index]}\n`;
-    })
-    .join("");
-}
-
-function problemOf(schema: CheckedSchema, one: Line, found: Answer): string | undefined {
-  const refusal = ({ code, offset }: Answer, path: Buffer) => `${code} at ${path.subarray(0, 127)}, byte ${offset}`;
-  const refused = refusal(found, Buffer.from(found.path ?? "", "hex"));
-  if (one.code !== undefined) {
-    const expected = refusal(one, Buffer.from(one.path ?? ""));
-    if (found.code === undefined || found.message !== undefined) return `is accepted, expected ${expected}`;
-    return refused === expected ? undefined : `is refused with ${refused}, expected ${expected}`;
-  }
-  if (!one.isRounded) {
-    if (found.message === undefined) return `is refused with ${refused}`;
-    if (found.version !== one.version) return `is read as version ${found.version}`;
-    const values = new CValues(typesIn(schema), schema.model, schema.model.all.families[one.family] as Family, 1);
-    if (one.message !== undefined && !isDeepStrictEqual(values.unordered(found.message), values.unordered(one.message)))
-      return `is read as ${JSON.stringify(found.message)}, expected ${JSON.stringify(one.message)}`;
-    const size = (one.hex ?? "").length / 2;
-    // Only readers of streams enforce `maxSize`.
-    if (size > (found.frameMax ?? 0) && schema.model.maxSize === undefined)
-      return `is larger than ${found.frameMax} bytes`;
-  }
-  if (one.decodeOnly || found.hex === one.hex) return undefined;
-  return found.hex === undefined ? `is not written: ${refused}` : `is written as ${found.hex}`;
 }

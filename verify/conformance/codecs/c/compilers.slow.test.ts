@@ -196,7 +196,12 @@ describe.skipIf(lacks("gcc", "--version"))("a reader", () => {
 });
 
 test.skipIf(lacks("clang-format", "--version"))("the sources in C are formatted", async () => {
-  const files = ["codegen/emit/c/runtime", "schema/protocols", "verify/conformance/codecs/c"].flatMap((path) =>
+  const files = [
+    "codegen/emit/c/runtime",
+    "codegen/drivers/c",
+    "schema/protocols",
+    "verify/conformance/codecs/c",
+  ].flatMap((path) =>
     readdirSync(join(root, path)).flatMap((name) => (/\.[ch]$/.test(name) ? [join(path, name)] : [])),
   );
   expect(complaintsOf(await run(root, ["clang-format", "--dry-run", ...files]))).toEqual([]);

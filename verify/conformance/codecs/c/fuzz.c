@@ -1,6 +1,7 @@
 // The target of libFuzzer. The first byte chooses a family, and the second the sizes of a reader and its chunks.
 
 #include "calls.h"
+#include "readers.h"
 
 /** What an encoder writes for a decoded message is valid, and stays the same from then on. */
 static void try_frame(const family_table *family, const uint8_t *bytes, size_t size) {

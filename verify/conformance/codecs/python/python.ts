@@ -1,31 +1,27 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { packageName } from "../../../../codegen/emit/python/names.ts";
-import { snakeCase } from "../../../../codegen/model/naming.ts";
+import { writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { pythonDriver } from "../../../../codegen/drivers/python/python-driver.ts";
 import { run } from "../../run-command.ts";
 import { cachedBuild } from "../cached-build.ts";
-import { type CodecLanguage, complaintsOf, packageFolder, writePackage } from "../language.ts";
-import { type CheckedSchema, root } from "../schemas.ts";
-import { PythonText } from "./python-text.ts";
+import { type CodecLanguage, complaintsOf, packageFolder, writeCodec } from "../language.ts";
+import { root } from "../schemas.ts";
 import { pythonTools } from "./tools.ts";
 
 const runtime = join(root, "codegen/emit/python/runtime");
+const driverFolder = join(root, "codegen/drivers/python");
 
 export const python: CodecLanguage = {
-  name: "Python",
-  version: ["python3", "--version"],
+  name: pythonDriver.name,
+  version: pythonDriver.version,
+  driver: pythonDriver,
 
   async build(folder, schemas) {
-    for (const schema of schemas) {
-      const target = join(folder, packageFolder(schema));
-      mkdirSync(target);
-      writePackage("python", target, schema);
-      // mypy then knows each package by the name of its folder too.
-      writeFileSync(join(target, "__init__.py"), "");
-    }
+    const codecs = schemas.map((schema) => writeCodec("python", folder, schema));
+    // mypy then knows each package by the name of its folder too.
+    for (const { name } of codecs) writeFileSync(join(folder, name, "__init__.py"), "");
     const tools = await pythonTools();
     const packages = schemas.map(packageFolder);
-    const sources = [runtime, import.meta.dirname, join(root, "schema/protocols")];
+    const sources = [runtime, driverFolder, import.meta.dirname, join(root, "schema/protocols")];
     const ruff = [
       join(tools, "bin/ruff"),
       "check",
@@ -55,21 +51,8 @@ export const python: CodecLanguage = {
         await run(folder, [...mypy, runtime, ...packages], { PYTHONPATH: tools }),
       ].flatMap(complaintsOf),
     );
-    const check = (schema: CheckedSchema, cases: string) => {
-      const program = join(import.meta.dirname, "check_codec.py");
-      return run(folder, ["python3", program, join(folder, packageFolder(schema)), cases], {
-        PYTHONPATH: tools,
-        OPENBLAS_NUM_THREADS: "1",
-      });
-    };
-    return { complaints, check };
+    const environment = [`PYTHONPATH=${[folder, driverFolder, tools].join(delimiter)}`, "OPENBLAS_NUM_THREADS=1"];
+    const command = () => ["env", ...environment, "python3", join(import.meta.dirname, "check_variations.py")];
+    return { complaints, codecs, command };
   },
-
-  messageOf: ({ model }, { family, message, version, isVaried }) => ({
-    package: packageName(model.protocol),
-    functions: snakeCase(family.typeName),
-    versions: version === undefined ? [] : [version],
-    text: message === undefined ? undefined : new PythonText(model, family, version).message(message),
-    isVaried,
-  }),
 };

@@ -84,6 +84,15 @@ fn string(text: &mut Peekable<Chars>) -> String {
     }
 }
 
+/// A text as a string of JSON.
+pub fn quoted(text: &str) -> String {
+    let escaped = text.chars().map(|one| match one {
+        '"' | '\\' | '\0'..' ' => format!("\\u{:04x}", one as u32),
+        _ => one.to_string(),
+    });
+    format!("\"{}\"", escaped.collect::<String>())
+}
+
 pub fn from_hex(hex: &str) -> Option<Vec<u8>> {
     (0..hex.len())
         .step_by(2)

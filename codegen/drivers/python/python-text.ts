@@ -1,13 +1,13 @@
-import { className, fieldNames, memberName } from "../../../../codegen/emit/python/names.ts";
-import { bytesLiteral, quoted } from "../../../../codegen/emit/python/python-text.ts";
-import { contentOf } from "../../../../codegen/emit/vectors/vector-source.ts";
-import { chosenBy, deciding, type Known } from "../../../../codegen/interpret/names.ts";
-import { isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
-import { baseOf, typeNamed } from "../../../../codegen/model/measure.ts";
-import type { Family, Model, Part, SequenceStep, Step } from "../../../../codegen/model/model.ts";
-import { propertiesOf } from "../../../../codegen/plan/fields.ts";
-import { messagesIn } from "../../../../codegen/plan/frame-parts.ts";
-import { framedMessage } from "../../../../codegen/plan/framed-messages.ts";
+import { className, customTypeName, fieldNames, memberName } from "../../emit/python/names.ts";
+import { bytesLiteral, quoted } from "../../emit/python/python-text.ts";
+import { contentOf } from "../../emit/vectors/vector-source.ts";
+import { chosenBy, deciding, type Known } from "../../interpret/names.ts";
+import { isList, isRecord, jsonOfValue, type Value, type ValueRecord } from "../../interpret/value.ts";
+import { baseOf, typeNamed } from "../../model/measure.ts";
+import type { Family, Model, Part, SequenceStep, Step } from "../../model/model.ts";
+import { propertiesOf } from "../../plan/fields.ts";
+import { messagesIn } from "../../plan/frame-parts.ts";
+import { framedMessage } from "../../plan/framed-messages.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
 
 /** Writes messages as expressions that give the same value with a generated package of Python, called `package`. */
@@ -65,7 +65,10 @@ export class PythonText {
     if (value === null) return "None";
     if (base.kind === "optional" || base.kind === "scope" || base.kind === "lacking")
       return this.#value(value, base.step, known);
-    if (base.kind === "function") return this.#own(value, base.name);
+    if (base.kind === "function") {
+      const json = quoted(JSON.stringify(jsonOfValue(value)));
+      return `package.json_own.own_value(json.loads(${json}), package.functions.${customTypeName(base.name)})`;
+    }
     if (base.kind === "held") return this.message(value as ValueRecord);
     if (base.kind === "choice" && base.by.kind === "part") {
       const chosen = chosenBy(base, deciding(base.by, known.get(base.by.part), this.#model.all));
@@ -116,16 +119,6 @@ export class PythonText {
     throw new Error(`no expression for a ${base.kind}`);
   }
 
-  /** A value of the schema's own functions. An object there is one of a class in `functions.py`. */
-  #own(value: Value, name: string): string {
-    if (isList(value)) return `[${value.map((item) => this.#own(item, name)).join(", ")}]`;
-    if (value instanceof Uint8Array) return bytesLiteral(value);
-    if (typeof value === "boolean") return value ? "True" : "False";
-    if (!isRecord(value)) return typeof value === "string" ? quoted(value) : String(value);
-    const fields = Object.entries(value).map(([field, item]) => `${field}=${this.#own(item ?? null, name)}`);
-    return `package.functions.${ownClasses[name]}(${fields.join(", ")})`;
-  }
-
   /** The name of the enum or struct that a step leads to. */
   #nameOf(step: Step): string {
     if (step.kind === "optional" || step.kind === "scope" || step.kind === "lacking") return this.#nameOf(step.step);
@@ -134,6 +127,3 @@ export class PythonText {
     return target.kind === "named" ? this.#nameOf(target) : step.name;
   }
 }
-
-/** The classes in `*-functions.py` for the objects of the schemas' own functions. */
-const ownClasses: Readonly<Record<string, string>> = { options: "CoapOption", extensionFields: "ExtensionField" };

@@ -1,11 +1,11 @@
-import { JavaTypes } from "../../../../codegen/emit/java/java-types.ts";
-import { memberName, typeName } from "../../../../codegen/emit/java/names.ts";
-import { holderOf } from "../../../../codegen/emit/java/numbers.ts";
-import { ExampleValues } from "../../../../codegen/interpret/example-values.ts";
-import { chosenBy, deciding, type Known } from "../../../../codegen/interpret/names.ts";
-import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
-import { ipv6Bytes } from "../../../../codegen/model/ipv6.ts";
-import { baseOf } from "../../../../codegen/model/measure.ts";
+import { JavaTypes } from "../../emit/java/java-types.ts";
+import { memberName, typeName } from "../../emit/java/names.ts";
+import { holderOf } from "../../emit/java/numbers.ts";
+import { ExampleValues } from "../../interpret/example-values.ts";
+import { chosenBy, deciding, type Known } from "../../interpret/names.ts";
+import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../interpret/value.ts";
+import { ipv6Bytes } from "../../model/ipv6.ts";
+import { baseOf } from "../../model/measure.ts";
 import type {
   ChoiceStep,
   Decider,
@@ -15,11 +15,11 @@ import type {
   SequenceStep,
   Step,
   VersionModel,
-} from "../../../../codegen/model/model.ts";
-import { propertiesOf } from "../../../../codegen/plan/fields.ts";
-import { messagesOf } from "../../../../codegen/plan/frame-parts.ts";
-import { framedMessage } from "../../../../codegen/plan/framed-messages.ts";
-import { integerShape, nullOf, shapesOf } from "../../../../codegen/plan/shapes.ts";
+} from "../../model/model.ts";
+import { propertiesOf } from "../../plan/fields.ts";
+import { messagesOf } from "../../plan/frame-parts.ts";
+import { framedMessage } from "../../plan/framed-messages.ts";
+import { integerShape, nullOf, shapesOf } from "../../plan/shapes.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
 import { caseHolding } from "../misplaced.ts";
 
@@ -102,7 +102,7 @@ function numberValue(value: Value, step: NumberStep): JavaValue {
     return plainValue(number ?? null);
   }
   if (typeof value !== "bigint" || holderOf(integerShape(step)).isSigned) return plainValue(value);
-  if (value < 0n) throw new Error("an unsigned long is never negative");
+  if (value !== BigInt.asUintN(64, value)) throw new Error(`${value} is no unsigned long`);
   return plainValue(BigInt.asIntN(64, value));
 }
 

@@ -1,16 +1,18 @@
-import type { CTypes } from "../../../../codegen/emit/c/value-types.ts";
-import { ExampleValues } from "../../../../codegen/interpret/example-values.ts";
-import { bytesOfText } from "../../../../codegen/interpret/forms.ts";
-import { chosenBy, deciding, type Known } from "../../../../codegen/interpret/names.ts";
-import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
-import { baseOf } from "../../../../codegen/model/measure.ts";
-import type { Family, Model, SequenceStep, Step, VersionModel } from "../../../../codegen/model/model.ts";
-import { messagesOf } from "../../../../codegen/plan/frame-parts.ts";
-import { framedMessage } from "../../../../codegen/plan/framed-messages.ts";
-import type { Shape } from "../../../../codegen/plan/shapes.ts";
+import type { CTypes } from "../../emit/c/value-types.ts";
+import { ExampleValues } from "../../interpret/example-values.ts";
+import { bytesOfText } from "../../interpret/forms.ts";
+import { chosenBy, deciding, type Known } from "../../interpret/names.ts";
+import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../interpret/value.ts";
+import { baseOf } from "../../model/measure.ts";
+import type { Family, Model, SequenceStep, Step, VersionModel } from "../../model/model.ts";
+import { snakeCase } from "../../model/naming.ts";
+import { messagesOf } from "../../plan/frame-parts.ts";
+import { framedMessage } from "../../plan/framed-messages.ts";
+import type { Shape } from "../../plan/shapes.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
 import { caseHolding } from "../misplaced.ts";
-import { type OwnType, ownType } from "./own-types.ts";
+import type { OwnType } from "./own-types.ts";
+import type { CSpelling } from "./tables.ts";
 
 /**
  * A value as check.c reads and prints it. Bytes, texts and the bits of numbers are hexadecimal. A struct has its members, an option its
@@ -24,12 +26,14 @@ type Around = ReadonlyMap<string, Known>;
 /** Turns messages into the values that they have in C. It throws if the types of C cannot hold one. */
 export class CValues {
   readonly #types: CTypes;
+  readonly #ownType: CSpelling["ownType"];
   readonly #all: VersionModel;
   readonly #family: Family;
   readonly #version: number;
 
-  constructor(types: CTypes, { all }: Model, family: Family, version: number) {
+  constructor({ types, ownType }: CSpelling, { all }: Model, family: Family, version: number) {
     this.#types = types;
+    this.#ownType = ownType;
     this.#all = all;
     this.#family = family;
     this.#version = version;
@@ -100,7 +104,7 @@ export class CValues {
       return this.#value(value, shape, base.step, known);
     if (base.kind === "held") return this.message(value);
     if (base.kind === "sequence") return this.#record(recordOf(value), shape, base, known);
-    if (base.kind === "function") return ownValue(value, ownType(base.name));
+    if (base.kind === "function") return ownValue(value, this.#ownType(base.name));
     if (base.kind === "list") {
       const item = (one: Value | undefined) => this.#value(one ?? null, shapes.inside(shape), base.item, known);
       if (base.key === undefined) return counted(listOf(value).map((one) => [item(one)]));
@@ -138,11 +142,11 @@ export class CValues {
 }
 
 function ownValue(value: Value, type: OwnType): CValue {
-  if (!("fields" in type)) return plainValue(value, type);
-  const fields = Object.entries(type.fields);
-  return counted(
-    listOf(value).map((item) => [fields.map(([name, shape]) => plainValue(recordOf(item)[name] ?? null, shape))]),
-  );
+  if (type.kind === "opaque") throw new Error(`the driver cannot make a ${type.name}`);
+  if (type.kind === "plain") return plainValue(value, type.shape);
+  if (type.kind === "list") return counted(listOf(value).map((item) => [ownValue(item, type.item)]));
+  const given = new Map(Object.entries(recordOf(value)).map(([name, item]) => [snakeCase(name), item]));
+  return type.fields.map(({ field, type: own }) => ownValue(given.get(field) ?? null, own));
 }
 
 function plainValue(value: Value, shape: Shape): string {

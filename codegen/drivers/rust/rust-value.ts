@@ -1,13 +1,13 @@
-import { valueName } from "../../../../codegen/emit/rust/names.ts";
-import { keyOf, type RustType, RustTypes } from "../../../../codegen/emit/rust/rust-types.ts";
-import { ExampleValues } from "../../../../codegen/interpret/example-values.ts";
-import { chosenBy, deciding, type Known } from "../../../../codegen/interpret/names.ts";
-import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
-import { baseOf } from "../../../../codegen/model/measure.ts";
-import type { ChoiceStep, Decider, Family, Model, SequenceStep, Step } from "../../../../codegen/model/model.ts";
-import { messagesOf } from "../../../../codegen/plan/frame-parts.ts";
-import { framedMessage } from "../../../../codegen/plan/framed-messages.ts";
-import { nullOf } from "../../../../codegen/plan/shapes.ts";
+import { valueName } from "../../emit/rust/names.ts";
+import { keyOf, type RustType, RustTypes } from "../../emit/rust/rust-types.ts";
+import { ExampleValues } from "../../interpret/example-values.ts";
+import { chosenBy, deciding, type Known } from "../../interpret/names.ts";
+import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../interpret/value.ts";
+import { baseOf } from "../../model/measure.ts";
+import type { ChoiceStep, Decider, Family, Model, SequenceStep, Step } from "../../model/model.ts";
+import { messagesOf } from "../../plan/frame-parts.ts";
+import { framedMessage } from "../../plan/framed-messages.ts";
+import { nullOf } from "../../plan/shapes.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
 import { caseHolding } from "../misplaced.ts";
 

@@ -1,6 +1,6 @@
-import { contentOf } from "../../../codegen/emit/vectors/vector-source.ts";
-import type { Value } from "../../../codegen/interpret/value.ts";
-import type { ChoiceStep, Step, VersionModel } from "../../../codegen/model/model.ts";
+import { contentOf } from "../emit/vectors/vector-source.ts";
+import type { Value } from "../interpret/value.ts";
+import type { ChoiceStep, Step, VersionModel } from "../model/model.ts";
 
 /**
  * A spoiled message can have a number or a text where its case wants a struct. Returns the case that has the value's type then,

@@ -1,16 +1,16 @@
-import { unmarked } from "../../../../codegen/emit/go/libraries.ts";
-import { fieldNames, goName, PackageNames } from "../../../../codegen/emit/go/names.ts";
-import { GoTypes } from "../../../../codegen/emit/go/value-types.ts";
-import { contentOf } from "../../../../codegen/emit/vectors/vector-source.ts";
-import { ExampleValues } from "../../../../codegen/interpret/example-values.ts";
-import { chosenBy, deciding, type Known } from "../../../../codegen/interpret/names.ts";
-import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
-import { baseOf } from "../../../../codegen/model/measure.ts";
-import type { Family, Model, Part, SequenceStep, Step, VersionModel } from "../../../../codegen/model/model.ts";
-import { messagesIn } from "../../../../codegen/plan/frame-parts.ts";
-import { framedMessage } from "../../../../codegen/plan/framed-messages.ts";
-import { tagOf } from "../../../../codegen/plan/tags.ts";
-import { zeroedShapesOf } from "../../../../codegen/plan/zeroed-shapes.ts";
+import { unmarked } from "../../emit/go/libraries.ts";
+import { fieldNames, PackageNames } from "../../emit/go/names.ts";
+import { GoTypes } from "../../emit/go/value-types.ts";
+import { contentOf } from "../../emit/vectors/vector-source.ts";
+import { ExampleValues } from "../../interpret/example-values.ts";
+import { chosenBy, deciding, type Known } from "../../interpret/names.ts";
+import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../interpret/value.ts";
+import { baseOf } from "../../model/measure.ts";
+import type { Family, Model, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
+import { messagesIn } from "../../plan/frame-parts.ts";
+import { framedMessage } from "../../plan/framed-messages.ts";
+import { tagOf } from "../../plan/tags.ts";
+import { zeroedShapesOf } from "../../plan/zeroed-shapes.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
 import { caseHolding } from "../misplaced.ts";
 
@@ -163,7 +163,7 @@ function plainValue(value: Value): GoValue {
   if (value instanceof Uint8Array) return hexOf(value);
   if (isList(value)) return value.map(plainValue);
   if (!isRecord(value)) return Object.is(value, -0) ? "-0" : String(value);
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [goName(name), plainValue(item ?? null)]));
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, plainValue(item ?? null)]));
 }
 
 /** The types of a family's messages and of union cases, and of values that an earlier part chooses: `*CreateSession`, `uint32`. */

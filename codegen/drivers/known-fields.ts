@@ -1,7 +1,7 @@
-import { type Known, knownAs } from "../../../codegen/interpret/names.ts";
-import type { Value, ValueRecord } from "../../../codegen/interpret/value.ts";
-import { fieldsOf } from "../../../codegen/model/measure.ts";
-import type { Part, SequenceStep, VersionModel } from "../../../codegen/model/model.ts";
+import { type Known, knownAs } from "../interpret/names.ts";
+import type { Value, ValueRecord } from "../interpret/value.ts";
+import { fieldsOf } from "../model/measure.ts";
+import type { Part, SequenceStep, VersionModel } from "../model/model.ts";
 
 /** The fields to which the values in a message or struct can refer: its own, its tag, and those around it. */
 export function knownFields(

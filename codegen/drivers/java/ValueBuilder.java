@@ -1,6 +1,3 @@
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.reflect.TypeToken;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -35,16 +32,15 @@ final class ValueBuilder {
     this.nullAt = nullAt;
   }
 
-  Object build(Type type, JsonElement json) throws ReflectiveOperationException {
-    JsonObject given = json.getAsJsonObject();
-    if (given.has("typed")) {
-      return build(typeNamed(given.get("typed").getAsString()), given.get("value"));
+  Object build(Type type, Json given) throws ReflectiveOperationException {
+    if (given.get("typed") != null) {
+      return build(typeNamed(given.text("typed")), given.get("value"));
     }
     if (type instanceof ParameterizedType generic) {
       Type[] arguments = generic.getActualTypeArguments();
       return container(generic.getRawType(), arguments[arguments.length - 1], given);
     }
-    Class<?> plain = TypeToken.get(type).getRawType();
+    Class<?> plain = (Class<?>) type;
     if (plain.isEnum()) {
       Class<?> number = plain.getMethod("number").getReturnType();
       try {
@@ -56,19 +52,23 @@ final class ValueBuilder {
     return plain.isRecord() ? newRecord(plain, given) : scalar(plain, given);
   }
 
-  private Object member(Type type, JsonElement json) throws ReflectiveOperationException {
+  private Object member(Type type, Json json) throws ReflectiveOperationException {
     boolean isPrimitive = type instanceof Class<?> plain && plain.isPrimitive();
     return !isPrimitive && references++ == nullAt ? null : build(type, json);
   }
 
   /** A record with one component can also wrap the given value: an open enum, a circular alias or a custom value. */
-  private Object newRecord(Class<?> type, JsonObject given) throws ReflectiveOperationException {
+  private Object newRecord(Class<?> type, Json given) throws ReflectiveOperationException {
     RecordComponent[] components = type.getRecordComponents();
+    if (type.getName().startsWith(generated + ".Functions$")
+        && Arrays.stream(components).anyMatch(component -> component.getType().isArray())) {
+      throw new IllegalArgumentException("a record compares its arrays by identity");
+    }
     List<Object> values = new ArrayList<>();
-    if (components.length == 1 && !given.has("fields")) {
+    if (components.length == 1 && given.get("fields") == null) {
       values.add(build(components[0].getGenericType(), given));
     } else {
-      JsonObject fields = part(given, "fields").getAsJsonObject();
+      Json fields = part(given, "fields");
       for (RecordComponent component : components) {
         values.add(member(component.getGenericType(), part(fields, component.getName())));
       }
@@ -77,35 +77,35 @@ final class ValueBuilder {
     return type.getConstructor(types).newInstance(values.toArray());
   }
 
-  private Object container(Type type, Type element, JsonObject given) throws ReflectiveOperationException {
+  private Object container(Type type, Type element, Json given) throws ReflectiveOperationException {
     if (type == Optional.class) {
-      List<JsonElement> content = part(given, "optional").getAsJsonArray().asList();
+      List<Json> content = part(given, "optional").items;
       return content.isEmpty() ? Optional.empty() : Optional.of(build(element, content.get(0)));
     }
     if (type == List.class) {
       List<Object> items = new ArrayList<>();
-      for (JsonElement item : part(given, "items").getAsJsonArray()) {
+      for (Json item : part(given, "items").items) {
         items.add(member(element, item));
       }
       return items;
     }
     Map<String, Object> entries = new HashMap<>();
-    for (Map.Entry<String, JsonElement> entry : part(given, "entries").getAsJsonObject().entrySet()) {
+    for (Map.Entry<String, Json> entry : part(given, "entries").members.entrySet()) {
       entries.put(references++ == nullAt ? null : entry.getKey(), member(element, entry.getValue()));
     }
     hasMap |= entries.size() > 1;
     return entries;
   }
 
-  private static Object scalar(Class<?> type, JsonObject given) {
+  private static Object scalar(Class<?> type, Json given) {
     return switch (type.getSimpleName()) {
-      case "boolean", "Boolean" -> part(given, "flag").getAsBoolean();
-      case "int", "Integer" -> Integer.valueOf(part(given, "number").getAsString());
-      case "long", "Long" -> Long.valueOf(part(given, "number").getAsString());
-      case "float", "Float" -> (float) part(given, "number").getAsDouble();
-      case "double", "Double" -> part(given, "number").getAsDouble();
-      case "String" -> part(given, "text").getAsString();
-      case "UUID" -> UUID.fromString(part(given, "text").getAsString());
+      case "boolean", "Boolean" -> Boolean.valueOf(part(given, "flag").text);
+      case "int", "Integer" -> Integer.valueOf(part(given, "number").text);
+      case "long", "Long" -> Long.valueOf(part(given, "number").text);
+      case "float", "Float" -> (float) Double.parseDouble(part(given, "number").text);
+      case "double", "Double" -> Double.parseDouble(part(given, "number").text);
+      case "String" -> part(given, "text").text;
+      case "UUID" -> UUID.fromString(part(given, "text").text);
       case "byte[]" -> bytes(given, "bytes");
       case "ByteBuffer" -> ByteBuffer.wrap(bytes(given, "bytes"));
       default -> address(type, bytes(given, "address"));
@@ -120,15 +120,22 @@ final class ValueBuilder {
     }
   }
 
-  private static byte[] bytes(JsonObject given, String kind) {
-    return HexFormat.of().parseHex(part(given, kind).getAsString());
+  private static byte[] bytes(Json given, String kind) {
+    return HexFormat.of().parseHex(part(given, kind).text);
   }
 
-  private static JsonElement part(JsonObject given, String name) {
-    if (!given.has(name)) {
+  private static Json part(Json given, String name) {
+    if (given.get(name) == null) {
       throw new IllegalArgumentException("no " + name);
     }
     return given.get(name);
+  }
+
+  private record Generic(Type getRawType, Type[] getActualTypeArguments) implements ParameterizedType {
+    @Override
+    public Type getOwnerType() {
+      return null;
+    }
   }
 
   private Type typeNamed(String name) throws ClassNotFoundException {
@@ -137,7 +144,7 @@ final class ValueBuilder {
       Type raw = Class.forName("java.util." + name.substring(0, open));
       Type element = typeNamed(name.substring(open + 1, name.length() - 1).replaceFirst("^String, ", ""));
       Type[] arguments = raw == Map.class ? new Type[] {String.class, element} : new Type[] {element};
-      return TypeToken.getParameterized(raw, arguments).getType();
+      return new Generic(raw, arguments);
     }
     return switch (name) {
       case "byte[]" -> byte[].class;

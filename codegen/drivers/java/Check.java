@@ -1,22 +1,16 @@
-import com.google.gson.Gson;
-import com.google.gson.JsonObject;
-import com.google.gson.stream.JsonReader;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.io.StringReader;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.stream.IntStream;
 
 /**
- * Checks generated packages. Each line of the input names a file with a case in each line. The answer is one string of
- * JSON, with the number and the problem of each case that fails. The problem "-" says that Java has no such message.
+ * Tests generated packages. Each line of the input is a case in JSON, and each line of the output has its problem. The
+ * problem "-" says that Java has no such message.
  */
 public final class Check {
   private static final int NULLS_MAX = 40;
@@ -25,13 +19,20 @@ public final class Check {
       String family,
       int version,
       String hex,
-      JsonObject message,
+      Json message,
       String code,
-      String path,
-      int offset,
+      String error,
       boolean decodeOnly,
-      boolean isRounded,
-      boolean isVaried) {}
+      boolean encodeOnly,
+      boolean isVaried) {
+    static Case of(Json json) {
+      String code = json.text("code");
+      String error = code == null ? "no error" : code + " " + json.text("path") + " " + json.text("offset");
+      return new Case(json.text("family"), Integer.parseInt(json.text("version")), json.text("hex"),
+          json.get("message"), code, "*".equals(code) ? "an error" : error, json.is("decodeOnly"),
+          json.is("encodeOnly"), json.is("isVaried"));
+    }
+  }
 
   private final Case given;
   private final Class<?> family;
@@ -47,23 +48,10 @@ public final class Check {
   }
 
   public static void main(String[] args) throws IOException, ReflectiveOperationException {
-    Gson gson = new Gson();
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     PrintStream output = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-    for (String file = input.readLine(); file != null; file = input.readLine()) {
-      StringBuilder problems = new StringBuilder();
-      int number = 0;
-      for (String line : Files.readAllLines(Path.of(file))) {
-        JsonReader reader = new JsonReader(new StringReader(line));
-        // The messages that try a type's depth nest deeper than Gson's default allows.
-        reader.setNestingLimit(Integer.MAX_VALUE);
-        String problem = new Check(gson.fromJson(reader, Case.class)).problem();
-        if (!problem.isEmpty()) {
-          problems.append(number).append(' ').append(problem.replace('\n', ' ')).append('\n');
-        }
-        number++;
-      }
-      output.println(gson.toJson(problems.toString()));
+    for (String line = input.readLine(); line != null; line = input.readLine()) {
+      output.println("{\"problem\":" + Json.quoted(new Check(Case.of(Json.parse(line))).problem()) + "}");
     }
   }
 
@@ -71,23 +59,23 @@ public final class Check {
     Object wanted;
     try {
       wanted = given.message == null ? null : builder.build(family, given.message);
-    } catch (IllegalArgumentException error) {
+    } catch (IllegalArgumentException | ReflectiveOperationException error) {
       return "-";
     }
-    String expected = given.code + " " + given.path + " " + given.offset;
     try {
       if (given.code == null) {
         return problemOfFrame(HexFormat.of().parseHex(given.hex), wanted);
       }
       Object result = wanted == null ? decode(HexFormat.of().parseHex(given.hex)) : hex(encode(wanted));
-      return "gives " + result + ", expected " + expected;
+      return "gives " + result + ", expected " + given.error;
     } catch (InvocationTargetException thrown) {
       Throwable error = thrown.getCause();
       if (!isWireException(error)) {
         return "throws " + error + " at " + Arrays.toString(error.getStackTrace()) + ": " + given.hex;
       }
       String found = get(error, "code") + " " + get(error, "path") + " " + get(error, "offset");
-      return found.equals(expected) ? "" : "gives " + found + " (" + error + "), not " + expected + ": " + given.hex;
+      boolean isExpected = found.equals(given.error) || "*".equals(given.code);
+      return isExpected ? "" : "gives " + found + " (" + error + "), expected " + given.error + ": " + given.hex;
     }
   }
 
@@ -98,7 +86,7 @@ public final class Check {
     // The texts are compared too, so that an `equals` that accepts too much hides nothing.
     boolean isSame = expected == null || found.equals(wanted) && found.hashCode() == wanted.hashCode()
         && (builder.hasMap || found.toString().equals(wanted.toString()));
-    if (version != null && get(result, "version") != version || !given.isRounded && !isSame) {
+    if (version != null && get(result, "version") != version || !given.encodeOnly && !isSame) {
       return "is read as " + result + ", expected " + wanted;
     }
     if (given.decodeOnly) {

@@ -1,4 +1,4 @@
-// What the programs of this folder know about a schema. program.ts writes the tables into a file that includes them.
+// What a driver knows about a schema. tables.ts writes the tables, and c-driver.ts the file that includes them.
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -35,6 +35,5 @@ typedef struct {
   stream_function *next, *find, *open;
 } family_table;
 
-/** Ends the program, so that the fuzzer keeps the input. It flushes the answers, which show the failed task. */
-#define REQUIRE(condition)                                                                                             \
-  ((condition) ? (void)0 : (fprintf(stderr, "not true: %s\n", #condition), fflush(stdout), abort()))
+/** Ends the program, so that the fuzzer keeps the input. */
+#define REQUIRE(condition) ((condition) ? (void)0 : (fprintf(stderr, "not true: %s\n", #condition), abort()))

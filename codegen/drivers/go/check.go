@@ -1,9 +1,8 @@
-// Command check holds generated packages against frames. Each line of the given file is a case in JSON. It prints the number of each
-// case that fails, and the reason. The reason - says that Go has no such message.
+// Command check tests generated packages. Each line of its input is a case in JSON, and each line of its output has that
+// case's problem. The problem - says that Go has no such message.
 package main
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
@@ -21,17 +20,19 @@ type codec struct {
 	decode func(frame []byte) (any, int, error)
 	encode func(dst []byte, message any, version int) ([]byte, error)
 	types  map[string]reflect.Type
+	// Custom functions may give nil for an empty slice. Generated code never does.
+	hasFunctions bool
 }
 
 type testCase struct {
-	Codec, ID, Hex string
-	Version        int
-	Message        *typed
-	Code, Path     string
-	Offset         int
-	DecodeOnly     bool
-	IsRounded      bool
-	IsVaried       bool
+	Codec, Hex string
+	Version    int
+	Message    *typed
+	Code, Path string
+	Offset     int
+	DecodeOnly bool
+	EncodeOnly bool
+	IsVaried   bool
 }
 
 type typed struct {
@@ -43,18 +44,14 @@ type typed struct {
 type unknownValue struct{}
 
 func main() {
-	file, err := os.Open(os.Args[1])
-	if err != nil {
-		panic(err)
-	}
-	decoder := json.NewDecoder(bufio.NewReaderSize(file, 1<<20))
-	for number := 0; decoder.More(); number++ {
+	decoder, encoder := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	for decoder.More() {
 		var one testCase
 		if err := decoder.Decode(&one); err != nil {
 			panic(err)
 		}
-		if problem := problemOf(&one); problem != "" {
-			fmt.Printf("%d %s\n", number, problem)
+		if err := encoder.Encode(map[string]string{"problem": problemOf(&one)}); err != nil {
+			panic(err)
 		}
 	}
 }
@@ -77,7 +74,7 @@ func problemOf(one *testCase) (problem string) {
 	if one.Message != nil && one.Code != "" {
 		written, err := codec.encode(before, wanted.Interface(), one.Version)
 		if err == nil {
-			return fmt.Sprintf("%s is written as %x, expected %s at %s", shownValue(wanted.Interface()), written, one.Code, one.Path)
+			return fmt.Sprintf("%s is written as %x, expected %s", shownValue(wanted.Interface()), written, expectedError(one))
 		}
 		return difference(err, one)
 	}
@@ -87,12 +84,13 @@ func problemOf(one *testCase) (problem string) {
 		return difference(err, one)
 	}
 	if one.Code != "" {
-		return fmt.Sprintf("is read as %+v, expected %s at %s: %s", found, one.Code, one.Path, one.Hex)
+		return fmt.Sprintf("is read as %s, expected %s: %s", shownValue(found), expectedError(one), one.Hex)
 	}
+	isCompared := wanted.IsValid() && !one.EncodeOnly
 	if !wanted.IsValid() {
 		wanted = reflect.ValueOf(found)
 	}
-	if version != one.Version || !one.IsRounded && !same(reflect.ValueOf(found), wanted) {
+	if version != one.Version || isCompared && !codec.same(reflect.ValueOf(found), wanted) {
 		return fmt.Sprintf("is read as %s, expected %s", shownValue(found), shownValue(wanted.Interface()))
 	}
 	if one.DecodeOnly {
@@ -118,7 +116,7 @@ func problemOf(one *testCase) (problem string) {
 	again, _, err := codec.decode(written[5:])
 	nonZeros := func(all []byte) int { return len(all) - bytes.Count(all, []byte{0}) }
 	isAsLong := len(written[5:]) == len(frame) || nonZeros(written[5:]) == nonZeros(frame)
-	if isAsLong && err == nil && hasMap(wanted) && same(reflect.ValueOf(again), wanted) {
+	if isAsLong && err == nil && hasMap(wanted) && codec.same(reflect.ValueOf(again), wanted) {
 		return ""
 	}
 	return fmt.Sprintf("%s is written as %x, expected %x", shownValue(found), written[5:], frame)
@@ -158,10 +156,20 @@ func (c *codec) problemOfNil(message *any, value reflect.Value, version int) (pr
 func difference(err error, one *testCase) string {
 	refused := reflect.ValueOf(err).Elem()
 	got := fmt.Sprint(refused.FieldByName("Code"), " ", refused.FieldByName("Path"), " ", refused.FieldByName("Offset"))
-	if want := fmt.Sprint(one.Code, " ", one.Path, " ", one.Offset); got != want {
+	if want := expectedError(one); got != want && one.Code != "*" {
 		return fmt.Sprintf("is refused with %s (%v), expected %s: %s", got, err, want, one.Hex)
 	}
 	return ""
+}
+
+func expectedError(one *testCase) string {
+	switch one.Code {
+	case "":
+		return "no error"
+	case "*":
+		return "an error"
+	}
+	return fmt.Sprint(one.Code, " ", one.Path, " ", one.Offset)
 }
 
 func shownValue(value any) string {
@@ -208,13 +216,23 @@ func (c *codec) build(kind reflect.Type, given any) reflect.Value {
 		value.Elem().Set(c.build(kind.Elem(), given))
 	case reflect.Interface:
 		fields := as[map[string]any](given)
-		value.Set(c.build(c.types[fields["type"].(string)], fields["value"]))
+		value.Set(c.build(as[reflect.Type](c.types[as[string](fields["type"])]), fields["value"]))
 	case reflect.Struct:
 		for name, field := range as[map[string]any](given) {
 			target := value.FieldByName(name)
+			if !target.IsValid() {
+				// The value of a custom function has the names of TypeScript.
+				target = value.FieldByNameFunc(func(own string) bool { return strings.EqualFold(own, name) })
+			}
+			if !target.CanSet() {
+				panic(unknownValue{})
+			}
 			target.Set(c.build(target.Type(), field))
 		}
 	case reflect.Map:
+		if kind.Key() != reflect.TypeFor[string]() {
+			panic(unknownValue{})
+		}
 		value.Set(reflect.MakeMap(kind))
 		for key, item := range as[map[string]any](given) {
 			value.SetMapIndex(reflect.ValueOf(key), c.build(kind.Elem(), item))
@@ -232,7 +250,7 @@ func (c *codec) build(kind reflect.Type, given any) reflect.Value {
 		}
 	case reflect.Array:
 		data, _ := hex.DecodeString(strings.ReplaceAll(as[string](given), "-", ""))
-		if len(data) != value.Len() {
+		if len(data) != value.Len() || kind.Elem() != reflect.TypeFor[byte]() {
 			panic(unknownValue{})
 		}
 		reflect.Copy(value, reflect.ValueOf(data))
@@ -251,7 +269,7 @@ func (c *codec) build(kind reflect.Type, given any) reflect.Value {
 		value.SetInt(number)
 	default:
 		number, err := strconv.ParseUint(as[string](given), 10, 64)
-		if err != nil || value.OverflowUint(number) {
+		if err != nil || !value.CanUint() || value.OverflowUint(number) {
 			panic(unknownValue{})
 		}
 		value.SetUint(number)
@@ -260,7 +278,7 @@ func (c *codec) build(kind reflect.Type, given any) reflect.Value {
 }
 
 // same compares like reflect.DeepEqual, but NaN is the same as itself, and 0 is not -0.
-func same(one, other reflect.Value) bool {
+func (c *codec) same(one, other reflect.Value) bool {
 	if one.IsValid() != other.IsValid() || one.IsValid() && one.Type() != other.Type() {
 		return false
 	}
@@ -268,20 +286,20 @@ func same(one, other reflect.Value) bool {
 	case reflect.Invalid:
 		return true
 	case reflect.Pointer, reflect.Interface:
-		return one.IsNil() == other.IsNil() && (one.IsNil() || same(one.Elem(), other.Elem()))
+		return one.IsNil() == other.IsNil() && (one.IsNil() || c.same(one.Elem(), other.Elem()))
 	case reflect.Slice:
-		if one.IsNil() != other.IsNil() || one.Len() != other.Len() {
+		if one.IsNil() != other.IsNil() && !c.hasFunctions || one.Len() != other.Len() {
 			return false
 		}
 		for index := range one.Len() {
-			if !same(one.Index(index), other.Index(index)) {
+			if !c.same(one.Index(index), other.Index(index)) {
 				return false
 			}
 		}
 		return true
 	case reflect.Map:
 		for _, key := range one.MapKeys() {
-			if !same(one.MapIndex(key), other.MapIndex(key)) {
+			if !c.same(one.MapIndex(key), other.MapIndex(key)) {
 				return false
 			}
 		}
@@ -291,7 +309,7 @@ func same(one, other reflect.Value) bool {
 			return one.Interface() == other.Interface()
 		}
 		for index := range one.NumField() {
-			if !same(one.Field(index), other.Field(index)) {
+			if !c.same(one.Field(index), other.Field(index)) {
 				return false
 			}
 		}
@@ -299,7 +317,7 @@ func same(one, other reflect.Value) bool {
 	case reflect.Float32, reflect.Float64:
 		return math.Float64bits(one.Float()) == math.Float64bits(other.Float()) || one.Float() != one.Float() && other.Float() != other.Float()
 	}
-	return one.Interface() == other.Interface()
+	return one.Equal(other)
 }
 
 func hasMap(value reflect.Value) bool {

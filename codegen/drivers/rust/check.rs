@@ -1,5 +1,5 @@
-//! Holds generated codecs against frames. Each line of the given file is a case in JSON. The program prints the
-//! number of each case that fails, and the reason. The reason - says that Rust has no such message.
+//! Tests generated codecs. Each line of the input is a case in JSON, and each line of the output has its problem.
+//! The problem - says that Rust has no such message.
 
 mod codecs;
 mod values;
@@ -7,7 +7,7 @@ mod values;
 use std::fmt::Debug;
 use std::panic::catch_unwind;
 
-use values::{Build, Json, from_hex};
+use values::{Build, Json, from_hex, quoted};
 
 /// The code, path and offset of an error, and its text.
 pub type Refusal = (String, String);
@@ -21,14 +21,13 @@ pub trait Family: Build + Debug {
 }
 
 fn main() {
-    let cases = std::fs::read_to_string(std::env::args().nth(1).unwrap()).unwrap();
-    for (number, line) in cases.lines().enumerate() {
-        let case = Json::parse(&mut line.chars().peekable());
-        match catch_unwind(|| codecs::check(&case)) {
-            Ok(Ok(())) => {}
-            Ok(Err(problem)) => println!("{number} {}", problem.replace('\n', " ")),
-            Err(_) => println!("{number} panics near {}", case.get("hex").text()),
-        }
+    for line in std::io::stdin().lines() {
+        let case = Json::parse(&mut line.unwrap().chars().peekable());
+        let problem = match catch_unwind(|| codecs::check(&case)) {
+            Ok(result) => result.err().unwrap_or_default(),
+            Err(_) => format!("panics near {}", case.get("hex").text()),
+        };
+        println!("{{\"problem\":{}}}", quoted(&problem));
     }
 }
 
@@ -42,7 +41,7 @@ pub fn check<Message: Family>(case: &Json) -> Result<(), String> {
     let refusal = ["code", "path", "offset"]
         .map(|key| case.get(key).text())
         .join(" ");
-    let compare = |(found, text): Refusal| match found == refusal {
+    let compare = |(found, text): Refusal| match found == refusal || case.get("code").text() == "*" {
         true => Ok(()),
         false => Err(format!(
             "is refused with {found} ({text}), expected {refusal}: {hex}"
@@ -56,7 +55,7 @@ pub fn check<Message: Family>(case: &Json) -> Result<(), String> {
     let mut bytes = b"begin".to_vec();
     if let (Some(wanted), Json::Null) = (&wanted, case.get("hex")) {
         return match wanted.encode(&mut bytes, version) {
-            Ok(()) => Err(format!("{wanted:?} is written, expected {refusal}")),
+            Ok(()) => Err(format!("{wanted:?} is written, expected an error")),
             Err(_) if bytes != b"begin" => Err("a refused message has left bytes".into()),
             Err(error) => compare(error),
         };
@@ -73,7 +72,7 @@ pub fn check<Message: Family>(case: &Json) -> Result<(), String> {
     if found_version != version
         || wanted
             .as_ref()
-            .is_some_and(|one| !is("isRounded") && !is_same(one, &found))
+            .is_some_and(|one| !is("encodeOnly") && !is_same(one, &found))
     {
         return Err(format!("is read as {found:?}, expected {wanted:?}"));
     }

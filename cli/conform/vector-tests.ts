@@ -1,0 +1,38 @@
+import { type GoldenVector, goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
+import { type RefusedVector, refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
+import { type UnencodableVector, unencodableVectors } from "../../codegen/emit/vectors/unencodable-vectors.ts";
+import type { FamilyCodecs } from "../frames/family-codecs.ts";
+
+/** What a codec must do with one vector. The id looks like `v1/decode/client.Query.payload/empty`. */
+export type VectorTest = { readonly id: string } & Readonly<
+  | { kind: "decode" | "encode"; vector: GoldenVector }
+  | { kind: "refuse"; vector: RefusedVector }
+  | { kind: "refuse-encode"; vector: UnencodableVector }
+>;
+
+/** A test that is ready for one codec. */
+export interface Test {
+  readonly id: string;
+  readonly note: string;
+  /** The frame or the message that the codec gets. */
+  readonly input: string;
+  /** `ask` sends a line to the program around the codec, and returns its answer. */
+  run(ask: (request: string) => Promise<string>): Promise<TestResult>;
+}
+
+/** A test passes if it has no differences. */
+export type TestResult = { readonly differences: readonly string[] } | { readonly skip: string };
+
+/** The tests for all vectors of a schema. Each direction has its own test, so that two bugs cannot cancel out. */
+export function vectorTests({ model, functions }: FamilyCodecs): readonly VectorTest[] {
+  const testOf = <Kind extends VectorTest["kind"], Vector extends VectorTest["vector"]>(kind: Kind, vector: Vector) => {
+    return { id: `v${vector.version}/${kind}/${vector.id}`, kind, vector };
+  };
+  return model.versions.flatMap((version) => [
+    ...goldenVectors(model, version, functions).flatMap((vector) =>
+      vector.decodeOnly ? [testOf("decode", vector)] : [testOf("decode", vector), testOf("encode", vector)],
+    ),
+    ...refusedVectors(model, version, functions).map((vector) => testOf("refuse", vector)),
+    ...unencodableVectors(model, version, functions).map((vector) => testOf("refuse-encode", vector)),
+  ]);
+}
