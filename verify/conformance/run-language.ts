@@ -112,11 +112,11 @@ export function mustRefuse(
 }
 
 /**
- * Rules that a .ksy cannot contain: patterns, `characters`, `finite`, unused lengths, lengths of values that reach to the end, conditions on optional values
+ * Rules that a .ksy cannot contain: patterns, `characters`, `finite`, unused lengths, repeated keys, lengths of values that reach to the end, conditions on optional values
  * that need an expression, and, after a bit, texts and signed numbers.
  */
 const notInKsy: readonly { readonly subjects: RegExp; readonly ids: RegExp }[] = [
-  { subjects: /./, ids: /\/(?:pattern|characters|finite|unused)/ },
+  { subjects: /./, ids: /\/(?:pattern|characters|finite|unused|repeated-key)/ },
   { subjects: /^zmtpcommand_/, ids: /^command\.P[io]ng\.context\/length/ },
   { subjects: /^zmtpcurve_/, ids: /^command\.(?:Initiate|Ready|Message)\.box\/length/ },
   { subjects: /^words_/, ids: /\.(?:text|end)\/length|\.numbers\/count/ },

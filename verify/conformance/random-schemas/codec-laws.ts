@@ -52,6 +52,10 @@ class CodecLaws {
       if (!vector.decodeOnly && hexOf(codec.encode(read, vector.version)) !== vector.hex)
         fail(`a vector is written as other bytes: ${vector.hex}`);
     }
+    for (const { id, message, version, rule } of this.#samples.unencodable) {
+      const written = outcome(() => codec.encode(message, version));
+      if (!(written instanceof WireError)) fail(`an invalid message (${rule}) is written: ${id} as ${hexOf(written)}`);
+    }
   }
 
   /** Arbitraries are never refused. A mixture of two messages has values of the right types, and is refused or comes back. */

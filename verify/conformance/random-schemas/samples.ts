@@ -4,6 +4,7 @@ import * as fc from "fast-check";
 import { xorshift128plus } from "pure-rand/generator/xorshift128plus";
 import type { GoldenVector } from "../../../codegen/emit/vectors/golden-vectors.ts";
 import type { RefusedVector } from "../../../codegen/emit/vectors/refused-vectors.ts";
+import type { UnencodableVector } from "../../../codegen/emit/vectors/unencodable-vectors.ts";
 import { camelCase } from "../../../codegen/model/naming.ts";
 import { messagesIn } from "../../../codegen/plan/frame-parts.ts";
 import { WireError } from "../../../runtime/wire/index.ts";
@@ -29,6 +30,7 @@ export interface Sample {
 /** The inputs for the laws of one family. */
 export class Samples {
   readonly vectors: readonly (GoldenVector | RefusedVector)[];
+  readonly unencodable: readonly UnencodableVector[];
   /** Every message has vectors. One without them may have no value at all, and `check` warns of it. */
   readonly isComplete: boolean;
   /** What the generated arbitraries give, with the encoder's answer. */
@@ -48,9 +50,11 @@ export class Samples {
     const encoded = (message: Definition, version: number) => {
       return { message, version, frame: outcome(() => codec.encode(message, version).slice()) };
     };
-    this.vectors = [...examined.files("vectors").values()]
-      .flatMap((text) => parseVectors<VectorFile<GoldenVector | RefusedVector>>(text).vectors)
-      .filter((vector) => vector.family === family.name && "hex" in vector && vector.hex.length < 2_000);
+    const all = [...examined.files("vectors").values()]
+      .flatMap((text) => parseVectors<VectorFile<GoldenVector | RefusedVector | UnencodableVector>>(text).vectors)
+      .filter((vector) => vector.family === family.name);
+    this.vectors = all.flatMap((vector) => ("hex" in vector && vector.hex.length < 2_000 ? [vector] : []));
+    this.unencodable = all.flatMap((vector) => ("hex" in vector ? [] : [vector]));
     const golden = this.vectors.filter((vector) => "message" in vector);
     const arbitrary = examined.module("./arbitraries.js")[camelCase(family.typeName)] as (
       version: number,

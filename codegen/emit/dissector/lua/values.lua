@@ -358,10 +358,15 @@ end
 function readers.list(walk, node, tree, path)
   nested(walk, node, tree, function(item)
     local at, index = walk.at, 0
+    local keys, is_repeated = {}, false
     local count = read_count(walk, node, item, path)
     while count and index < count or not count and goes_on(walk, node.extent, path, at) do
       local place, from, bit = string.format("%s[%.0f]", path, index), walk.at, walk.bit
-      if node.key then place = path .. "[" .. quoted(read_value(walk, node.key, item, place)) .. "]" end
+      if node.key then
+        local key = read_value(walk, node.key, item, place)
+        is_repeated, keys[key] = is_repeated or keys[key], true
+        place = path .. "[" .. quoted(key) .. "]"
+      end
       read_value(walk, node.item, item, place)
       if node.extent.kind ~= "fixed" and walk.at == from and walk.bit == bit then
         problem("ERR_WIRE_OUT_OF_RANGE", place, from, "has a length of 0 bytes, the smallest is 1")
@@ -369,6 +374,7 @@ function readers.list(walk, node, tree, path)
       index = index + 1
     end
     if not count then check_size(node, "count", index, path, at) end
+    if is_repeated then problem("ERR_WIRE_INVALID_VALUE", path, at, "has a repeated key") end
   end)
 end
 
