@@ -96,7 +96,7 @@ function problemOf(codec: DrivenCodec, one: Case, found: Answer): string | undef
     const expected = message && values.message(message);
     if (expected !== undefined && !isDeepStrictEqual(values.unordered(found.message), values.unordered(expected)))
       return `is read as ${JSON.stringify(found.message)}, expected ${JSON.stringify(expected)}`;
-    // Only readers of streams enforce `maxSize`.
+    // Decoders do not enforce `maxSize`.
     if (frame.length > (found.frameMax ?? 0) && codec.model.maxSize === undefined)
       return `is larger than ${found.frameMax} bytes`;
   }
