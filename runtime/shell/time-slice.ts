@@ -26,12 +26,17 @@ export class TimeSlice {
  * after each slow batch it would time out, and the leader would resign.
  */
 export class BatchPauses {
+  readonly #pauseMsMax: number;
   #batchStartedAt = performance.now();
+
+  constructor(pauseMsMax: number = Number.POSITIVE_INFINITY) {
+    this.#pauseMsMax = pauseMsMax;
+  }
 
   async afterBatch(): Promise<void> {
     const now = performance.now();
     const batchMs = now - this.#batchStartedAt;
-    const endsAt = batchMs < SLOW_BATCH_MS ? now : now + batchMs * PAUSE_FRACTION;
+    const endsAt = batchMs < SLOW_BATCH_MS ? now : now + Math.min(batchMs * PAUSE_FRACTION, this.#pauseMsMax);
     // A timer would never fire in a service's test that fakes timers.
     do await nextTurn();
     while (performance.now() < endsAt);

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { BackgroundChecks } from "../../runtime/service/dry-run/background-checks.ts";
+import { BATCH_ITEMS, BackgroundChecks } from "../../runtime/service/dry-run/background-checks.ts";
 import { nextTurn } from "../../runtime/shell/next-turn.ts";
 
 /** How many batches of a dry run pass during a request that takes ten turns of the event loop. */
@@ -15,7 +15,7 @@ async function batchesDuringRequest(batchMs: number): Promise<number> {
       yield undefined;
     }
   }
-  const scanned = new BackgroundChecks().scan({ scan, catchUp: scan, release() {} });
+  const scanned = new BackgroundChecks(() => 0).scan({ scan, catchUp: scan, release() {} });
   for (let turn = 0; turn < 10; turn++) await nextTurn();
   const passed = batches;
   await scanned;
@@ -28,4 +28,29 @@ test("a request of several turns waits for only one slow batch of a dry run", as
 
 test("quick batches run in every turn", async () => {
   expect(await batchesDuringRequest(5)).toBeGreaterThanOrEqual(10);
+});
+
+test.each([5, 100])("checks with batches of %i ms overtake a writer that fills every pause", async (batchMs) => {
+  const [ROWS, ROWS_PER_MS, ITEMS_PER_ROW] = [100_000, 40, 3];
+  let [now, written, seen, checked] = [0, ROWS, 0, 0];
+  // The writer runs whenever the pause looks at the clock.
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => {
+    written += ROWS_PER_MS;
+    return ++now;
+  });
+  onTestFinished(() => clock.mockRestore());
+  function* catchUp() {
+    const rows = Math.min(written - seen, ROWS);
+    seen = written;
+    checked += rows;
+    for (let items = BATCH_ITEMS; items < rows * ITEMS_PER_ROW; items += BATCH_ITEMS) {
+      now += batchMs;
+      yield undefined;
+    }
+  }
+  const checks = new BackgroundChecks(() => written);
+  await checks.scan({ *scan() {}, catchUp, release() {} });
+  await checks.catchUp();
+  expect(checked).toBeLessThan(1.5 * ROWS);
+  expect(written - seen).toBeLessThan(2 * BATCH_ITEMS);
 });

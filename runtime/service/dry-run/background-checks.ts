@@ -19,6 +19,12 @@ export interface BackgroundCheck {
  */
 export class BackgroundChecks {
   readonly #checks: BackgroundCheck[] = [];
+  readonly #countChanges: () => number;
+
+  /** `countChanges` gives the number of rows that commands have changed so far. */
+  constructor(countChanges: () => number) {
+    this.#countChanges = countChanges;
+  }
 
   async scan<Check extends BackgroundCheck>(check: Check): Promise<Check> {
     this.#checks.push(check);
@@ -26,18 +32,27 @@ export class BackgroundChecks {
     return check;
   }
 
+  /**
+   * The checks must be faster than the commands. So the more rows the commands have changed in a pause, the more batches
+   * run before the next one.
+   */
   async catchUp(): Promise<void> {
-    const pauses = new BatchPauses();
-    // Longer turns let the checks overtake commands that change rows faster than one batch in a turn.
-    for (let batchesPerTurn = 1; batchesPerTurn <= BATCHES_PER_TURN_MAX; batchesPerTurn *= 2) {
+    const pauses = new BatchPauses(CATCH_UP_PAUSE_MS_MAX);
+    let batchesPerTurn = 1;
+    for (let round = 0, hasPaused = true; hasPaused && round < ROUNDS_MAX; round++) {
+      hasPaused = false;
       let batches = 0;
       for (const check of this.#checks) {
         for (const _ of check.catchUp()) {
-          batches += 1;
-          if (batches % batchesPerTurn === 0) await pauses.afterBatch();
+          if (++batches < batchesPerTurn) continue;
+          const changesBefore = this.#countChanges();
+          await pauses.afterBatch();
+          const items = (this.#countChanges() - changesBefore) * ITEMS_PER_CHANGE;
+          batchesPerTurn = Math.min(Math.ceil(items / BATCH_ITEMS), BATCHES_PER_TURN_MAX);
+          batches = 0;
+          hasPaused = true;
         }
       }
-      if (batches <= batchesPerTurn) return;
     }
   }
 
@@ -66,3 +81,8 @@ export function runAtOnce(work: Work): void {
 
 export const BATCH_ITEMS = 500;
 const BATCHES_PER_TURN_MAX = 32;
+/** A changed row is undone, migrated and checked. Four times that work leaves each round a quarter of the previous one. */
+const ITEMS_PER_CHANGE = 12;
+const ROUNDS_MAX = 6;
+/** A pause that grew with the turn would give the commands the time that the checks have gained. */
+const CATCH_UP_PAUSE_MS_MAX = 20;

@@ -178,7 +178,7 @@ export class ServiceMigrator implements Migrator {
     const { calls } = this.#current;
     const removals = () =>
       this.#refusesUnreleasedRemovals ? unreleasedRemovals(code.definition, calls.database, target) : [];
-    const checks = new BackgroundChecks();
+    const checks = new BackgroundChecks(() => calls.database.changeCount);
     try {
       const dryRun = await (tried.mode === "Undo" ? tryUndo : tryChange)(calls, tried, target, checks);
       await checks.catchUp();
