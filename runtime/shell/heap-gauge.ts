@@ -86,9 +86,12 @@ export function lastCollection(): Collection | undefined {
   return last;
 }
 
-/** Only a full collection clears weak references. An observer of all collections would run hundreds of times a second. */
+/**
+ * V8 puts a symbol into the old generation, so only a full collection frees it. An object would die in the next young one, which
+ * leaves the old generation's garbage. An observer of all collections would run hundreds of times a second.
+ */
 function awaitCollection(given: FinalizationRegistry<void>): FinalizationRegistry<void> {
-  given.register({}, undefined);
+  given.register(Symbol(), undefined);
   return given;
 }
 
