@@ -4,16 +4,8 @@ import { startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { createMemoryTransport } from "hawser/transport/memory";
 import { expect } from "vitest";
-import { Child } from "../support/child-process.ts";
 import { Notebook } from "../support/notebook.ts";
 import { knownBug } from "./known-bug.ts";
-
-knownBug("terminated-thread", "its client has an open socket", async () => {
-  const args = ["zeromq", "client", "terminate"];
-  const child = new Child("transport/worker-thread.child.ts", args, 'ulimit -c 0; exec "$@"');
-  const { signal } = await child.ended();
-  return () => expect(signal).toBeNull();
-});
 
 knownBug("late-save", "the token is deleted after close()", async () => {
   const [address, transport] = ["memory://server", createMemoryTransport()];

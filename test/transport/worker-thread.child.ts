@@ -5,8 +5,8 @@ import { startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { Notebook } from "../support/notebook.ts";
 
-/** Runs a server and a client in a worker thread, which ends as the arguments say. Only `side` uses the transport. */
-const [transport, side, ending] = process.argv.slice(2);
+/** Runs a server and a client in a worker thread, and terminates it. Only `side` uses the transport. */
+const [transport, side] = process.argv.slice(2);
 
 if (isMainThread) {
   const worker = new Worker(new URL(import.meta.url), { argv: process.argv.slice(2) });
@@ -24,19 +24,6 @@ if (isMainThread) {
   });
   const client = await connect({ members: { a: server.address }, transport: transportOf("client") });
   await client.submit(Buffer.from("add a"));
-  if (ending === "exit") process.exit(7);
-  if (ending === "reject") throw new Error("a bug");
-  if (ending === "throw") {
-    await new Promise(() =>
-      setTimeout(() => {
-        throw new Error("a bug");
-      }),
-    );
-  }
-  if (ending === "close") {
-    await client.close();
-    await server.stop();
-  }
   parentPort?.postMessage("terminate me");
   if (parentPort !== null) await once(parentPort, "message");
 }

@@ -1,33 +1,20 @@
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { Stage } from "../support/interop.ts";
 
 const stage = new Stage();
 afterEach(() => stage.clear());
 
-describe.each(["client", "server"])("a worker thread with a %s on zeromq", (side) => {
-  test.each([
-    ["exit", ["exit 7"]],
-    ["throw", ["a bug", "exit 1"]],
-    ["reject", ["a bug", "exit 1"]],
-    ["close", ["exit 1"]],
-  ])("warns once, and the process survives its %s", async (ending, lines) => {
-    const child = stage.start("transport/worker-thread.child.ts", "zeromq", side, ending);
+test.each(["client", "server"])(
+  "zeromq is refused for a %s in a worker thread, and the process survives",
+  async (side) => {
+    const child = stage.start("transport/worker-thread.child.ts", "zeromq", side);
     expect(await child.ended(), child.errors).toEqual({ code: 0, signal: null });
-    expect(child.lines).toEqual(lines);
-    expect(child.errors.match(/HawserWarning: .*/g)).toEqual([expect.stringContaining("before worker.terminate()")]);
-  });
-});
+    expect(child.lines).toEqual([expect.stringContaining('in a worker thread: use the transport "zmtp"'), "exit 1"]);
+  },
+);
 
-test.each([
-  ["begins to listen", ["turns", "1", "2", "3"]],
-  ["receives a long run of frames", ["frames", "512", "513"]],
-])("a worker thread may exit while zeromq %s", async (_activity, args) => {
-  const child = stage.start("transport/busy-thread.child.ts", ...args);
-  expect(await child.ended(), child.errors).toEqual({ code: 0, signal: null });
-});
-
-test("a worker thread on zmtp can be terminated with open sockets, and does not warn", async () => {
-  const child = stage.start("transport/worker-thread.child.ts", "zmtp", "client", "terminate");
+test("a worker thread on zmtp can be terminated with open sockets", async () => {
+  const child = stage.start("transport/worker-thread.child.ts", "zmtp", "client");
   expect(await child.ended()).toEqual({ code: 0, signal: null });
   expect([child.lines, child.errors]).toEqual([["exit 1"], ""]);
 });

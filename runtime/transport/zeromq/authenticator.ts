@@ -4,7 +4,6 @@ import type { ClientIdentity } from "../transport.ts";
 import type { ZeromqRouter } from "./package.ts";
 import { loadZeromq } from "./package.ts";
 import { watchEvents } from "./socket-events.ts";
-import { closeAtThreadExit } from "./worker-thread.ts";
 
 /** Decides which clients a listener admits. */
 export interface Admission {
@@ -75,8 +74,7 @@ class Authenticator {
     if (this.#router !== undefined) return;
     await this.#gone;
     const router = loadZeromq().openRouter();
-    const cancelExitHook = closeAtThreadExit(() => router.close());
-    this.#gone = watchEvents(router).finally(cancelExitHook);
+    this.#gone = watchEvents(router);
     try {
       router.bindSync(zapAddress);
     } catch (error) {

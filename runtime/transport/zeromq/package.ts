@@ -1,5 +1,5 @@
 import { optionalPackage, requireInstalled } from "../../shell/optional-package.ts";
-import { guardWorkerThread } from "./worker-thread.ts";
+import { refuseWorkerThread } from "../../shell/zeromq-thread.ts";
 
 /** The part of a CLIENT or SERVER socket of the `zeromq` package that is used here. */
 export interface ZeromqSocket {
@@ -9,12 +9,9 @@ export interface ZeromqSocket {
   /** Events of the socket's connections. The first access costs two sockets and two descriptors. */
   readonly events: ZeromqEvents;
   linger: number;
-  /**
-   * 0 if a frame is there, and -1 to wait for one. With -1 the package defers every 513th receive in a row, which cannot
-   * be cancelled when a worker thread ends.
-   */
+  /** 0 if a frame is there, and -1 to wait for one. With -1 the package defers every 513th receive in a row. */
   receiveTimeout: 0 | -1;
-  /** Does not wait if the host is an IP address. The asynchronous `bind` cannot be cancelled when a worker thread ends. */
+  /** Does not wait if the host is an IP address. */
   bindSync(address: string): void;
   connect(address: string): void;
   send(frame: Uint8Array, peer?: { readonly routingId: number }): Promise<void>;
@@ -97,7 +94,7 @@ let sockets: ZeromqSockets | undefined;
 
 /**
  * Loads the `zeromq` package when the first socket is needed. The package is a native addon of some megabytes, and
- * programs with another transport need not install it. Throws `InvalidArgumentError` if it is not installed.
+ * programs with another transport need not install it. Throws `InvalidArgumentError` if it is not installed, or in a worker thread.
  */
 export function loadZeromq(): ZeromqSockets {
   sockets ??= load();
@@ -118,11 +115,11 @@ type DraftPackage = Readonly<
 >;
 
 function load(): ZeromqSockets {
+  refuseWorkerThread();
   const { Context, Router } = optionalPackage<ZeromqPackage>("zeromq", 'the transport "zeromq"', () =>
     requireInstalled("zeromq"),
   );
   const draft = withoutDraftWarning(() => requireInstalled("zeromq/draft") as DraftPackage);
-  guardWorkerThread();
   const context = new Context({ maxSockets: socketsMax });
   const open: ZeromqSockets["open"] = (kind, options) => new draft[kind]({ ...options, context });
   const openRouter = () => new Router({ context, linger: 0, sendTimeout: 0 });

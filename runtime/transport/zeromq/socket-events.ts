@@ -1,5 +1,4 @@
 import type { ZeromqEvent, ZeromqEvents } from "./package.ts";
-import { closeAtThreadExit } from "./worker-thread.ts";
 
 /**
  * Watches the events of a socket's connections. Resolves when libzmq has released the socket, which happens some time
@@ -11,15 +10,10 @@ export async function watchEvents(
 ): Promise<void> {
   const events = eventsOf(socket);
   if (events === undefined) return;
-  const cancelExitHook = closeAtThreadExit(() => events.close());
-  try {
-    for (;;) {
-      const event = await events.receive();
-      if (event.type === "end") return;
-      happened?.(event);
-    }
-  } finally {
-    cancelExitHook();
+  for (;;) {
+    const event = await events.receive();
+    if (event.type === "end") return;
+    happened?.(event);
   }
 }
 

@@ -7,7 +7,6 @@ import { closeSocket, type OpenedSocket, openWithDoorbell } from "./opening.ts";
 import type { ZeromqSocket, ZeromqSocketOptions } from "./package.ts";
 import { loadZeromq } from "./package.ts";
 import { ConnectionEvents, watchEvents } from "./socket-events.ts";
-import { closeAtThreadExit } from "./worker-thread.ts";
 
 /**
  * How a socket waits for its next frame.
@@ -55,7 +54,6 @@ export class FrameSocket {
   readonly #socket: ZeromqSocket;
   readonly #doorbell: Doorbell | undefined;
   readonly #events: ConnectionEvents | undefined;
-  readonly #cancelExitHook = closeAtThreadExit(() => void this.close(0));
   #handlers: SocketHandlers | undefined;
   #closed: Promise<void> | undefined;
   #receiving: Promise<void> | undefined;
@@ -209,7 +207,6 @@ export class FrameSocket {
   }
 
   async #close(lingerMs: number): Promise<void> {
-    this.#cancelExitHook();
     swept.delete(this);
     clearTimeout(this.#settleTimer);
     clearTimeout(this.#endTimer);
