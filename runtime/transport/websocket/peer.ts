@@ -76,6 +76,12 @@ export class Peer {
       if (this.#phase === "open") handlers.broke?.(error.message);
     });
     socket.on("close", () => this.#closed());
+    // The package calls this to answer the client's close. The client takes that answer for a sign that all its frames have arrived.
+    const close = socket.close.bind(socket);
+    socket.close = (code, reason) => {
+      this.#deliverYielded();
+      close(code, reason);
+    };
   }
 
   /** Number of bytes that wait to be sent. Each frame counts `limits.waitingFrameOverheadBytes` more than its length. */
@@ -299,10 +305,14 @@ export class Peer {
 
   // ---------------------------------------------------------------- the end
 
+  /** Frames that arrived before the end are still delivered. */
+  #deliverYielded(): void {
+    for (const frame of this.#yielded.splice(0)) if (this.#phase === "open") this.#handlers.received(frame);
+  }
+
   #closed(): void {
     const wasOpen = this.#phase === "open";
-    // Frames that arrived before the end are still delivered.
-    for (const frame of this.#yielded) if (this.#phase === "open") this.#handlers.received(frame);
+    this.#deliverYielded();
     this.#phase = "over";
     if (wasOpen && this.#isPaused && this.#tcp.errored) this.#handlers.broke?.(this.#tcp.errored.message);
     if (wasOpen) this.#handlers.lost();

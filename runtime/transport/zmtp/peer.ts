@@ -58,7 +58,7 @@ export class Peer {
   #envelope: DealerEnvelope | undefined;
   /** Whether the peer knows PING, which ZMTP 3.0 lacks. */
   #knowsPing = false;
-  /** `undefined` before the handshake is complete, and if the peer knows no PING. */
+  /** `undefined` before the handshake is complete, and if the peer knows no PING or is a DEALER. */
   #heartbeat: Heartbeat | undefined;
   /** Exists only if the peer knows PING, and on a CLIENT only after `requestReceipt`. */
   #receipts: Receipts | undefined;
@@ -245,7 +245,9 @@ export class Peer {
     const canCut = step.seal === undefined && this.#effects.tooLong !== undefined;
     this.#reader.cutBodyBytesMax = canCut ? zmtpLimits.cutFrameBytesMax : 0;
     this.#dueAt = now + this.#settings.heartbeatIntervalMs;
-    if (this.#knowsPing) this.#heartbeat = new Heartbeat(this.#settings.heartbeatIntervalMs, now);
+    // libzmq answers a PING only after its program has read the messages before it, so a slow DEALER would look dead.
+    if (this.#knowsPing && this.#envelope === undefined)
+      this.#heartbeat = new Heartbeat(this.#settings.heartbeatIntervalMs, now);
     if (this.#knowsPing && this.#settings.socketType === "SERVER") this.#receipts = new Receipts();
     this.#effects.ready();
   }

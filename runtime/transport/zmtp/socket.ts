@@ -297,6 +297,8 @@ export class ZmtpSocket {
   // ---------------------------------------------------------------- sending
 
   #sendCommand(frame: Uint8Array): void {
+    // A PONG would confirm the messages before its PING, which are no longer delivered.
+    if (this.#phase === "finishing" && this.#isReady && this.#isDelivering) return;
     if (!this.#outbox.addCommand(frame)) {
       this.#overflow();
       return;
