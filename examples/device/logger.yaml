@@ -34,5 +34,5 @@ messages:
         temperatures: { type: "list<u8, Temperature>", count: ..8, doc: "Empty at the end of the log." }
 
 flows:
-  status: { ask: GetStatus, answer: [Status] }
+  status: { ask: GetStatus, answer: [Status], inOrder: true }
   page: { ask: ReadPage, answer: [Page], match: first }

@@ -3,7 +3,7 @@
 protocol: stock
 doc: Clients take items from a stock.
 
-frame: { tag: u8 }
+frame: { version: u8, tag: u8 }
 
 types:
   Id: { type: u16, example: 1, doc: "Pairs a request with its answer." }

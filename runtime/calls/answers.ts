@@ -1,6 +1,6 @@
 import { Fifo } from "../protocol/collections/fifo.ts";
 import { RequestError } from "../protocol/shared/errors.ts";
-import type { Receiver } from "./core/client-core.ts";
+import type { Receiver } from "./core/call.ts";
 import type { TypedMessage } from "./core/flows.ts";
 
 export interface AnswersEvents {

@@ -3,19 +3,21 @@ import { limits as sessionLimits } from "../protocol/client/limits.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { deferred } from "../shell/deferred.ts";
 import { nextTurn } from "../shell/next-turn.ts";
-import type { Failure } from "./core/client-core.ts";
+import type { Failure } from "./core/call.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
 import type { Link, LinkEvents, OpenLink } from "./link.ts";
 
 export interface DialerSettings {
   readonly reconnects: boolean;
-  readonly closeTimeoutMs: number | undefined;
+  readonly closeTimeoutMs: number;
 }
 
 export interface DialerEvents extends Pick<LinkEvents, "received" | "writable"> {
   /** At most once for a link, and not after `release`. */
   lost(failure: Failure): void;
+  /** Whether the program's hook for the present link is over. A link on which it fails is not healthy. */
+  isSetUp(): boolean;
   report(error: PeerError): void;
 }
 
@@ -61,7 +63,7 @@ export class Dialer {
     return this.#closed.promise;
   }
 
-  /** Like `closed`, but rejects if the program has asked for evidence, and there is none. */
+  /** Like `closed`, but rejects if a message of `send` may not have arrived. */
   get outcome(): Promise<void> {
     return this.#outcome.promise;
   }
@@ -85,6 +87,12 @@ export class Dialer {
   setReading(isReading: boolean): boolean {
     const setReading = this.#attempt?.link.setReading;
     return setReading !== undefined && setReading(isReading) !== false;
+  }
+
+  /** Tells the program, now and at the close, that messages of `send` may be lost. Their promises have resolved long ago. */
+  doubt(error: PeerError): void {
+    this.#doubt = error;
+    this.#events.report(error);
   }
 
   /** Closes the present link. Unless it `isLast`, another one follows after the backoff. */
@@ -116,7 +124,7 @@ export class Dialer {
     const link = this.#openLink({
       received: (decoded, frameBytes) => {
         if (!attempt.isUsable) return;
-        this.#backoff.reset();
+        if (this.#events.isSetUp()) this.#backoff.reset();
         this.#events.received(decoded, frameBytes);
       },
       badFrame: (cause) => {
@@ -155,27 +163,24 @@ export class Dialer {
   }
 
   async #close(attempt: Attempt, failure: Failure, unconfirmed: number): Promise<void> {
-    const { reconnects, closeTimeoutMs } = this.#settings;
-    const isClosedByProgram = failure.code === "ERR_CLOSED";
-    const awaitsEvidence = isClosedByProgram && closeTimeoutMs !== undefined && unconfirmed > 0;
-    const hasArrived = awaitsEvidence && (await confirm(attempt, closeTimeoutMs));
+    const awaitsEvidence = failure.code === "ERR_CLOSED" && unconfirmed > 0;
+    const hasArrived = awaitsEvidence && (await confirm(attempt, this.#settings.closeTimeoutMs));
     const closed = attempt.link.close();
     // The program's time is over, or the link has failed.
     const hasGivenUp = awaitsEvidence && !hasArrived && attempt.link.confirm !== undefined;
     if (!hasGivenUp) await closed;
-    // Many protocols end a connection in reply to a message, so an orderly end is reported only where it would be overlooked.
-    const isSuspect = attempt.cause !== undefined || closeTimeoutMs !== undefined || (reconnects && !isClosedByProgram);
-    if (unconfirmed === 0 || hasArrived || !isSuspect) return;
-    const cause = attempt.cause ?? (awaitsEvidence ? "the server has not confirmed the close in time" : failure.reason);
+    if (unconfirmed === 0 || hasArrived) return;
+    const lack = attempt.link.confirm ? "the server has not confirmed the close" : "this connection gives no evidence";
+    const cause = attempt.cause ?? (awaitsEvidence ? lack : failure.reason);
     const problem = `the last ${unconfirmed} of the messages of send() may not have arrived`;
-    this.#doubt = new PeerError("ERR_PEER_LOST", problem, { cause });
-    // The promises of these messages have resolved, so only `onError` or `close` can tell the program.
-    if (!awaitsEvidence) this.#events.report(this.#doubt);
+    const error = new PeerError("ERR_PEER_LOST", problem, { cause });
+    if (awaitsEvidence) this.#doubt = error;
+    else this.doubt(error);
   }
 
   #finish(): void {
     this.#closed.resolve();
-    if (this.#doubt === undefined || this.#settings.closeTimeoutMs === undefined) this.#outcome.resolve();
+    if (this.#doubt === undefined) this.#outcome.resolve();
     else this.#outcome.reject(this.#doubt);
   }
 }

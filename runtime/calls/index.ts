@@ -3,10 +3,23 @@
  * `--emit calls` generates. These calls have no sessions and no retries.
  */
 export { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
-export type { CallClient, CallClientOptions, CallConnection, FlowCallOptions } from "./client.ts";
-export type { Calls, CallTypes, FamilyCodec, Flow, IdRange, TypedMessage, VersionedMessage } from "./core/flows.ts";
+export type { CallClient, CallClientOptions, CallConnection, FlowCallOptions, NewConnection } from "./client.ts";
+export type {
+  Calls,
+  CallTypes,
+  Cancelling,
+  Counter,
+  FamilyCodec,
+  Flow,
+  IdRange,
+  Mark,
+  MoreRequests,
+  Negotiation,
+  TypedMessage,
+  VersionedMessage,
+} from "./core/flows.ts";
 export { PeerError, type PeerErrorCode } from "./core/peer-error.ts";
-export type { CallPeer, CallServer, CallServerOptions, FlowContext, RefusalOptions } from "./server.ts";
+export type { CallPeer, CallServer, CallServerOptions, FlowContext, RefusalOptions } from "./server-types.ts";
 export { type ByteStream, connectStream, serveStream } from "./stream.ts";
 export { connectTransport, type ListeningCallServer, serveTransport } from "./transport.ts";
 export { connectZeromq, type DealerOptions, type DealerSocket, type RouterSocket, serveZeromq } from "./zeromq.ts";

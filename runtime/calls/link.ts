@@ -15,7 +15,7 @@ export interface Link {
   isEstablished(): boolean;
   /** Pauses or resumes the input. Returns false if it turns out that the connection cannot. */
   readonly setReading?: ((isReading: boolean) => unknown) | undefined;
-  /** Ends this side after the written frames. Resolves to true if the peer then ends its side within the time. */
+  /** Ends this side after the written frames. Resolves to true if the peer then ends its side within the time, which may be infinite. */
   readonly confirm?: ((withinMs: number) => Promise<boolean>) | undefined;
   /** Discards the written frames, and ends the connection so that the peer sees a failure. `close` follows. */
   readonly abort?: (() => void) | undefined;
@@ -40,8 +40,14 @@ export type OpenLink = (events: LinkEvents) => Link;
 export const slowClose: string = `the connection was still busy ${limits.flowCloseLingerMs} ms after close()`;
 
 /** Waits before the next look at a queue that has no event. */
-export function pause(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, limits.flowPollIntervalMs));
+export function pause(failedLooks = 0): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, pollDelayMs(failedLooks)));
+}
+
+/** A peer may leave its queue full for hours, which must not keep the processor busy. */
+export function pollDelayMs(failedLooks: number): number {
+  const { flowPollIntervalMs, flowPollIntervalMsMax } = limits;
+  return Math.min(flowPollIntervalMs + Math.floor(failedLooks / 4), flowPollIntervalMsMax);
 }
 
 /** Decodes a frame, and passes the message or the error on. */

@@ -2,14 +2,17 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { withMethods } from "../shell/check-options.ts";
 import { deferred } from "../shell/deferred.ts";
-import { inMicrotask } from "../shell/next-turn.ts";
+import { inMicrotask, nextTurn } from "../shell/next-turn.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import { type DecoderOptions, type FrameEnd, frameOnLine, StreamDecoder } from "../wire/index.ts";
+import { takeFromReader } from "../wire/stream/message-reader.ts";
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
+import { requestsOfServer } from "./core/answer-frames.ts";
 import type { Calls, CallTypes, FamilyCodec, VersionedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { type Link, type LinkEvents, slowClose, takeOwnership } from "./link.ts";
-import { type CallServer, type CallServerOptions, type RefusalOptions, ServerShell } from "./server.ts";
+import { ServerShell } from "./server.ts";
+import type { CallServer, CallServerOptions, RefusalOptions } from "./server-types.ts";
 
 /** The members of Node's `Duplex` that calls use. TCP and TLS sockets and serial ports have them. */
 export interface ByteStream {
@@ -60,11 +63,14 @@ export function serveStream<Types extends CallTypes>(
   options: CallServerOptions & RefusalOptions<NoInfer<Types>> & DecoderOptions = {},
 ): CallServer {
   const { maxSize, onSkip, ...serverOptions } = options;
-  const decoder = decoderOf(calls.requests, { maxSize, onSkip });
+  const { line } = frameEndOf(calls.answers);
+  const requests = requestsOfServer(calls, line && ((frame) => frameOnLine(line, frame)));
+  const decoder = decoderOf(requests, { maxSize, onSkip });
   const shell = new ServerShell({ ...calls, answers: withLine(calls.answers) }, handlers, serverOptions, "stream");
   const identity = { address: stream?.remoteAddress, publicKey: undefined };
   const connection = shell.accept(identity, (events) => new StreamLink(stream, decoder, events));
   const server = shell.asServer(() => {});
+  connection.begin();
   void connection.closed.promise.then(server.close);
   return server;
 }
@@ -76,6 +82,9 @@ interface Socket {
   readonly writableFinished?: boolean;
   on(event: "connect" | "secure", listener: () => void): unknown;
   resetAndDestroy?(): unknown;
+  setKeepAlive?(isOn: boolean, idleMs: number): unknown;
+  /** The TCP socket beneath a server's TLS socket. */
+  readonly _parent?: (ByteStream & Socket) | null;
 }
 
 type Decoder = StreamDecoder<{ readonly decoded: VersionedMessage; readonly frameBytes: number }>;
@@ -95,22 +104,33 @@ class StreamLink implements Link {
     // Node would otherwise end this side as soon as the peer ends its own, before the last answers.
     stream.allowHalfOpen = true;
     stream.setNoDelay?.();
+    // Only the kernel can tell a dead peer from a silent one.
+    (stream as ByteStream & Socket).setKeepAlive?.(true, limits.flowPingIntervalMs);
     this.#isEstablished = stream.connecting !== true;
     if (!this.#isEstablished) this.#awaitConnection(stream as ByteStream & Socket);
-    stream.on("data", (chunk) => this.#deliver(() => decoder.push(chunk)));
-    stream.on("end", () => {
-      this.#deliver(() => decoder.finish());
-      events.ended();
-    });
     stream.on("drain", () => events.writable());
     stream.on("error", (error) => events.lost(error));
-    stream.on("close", () => {
-      this.#closed.resolve();
-      events.lost();
-    });
+    stream.on("close", () => this.#closed.resolve());
+    const takeRest = takeFromReader(stream);
+    if (takeRest === undefined) this.#listen(decoder);
+    // A chunk may still be on its way to that reader.
+    else void nextTurn().then(() => this.#listen(decoder, takeRest()));
+  }
+
+  #listen(decoder: Decoder, rest?: Uint8Array): void {
+    const [stream, events] = [this.#stream, this.#events];
+    const end = () => {
+      this.#deliver(() => decoder.finish());
+      events.ended();
+    };
+    stream.on("data", (chunk) => this.#deliver(() => decoder.push(chunk)));
+    stream.on("end", end);
+    stream.on("close", () => events.lost());
     stream.resume();
+    if (rest !== undefined) this.#deliver(() => decoder.push(rest));
     // A stream that has ended already may emit nothing more, and a link must report no event before it is returned.
-    if (stream.destroyed || stream.readableEnded) inMicrotask(() => events.lost());
+    if (stream.destroyed) inMicrotask(() => events.lost());
+    else if (stream.readableEnded) inMicrotask(end);
   }
 
   canWrite(): boolean {
@@ -141,19 +161,24 @@ class StreamLink implements Link {
     const stream = this.#stream as ByteStream & Socket;
     const hasRead = new Promise<boolean>((resolve) => {
       stream.on("end", () => resolve(stream.writableFinished === true));
+      if (stream.readableEnded) resolve(false);
       void this.#closed.promise.then(() => resolve(false));
     });
     stream.resume();
     stream.end();
-    return (await withTimeout(hasRead, withinMs)) === true;
+    return (await (Number.isFinite(withinMs) ? withTimeout(hasRead, withinMs) : hasRead)) === true;
   };
 
   readonly abort = (): void => {
     const stream = this.#stream as ByteStream & Socket;
     try {
-      if (this.#isEstablished && !stream.writableEnded) stream.resetAndDestroy?.();
+      const beneathTls = stream.encrypted ? stream._parent : undefined;
+      if (this.#isEstablished && !stream.writableEnded && !stream.destroyed) {
+        beneathTls?.write(TLS_FATAL_ALERT);
+        (beneathTls ?? stream).resetAndDestroy?.();
+      }
     } catch {
-      // Node resets only plain TCP. The kernel does it for the others, if they have unread bytes.
+      // Node resets only TCP. The kernel does it for the others, if they have unread bytes.
     }
     stream.destroy();
   };
@@ -195,6 +220,12 @@ class StreamLink implements Link {
     }
   }
 }
+
+/**
+ * Node takes a reset for an orderly end if it meets it while it ends its own side of TLS. This record comes first, and is an error
+ * in every version of TLS: the alert `internal_error` (RFC 8446, section 6), without encryption.
+ */
+const TLS_FATAL_ALERT = Uint8Array.of(21, 3, 3, 0, 2, 2, 80);
 
 function decoderOf(codec: FamilyCodec, options: DecoderOptions): Decoder {
   const frameEnd = frameEndOf(codec);

@@ -2,18 +2,15 @@ import { RequestError } from "../protocol/shared/errors.ts";
 import { withMethods } from "../shell/check-options.ts";
 import type { ClientConnection, Listener, RoutingId, SendQueue, Transport } from "../transport/transport.ts";
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
+import { requestsOfServer } from "./core/answer-frames.ts";
 import type { Calls, CallTypes, FamilyCodec } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
-import { deliverFrame, isProbe, type Link, type LinkEvents, pause, slowClose } from "./link.ts";
-import {
-  type CallServer,
-  type CallServerOptions,
-  type RefusalOptions,
-  type ServedConnection,
-  ServerShell,
-} from "./server.ts";
-import { confirmOverWebSocket, setReadingOfWebSocket } from "./websocket.ts";
+import { deliverFrame, isProbe, type Link, type LinkEvents, pause, pollDelayMs, slowClose } from "./link.ts";
+import type { ServedConnection } from "./served-connection.ts";
+import { ServerShell } from "./server.ts";
+import type { CallServer, CallServerOptions, RefusalOptions } from "./server-types.ts";
+import { confirmOverWebSocket, keepPinging, setReadingOfWebSocket } from "./websocket.ts";
 
 export interface ListeningCallServer extends CallServer {
   /** The address at which the server listens, with the actual port if 0 was given. */
@@ -55,6 +52,7 @@ export async function serveTransport<Types extends CallTypes>(
   withMethods("transport", transport, ["listen"]);
   const answers = withSizeLimit(calls.answers, transport.name, transport.answerBytesMax);
   const shell = new ServerShell({ ...calls, answers }, handlers, options, "transport");
+  const requests = requestsOfServer(calls);
   const server = shell.asServer(() => listener.close());
   const connections = new Map<RoutingId, ServedConnection>();
   /** The connections that have not sent a frame yet. */
@@ -73,7 +71,7 @@ export async function serveTransport<Types extends CallTypes>(
       isEstablished: () => true,
       setReading: listener.setReading?.bind(listener, routingId),
       requestReceipt: (arrived) => listener.queueOf?.(routingId)?.requestReceipt?.(arrived) === true,
-      abort: () => reset(listener.queueOf?.(routingId)),
+      abort: () => reset(listener, routingId),
     };
     return new TransportLink(ends, events);
   };
@@ -82,13 +80,14 @@ export async function serveTransport<Types extends CallTypes>(
       const connection = shell.accept(identity, (events) => openLink(routingId, events));
       if (connection.isOpen) connections.set(routingId, connection);
       silent.add(connection);
+      connection.begin();
     },
     received(routingId, frame) {
       const connection = connections.get(routingId);
       // A socket with `ZMQ_PROBE_ROUTER` begins with an empty frame. Only the first frame of a connection can be that
       // probe.
       if (connection === undefined || (silent.delete(connection) && isProbe(frame, calls.requests))) return;
-      deliverFrame(frame, calls.requests, connection);
+      deliverFrame(frame, requests, connection);
     },
     overflowed: (routingId) => connections.get(routingId)?.lost("the transport's queue for the peer is full"),
     broke: (routingId, reason) => connections.get(routingId)?.lost(reason),
@@ -102,8 +101,10 @@ export async function serveTransport<Types extends CallTypes>(
   return { ...server, address: listener.address };
 }
 
-function reset(queue: SendQueue | undefined): void {
-  if (queue?.reset === undefined) queue?.abort();
+function reset(listener: Listener, routingId: RoutingId): void {
+  const queue = listener.queueOf?.(routingId);
+  if (queue === undefined) listener.drop(routingId);
+  else if (queue.reset === undefined) queue.abort();
   else queue.reset();
 }
 
@@ -120,8 +121,10 @@ function withSizeLimit(codec: FamilyCodec, name: string, bytesMax: number | unde
 }
 
 function withWebSocket(ends: Ends, connection: ClientConnection): Ends {
+  const stopPinging = keepPinging(connection);
   return {
     ...ends,
+    close: () => ends.close().finally(stopPinging),
     setReading: (isReading) => setReadingOfWebSocket(connection, isReading),
     confirm: (withinMs) => confirmOverWebSocket(connection, withinMs),
   };
@@ -157,6 +160,8 @@ class TransportLink implements Link {
   /** Stands in for the size of the queue if the transport does not know it. */
   #bytesSincePoll = 0;
   #poll: ReturnType<typeof setTimeout> | undefined;
+  /** The polls since the last write. */
+  #idlePolls = 0;
   #awaitsReceipt = false;
   #isClosed = false;
 
@@ -192,6 +197,7 @@ class TransportLink implements Link {
 
   write(frame: Uint8Array): void {
     this.#bytesSincePoll += frame.length + limits.flowMessageOverheadBytes;
+    this.#idlePolls = 0;
     this.#ends.send(frame);
   }
 
@@ -210,10 +216,13 @@ class TransportLink implements Link {
 
   #pollSoon(): void {
     if (this.#isClosed) return;
-    this.#poll ??= setTimeout(() => {
-      this.#poll = undefined;
-      this.#bytesSincePoll = 0;
-      this.#events.writable();
-    }, limits.flowPollIntervalMs);
+    this.#poll ??= setTimeout(
+      () => {
+        this.#poll = undefined;
+        this.#bytesSincePoll = 0;
+        this.#events.writable();
+      },
+      pollDelayMs(this.#idlePolls++),
+    );
   }
 }

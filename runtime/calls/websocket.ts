@@ -26,19 +26,19 @@ export function setReadingOfWebSocket(connection: ClientConnection, isReading: b
   if (socket?.pause === undefined) return false;
   if (isReading) socket.resume?.();
   else socket.pause();
-  if (!pinging.has(socket)) keepPinging(socket);
   return true;
 }
 
-/** The server's pings wait behind the unread answers, also between two pauses. So a socket that has paused sends its own. */
-function keepPinging(socket: WebSocket): void {
-  pinging.add(socket);
-  const timer = setInterval(
-    () => (socket.readyState === OPEN ? socket.ping?.() : clearInterval(timer)),
-    limits.flowPingIntervalMs,
-  );
-  // Only Node has sockets that can pause.
-  timer.unref();
+/**
+ * The server's pings wait behind unread answers, so a socket that can pause sends its own. They also let the kernel notice a dead
+ * server. The platforms' sockets cannot ping, and use TCP's keep-alive for that. Returns a function that stops the pings.
+ */
+export function keepPinging(connection: ClientConnection): () => void {
+  const timer = setInterval(() => {
+    const socket = connection.dialedWebSocket as WebSocket | undefined;
+    if (socket?.readyState === OPEN) socket.ping?.();
+  }, limits.flowPingIntervalMs);
+  return () => clearInterval(timer);
 }
 
 /** A server repeats the code of a close frame when it has read the frames before (RFC 6455, section 5.5.1). */
@@ -56,8 +56,6 @@ export async function confirmOverWebSocket(connection: ClientConnection, withinM
   const reply = await withTimeout(closed, Math.max(0, endsAt - performance.now()));
   return reply?.code === NORMAL_CLOSURE && reply.reason !== endedByServer;
 }
-
-const pinging = new WeakSet<WebSocket>();
 
 const OPEN = 1;
 const NORMAL_CLOSURE = 1000;

@@ -1,7 +1,9 @@
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { flag, withMethods } from "../shell/check-options.ts";
+import { refuseWorkerThread } from "../shell/zeromq-thread.ts";
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
-import type { Calls, CallTypes, FamilyCodec } from "./core/flows.ts";
+import { requestsOfServer } from "./core/answer-frames.ts";
+import { type Calls, type CallTypes, type FamilyCodec, type Flow, isStream } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
 import {
@@ -14,14 +16,9 @@ import {
   slowClose,
   takeOwnership,
 } from "./link.ts";
-import {
-  type CallServer,
-  type CallServerOptions,
-  type RefusalOptions,
-  type ServedConnection,
-  ServerShell,
-  unknownPeer,
-} from "./server.ts";
+import type { ServedConnection } from "./served-connection.ts";
+import { ServerShell, unknownPeer } from "./server.ts";
+import type { CallServer, CallServerOptions, RefusalOptions } from "./server-types.ts";
 
 /** The members that calls use of a `Dealer` of the package `zeromq`. */
 export interface DealerSocket extends AsyncIterable<Uint8Array[]> {
@@ -66,6 +63,9 @@ export function connectZeromq<Types extends CallTypes>(
   if (options.closeTimeoutMs !== undefined) {
     throw wrongOption("closeTimeoutMs", "is not for a Dealer, because libzmq does not say what has arrived");
   }
+  if (options.onConnect !== undefined) {
+    throw wrongOption("onConnect", "is not for a Dealer, because libzmq does not say when it has a new connection");
+  }
   const envelope = flag("delimiter", delimiter) ? [new Uint8Array(0)] : [];
   const openLink: OpenLink = (events) => {
     takeOwnership(dealer);
@@ -74,7 +74,14 @@ export function connectZeromq<Types extends CallTypes>(
     const send = (frame: Uint8Array) => dealer.send([...envelope, frame]);
     return new SocketLink(send, () => closeSocket(dealer), events);
   };
-  return openClient(calls, clientOptions, openLink, { hidesConnections: true });
+  return openClient(calls, clientOptions, openLink, { hidesConnections: true, obstacleTo });
+}
+
+/** A ROUTER drops messages at its high-water mark, and a reconnection loses some. Only a counter shows that within a call. */
+function obstacleTo(flow: Flow): string | undefined {
+  const { counter } = flow;
+  if (!isStream(flow) || (counter && counter.max - counter.min + 1 >= limits.flowCounterValuesMin)) return undefined;
+  return `libzmq can lose some of a call's messages unnoticed, so the flow ${flow.method} needs a counter of at least 16 bits`;
 }
 
 /** Answers the calls of DEALER and REQ peers on a `Router`, also through proxies. The server owns the socket from now on. */
@@ -102,6 +109,7 @@ export function serveZeromq<Types extends CallTypes>(
 class RouterPeers {
   readonly #router: RouterSocket;
   readonly #shell: ServerShell;
+  readonly #requests: FamilyCodec;
   /** By envelope. The peer that has been silent for the longest time is first. */
   readonly #connections = new Map<string, ServedConnection>();
   /** The same for envelopes that may have a request id, so that their number does not displace the other peers. */
@@ -114,10 +122,11 @@ class RouterPeers {
     router.sendTimeout = 0;
     this.#router = router;
     this.#shell = shell;
+    this.#requests = requestsOfServer(shell.calls);
   }
 
   receive(parts: readonly Uint8Array[]): void {
-    const { requests } = this.#shell.calls;
+    const requests = this.#requests;
     const envelope = parts.slice(0, -1);
     const frame = parts.at(-1) ?? new Uint8Array(0);
     if (envelope.length > limits.flowEnvelopePartsMax || envelope.some(({ length }) => length > ROUTING_ID_BYTES_MAX)) {
@@ -200,7 +209,7 @@ class SocketLink implements Link {
   }
 
   async #offer(frame: Uint8Array): Promise<void> {
-    while (!this.#isClosed) {
+    for (let failures = 0; !this.#isClosed; failures++) {
       try {
         await this.#send(frame);
         break;
@@ -211,7 +220,7 @@ class SocketLink implements Link {
           this.#events.lost(code === "EHOSTUNREACH" ? undefined : error);
           break;
         }
-        await pause();
+        await pause(failures);
       }
     }
     this.#isSending = false;
@@ -234,6 +243,7 @@ function deliverAnswer(parts: readonly Uint8Array[], delimiters: number, codec: 
 }
 
 function checkSocket(socket: DealerSocket, kind: keyof typeof socketTypes): void {
+  refuseWorkerThread();
   withMethods("socket", socket, ["send", "close"]);
   if (socket.closed || socket.type !== socketTypes[kind]) {
     throw wrongOption("socket", `must be an open ${kind} of the package zeromq`);

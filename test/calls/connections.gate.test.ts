@@ -10,10 +10,9 @@ import { zeromq } from "hawser/transport/zeromq";
 import { createZmtpTransport, zmtp } from "hawser/transport/zmtp";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
-import { Dealer, Request } from "zeromq";
+import { Dealer, Request, Router, Proxy as ZeromqProxy } from "zeromq";
 import { deferred } from "../../runtime/shell/deferred.ts";
 import { limits as transportLimits } from "../../runtime/transport/limits.ts";
-import type { Transport } from "../../runtime/transport/transport.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
 import { until } from "../support/until.ts";
@@ -145,6 +144,7 @@ test("a Dealer refuses options that it cannot keep", () => {
   expect(() => calls.connectZeromq(clientCalls, dealer, { closeTimeoutMs: 1 })).toThrow(
     "does not say what has arrived",
   );
+  expect(() => calls.connectZeromq(clientCalls, dealer, { onConnect() {} })).toThrow("when it has a new connection");
 });
 
 test("a peer that cannot be paused is dropped when too many of its requests wait", async () => {
@@ -222,7 +222,7 @@ test.each(["memory", "zmtp", "zeromq", "webSocket"] as const)(
   },
 );
 
-test("a message that no server has taken is reported before close resolves", async () => {
+test("a message that no server has taken makes close reject", async () => {
   const stopped = await calls.serveTransport(clientCalls, zmtp, "tcp://127.0.0.1:0", shelf);
   await stopped.close();
   const { address } = stopped;
@@ -232,7 +232,8 @@ test("a message that no server has taken is reported before close resolves", asy
   const dials: Dial[] = [
     (definition, options) =>
       calls.connectStream(definition, connect(Number(new URL(address).port), "127.0.0.1"), options),
-    (definition, options) => calls.connectStream(definition, connect(deafPort, "127.0.0.1"), options),
+    (definition, options) =>
+      calls.connectStream(definition, connect(deafPort, "127.0.0.1"), { ...options, closeTimeoutMs: 500 }),
     (definition, options) => calls.connectTransport(definition, zmtp, address, options),
     (definition, options) => calls.connectTransport(definition, zeromq, address, options),
     (definition, options) => calls.connectTransport(definition, webSocket(), address.replace("tcp", "ws"), options),
@@ -240,22 +241,60 @@ test("a message that no server has taken is reported before close resolves", asy
     (definition, options) => calls.connectZeromq(definition, dealer, options),
   ];
   const sendAndClose = async (dial: Dial) => {
-    const { reports, onError } = reporter();
-    const client = dial(clientCalls, { onError });
+    const client = dial(clientCalls, { onError() {} });
     await client.send({ type: "Note", key: "" });
-    await client.close();
-    return reports.join();
+    return client.close().catch(({ code }) => code);
   };
   expect(await Promise.all(dials.map(sendAndClose))).toEqual(dials.map(() => "ERR_PEER_LOST"));
 });
 
-test("a message is reported if the transport gives up just before the client's own time limit", async () => {
+test("a Dealer refuses a stream without a counter, and still makes other calls", async () => {
+  const flows = clientCalls.flows.map(({ counter: _, ...flow }) => flow);
+  await using client = calls.connectZeromq({ ...clientCalls, flows }, (await serveRouter(shelf, {}))(new Dealer()));
+  await expect(client.dump({ key: "", count: 1 }).next()).rejects.toMatchObject({
+    code: "ERR_UNSUPPORTED",
+    message: expect.stringContaining("the flow dump needs a counter"),
+  });
+  expect((await client.sum()).total).toBe(2);
+});
+
+test("a loop fails at the first answer that a proxy has dropped", async () => {
+  const list: ClientHandlers["list"] = async function* ({ key }, { signal }) {
+    while (!signal.aborted) yield { type: "Entry", key, data: new Uint8Array(10_000) };
+  };
+  const address = `tcp://127.0.0.1:${await freePort()}`;
+  await serveRouterAt(address, { ...shelf, list }, { onError() {} });
+  const proxy = new ZeromqProxy(new Router({ sendHighWaterMark: 1 }), new Dealer());
+  await proxy.frontEnd.bind("tcp://127.0.0.1:*");
+  proxy.backEnd.connect(address);
+  const dealer = attach(new Dealer({ receiveHighWaterMark: 1 }), proxy.frontEnd.lastEndpoint ?? "");
+  const running = proxy.run();
+  onTestFinished(async () => {
+    proxy.terminate();
+    await running;
+  });
+  await using client = calls.connectZeromq(clientCalls, dealer);
+  const indexes: unknown[] = [];
+  const loop = async () => {
+    for await (const answer of client.list({ key: "", count: 0, size: 0 })) indexes.push(Reflect.get(answer, "index"));
+  };
+  await expect(loop()).rejects.toMatchObject({ code: "ERR_INVALID_RESULT", outcome: "unknown" });
+  expect(indexes).toEqual([...indexes.keys()]);
+});
+
+test("a DEALER that rests for longer than the heartbeats and a stall gets all its answers", async () => {
+  useLimits({ heartbeatIntervalMs: 100, flowStallTimeoutMs: 100 });
   const { reports, onError } = reporter();
-  const transport: Transport = { ...zeromq, connect: () => ({ send() {}, close: () => sleep(990) }) };
-  const client = calls.connectTransport(clientCalls, transport, "tcp://127.0.0.1:1", { onError });
-  await client.send({ type: "Note", key: "" });
-  await client.close();
-  expect(reports).toEqual(["ERR_PEER_LOST"]);
+  const transport = createZmtpTransport({ acceptDealers: true });
+  await using server = await calls.serveTransport(clientCalls, transport, "tcp://127.0.0.1:0", shelf, { onError });
+  const dealer = attach(new Dealer({ receiveHighWaterMark: 10, receiveTimeout: 20_000 }), server.address);
+  await dealer.send(encodeClientMessage({ type: "List", id: 1, key: "", count: 1000, size: 20_000 }, 2));
+  await dealer.receive();
+  await sleep(1500);
+  for (let index = 1; index <= 1000; index++) {
+    expect((await dealer.receive()).map(decodeServerMessage)).toMatchObject([{ message: { index } }]);
+  }
+  expect(reports).toEqual([]);
 });
 
 test("a Dealer has one owner, and a routing id only if that is unique", async () => {

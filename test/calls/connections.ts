@@ -12,20 +12,28 @@ import { Dealer, type Request, Router } from "zeromq";
 import type { Transport } from "../../runtime/transport/transport.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
-import { type ClientClient, type ClientHandlers, type ClientTypes, clientCalls } from "./generated/shelf/calls.ts";
+import { eventually } from "../support/until.ts";
+import { type ClientTypes, clientCalls } from "./generated/shelf/calls.ts";
 
 export type ServerOptions = calls.CallServerOptions & calls.RefusalOptions<ClientTypes>;
 export type ClientOptions = calls.CallClientOptions<ClientTypes>;
 
 /** A place where servers listen, one after the other. Servers and clients close at the end of the test. */
-export interface Place {
-  serve(handlers: ClientHandlers, options?: ServerOptions): Promise<{ close(): Promise<void> }>;
-  dial(options?: ClientOptions, definition?: typeof clientCalls): ClientClient;
+export interface Place<Types extends calls.CallTypes = ClientTypes> {
+  serve(
+    handlers: Types["handlers"],
+    options?: calls.CallServerOptions & calls.RefusalOptions<Types>,
+    definition?: calls.Calls<Types>,
+  ): Promise<{ close(): Promise<void> }>;
+  dial(options?: calls.CallClientOptions<Types>, definition?: calls.Calls<Types>): calls.CallClient<Types>;
 }
+
+type Protocol = calls.Calls;
+type AnyPlace = Place<calls.CallTypes>;
 
 /** A kind of connection, with the reason for each ability that it lacks. */
 export interface Kind {
-  place(): Promise<Place>;
+  place<Types extends calls.CallTypes = ClientTypes>(protocol?: calls.Calls<Types>): Promise<Place<Types>>;
   readonly lacks: { readonly [ability in Ability]?: string };
 }
 
@@ -43,13 +51,17 @@ const lacksOfLibzmq = {
 
 type KindName = "tcp" | "tls" | "memory" | "zmtp" | "ws" | "webSocket" | "zeromq" | "dealer" | "router";
 
-export const kinds: Record<KindName, Kind> = {
-  tcp: { place: () => streamPlace(createServer, (port) => connect(port, host)), lacks: { answerLimit: "none is set" } },
+const untypedKinds: Record<KindName, Pick<Kind, "lacks"> & { place(protocol?: Protocol): Promise<AnyPlace> }> = {
+  tcp: {
+    place: (protocol) => streamPlace(protocol, createServer, (port) => connect(port, host)),
+    lacks: { answerLimit: "none is set" },
+  },
   tls: {
-    place() {
+    place(protocol) {
       const certificates = new Certificates();
       const { keyFile, certFile } = certificates.sign("server");
       return streamPlace(
+        protocol,
         (accept) => tls.createServer({ key: pemOf(keyFile), cert: pemOf(certFile) }, accept),
         (port) => tls.connect({ host, port, ca: pemOf(certificates.ca.certFile) }),
       );
@@ -57,46 +69,53 @@ export const kinds: Record<KindName, Kind> = {
     lacks: { answerLimit: "none is set" },
   },
   memory: {
-    place: () => transportPlace("memory", createMemoryTransport()),
+    place: (protocol) => transportPlace(protocol, "memory", createMemoryTransport()),
     lacks: { serverPause: "it has no socket", clientPause: "it has no socket" },
   },
-  zmtp: { place: () => transportPlace("tcp", zmtp), lacks: {} },
-  ws: { place: () => transportPlace("ws", webSocketServer()), lacks: {} },
+  zmtp: { place: (protocol) => transportPlace(protocol, "tcp", zmtp), lacks: {} },
+  ws: { place: (protocol) => transportPlace(protocol, "ws", webSocketServer()), lacks: {} },
   webSocket: {
-    place: () => transportPlace("ws", webSocketServer(), webSocket()),
+    place: (protocol) => transportPlace(protocol, "ws", webSocketServer(), webSocket()),
     lacks: "WebSocket" in globalThis ? { clientPause: "the standard class has no pause" } : {},
   },
   zeromq: {
-    place: () => transportPlace("tcp", zeromq),
+    place: (protocol) => transportPlace(protocol, "tcp", zeromq),
     lacks: lacksOfLibzmq,
   },
   dealer: {
-    async place() {
+    async place(protocol = clientCalls) {
       const address = `tcp://${host}:${await freePort()}`;
       return {
-        serve: transportServer(createZmtpTransport({ acceptDealers: true }), address),
-        dial: dealerClient(address),
+        serve: transportServer(protocol, createZmtpTransport({ acceptDealers: true }), address),
+        dial: dealerClient(protocol, address),
       };
     },
     lacks: { clientPause: unbounded, evidence: hidden, disconnect: hidden },
   },
   router: {
-    async place() {
+    async place(protocol = clientCalls) {
       const address = `tcp://${host}:${await freePort()}`;
-      return { serve: (handlers, options) => serveRouter(address, handlers, options), dial: dealerClient(address) };
+      return {
+        serve: (handlers, options, definition = protocol) => serveRouter(address, handlers, options, definition),
+        dial: dealerClient(protocol, address),
+      };
     },
     lacks: lacksOfLibzmq,
   },
 };
 
+export const kinds = untypedKinds as Record<KindName, Kind>;
+
 export async function serveRouter(
   address: string,
-  handlers: ClientHandlers,
-  options: ServerOptions = {},
+  handlers: object,
+  options: calls.CallServerOptions = {},
+  protocol: Protocol = clientCalls,
 ): Promise<calls.CallServer> {
   const router = new Router({ sendHighWaterMark: 4, receiveTimeout: 1 });
-  await router.bind(address);
-  return closedAtEnd(calls.serveZeromq(clientCalls, router, handlers, options));
+  // libzmq frees the address of a closed socket a moment later.
+  await eventually(() => router.bind(address));
+  return closedAtEnd(calls.serveZeromq(protocol, router, handlers, { ...impatient, ...options }));
 }
 
 export function attach<Kind extends Dealer | Request>(socket: Kind, address: string): Kind {
@@ -111,14 +130,17 @@ export function reporter(): { readonly reports: string[]; readonly onError: (err
 }
 
 async function streamPlace(
+  protocol: Protocol | undefined,
   create: (accept: (socket: Socket) => void) => Server,
   open: (port: number) => Socket,
-): Promise<Place> {
+): Promise<AnyPlace> {
   const port = await freePort();
   return {
-    async serve(handlers, options) {
+    async serve(handlers, options, definition = protocol ?? clientCalls) {
       const servers: calls.CallServer[] = [];
-      const listener = create((socket) => servers.push(calls.serveStream(clientCalls, socket, handlers, options)));
+      const listener = create((socket) =>
+        servers.push(calls.serveStream(definition, socket, handlers, { ...impatient, ...options })),
+      );
       await once(listener.listen(port, host), "listening");
       return closedAtEnd({
         async close() {
@@ -127,27 +149,32 @@ async function streamPlace(
         },
       });
     },
-    dial: (options, definition = clientCalls) =>
+    dial: (options, definition = protocol ?? clientCalls) =>
       closedAtEnd(calls.connectStream(definition, () => open(port), options)),
   };
 }
 
-async function transportPlace(scheme: string, listening: Transport, connecting = listening): Promise<Place> {
+async function transportPlace(
+  protocol: Protocol | undefined,
+  scheme: string,
+  listening: Transport,
+  connecting = listening,
+): Promise<AnyPlace> {
   const address = `${scheme}://${host}:${await freePort()}`;
   return {
-    serve: transportServer(listening, address),
-    dial: (options, definition = clientCalls) =>
+    serve: transportServer(protocol ?? clientCalls, listening, address),
+    dial: (options, definition = protocol ?? clientCalls) =>
       closedAtEnd(calls.connectTransport(definition, connecting, address, options)),
   };
 }
 
-function transportServer(transport: Transport, address: string): Place["serve"] {
-  return async (handlers, options) =>
-    closedAtEnd(await calls.serveTransport(clientCalls, transport, address, handlers, options));
+function transportServer(protocol: Protocol, transport: Transport, address: string): AnyPlace["serve"] {
+  return async (handlers, options, definition = protocol) =>
+    closedAtEnd(await calls.serveTransport(definition, transport, address, handlers, { ...impatient, ...options }));
 }
 
-function dealerClient(address: string): Place["dial"] {
-  return (options, definition = clientCalls) =>
+function dealerClient(protocol: Protocol, address: string): AnyPlace["dial"] {
+  return (options, definition = protocol) =>
     closedAtEnd(calls.connectZeromq(definition, attach(new Dealer(), address), options));
 }
 
@@ -158,3 +185,5 @@ function closedAtEnd<End extends { close(): Promise<void> }>(end: End): End {
 }
 
 const host = "127.0.0.1";
+/** Many tests leave a handler hanging. A test of the default passes `undefined`. */
+const impatient = { closeTimeoutMs: 1000 };

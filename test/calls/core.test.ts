@@ -2,10 +2,16 @@ import { expect, test } from "vitest";
 import { ClientCore } from "../../runtime/calls/core/client-core.ts";
 import type { TypedMessage } from "../../runtime/calls/core/flows.ts";
 import { limits } from "../../runtime/calls/core/limits.ts";
-import type { PeerError } from "../../runtime/calls/core/peer-error.ts";
 import { clientCalls } from "./generated/shelf/calls.ts";
 
-const lone = { version: 2, inFlightMax: 4, waitingMax: 1, lostAfterMs: 50, reconnects: false, hidesConnections: false };
+const lone = {
+  versions: [2],
+  inFlightMax: 4,
+  waitingMax: 1,
+  lostAfterMs: 50,
+  reconnects: false,
+  hidesConnections: false,
+};
 const idleEffects = {
   canWrite: () => true,
   write() {},
@@ -14,12 +20,13 @@ const idleEffects = {
   unclaimed: () => true,
   wake() {},
   report() {},
+  dropped() {},
   release() {},
 };
 
-function loneClient(lateAnswerMs: number, hidesConnections = false) {
+function loneClient(lateAnswerMs: number, hidesConnections = false, reconnects = false) {
   const events: string[] = [];
-  const settings = { ...lone, lateAnswerMs, hidesConnections };
+  const settings = { ...lone, lateAnswerMs, hidesConnections, reconnects };
   const core: ClientCore = new ClientCore(clientCalls, settings, {
     ...idleEffects,
     write: () => events.push("write"),
@@ -28,11 +35,10 @@ function loneClient(lateAnswerMs: number, hidesConnections = false) {
     release: (_, unconfirmed) => events.push(unconfirmed === 0 ? "close" : `${unconfirmed} in doubt`),
   });
   const start = (type: string, timeoutMs: number, now = 0) => {
-    const message = { type, key: "k" };
-    core.start(
-      { flow: clientCalls.flows.findLast(({ ask }) => ask === type), message, timeoutMs, resolve() {}, reject() {} },
-      now,
-    );
+    const flow = clientCalls.flows.findLast(({ ask }) => ask === type);
+    const call = { flow, message: { type, key: "k", count: 0 }, timeoutMs, resolve() {}, reject() {} };
+    core.start(call, now);
+    return call;
   };
   return { core, events, start };
 }
@@ -73,9 +79,9 @@ test.each([
   };
   const list = start("List", 1, 20);
   if (hasOther) start("Take", 2, 10);
-  core.receive({ type: "Entry", id: 1 } as TypedMessage, 2 * limits.flowUnreadBytesMax, 0);
+  receive(core, { type: "Entry", id: 1, index: 0 }, 2 * limits.flowUnreadBytesMax, 0);
   start("List", 3, 15);
-  core.receive({ type: "Entry", id: 3 } as TypedMessage, 10, 0);
+  receive(core, { type: "Entry", id: 3, index: 0 }, 10, 0);
   core.taken(list, 1, 0);
   for (const now of [10, 15, 20, 30, 40]) {
     if (hasLoop) core.taken(list, 1, now);
@@ -84,75 +90,44 @@ test.each([
   expect(events).toEqual(expected);
 });
 
-test.each([
-  ["stays silent", {}, true],
-  ["takes no more requests", { isFull: true }, true],
-  ["has sent something meanwhile", { isHeard: true }, false],
-  ["was idle most of the time", { timeoutMs: 1_000 }, false],
-  ["has a call with a long time limit", { hasLongPoll: true }, false],
-  ["has an unconfirmed message", { hasNote: true }, false],
-  ["has no reconnect", { reconnects: false }, false],
-])("a connection whose calls go on timing out, and that %s", (_, more, isReplaced) => {
-  const {
-    isFull,
-    isHeard,
-    hasLongPoll,
-    hasNote,
-    reconnects = true,
-    timeoutMs = 20_000,
-  } = more as Record<string, never>;
-  const { core, start, reports } = reconnectingClient(reconnects, !isFull);
-  if (hasNote) start("Note", 1_000, 0);
-  if (hasLongPoll) start("Take", 600_000, 0);
-  for (const now of [0, 40_000, 80_000]) {
-    expect(reports).toEqual([]);
-    start("Take", timeoutMs, now);
-    if (isHeard && now === 40_000) core.receive({ type: "Missing", id: 99 } as TypedMessage, 3, now);
-    core.deadline(now + timeoutMs);
+test("silence never ends a connection", () => {
+  const { core, events, start } = loneClient(Number.POSITIVE_INFINITY, false, true);
+  for (let now = 0; now < 600_000; now += 30_000) {
+    start("Sum", 30_000, now);
+    core.deadline(now + 30_000);
   }
-  expect(reports).toEqual(isReplaced ? ["ERR_PEER_STALLED"] : []);
+  expect(events).toEqual(Array(20).fill("write"));
 });
 
-test.each([
-  ["is answered", true, []],
-  ["times out too", false, ["ERR_PEER_STALLED"]],
-])("a call that is in flight when the silence reaches its limit gets its time, and %s", (_, isAnswered, expected) => {
-  const { core, start, reports } = reconnectingClient(true, true);
-  start("Take", 60_000, 0);
-  start("Take", 5_000, 59_000);
-  core.deadline(60_000);
-  expect(reports).toEqual([]);
-  if (isAnswered) core.receive({ type: "Missing", id: 99 } as TypedMessage, 3, 61_000);
-  core.deadline(64_000);
-  expect(reports).toEqual(expected);
+test("lost calls do not cost a busy server's unconfirmed messages their connection", () => {
+  const { core, events, start } = loneClient(Number.POSITIVE_INFINITY, false, true);
+  for (const [minute, type] of ["Note", "Peek", "Peek", "Peek"].entries()) {
+    start(type, 30_000, minute * 60_000);
+    core.deadline(minute * 60_000 + 30_000);
+  }
+  expect(events).toEqual(["write", "write"]);
 });
 
-test("a slow loop is no silence", () => {
-  const { core, start, reports } = reconnectingClient(true, true);
-  start("List", 30_000, 0);
-  core.receive({ type: "Entry", id: 1 } as TypedMessage, 10, 0);
-  for (const now of [30_000, 60_000, 90_000]) core.deadline(now);
-  expect(reports).toEqual([]);
+test("a client without reconnect ends when a stream that it has left goes on blocking a flow", () => {
+  const { core, events, start } = loneClient(Number.POSITIVE_INFINITY);
+  core.abort([start("Dump", 50)], undefined, 0);
+  for (const now of [10, 49, 60]) {
+    expect(events).toEqual(["write"]);
+    receive(core, { type: "Line" }, 3, now - 1);
+    start("Peek", 1, now - 1);
+    core.deadline(now);
+  }
+  expect(events).toEqual(["write", "close", "ERR_PEER_STALLED"]);
 });
 
-function reconnectingClient(reconnects: boolean, canWrite: boolean) {
-  const reports: string[] = [];
-  const effects = { ...idleEffects, canWrite: () => canWrite, report: ({ code }: PeerError) => reports.push(code) };
-  const core = new ClientCore(clientCalls, { ...lone, reconnects, lateAnswerMs: 5 }, effects);
-  const start = (type: string, timeoutMs: number, now: number) => {
-    const [flow, message] = [
-      clientCalls.flows.findLast(({ ask }) => ask === type),
-      { type, key: "k", count: 9, size: 0 },
-    ];
-    core.start({ flow, message, timeoutMs, resolve() {}, reject() {} }, now);
-  };
-  return { core, start, reports };
+function receive(core: ClientCore, message: object, bytes: number, now: number): void {
+  core.receive({ message: message as TypedMessage, version: 2 }, bytes, now);
 }
 
 test("an answer of another flow does not end a call with its id", () => {
   const { core, events, start } = loneClient(5);
   start("Take", 10);
-  core.receive({ type: "Missing", id: 1 } as TypedMessage, 3, 0);
+  receive(core, { type: "Missing", id: 1 }, 3, 0);
   expect(events).toEqual(["write", "unclaimed Missing"]);
 });
 
@@ -178,7 +153,7 @@ test("a lost call frees its place and keeps its id, until too many are lost", ()
   core.deadline(1);
   expect([events.length, core.nextDeadline]).toEqual([4, 51]);
   core.deadline(51);
-  core.receive({ type: "Total", serial: 1 } as TypedMessage, 3, 51);
+  receive(core, { type: "Total", serial: 1 }, 3, 51);
   expect(events).toEqual(Array(5).fill("write"));
 
   let now = 51;
@@ -201,7 +176,7 @@ test.each([
   const { core, events, start } = loneClient(5, isHidden);
   start("Note", 10);
   start("Sum", 10);
-  core.receive({ type: "Total", serial: 1 } as TypedMessage, 3, 0);
+  receive(core, { type: "Total", serial: 1 }, 3, 0);
   core.close({ code: "ERR_CLOSED", reason: "done" }, 0);
   expect(events).toEqual(["write", "write", event]);
 });

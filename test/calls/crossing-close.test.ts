@@ -1,6 +1,7 @@
 /** A relay holds back the server's own close until the client has begun to close too. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { connectTransport, serveTransport } from "hawser/calls";
 import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
@@ -57,4 +58,34 @@ test.each([
   if (far.readableEnded) near.end();
   else far.pipe(near);
   expect([await outcome, notes]).toMatchObject([{ code: "ERR_PEER_LOST" }, ["read"]]);
+});
+
+test.each([
+  ["zmtp", "tcp", zmtp],
+  ["WebSocket", "ws", webSocketServer()],
+])("over %s, a close confirms no frame that has waited for its turn in vain", async (_, scheme, transport) => {
+  let handled = 0;
+  const Note: ClientHandlers["Note"] = (_message, { peer }) => {
+    // This uses up the connection's turn, so the later frames of the chunk wait.
+    if (++handled === 1) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+    if (handled === 16) peer.end();
+  };
+  const handlers = { ...shelf, Note };
+  await using server = await serveTransport(clientCalls, transport, `${scheme}://127.0.0.1:0`, handlers, {
+    onError() {},
+  });
+  const { port, accepted } = await accept();
+  const client = connectTransport(clientCalls, transport, server.address.replace(/:\d+/, `:${port}`), { onError() {} });
+  const near = await accepted;
+  const far = connect({ host: "127.0.0.1", port: Number(new URL(server.address).port), allowHalfOpen: true });
+  onTestFinished(() => void far.destroy());
+  near.pipe(far.on("error", () => near.destroy())).pipe(near);
+  await client.peek({ key: "" });
+
+  far.cork();
+  for (let count = 0; count < 40; count++) await client.send({ type: "Note", key: "" });
+  const outcome = client.close().catch(({ code }) => code);
+  await sleep(200);
+  far.uncork();
+  expect([await outcome, handled]).toEqual(["ERR_PEER_LOST", 16]);
 });

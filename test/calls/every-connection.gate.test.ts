@@ -3,6 +3,7 @@ import type { CallPeer } from "hawser/calls";
 import { expect } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
 import { until } from "../support/until.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { keysOf, noData, numbers, start, testKinds } from "./cases.ts";
 import { reporter, type ServerOptions } from "./connections.ts";
 import { type ClientHandlers, type ClientTypes, clientCalls } from "./generated/shelf/calls.ts";
@@ -11,6 +12,7 @@ import { shelf } from "./shelf.ts";
 const never = () => new Promise<never>(() => {});
 const refuse: NonNullable<ServerOptions["refuse"]> = (request, { code }) => {
   if (request.type === "Load") return { type: "Loaded", data: Uint8Array.of(0) };
+  if (request.type === "List") return { type: "Listed", key: code };
   return { type: request.type === "Peek" ? "Peeked" : "Found", key: code };
 };
 
@@ -58,9 +60,60 @@ testKinds("messages that have arrived are handled after their sender has closed"
   const { client, reports } = await start(kind, { Note }, { inFlightMax: 1 }, { onMessage() {} });
   await client.sum();
   for (const key of numbers(10)) await client.send({ type: "Note", key });
-  await client.close();
+  const outcome = await client.close().then(
+    () => "confirmed",
+    ({ code }) => code,
+  );
   await expect.poll(() => handled).toEqual(numbers(10));
-  expect(reports).toEqual([]);
+  expect([outcome, reports]).toEqual([kind.lacks.evidence === undefined ? "confirmed" : "ERR_PEER_LOST", []]);
+});
+
+testKinds(
+  "with no option, a stop waits for all messages that have arrived, and aborts none",
+  ["evidence"],
+  async (kind) => {
+    useLimits({ flowStopTimeoutMs: 100 });
+    const handled: string[] = [];
+    const Put: ClientHandlers["Put"] = async ({ key }, { signal }) => handled.push(await sleep(5, key, { signal }));
+    const { client, server } = await start(kind, { Put }, { inFlightMax: 1, closeTimeoutMs: undefined });
+    for (const key of numbers(100)) await client.send({ type: "Put", key, data: noData });
+    await client.close();
+    await server.close();
+    expect(handled).toEqual(numbers(100));
+  },
+);
+
+testKinds("with no option, 100 messages after a failed call are handled or their sender is told", [], async (kind) => {
+  let handled = 0;
+  const { client, server } = await start(kind, { Put: () => handled++ }, { closeTimeoutMs: undefined });
+  client.take({ key: "" }).catch(() => {});
+  const sent = await Promise.allSettled(numbers(100).map((key) => client.send({ type: "Put", key, data: noData })));
+  const [closed] = await Promise.allSettled([client.close()]);
+  await server.close();
+  expect(closed?.status === "rejected" || handled === sent.filter(({ status }) => status === "fulfilled").length).toBe(
+    true,
+  );
+});
+
+testKinds(
+  "the sender of a message without a handler is told, although handlers still run",
+  ["evidence"],
+  async (kind) => {
+    const { client, reports } = await start(kind, { Note: () => sleep(300) });
+    await client.sum();
+    await client.send({ type: "Note", key: "" });
+    await client.send({ type: "Put", key: "", data: noData });
+    await expect(client.close()).rejects.toMatchObject({ code: "ERR_PEER_LOST" });
+    expect(reports).toContain("ERR_PEER_MESSAGE");
+  },
+);
+
+testKinds("the sender of a message after peer.end() is told", ["evidence"], async (kind) => {
+  let handled = 0;
+  const { client } = await start(kind, { Put: () => handled++ }, { onError() {} });
+  await client.close_();
+  const outcomes = await Promise.allSettled([client.send({ type: "Put", key: "", data: noData }), client.close()]);
+  expect([outcomes.some(({ status }) => status === "rejected"), handled]).toEqual([true, 0]);
 });
 
 testKinds(
@@ -114,11 +167,7 @@ testKinds("a stop drains for as long as the program says, and refuses new calls 
     await gate.promise;
     return { type: "Peeked", key };
   };
-  const { client, server, reports } = await start(
-    kind,
-    { peek, Put() {} },
-    { refuse, closeTimeoutMs: 1e6, stallTimeoutMs: 1000 },
-  );
+  const { client, server, reports } = await start(kind, { peek, Put() {} }, { refuse, closeTimeoutMs: 1e6 });
   const slow = client.peek({ key: "slow" });
   await started.promise;
   const stopped = server.close();
@@ -188,31 +237,10 @@ testKinds("a hung handler is aborted alone, and frees its place", [], async (kin
   expect(signals.map(({ aborted }) => aborted)).toEqual([true, true, true]);
 });
 
-testKinds(
-  "without refuse, a throw turns the peer away, and its next call fails at once",
-  ["disconnect"],
-  async (kind) => {
-    let sums = 0;
-    const sum: ClientHandlers["sum"] = () => ({ type: "Total", total: ++sums });
-    const { client, reports } = await start(kind, { peek: () => new Promise(() => {}), sum }, { stallTimeoutMs: 1e6 });
-    const options = { timeoutMs: 1e6 };
-    const earlier = [
-      client.get({ key: "a" }),
-      client.peek({ key: "slow" }, options),
-      client.take({ key: "" }, options),
-    ];
-    const outcomes = Promise.allSettled(earlier);
-    await until(() => reports.length > 0);
-    await expect(client.sum({}, options)).rejects.toMatchObject({ code: "ERR_DISCONNECTED" });
-    expect((await outcomes).map(({ status }) => status)).toEqual(["fulfilled", "rejected", "rejected"]);
-    expect(sums).toBe(0);
-  },
-);
-
-testKinds("if refuse gives no answer, other calls are served after a throw", [], async (kind) => {
+testKinds("without an answer for failures, other calls are served after a throw", [], async (kind) => {
   const gate = deferred();
   const peek: ClientHandlers["peek"] = ({ key }) => gate.promise.then(() => ({ type: "Peeked", key }));
-  const { client, reports } = await start(kind, { peek }, { refuse: () => undefined });
+  const { client, reports } = await start(kind, { peek });
   const slow = client.peek({ key: "slow" });
   const failed = client.take({ key: "" }, { timeoutMs: 1e6 }).catch((error) => error);
   await until(() => reports.length > 0);
@@ -278,6 +306,21 @@ testKinds("flows with several answers run beside each other, and a loop can leav
   expect(await Promise.all(all.map(keysOf))).toEqual(["a", "b", "c"].map((last) => [...numbers(600), last]));
   expect(reports).toEqual([]);
 });
+
+testKinds(
+  "streams that cannot be cancelled cost a client with reconnect only a connection",
+  ["disconnect"],
+  async (kind) => {
+    const list: ClientHandlers["list"] = async function* ({ key }, { signal }) {
+      do yield { type: "Entry", key, data: noData };
+      while (await sleep(20, true, { signal }));
+    };
+    const { client, reports } = await start(kind, { list }, { onError() {} }, { reconnect: true, inFlightMax: 3 });
+    for (const key of numbers(7))
+      for await (const _ of client.list({ key, count: 0, size: 0 }, { timeoutMs: 1e6 })) break;
+    expect(reports.filter((code) => code === "ERR_PEER_STALLED")).toHaveLength(2);
+  },
+);
 
 testKinds("a stop lets a slow loop read the answers that are on their way", ["clientPause"], async (kind) => {
   const { client, server, reports } = await start(kind, {}, { closeTimeoutMs: 1e6 });

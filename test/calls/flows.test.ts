@@ -36,16 +36,17 @@ test.each([
 });
 
 test.each([
-  ["a: { ask: A, answer: [X, Z] }", "it has answers in response and other"],
-  ["a: { ask: A, answer: [X] }, b: { ask: A, answer: [Late] }", "b also asks with A"],
-  ["a: { ask: A, answer: [X] }, b: { ask: B, answer: [Z] }", "a is answered in response"],
-  ["a: { ask: A, answer: [X], match: id }, b: { ask: B, answer: [X] }", "X also answers a"],
+  ["a: { ask: A, answer: [X, Z], inOrder: true }", "it has answers in response and other"],
+  ["a: { ask: A, answer: [X], inOrder: true }, b: { ask: A, answer: [Late], inOrder: true }", "b also asks with A"],
+  ["a: { ask: A, answer: [X], inOrder: true }, b: { ask: B, answer: [Z], inOrder: true }", "a is answered in response"],
+  ["a: { ask: A, answer: [X], match: id }, b: { ask: B, answer: [X], inOrder: true }", "X also answers a"],
+  ["a: { ask: A, answer: [X] }", "nothing says which call an answer belongs to; add match, or inOrder: true"],
   ["a: { ask: A, answer: [Late], match: id }", "some of its messages lack id in version 1"],
 ])("%s", (flows, reason) => {
   expect(flowsOf(flows).omissions[0]).toContain(`has no method, because ${reason}`);
 });
 
 test("a request and its response can have one name", () => {
-  const [flow] = flowsOf("same: { ask: Same, answer: [Same] }").flows;
+  const [flow] = flowsOf("same: { ask: Same, answer: [Same], inOrder: true }").flows;
   expect([flow?.requests.name, flow?.answers.name]).toEqual(["request", "response"]);
 });

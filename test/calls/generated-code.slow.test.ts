@@ -35,10 +35,10 @@ test("the guide works as printed, and compiles", async () => {
   expect(compilerErrors(folder)).toBe("");
 });
 
-test("the calls of every shipped schema with flows compile, and those of a service", () => {
+test("the calls of every shipped schema with flows compile", () => {
   const folder = newFolder();
   const found = execFileSync("git", ["grep", "-l", "^flows:", "schema", "templates"], { cwd: root, encoding: "utf8" });
-  for (const [index, schema] of [...found.trim().split("\n"), "examples/seats/seats.yaml"].entries()) {
+  for (const [index, schema] of found.trim().split("\n").entries()) {
     const outcome = hawser(
       folder,
       "generate",
@@ -66,15 +66,10 @@ test("a flow without a method gets a warning, and names that calls use are free 
   expect(compilerErrors(folder)).toBe("");
 });
 
-test("a schema without flows is told what it lacks", () => {
-  const outcome = hawser(
-    newFolder(),
-    "generate",
-    join(root, "schema/protocols/ppp.yaml"),
-    "--out",
-    ".",
-    "--emit",
-    "calls",
-  );
-  expect(outcome.stderr).toContain("the output calls needs a flow");
+test.each([
+  ["schema/protocols/ppp.yaml", "the output calls needs a flow"],
+  ["examples/seats/seats.yaml", "the output calls is for protocols"],
+])("%s is told why it has no calls", (schema, reason) => {
+  const outcome = hawser(newFolder(), "generate", join(root, schema), "--out", ".", "--emit", "calls");
+  expect(outcome.stderr).toContain(reason);
 });

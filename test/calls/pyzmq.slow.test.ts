@@ -75,16 +75,17 @@ describe.skipIf(isPythonMissing())("stock pyzmq (needs python3)", () => {
     const { address } = await listen("a proxy");
     const converse = async (key: string) => {
       const seen: unknown[] = [];
-      await using client = connectZeromq(clientCalls, attach(new Dealer(), address), {
+      const client = connectZeromq(clientCalls, attach(new Dealer(), address), {
         onMessage: (push) => seen.push(push),
       });
       await client.send({ type: "Note", key });
       for await (const answer of client.dump({ key, count: 1 })) seen.push(answer);
       expect(seen).toEqual([
         { type: "Changed", key },
-        { type: "Line", key: "0" },
-        { type: "Peeked", key },
+        { type: "Line", index: 0, key: "0" },
+        { type: "Dumped", index: 1, key },
       ]);
+      await expect(client.close()).rejects.toThrow("this connection gives no evidence");
     };
     await Promise.all(["a", "b"].map(converse));
   });

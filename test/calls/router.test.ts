@@ -53,7 +53,7 @@ test.each(["push", "end"])("a handler that hangs after %s blocks its routing id 
     await nextTurn();
     return started;
   };
-  const options = { inFlightMax: 1, stallTimeoutMs: 1000, onError() {} };
+  const options = { inFlightMax: 1, handlerTimeoutMs: 1000, onError() {} };
   const server = serveZeromq(clientCalls, routerWithoutPeers(input), { ...shelf, Note }, options);
   for (const key of [first, "a", "b"]) {
     input.write([Uint8Array.of(1), encodeClientMessage({ type: "Note", key }, 2)]);
@@ -64,7 +64,7 @@ test.each(["push", "end"])("a handler that hangs after %s blocks its routing id 
   expect(await startedAfter(200)).toEqual([first, "a"]);
   // Its late end must not free a second slot.
   hung.resolve();
-  expect(await startedAfter(5000)).toEqual([first, "a"]);
+  expect(await startedAfter(500)).toEqual([first, "a"]);
   later.resolve();
   expect(await startedAfter(0)).toEqual([first, "a", "b"]);
   await server.close();

@@ -15,3 +15,4 @@ flows:
     ask: Query
     answer: [RowDescription, DataRow, CommandComplete, EmptyQueryResponse, ErrorResponse, ReadyForQuery]
     last: [ReadyForQuery]
+    inOrder: true

@@ -20,11 +20,11 @@ export const shelf: ClientHandlers = {
   prove: () => ({ type: "Proven" }),
   async *list({ key, count, size }) {
     for (let index = 0; index < count; index++) yield { type: "Entry", key: String(index), data: new Uint8Array(size) };
-    yield { type: "Found", key };
+    yield { type: "Listed", key };
   },
   *dump({ key, count }) {
     for (let index = 0; index < count; index++) yield { type: "Line", key: String(index) };
-    yield { type: "Peeked", key };
+    yield { type: "Dumped", key };
   },
   Note: ({ key }, { peer }) => peer.send({ type: "Changed", key }),
 };

@@ -42,17 +42,19 @@ messages:
     Closed: { tag: 7, since: 2, doc: "An answer.", fields: { label: Key } }
     Total: { tag: 8, doc: "An answer.", fields: { total: Count, serial: { type: Count, since: 2, default: 0 } } }
     Proven: { tag: 9, doc: "An answer.", fields: { nonce: Data } }
-    Entry: { tag: 10, since: 2, doc: "One of many answers.", fields: { id: Id, key: Key, data: Data } }
-    Line: { tag: 11, since: 2, doc: "One of many answers.", fields: { key: Key } }
+    Entry: { tag: 10, since: 2, doc: "One of many answers.", fields: { id: Id, index: Count, key: Key, data: Data } }
+    Line: { tag: 11, since: 2, doc: "One of many answers.", fields: { index: Count, key: Key } }
+    Listed: { tag: 12, since: 2, doc: "The last answer.", fields: { id: Id, index: Count, key: Key } }
+    Dumped: { tag: 13, since: 2, doc: "The last answer.", fields: { index: Count, key: Key } }
 
 flows:
   get: { ask: Get, answer: [Found], refusal: [Missing], match: id }
   take: { ask: Take, answer: [Found], match: id }
-  peek: { ask: Peek, answer: [Peeked] }
+  peek: { ask: Peek, answer: [Peeked], inOrder: true }
   load: { ask: Load, answer: [Loaded], match: ticket }
   find: { ask: Find, answer: [Located], match: item }
   close: { ask: Close, answer: [Closed], match: label }
   sum: { ask: Sum, answer: [Total], match: serial }
   prove: { ask: Prove, answer: [Proven], match: nonce }
-  list: { ask: List, answer: [Entry, Found], last: [Found], refusal: [Missing], match: id }
-  dump: { ask: Dump, answer: [Line, Peeked], last: [Peeked] }
+  list: { ask: List, answer: [Entry, Listed], last: [Listed], refusal: [Missing], match: id, counter: index }
+  dump: { ask: Dump, answer: [Line, Dumped], last: [Dumped], inOrder: true, counter: index }

@@ -4,16 +4,24 @@ import { Duplex, PassThrough } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls } from "node:tls";
-import { connectStream, connectTransport, type PeerError, serveStream, serveTransport } from "hawser/calls";
+import {
+  type CallServer,
+  connectStream,
+  connectTransport,
+  type PeerError,
+  serveStream,
+  serveTransport,
+} from "hawser/calls";
 import { createMemoryTransport } from "hawser/transport/memory";
-import { expect, onTestFinished, test } from "vitest";
+import { MessageReader } from "hawser/wire";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
 import { until } from "../support/until.ts";
 import { useLimits } from "../support/use-limits.ts";
 import type { ServerOptions } from "./connections.ts";
 import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
 import { encodeClientMessage, encodeServerMessage } from "./generated/shelf/codec.ts";
-import { serverMessageStream } from "./generated/shelf/stream.ts";
+import { clientMessageStream, serverMessageStream } from "./generated/shelf/stream.ts";
 import { listen, shelf } from "./shelf.ts";
 
 async function serve(handlers: Partial<ClientHandlers> = {}, options: ServerOptions = {}) {
@@ -36,6 +44,12 @@ async function serve(handlers: Partial<ClientHandlers> = {}, options: ServerOpti
 
 const peek = (key: string) => encodeClientMessage({ type: "Peek", key }, 2);
 const messagesIn = (bytes: Uint8Array) => [...serverMessageStream.decoder().push(bytes)].map(({ message }) => message);
+/** All that a socket receives, also if a reset ends it. */
+async function received(socket: Socket): Promise<Uint8Array> {
+  const chunks: Buffer[] = [];
+  await new Promise((resolve) => socket.on("data", (chunk: Buffer) => chunks.push(chunk)).on("close", resolve));
+  return Buffer.concat(chunks);
+}
 const never = () => new Promise<never>(() => {});
 
 test("ids of every type find their answers", async () => {
@@ -67,12 +81,30 @@ test("a client that has ended its side gets all answers, in order if they have n
   expect(reports).toEqual([]);
 });
 
-test("a second answer in the same chunk does not go to a call that still waited", async () => {
+test.each([undefined, () => {}])(
+  "a surplus answer without an id ends the connection, with onMessage %s",
+  async (onMessage) => {
+    const stream = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() });
+    const reports: string[] = [];
+    const client = connectStream(clientCalls, stream, {
+      ...(onMessage && { onMessage }),
+      onError: ({ message }) => reports.push(message),
+    });
+    const peeked = (key: string) => encodeServerMessage({ type: "Peeked", key }, 2);
+    const outcomes = Promise.allSettled(["a", "b"].map((key) => client.peek({ key })));
+    stream.push(Buffer.concat([peeked("a"), peeked("a")]));
+    expect(await outcomes).toMatchObject([{ value: { key: "a" } }, { reason: { outcome: "not-applied" } }]);
+    expect(reports).toEqual([expect.stringContaining("earlier calls may have wrong answers")]);
+  },
+);
+
+test("with lateAnswerMs, a second answer in the same chunk does not go to a call that still waited", async () => {
   const requests: Uint8Array[] = [];
   const stream = new Duplex({ read() {}, write: (chunk, _encoding, done) => done(void requests.push(chunk)) });
   const unclaimed: unknown[] = [];
   const onError = ({ code }: PeerError) => unclaimed.push(code);
-  await using client = connectStream(clientCalls, stream, { onMessage: (message) => unclaimed.push(message), onError });
+  const onMessage = (message: unknown) => unclaimed.push(message);
+  await using client = connectStream(clientCalls, stream, { onMessage, onError, lateAnswerMs: 1000 });
   const peeked = (key: string) => encodeServerMessage({ type: "Peeked", key }, 2);
   const answers = Promise.all(["a", "b"].map((key) => client.peek({ key })));
   stream.push(Buffer.concat([peeked("a"), peeked("a")]));
@@ -81,21 +113,6 @@ test("a second answer in the same chunk does not go to a call that still waited"
   stream.push(null);
   expect((await answers).map(({ key }) => key)).toEqual(["a", "b"]);
   expect(unclaimed).toEqual([{ type: "Peeked", key: "a" }]);
-});
-
-test("without onMessage, a surplus answer without an id is reported, and the next call gets its own", async () => {
-  const stream = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() });
-  const reports: string[] = [];
-  await using client = connectStream(clientCalls, stream, { onError: ({ message }) => reports.push(message) });
-  const peeked = (key: string) => encodeServerMessage({ type: "Peeked", key }, 2);
-  const first = client.peek({ key: "a" });
-  stream.push(Buffer.concat([peeked("a"), peeked("a")]));
-  await until(() => reports.length > 0);
-  const second = client.peek({ key: "b" });
-  stream.push(peeked("b"));
-  stream.push(null);
-  expect(await Promise.all([first, second])).toMatchObject([{ key: "a" }, { key: "b" }]);
-  expect(reports).toEqual([expect.stringContaining("earlier calls may have wrong answers")]);
 });
 
 test("the program sees the messages of one chunk in their order, and the end after them", async () => {
@@ -169,7 +186,7 @@ test.each([
   const events: string[] = [];
   const dump: ClientHandlers["dump"] = async function* () {
     try {
-      yield { type: "Peeked", key: "" };
+      yield { type: "Dumped", key: "" };
     } finally {
       await cleanUp();
       events.push("cleaned up");
@@ -205,7 +222,7 @@ test("a call from onMessage does not take an answer that had arrived before it",
   const stream = new Duplex({ read() {}, write: (chunk, _encoding, done) => done(void requests.push(chunk)) });
   const answers: Promise<unknown>[] = [];
   const onMessage = (): void => void answers.push(client.peek({ key: "new" }));
-  await using client = connectStream(clientCalls, stream, { onMessage });
+  await using client = connectStream(clientCalls, stream, { onMessage, lateAnswerMs: 1000 });
   const peeked = (key: string) => encodeServerMessage({ type: "Peeked", key }, 2);
   stream.push(Buffer.concat([encodeServerMessage({ type: "Changed", key: "a" }, 2), peeked("stale")]));
   await until(() => requests.length === 1);
@@ -235,14 +252,14 @@ test.each([
   ["an end within a frame", peek("b").subarray(0, -1)],
 ])("%s is reported, and earlier requests are answered", async (_, bytes) => {
   const { dial, reports } = await serve();
-  expect(messagesIn(await buffer(dial().end(Buffer.concat([peek("a"), bytes]))))).toHaveLength(1);
+  expect(messagesIn(await received(dial().end(Buffer.concat([peek("a"), bytes]))))).toHaveLength(1);
   expect(reports).toEqual(["ERR_PEER_FRAME"]);
 });
 
 test("no later answer takes the place of one that a handler did not give", async () => {
   // @ts-expect-error Changed is not an answer of this flow.
   const { dial, reports } = await serve({ peek: ({ key }) => ({ type: key === "a" ? "Changed" : "Peeked", key }) });
-  expect(await buffer(dial().end(Buffer.concat([peek("a"), peek("b")])))).toHaveLength(0);
+  expect(await received(dial().end(Buffer.concat([peek("a"), peek("b")])))).toHaveLength(0);
   expect(reports).toEqual(["ERR_PEER_HANDLER"]);
 });
 
@@ -253,7 +270,7 @@ test("a handler that outlasts its half-closed connection is aborted", async () =
     return sleep(1e6, { type: "Peeked", key: "" }, { signal });
   };
   const { dial, reports } = await serve({ peek: waitForever }, { stallTimeoutMs: 10 });
-  await buffer(dial().end(peek("a")));
+  await received(dial().end(peek("a")));
   expect(await aborted).toBeDefined();
   expect(reports).toEqual(["ERR_PEER_STALLED"]);
 });
@@ -383,4 +400,73 @@ test("a client that reconnects gives up a handshake that hangs, and keeps a conn
   const connected = sockets.length;
   await sleep(400);
   expect([(await client.sum()).total, sockets.length]).toEqual([2, connected]);
+});
+
+test("a stopping server handles the messages that cross its own end", async () => {
+  const handled: string[] = [];
+  let server: CallServer | undefined;
+  const port = await listen((socket) => {
+    server = serveStream(clientCalls, socket, { ...shelf, Note: ({ key }) => sleep(1).then(() => handled.push(key)) });
+    return server;
+  });
+  const socket = connect({ port, host: "127.0.0.1", allowHalfOpen: true }).resume();
+  await until(() => server !== undefined);
+  const stopped = server?.close();
+  await once(socket, "end");
+  // Longer than a closed socket lingers.
+  await sleep(1200);
+  socket.end(Buffer.concat(["a", "b"].map((key) => encodeClientMessage({ type: "Note", key }, 2))));
+  await stopped;
+  expect(handled).toEqual(["a", "b"]);
+});
+
+test("calls work on a socket whose opening a reader has read, with the bytes that it has read ahead", async () => {
+  const greeting = encodeServerMessage({ type: "Changed", key: "greeting" }, 2);
+  const port = await listen((socket) => {
+    socket.write(Buffer.concat([greeting, encodeServerMessage({ type: "Changed", key: "ahead" }, 2)]));
+    void new MessageReader(socket, clientMessageStream).read().then(() => serveStream(clientCalls, socket, shelf));
+    return undefined;
+  });
+  const socket = connect(port, "127.0.0.1");
+  const reader = new MessageReader(socket, serverMessageStream);
+  expect((await reader.read())?.message).toMatchObject({ key: "greeting" });
+  socket.cork();
+  socket.write(encodeClientMessage({ type: "Note", key: "opening" }, 2));
+  const pushes: unknown[] = [];
+  await using client = connectStream(clientCalls, socket, { onMessage: (push) => pushes.push(push) });
+  const first = client.peek({ key: "first" });
+  socket.uncork();
+  expect([await first, await client.peek({ key: "second" })]).toMatchObject([{ key: "first" }, { key: "second" }]);
+  expect([pushes, await reader.read()]).toEqual([[{ type: "Changed", key: "ahead" }], undefined]);
+});
+
+test("a reader that still waits for bytes loses none to the calls", async () => {
+  const socket = (await serve()).dial();
+  const reader = new MessageReader(socket, serverMessageStream);
+  await expect(reader.read(AbortSignal.timeout(20))).rejects.toMatchObject({ name: "TimeoutError" });
+  await using client = connectStream(clientCalls, socket);
+  for (const key of "abc") expect((await client.peek({ key })).key).toBe(key);
+});
+
+test("a socket gets TCP's keep-alive, which alone notices a dead peer", async () => {
+  const socket = (await serve()).dial();
+  const setKeepAlive = vi.spyOn(socket, "setKeepAlive");
+  await using _client = connectStream(clientCalls, socket);
+  expect(setKeepAlive).toHaveBeenCalledWith(true, 15_000);
+});
+
+test("without calls.versions, the error of an older server's close names the version", async () => {
+  const port = await listen((socket) => void socket.once("data", () => socket.end()));
+  const call = (options = {}) => connectStream(clientCalls, connect(port, "127.0.0.1"), options).peek({ key: "" });
+  await expect(call()).rejects.toThrow("it was sent in version 2, so if the server is older, pass the option version");
+  await expect(call({ version: 1 })).rejects.toThrow(/the connection has ended$/);
+});
+
+test("a copy of a handler's context has its signal", async () => {
+  const sum: ClientHandlers["sum"] = (_, context) => ({
+    type: "Total",
+    total: Number({ ...context }.signal === context.signal),
+  });
+  await using client = connectStream(clientCalls, (await serve({ sum })).dial());
+  expect((await client.sum()).total).toBe(1);
 });

@@ -1,5 +1,5 @@
 protocol: keys
-doc: The flows of the search. Each message has a key, by which the model follows it.
+doc: The flows of the search that declare nothing. Each message has a key, by which the model follows it.
 
 frame: { tag: u8 }
 
@@ -15,6 +15,9 @@ messages:
     Peek: { tag: 4, doc: "A request.", fields: { key: Key } }
     Dump: { tag: 5, doc: "A request.", fields: { key: Key } }
     Note: { tag: 6, doc: "Has no answer.", fields: { key: Key } }
+    Put: { tag: 7, doc: "A request.", fields: { id: Id, key: Key } }
+    Part: { tag: 8, doc: "One of many requests.", fields: { id: Id, key: Key, done: bool } }
+    Watch: { tag: 9, doc: "A request.", fields: { id: Id, key: Key } }
 
   server:
     Found: { tag: 1, doc: "An answer.", fields: { id: Id, key: Key } }
@@ -27,5 +30,7 @@ flows:
   get: { ask: Get, answer: [Found], match: id }
   take: { ask: Take, answer: [Found], match: id }
   list: { ask: List, answer: [Entry, Found], last: [Found], match: id }
-  peek: { ask: Peek, answer: [Peeked] }
-  dump: { ask: Dump, answer: [Line, Peeked], last: [Peeked] }
+  peek: { ask: Peek, answer: [Peeked], inOrder: true }
+  dump: { ask: Dump, answer: [Line, Peeked], last: [Peeked], inOrder: true }
+  put: { ask: Put, more: [Part], end: { when: done=true }, answer: [Found], match: id }
+  watch: { ask: Watch, answer: [Entry, Found], last: [Found], match: id, quiet: true }

@@ -1,5 +1,5 @@
 import { isBytes } from "../../wire/index.ts";
-import type { Flow, IdRange } from "./flows.ts";
+import { type Flow, type IdRange, idTypes } from "./flows.ts";
 
 /**
  * The ids that are in use on a connection, each with its call. Flows with the same `match` share their ids, because
@@ -8,7 +8,7 @@ import type { Flow, IdRange } from "./flows.ts";
 export class IdTable<Call> {
   readonly #byField = new Map<string | undefined, FieldIds<Call>>();
 
-  get(flow: Flow, id: unknown): Call | undefined {
+  get(flow: Pick<Flow, "match">, id: unknown): Call | undefined {
     return this.#idsOf(flow).get(keyOf(id));
   }
 
@@ -40,7 +40,7 @@ export class IdTable<Call> {
     return undefined;
   }
 
-  #idsOf({ match }: Flow): FieldIds<Call> {
+  #idsOf({ match }: Pick<Flow, "match">): FieldIds<Call> {
     const known = this.#byField.get(match);
     if (known !== undefined) return known;
     const ids = new FieldIds<Call>();
@@ -102,6 +102,5 @@ function withPlainBytes(value: unknown): unknown {
   return Object.entries(value).map(([key, inner]) => [key, withPlainBytes(inner)]);
 }
 
-const idTypes = { number: Number, bigint: BigInt, string: String };
 /** A power of two, and the default of `inFlightMax`. */
 const SLOTS = 256;

@@ -1,32 +1,36 @@
 import { Fifo } from "../../protocol/collections/fifo.ts";
+import { encodeAnswer } from "./answer-frames.ts";
 import { Chain, type Place } from "./chain.ts";
+import { EndDeadlines } from "./end-deadlines.ts";
 import {
   type Calls,
+  cancellingIn,
   type Flow,
-  idOf,
   isInOrder,
-  isPartial,
   type TypedMessage,
   type VersionedMessage,
   withId,
 } from "./flows.ts";
 import { limits } from "./limits.ts";
-import { PeerError, type PeerErrorCode } from "./peer-error.ts";
+import { OpenCalls } from "./open-calls.ts";
+import { PeerError } from "./peer-error.ts";
+import { type MoreReader, newRequest, type Request, type Upload } from "./request.ts";
+import { RunningHandlers } from "./running-handlers.ts";
 
 export interface ServerSettings {
   readonly inFlightMax: number;
   readonly queueBytesMax: number;
+  /** How long a peer may leave its answers unread, and an ending connection may be without progress. May be infinite. */
   readonly stallTimeoutMs: number;
-  /** May be infinite. */
   readonly handlerTimeoutMs: number;
   /** Bytes of waiting requests above which the input pauses. */
   readonly readAheadBytes: number;
-  /** Whether a stop waits for the handlers of a peer that has gone, and still takes messages without an answer. */
-  readonly drains: boolean;
   /** Whether the peer learns that its connection has closed. The peer of a ROUTER does not. */
   readonly canDisconnect: boolean;
-  /** Whether a failed handler ends the connection. A program without `refuse` may throw to turn a peer away. */
-  readonly endsAtFailure: boolean;
+  /** Whether a client would take the server's own end for a reply to its end, if the two cross. */
+  readonly endsLookAlike: boolean;
+  /** Whether the program has a hook for a new connection. */
+  readonly setsUp: boolean;
 }
 
 export interface ServerEffects {
@@ -37,35 +41,23 @@ export interface ServerEffects {
   write(frame: Uint8Array): void;
   /** Pauses or resumes the input. A connection that cannot do that has a limit on waiting requests instead. */
   readonly setReading: ((isReading: boolean) => void) | undefined;
-  /** Starts a handler. Its outcome goes to `answer` or `fail`. */
+  /** Whether the program has a handler for this message without an answer. */
+  takes(message: TypedMessage): boolean;
+  /** Starts a handler, or the hook. Its outcome goes to `answer` or `fail`. */
   handle(request: Request): void;
-  /** The handler's time is over, and its results are ignored. */
-  expire(request: Request, reason: Error): void;
+  /** The handler shall stop, and its results are ignored. */
+  abort(request: Request, reason: Error): void;
   /** The program's answer to a request that no handler answers; `undefined` if it has none. May throw. */
   refuse(request: Request, error: PeerError): unknown;
   /** Asks for a call of `advance`, because another connection of the peer has made way. */
   wake(): void;
   report(error: PeerError): void;
-  /** `isAbrupt`: the peer must not take the end for a sign that its messages have arrived. */
-  close(isAbrupt: boolean): void;
-}
-
-export interface Request extends VersionedMessage {
-  /** `undefined` for a message without an answer. */
-  readonly flow: Flow | undefined;
-  /** Kept apart from the message, which a handler may change. */
-  readonly id: unknown;
-  readonly bytes: number;
-  /** Whether it came after the connection had begun to end. */
-  readonly isLate: boolean;
-  /** Present while its handler runs and its results count. */
-  running: Place<Running> | undefined;
-}
-
-interface Running {
-  readonly request: Request;
-  /** That of the request's connection. */
-  readonly generation: number;
+  /** Closes the link, once. `released` follows. With `awaitsEnd`, messages are received until the peer's end. */
+  release(awaitsEnd: boolean): void;
+  /** Ends the link so that the peer does not take the end for a sign that its messages have arrived. */
+  reset(): void;
+  /** The core is done, and starts no more handlers. */
+  closed(): void;
 }
 
 interface Outgoing {
@@ -75,43 +67,42 @@ interface Outgoing {
   readonly done?: (wasSent: boolean, now: number) => void;
 }
 
-/** Shared by the successive connections of a ROUTER's peer, which sees them as one connection. */
-interface PeerLoad {
-  /** The requests whose handlers count toward `inFlightMax`. */
-  readonly running: Chain<Running>;
-  /** The connections whose requests wait, oldest first. Only the first may start a handler. */
-  readonly waiting: Chain<ServerCore>;
-}
-
 /**
  * The server's side of one connection, without I/O or a clock.
  *
  * Handlers start in the order of their requests, and only while the peer reads its answers. So at most `inFlightMax`
  * answers wait. Handlers of flows without `match` run one at a time, because only the order identifies their answers.
- * A call whose handler fails gets the program's refusal. Without one, only the end of the connection can tell the caller,
- * so the connection serves on, and closes as soon as that costs no other call its answer, or after `stallTimeoutMs`.
- * With `endsAtFailure` it starts no further handler instead, and closes at once if a request would have to wait in vain.
+ * A cancelled call is answered at once, but its handler keeps its place until it stops or its time is over.
  *
- * A connection that is *ending* starts no handler for a new request, and closes after the answers to those that it has.
- * One that is *lost* cannot send either, but still starts the handlers of the requests that have arrived.
+ * A call whose handler fails gets the program's refusal, or else the schema's failure. Without either, only the end of the
+ * connection can tell the caller. So the connection serves on, and ends as soon as that costs no other call its answer.
+ *
+ * A connection that is *ending* starts no handler for a new call, and closes after the answers to those that it has.
+ * One that is *lost* cannot send, but still starts the handlers of the messages that it has taken. A message without an answer
+ * has no call that could fail. So a connection that drops one takes nothing after it, and ends with a reset.
  */
 export class ServerCore {
   /** The numbers of received messages that got neither a handler nor a refusal. */
   readonly dropped: { calls: number; oneWay: number } = { calls: 0, oneWay: 0 };
+  /** The version of the peer's latest message. */
+  peerVersion: number;
   readonly #calls: Calls;
   readonly #settings: ServerSettings;
   readonly #effects: ServerEffects;
   readonly #requests = new Fifo<Request>();
   readonly #outgoing = new Fifo<Outgoing>();
-  /** When each handler's time is over, earliest first. A handler that waits for the peer to read has no entry. */
-  readonly #handlerDeadlines = new Map<Request, number>();
+  readonly #running: RunningHandlers;
+  readonly #openCalls: OpenCalls;
+  readonly #deadlines = new EndDeadlines();
   #phase: "open" | "ending" | "lost" | "closed" = "open";
-  #load: PeerLoad = { running: new Chain(), waiting: new Chain() };
+  #setUp: "due" | "running" | "done" | "refused";
+  /** The connections of this peer whose requests wait, oldest first. Only the first may start a handler. */
+  #turns = new Chain<ServerCore>();
   /** This connection's place among those that wait. */
   #waiting: Place<ServerCore> | undefined;
-  #runningCount = 0;
-  /** How many connections of the same peer came before this one. */
-  #generation = 0;
+  /** The requests that are not over. `quiet` counts a part of `call`. */
+  readonly #pending = { call: 0, quiet: 0, oneWay: 0, setUp: 0, versions: 0 };
+  /** Bytes of `#requests`. */
   #requestBytes = 0;
   #pushedBytes = 0;
   #runningInOrder: Request | undefined;
@@ -123,17 +114,14 @@ export class ServerCore {
   #hasUnansweredCall = false;
   /** Whether one of several answers was sent since the last request for a receipt. */
   #needsReceipt = false;
-  /** Whether a failure has ended the connection. */
-  #hasFailed = false;
-  /** Whether the connection ends only because of a stop that drains. No failed call would tell the sender of such a message. */
-  #takesOneWay = false;
+  #takesOneWay = true;
+  /** Whether a message without an answer, or a frame that may have been one, got no handler. */
+  #mustReset = false;
+  #hasPeerEnded = false;
+  #isReleased = false;
+  /** Whether the connection was given up with its calls. */
+  #isCut = false;
   #isAdvancing = false;
-  /** When the program's time for a stop is over. */
-  #stopsAt = Number.POSITIVE_INFINITY;
-  /** When an ending connection has been without progress for too long. */
-  #endsAt = Number.POSITIVE_INFINITY;
-  #stallsAt = Number.POSITIVE_INFINITY;
-  #reclaimsAt = Number.POSITIVE_INFINITY;
   /** When to report that running handlers hold up the next request. Infinite after that report. */
   #blockedAt: number | undefined;
 
@@ -141,10 +129,18 @@ export class ServerCore {
     this.#calls = calls;
     this.#settings = settings;
     this.#effects = effects;
+    this.#setUp = settings.setsUp ? "due" : "done";
+    this.peerVersion = calls.versions[0] as number;
+    this.#running = new RunningHandlers(settings.handlerTimeoutMs);
+    this.#openCalls = new OpenCalls(calls);
   }
 
   get isOpen(): boolean {
     return this.#phase === "open";
+  }
+
+  get isClosed(): boolean {
+    return this.#phase === "closed";
   }
 
   /** Whether the peer may lack an answer without an id, and so would take the next such answer for it. */
@@ -157,68 +153,151 @@ export class ServerCore {
     return this.#phase === "open" || this.#phase === "ending";
   }
 
+  /** How long other calls may delay something that must happen. */
+  get #patienceMs(): number {
+    const { stallTimeoutMs } = this.#settings;
+    return Number.isFinite(stallTimeoutMs) ? stallTimeoutMs : limits.flowStallTimeoutMs;
+  }
+
   /** When to call `deadline`. */
   get nextDeadline(): number {
     if (this.#phase === "closed") return Number.POSITIVE_INFINITY;
-    const handlerAt = this.#handlerDeadlines.values().next().value ?? Number.POSITIVE_INFINITY;
-    const blockedAt = this.#blockedAt ?? Number.POSITIVE_INFINITY;
-    return Math.min(this.#closesAt, this.#stallsAt, this.#reclaimsAt, blockedAt, handlerAt);
-  }
-
-  get #closesAt(): number {
-    return Number.isFinite(this.#stopsAt) ? this.#stopsAt : this.#endsAt;
+    return Math.min(this.#deadlines.next, this.#running.nextDeadline, this.#blockedAt ?? Number.POSITIVE_INFINITY);
   }
 
   /** Queues this connection's requests behind those of `previous`, under one `inFlightMax`. Call it before `receive`. */
-  follow(previous: ServerCore, isSamePeer: boolean, now: number): void {
-    this.#load = previous.#load;
-    this.#generation = previous.#generation + 1;
-    this.#reclaimsAt = now + this.#settings.stallTimeoutMs;
+  follow(previous: ServerCore, isSamePeer: boolean): void {
+    this.#running.follow(previous.#running);
+    this.#turns = previous.#turns;
     this.#isAfterGap = isSamePeer && previous.hasGap;
     this.#hasGap = this.#isAfterGap;
   }
 
-  receive({ message, version }: VersionedMessage, frameBytes: number, now: number): void {
-    const flow = this.#calls.flows.find(({ ask, versions }) => ask === message.type && versions.includes(version));
+  /** Starts the program's hook, unless the peer first asks for the versions. */
+  begin(now: number): void {
+    if (this.#calls.negotiation === undefined) this.#queueSetUp();
+    this.advance(now);
+  }
+
+  // ---------------------------------------------------------------- receiving
+
+  receive(decoded: VersionedMessage, frameBytes: number, now: number): void {
+    const { message, version, reply } = decoded;
     const bytes = frameBytes + limits.flowMessageOverheadBytes;
-    const isLate = !this.isOpen && !(this.#phase === "ending" && this.#takesOneWay && flow === undefined);
-    const request = { message, version, flow, id: flow && idOf(message, flow), bytes, isLate, running: undefined };
-    if (isInOrder(flow)) this.#receivedInOrder++;
-    // A refusal would tell the client that its earlier messages have arrived.
-    const mayRefuse = this.#phase === "ending" && flow !== undefined && this.dropped.oneWay === 0;
-    if (isLate && !mayRefuse && !(this.#hasFailed && this.#canSend)) {
-      this.#drop(request);
-      return;
+    const flow = this.#calls.flows.find(({ ask, versions }) => ask === message.type && versions.includes(version));
+    this.peerVersion = version;
+    if (flow === undefined && this.#openCalls.isFollowUp(message)) {
+      this.#receiveFollowUp(message, bytes, now);
+    } else if (reply !== undefined) {
+      this.#take(newRequest("versions", decoded, undefined, bytes), now);
+      this.#queueSetUp();
+    } else {
+      this.#queueSetUp();
+      if (isInOrder(flow)) this.#receivedInOrder++;
+      this.#take(newRequest(flow === undefined ? "oneWay" : "call", decoded, flow, bytes), now);
     }
-    const overflows = this.#effects.setReading === undefined && this.#requestBytes > this.#settings.queueBytesMax;
-    this.#requests.push(request);
-    this.#requestBytes += bytes;
-    this.#waiting ??= this.#load.waiting.add(this);
-    if (overflows) this.#overflow("of the peer's requests wait for handlers", now);
-    else this.advance(now);
+    this.advance(now);
   }
 
   receiveBadFrame(cause: unknown, now: number): void {
-    if (!this.isOpen && !this.#takesOneWay) return;
+    if (this.#mustReset || this.#phase === "closed") return;
     // The frame may have been a request without an id.
     this.#hasGap = true;
     this.#effects.report(new PeerError("ERR_PEER_FRAME", "the peer sent a bad frame", { cause }));
-    this.end(now);
+    this.#takeNothingMore(now);
+    this.advance(now);
+  }
+
+  #take(request: Request, now: number): void {
+    const { kind, message } = request;
+    const isTaken = kind === "oneWay" ? this.#takesOneWay : this.#canSend && !this.#mustReset;
+    if (!isTaken || this.#phase === "closed") {
+      this.#drop(request, now);
+    } else if (kind === "oneWay" && !this.#effects.takes(message)) {
+      this.#effects.report(new PeerError("ERR_PEER_MESSAGE", `${message.type} has no handler`));
+      if (this.#settings.canDisconnect) this.#takeNothingMore(now);
+    } else if (this.#isOverflowing) {
+      this.#drop(request, now);
+      this.close(now, this.#overflow("of the peer's requests wait for handlers"));
+    } else {
+      if (kind === "call" && !this.isOpen) request.verdict = closing(request);
+      else this.#openCalls.open(request);
+      this.#queue(request);
+    }
+  }
+
+  #queueSetUp(): void {
+    if (this.#setUp !== "due" || this.#pending.setUp > 0) return;
+    this.#queue(newRequest("setUp", { message: { type: "onConnect" }, version: this.peerVersion }, undefined, 0));
+  }
+
+  #queue(request: Request): void {
+    this.#requests.push(request);
+    this.#requestBytes += request.bytes;
+    this.#pending[request.kind]++;
+    if (request.flow?.isQuiet) this.#pending.quiet++;
+    this.#waiting ??= this.#turns.add(this);
+  }
+
+  /** A frame for a call that is over is ignored, because the call's last answer tells the client. */
+  #receiveFollowUp(message: TypedMessage, bytes: number, now: number): void {
+    const request = this.#mustReset ? undefined : this.#openCalls.callOf(message);
+    if (request === undefined) return;
+    if (message.type === request.flow?.cancel?.ask) {
+      this.#interrupt(request, "cancelled", now);
+      return;
+    }
+    const error = this.#canHoldMore(request)
+      ? this.#openCalls.add(request, message, bytes)
+      : this.#overflow(`of the peer's requests wait, so the call of ${request.message.type} fails`);
+    if (error === undefined) {
+      this.#serveReader(request, now);
+      return;
+    }
+    this.#effects.report(error);
+    this.#interrupt(request, error, now);
+  }
+
+  /** A pause for a call that waits would also hold up the calls that it waits for, if they still expect requests. */
+  #canHoldMore({ running }: Request): boolean {
+    if (this.#isOverflowing) return false;
+    if (running !== undefined || this.#waitingBytes <= this.#settings.readAheadBytes / 2) return true;
+    return !this.#running.toArray().some(({ upload, isOver }) => !isOver && upload?.isComplete === false);
+  }
+
+  /** Bytes of the requests that wait for a handler, with their further requests. */
+  get #waitingBytes(): number {
+    return this.#requestBytes + this.#openCalls.waitingBytes;
+  }
+
+  /** Only a connection that cannot pause overflows. */
+  get #isOverflowing(): boolean {
+    const bytes = this.#waitingBytes + this.#openCalls.unreadBytes;
+    return this.#effects.setReading === undefined && bytes > this.#settings.queueBytesMax;
+  }
+
+  // ---------------------------------------------------------------- handlers
+
+  /** The handler asks for the next of its call's requests. */
+  readMore(request: Request, reader: MoreReader, now: number): void {
+    (request.upload as Upload).reader = reader;
+    this.#serveReader(request, now);
+    this.advance(now);
   }
 
   /** Takes a result of a handler. `next` says, once the connection has capacity, whether the handler shall give another. */
   answer(request: Request, result: unknown, now: number, next?: (wantsMore: boolean) => void): void {
     const { flow } = request;
-    if (request.running !== undefined && flow !== undefined && this.#canSend) {
+    if (!request.isOver && flow !== undefined && this.#canSend) {
       try {
-        const frame = this.#encode(request, flow, result);
-        if (isPartial(result as TypedMessage, flow)) {
+        const { frame, isLast } = encodeAnswer(this.#calls.answers, request, flow, result);
+        if (!isLast) {
           this.#sendPartial(request, frame, now, next);
           return;
         }
         this.#outgoing.push({ frame, flow });
       } catch (error) {
-        this.#failCall(request, error, "ERR_PEER_HANDLER");
+        this.#failHandler(request, error, now);
       }
     }
     this.#finish(request, now);
@@ -227,191 +306,200 @@ export class ServerCore {
   }
 
   fail(request: Request, cause: unknown, now: number): void {
-    this.#failCall(request, cause, "ERR_PEER_HANDLER");
+    this.#failHandler(request, cause, now);
     this.#finish(request, now);
     this.advance(now);
   }
 
   /** Sends a frame that answers no request. */
   push(frame: Uint8Array, done: (wasSent: boolean) => void, now: number): void {
-    if (this.#pushedBytes > this.#settings.queueBytesMax)
-      this.#overflow("wait for the peer, which reads too slowly", now);
-    if (!this.#canSend) {
-      done(false);
-      return;
+    if (this.#canSend && this.#pushedBytes > this.#settings.queueBytesMax) {
+      this.#cut(this.#overflow("wait for the peer, which reads too slowly"), now);
     }
     const bytes = frame.length + limits.flowMessageOverheadBytes;
-    this.#pushedBytes += bytes;
     const release = (wasSent: boolean) => {
       this.#pushedBytes -= bytes;
       done(wasSent);
     };
-    this.#outgoing.push({ frame, done: release });
+    this.#pushedBytes += bytes;
+    if (this.#canSend) this.#outgoing.push({ frame, done: release });
+    else release(false);
     this.advance(now);
   }
 
-  /** Takes no more requests, and closes after the last answer. It gives up after `withinMs`, or else if its handlers stall. */
-  end(now: number, withinMs: number = Number.POSITIVE_INFINITY): void {
-    if (this.#phase === "closed") return;
-    this.#takesOneWay = this.isOpen && this.#settings.drains && Number.isFinite(withinMs);
-    if (this.#phase === "open") this.#phase = "ending";
-    this.#stopsAt = Math.min(this.#stopsAt, now + withinMs);
-    this.#endsAt = Math.min(this.#endsAt, now + this.#settings.stallTimeoutMs);
-    this.advance(now);
-  }
-
-  /** Call this when nothing more can be sent or received. */
-  lose(now: number, problem?: PeerError): void {
-    if (!this.#canSend) return;
-    this.#stopSending("lost", problem, now);
-    this.end(now);
-  }
-
-  deadline(now: number): void {
-    if (this.#phase === "closed") return;
-    for (const [request, dueAt] of this.#handlerDeadlines) {
-      if (dueAt > now) break;
-      const reason = new Error(`it took more than ${this.#settings.handlerTimeoutMs} ms (handlerTimeoutMs)`);
-      this.#effects.expire(request, reason);
-      this.fail(request, reason, now);
-    }
-    if (now >= this.#reclaimsAt) this.#reclaimSlots(now);
-    if (this.#blockedAt !== undefined && now >= this.#blockedAt) this.#reportBlocked();
-    if (now < Math.min(this.#stallsAt, this.#closesAt)) return;
-    const problem =
-      now >= this.#stallsAt
-        ? `the peer has not read its answers for ${this.#settings.stallTimeoutMs} ms; if it is only slow, raise stallTimeoutMs`
-        : "the connection was ending, and its last requests were not finished in time";
-    this.close(now, new PeerError("ERR_PEER_STALLED", problem));
-  }
-
-  /** Closes at once. */
-  close(now: number, problem?: PeerError): void {
-    if (this.#phase === "closed") return;
-    this.#stopSending("closed", problem, now);
-    const requests = this.#requests.takeAll();
-    for (const request of requests) this.#drop(request);
-    this.#stopWaiting();
-    // A dropped message without an answer has no call that could fail, so only an abrupt end tells its sender.
-    this.#effects.close(requests.some(({ flow }) => flow === undefined));
-  }
-
-  /** Call this when the connection has capacity again. */
-  advance(now: number): void {
-    // Handlers and writes can call back into the core. The outer loop then does their work.
-    if (this.#isAdvancing || this.#phase === "closed") return;
-    this.#isAdvancing = true;
-    while (this.#phase === "lost" || this.#effects.canWrite()) {
-      this.#stallsAt = Number.POSITIVE_INFINITY;
-      if (!this.#writeNext(now) && !this.#startNext(now)) break;
-    }
-    this.#isAdvancing = false;
-    if (this.#hasFailed && this.#requests.size > 0) this.close(now);
-    const isIdle = this.#runningCount === 0 && this.#requests.size === 0;
-    if (this.#phase === "lost" && (this.#settings.drains ? isIdle : this.#requests.size === 0)) this.close(now);
-    if (!this.#canSend) return;
-    const isFull = !this.#effects.canWrite();
-    if (isFull) this.#stallsAt = Math.min(this.#stallsAt, now + this.#settings.stallTimeoutMs);
-    if (isFull || this.#requests.size === 0) this.#blockedAt = undefined;
-    else this.#blockedAt ??= now + this.#settings.stallTimeoutMs;
-    this.#effects.setReading?.(this.#requestBytes <= this.#settings.readAheadBytes);
-    if (this.#hasUnansweredCall) this.#endsAt = Math.min(this.#endsAt, now + this.#settings.stallTimeoutMs);
-    const wantsToClose = this.#phase === "ending" || this.#hasUnansweredCall;
-    if (wantsToClose && !isFull && isIdle && this.#effects.isFlushed()) this.#closeOnceRead(now);
-  }
-
-  /** A slow loop leaves answers in the kernels. They are lost if its side writes to the closed socket, even a mere pong. */
-  #closeOnceRead(now: number): void {
-    if (this.#needsReceipt) {
-      this.#needsReceipt = false;
-      this.#effects.requestReceipt?.();
-      if (!this.#effects.isFlushed()) return;
-    }
-    this.close(now);
+  /** The clock of a handler that waits for the peer to read stays stopped. */
+  #serveReader(request: Request, now: number): void {
+    if (this.#openCalls.serveReader(request) && request.clock?.isInChain) this.#startClock(request, now);
   }
 
   #sendPartial(request: Request, frame: Uint8Array, now: number, next?: (wantsMore: boolean) => void): void {
-    this.#handlerDeadlines.delete(request);
+    this.#running.stopClock(request);
     this.#needsReceipt = true;
     const done = (wasSent: boolean, at: number) => {
-      if (wasSent) this.#startClock(request, at);
+      const wantsMore = wasSent && !request.isOver;
+      if (wantsMore) this.#startClock(request, at);
       else this.#finish(request, at);
-      next?.(wasSent);
+      next?.(wantsMore);
     };
     this.#outgoing.push({ frame, done });
     this.advance(now);
   }
 
-  #failCall(request: Request, cause: unknown, code: PeerErrorCode): void {
-    const error = new PeerError(code, `the handler of ${request.message.type} failed`, { cause });
+  #failHandler(request: Request, cause: unknown, now: number): void {
+    const { kind, message } = request;
+    const what = kind === "setUp" ? message.type : `the handler of ${message.type}`;
+    const error = new PeerError("ERR_PEER_HANDLER", `${what} failed`, { cause });
     this.#effects.report(error);
-    if (request.running === undefined) return;
-    this.#refuse(request, error);
-    if (!this.#settings.endsAtFailure) return;
-    this.#hasFailed = true;
-    if (this.#phase === "open") this.#phase = "ending";
+    if (request.isOver) return;
+    if (kind === "setUp") this.#turnAway(now);
+    else this.#refuse(request, error, now);
+  }
+
+  /** Ends a call before its handler does. A call that waits is answered at its turn, so that the answers keep their order. */
+  #interrupt(request: Request, verdict: PeerError | "cancelled", now: number): void {
+    if (request.isOver || request.verdict !== undefined) return;
+    const reason =
+      verdict === "cancelled" ? new DOMException("the client has cancelled the call", "AbortError") : verdict;
+    this.#openCalls.close(request, reason);
+    if (request.running === undefined) {
+      request.verdict = verdict;
+      return;
+    }
+    this.#sendVerdict(request, verdict, now);
+    this.#setOver(request);
+    // A handler that waits for the peer to read is finished when its answer has left.
+    if (request.flow?.isQuiet) this.#startClock(request, now);
+    this.#effects.abort(request, reason);
+  }
+
+  /** Returns whether the caller gets an answer. */
+  #sendVerdict(request: Request, verdict: PeerError | "cancelled", now: number): boolean {
+    const flow = request.flow as Flow;
+    const cancelling = verdict === "cancelled" ? cancellingIn(request.version, flow) : undefined;
+    if (cancelling === undefined) return this.#refuse(request, verdict as PeerError, now);
+    return this.#sendOwn(request, flow, cancelling.answer);
   }
 
   /** Returns whether the caller gets a refusal. */
-  #refuse(request: Request, error: PeerError): boolean {
-    const { flow, message } = request;
+  #refuse(request: Request, error: PeerError, now: number): boolean {
+    const { flow, message, version } = request;
     if (flow === undefined || !this.#canSend) return false;
     try {
       const refusal = this.#effects.refuse(request, error);
       if (refusal !== undefined) {
-        const frame = this.#encode(request, flow, refusal);
-        if (isPartial(refusal as TypedMessage, flow)) throw new TypeError("its result does not end the flow");
+        const { frame, isLast } = encodeAnswer(this.#calls.answers, request, flow, refusal);
+        if (!isLast) throw new TypeError("its result does not end the flow");
         this.#outgoing.push({ frame, flow });
         return true;
       }
     } catch (cause) {
       this.#effects.report(new PeerError("ERR_PEER_HANDLER", `refuse failed for ${message.type}`, { cause }));
     }
-    this.#hasUnansweredCall ||= this.#settings.canDisconnect;
+    if (flow.failure?.versions.includes(version)) return this.#sendOwn(request, flow, flow.failure.answer);
     this.#isAfterGap ||= isInOrder(flow);
+    if (this.#settings.canDisconnect && !this.#hasUnansweredCall) {
+      this.#hasUnansweredCall = true;
+      this.#deadlines.calls = Math.min(this.#deadlines.calls, now + this.#patienceMs);
+    }
     return false;
   }
 
-  /** The earlier connections have had their time to end. A handler that hangs there would block the peer for good. */
-  #reclaimSlots(now: number): void {
-    this.#reclaimsAt = Number.POSITIVE_INFINITY;
-    for (const { request, generation } of this.#load.running.toArray()) {
-      if (generation < this.#generation) this.#load.running.delete(request.running);
-    }
+  /** Sends a last answer that has no fields but its id. */
+  #sendOwn({ id, version }: Request, flow: Flow, type: string): boolean {
+    if (this.#canSend)
+      this.#outgoing.push({ frame: this.#calls.answers.encode(withId({ type }, flow, id), version), flow });
+    return this.#canSend;
+  }
+
+  #start(request: Request, now: number): void {
+    if (isInOrder(request.flow)) this.#runningInOrder = request;
+    if (request.kind === "setUp") this.#setUp = "running";
+    this.#openCalls.start(request);
+    this.#running.add(request);
+    this.#startClock(request, now);
+    this.#effects.handle(request);
+  }
+
+  #startClock(request: Request, now: number): void {
+    this.#running.startClock(request, now);
+    this.#noteProgress(now);
+  }
+
+  /** The handler gives its place up. */
+  #finish(request: Request, now: number): void {
+    if (request.running === undefined) return;
+    this.#openCalls.close(request);
+    this.#setOver(request);
+    this.#running.delete(request);
     this.#wakeOldest();
+    if (request === this.#runningInOrder) this.#runningInOrder = undefined;
+    if (request.kind === "setUp" && this.#setUp === "running") this.#setUp = "done";
+    this.#noteProgress(now);
+  }
+
+  #setOver(request: Request): void {
+    if (request.isOver) return;
+    request.isOver = true;
+    this.#pending[request.kind]--;
+    if (request.flow?.isQuiet) this.#pending.quiet--;
+  }
+
+  #noteProgress(now: number): void {
+    if (this.#phase === "ending") this.#deadlines.progress = now + this.#settings.stallTimeoutMs;
+  }
+
+  // ---------------------------------------------------------------- turns
+
+  /** Call this when the connection has capacity again. */
+  advance(now: number): void {
+    // Handlers and writes can call back into the core. The outer loop then does their work.
+    if (this.#isAdvancing || this.#phase === "closed") return;
+    this.#isAdvancing = true;
+    do {
+      while (this.#phase === "lost" || (this.#canSend && this.#effects.canWrite())) {
+        this.#deadlines.reading = Number.POSITIVE_INFINITY;
+        if (!this.#writeNext(now) && !this.#startNext(now)) break;
+      }
+    } while (this.#canSend && this.#moveTowardEnd(now));
+    this.#isAdvancing = false;
+    if (this.#phase === "lost" && this.#isReleased && this.#isDone) this.close(now);
+    if (this.isClosed) return;
+    const hasCapacity =
+      this.#waitingBytes <= this.#settings.readAheadBytes && this.#openCalls.unreadBytes <= limits.flowUnreadBytesMax;
+    // A transport would confirm the messages that it reads after a dropped one.
+    this.#effects.setReading?.(hasCapacity && !this.#mustReset);
+    const isFull = this.#canSend && !this.#effects.canWrite();
+    if (isFull) this.#deadlines.reading = Math.min(this.#deadlines.reading, now + this.#settings.stallTimeoutMs);
+    if (isFull || this.#requests.size === 0) this.#blockedAt = undefined;
+    else this.#blockedAt ??= now + this.#patienceMs;
+  }
+
+  deadline(now: number): void {
+    if (this.#phase === "closed") return;
+    for (let request = this.#running.firstExpired(now); request; request = this.#running.firstExpired(now)) {
+      const task = request.isOver ? "to stop" : "for one message";
+      const reason = new Error(`it took more than ${this.#settings.handlerTimeoutMs} ms ${task} (handlerTimeoutMs)`);
+      this.#openCalls.close(request, reason);
+      this.#effects.abort(request, reason);
+      this.fail(request, reason, now);
+    }
+    if (this.#blockedAt !== undefined && now >= this.#blockedAt) this.#reportBlocked();
+    const action = this.#deadlines.due(now);
+    const isBusy = this.#running.size + this.#requests.size > 0 || (this.#canSend && !this.#effects.isFlushed());
+    const problem = action && isBusy ? this.#deadlines.problem(now, this.#settings.stallTimeoutMs) : undefined;
+    if (action === "close") this.close(now, problem);
+    else if (action === "cut") this.#cut(problem, now);
+    else if (action === "reset") this.#release("reset", now);
     this.advance(now);
   }
 
   /** The connection stays open, because the handlers may only be slow, and closing would drop the waiting messages. */
   #reportBlocked(): void {
     this.#blockedAt = Number.POSITIVE_INFINITY;
-    // A connection that is ending has a time limit of its own, which is reported when it runs out.
     if (!this.isOpen) return;
-    const types = new Set(this.#load.running.toArray().map(({ request }) => request.message.type));
-    const problem = `requests have waited ${this.#settings.stallTimeoutMs} ms for the handlers of ${[...types].join(", ")}`;
-    this.#effects.report(new PeerError("ERR_PEER_BLOCKED", `${problem}; set handlerTimeoutMs`));
-  }
-
-  #stopSending(phase: "lost" | "closed", problem: PeerError | undefined, now: number): void {
-    this.#hasGap = this.hasGap;
-    this.#phase = phase;
-    for (const { done } of this.#outgoing.takeAll()) done?.(false, now);
-    if (problem !== undefined) this.#effects.report(problem);
-  }
-
-  #drop({ flow }: Request): void {
-    this.dropped[flow === undefined ? "oneWay" : "calls"]++;
-  }
-
-  #stopWaiting(): void {
-    this.#load.waiting.delete(this.#waiting);
-    this.#waiting = undefined;
-    this.#wakeOldest();
-  }
-
-  #wakeOldest(): void {
-    const oldest = this.#load.waiting.first;
-    if (oldest !== undefined && oldest !== this) oldest.#effects.wake();
+    const types = new Set(this.#running.toArray().map(({ message }) => message.type));
+    const problem = `requests have waited ${this.#patienceMs} ms for the handlers of ${[...types].join(", ")}`;
+    this.#effects.report(new PeerError("ERR_PEER_BLOCKED", `${problem}; raise inFlightMax, or lower handlerTimeoutMs`));
   }
 
   #writeNext(now: number): boolean {
@@ -425,76 +513,226 @@ export class ServerCore {
 
   #startNext(now: number): boolean {
     const request = this.#requests.first;
-    if (request === undefined || this.#hasFailed) return false;
-    const oldest = this.#load.waiting.first;
-    if (oldest !== this || (isInOrder(request.flow) && this.#runningInOrder !== undefined)) return false;
-    const isBehindGap = this.#isAfterGap && isInOrder(request.flow) && this.#canSend;
-    // A request that is only refused or dropped starts no handler, so it needs no free slot.
-    if (!isBehindGap && !request.isLate && this.#load.running.size >= this.#settings.inFlightMax) return false;
+    if (request === undefined || this.#turns.first !== this || this.#setUp === "running") return false;
+    const { kind, flow, verdict, reply } = request;
+    if (isInOrder(flow) && this.#runningInOrder !== undefined) return false;
+    const isBehindGap = this.#isAfterGap && isInOrder(flow) && this.#canSend;
+    // A refusal would tell the client that its earlier messages have arrived.
+    const isDropped =
+      (kind === "call" && this.#isCut) || (this.#setUp === "refused" && (kind === "oneWay" || this.#mustReset));
+    const needsHandler = !isBehindGap && !isDropped && verdict === undefined && reply === undefined;
+    if (needsHandler && this.#running.sizeOfPeer >= this.#settings.inFlightMax) return false;
     this.#requests.shift();
     this.#blockedAt = undefined;
     this.#requestBytes -= request.bytes;
     if (this.#requests.size === 0) this.#stopWaiting();
-    if (request.isLate) this.#turnAway(request, isBehindGap);
+    if (needsHandler) {
+      this.#start(request, now);
+      return true;
+    }
+    this.#openCalls.close(request);
+    this.#setOver(request);
+    if (isDropped) this.#drop(request, now);
     else if (isBehindGap) this.#dropBehindGap(request, now);
-    else this.#start(request, now);
+    else if (verdict !== undefined && !this.#sendVerdict(request, verdict, now)) this.#drop(request, now);
+    else if (reply !== undefined && this.#canSend) this.#outgoing.push({ frame: reply });
     return true;
-  }
-
-  #start(request: Request, now: number): void {
-    if (isInOrder(request.flow)) this.#runningInOrder = request;
-    this.#runningCount++;
-    request.running = this.#load.running.add({ request, generation: this.#generation });
-    this.#startClock(request, now);
-    this.#effects.handle(request);
-  }
-
-  #turnAway(request: Request, isBehindGap: boolean): void {
-    const error = new PeerError("ERR_PEER_DROPPED", `${request.message.type} came while the connection was closing`);
-    if (isBehindGap || !this.#refuse(request, error)) this.#drop(request);
   }
 
   #dropBehindGap(request: Request, now: number): void {
     if (this.#settings.canDisconnect) {
-      this.#drop(request);
-      this.close(now);
+      this.#drop(request, now);
+      this.#cut(undefined, now);
       return;
     }
     const problem = `${request.message.type} has no id, and its answer would be taken for an earlier one that is missing`;
     this.#effects.report(new PeerError("ERR_PEER_DROPPED", `${problem}; the peer needs a new socket and routing id`));
   }
 
-  #startClock(request: Request, now: number): void {
-    const { handlerTimeoutMs } = this.#settings;
-    if (Number.isFinite(handlerTimeoutMs)) this.#handlerDeadlines.set(request, now + handlerTimeoutMs);
-    this.#noteProgress(now);
+  #drop({ kind }: Request, now: number): void {
+    if (kind === "call") this.dropped.calls++;
+    if (kind !== "oneWay") return;
+    this.dropped.oneWay++;
+    this.#takeNothingMore(now);
   }
 
-  #finish(request: Request, now: number): void {
-    if (request.running === undefined) return;
-    this.#load.running.delete(request.running);
-    request.running = undefined;
-    this.#runningCount--;
-    this.#handlerDeadlines.delete(request);
+  #stopWaiting(): void {
+    this.#turns.delete(this.#waiting);
+    this.#waiting = undefined;
     this.#wakeOldest();
-    if (request === this.#runningInOrder) this.#runningInOrder = undefined;
+  }
+
+  #wakeOldest(): void {
+    const oldest = this.#turns.first;
+    if (oldest !== undefined && oldest !== this) oldest.#effects.wake();
+  }
+
+  // ---------------------------------------------------------------- ending
+
+  /** The peer sends nothing more, but may still read. */
+  peerEnded(now: number): void {
+    this.#hasPeerEnded = true;
+    this.#beginToEnd(now);
+    this.#endUploads(now);
+    this.advance(now);
+  }
+
+  /** The program takes no more messages from this peer. */
+  turnAway(now: number): void {
+    this.#turnAway(now);
+    this.advance(now);
+  }
+
+  /** The server stops. Calls get `callsMs`, and the messages without an answer `allMs`, which may be infinite. */
+  stop(now: number, callsMs: number, allMs: number): void {
+    this.#deadlines.calls = Math.min(this.#deadlines.calls, now + callsMs);
+    this.#deadlines.stop = Math.min(this.#deadlines.stop, now + allMs);
+    this.#beginToEnd(now);
+    this.advance(now);
+  }
+
+  /** Call this when nothing more can be sent or received. */
+  lose(now: number, problem?: PeerError): void {
+    if (!this.#canSend) return;
+    if (problem !== undefined) this.#effects.report(problem);
+    this.#release("end", now);
+    this.advance(now);
+  }
+
+  /** The link has closed. */
+  released(now: number): void {
+    this.#isReleased = true;
+    this.advance(now);
+  }
+
+  /** Closes at once, and drops what waits. */
+  close(now: number, problem?: PeerError): void {
+    if (this.#phase === "closed") return;
+    if (problem !== undefined) this.#effects.report(problem);
+    if (!this.#isReleased) this.#release("reset", now);
+    this.#phase = "closed";
+    for (const request of this.#requests.takeAll()) this.#drop(request, now);
+    for (const request of this.#running.toArray()) this.#finish(request, now);
+    this.#stopWaiting();
+    this.#effects.closed();
+  }
+
+  #turnAway(now: number): void {
+    this.#takesOneWay = false;
+    this.#beginToEnd(now);
+    if (this.#setUp !== "running") return;
+    // The requests that have waited for the hook are turned away too.
+    this.#setUp = "refused";
+    for (const request of this.#waitingCalls()) this.#interrupt(request, closing(request), now);
+  }
+
+  #takeNothingMore(now: number): void {
+    if (this.#mustReset || this.#phase === "closed") return;
+    this.#mustReset = true;
+    this.#takesOneWay = false;
+    // A transport that cannot pause would confirm the message while the last calls are answered.
+    const cannotWait = this.#effects.setReading === undefined && this.#settings.canDisconnect;
+    if (this.#phase === "lost" || cannotWait) this.#release("reset", now);
+    this.#beginToEnd(now);
+    this.#endUploads(now);
+  }
+
+  /** A quiet call would never end by itself. */
+  #beginToEnd(now: number): void {
+    if (!this.isOpen) return;
+    this.#phase = "ending";
     this.#noteProgress(now);
+    if (this.#pending.quiet > 0) this.#endCalls(({ flow }) => flow?.isQuiet === true, now);
   }
 
-  #noteProgress(now: number): void {
-    if (!this.isOpen) this.#endsAt = now + this.#settings.stallTimeoutMs;
+  /** A close never completes an upload. */
+  #endUploads(now: number): void {
+    this.#endCalls(({ upload }) => upload?.isComplete === false, now);
   }
 
-  #encode({ id, version }: Request, flow: Flow, result: unknown): Uint8Array {
-    const answer = result as TypedMessage | null | undefined;
-    if (!answer || !flow.answers.includes(answer.type)) {
-      throw new TypeError(`its result has the type ${answer?.type}, it must be ${flow.answers.join(" or ")}`);
+  #endCalls(isAffected: (request: Request) => boolean, now: number): void {
+    for (const request of [...this.#running.toArray(), ...this.#waitingCalls()].filter(isAffected)) {
+      const problem = `the connection has ended before the call of ${request.message.type}`;
+      this.#interrupt(request, new PeerError("ERR_PEER_DROPPED", problem), now);
     }
-    return this.#calls.answers.encode(withId(answer, flow, id), version);
   }
 
-  #overflow(what: string, now: number): void {
-    const problem = `more than ${this.#settings.queueBytesMax} bytes ${what} (queueBytesMax)`;
-    this.close(now, new PeerError("ERR_PEER_OVERFLOW", problem));
+  #waitingCalls(): readonly Request[] {
+    const requests = this.#requests.takeAll();
+    for (const request of requests) this.#requests.push(request);
+    return requests.filter(({ kind }) => kind === "call");
   }
+
+  /** Takes the next step toward the end, if one is due. Returns whether that may have made new work. */
+  #moveTowardEnd(now: number): boolean {
+    if (this.isOpen && !this.#hasUnansweredCall) return false;
+    const { call, quiet, oneWay, setUp, versions } = this.#pending;
+    const others = this.#mustReset ? 0 : oneWay + setUp + versions;
+    if (this.isOpen) {
+      if (call + others === quiet) this.#beginToEnd(now);
+      return !this.isOpen;
+    }
+    if (call + others + this.#outgoing.size > 0 || !this.#effects.canWrite() || !this.#effects.isFlushed())
+      return false;
+    if (this.#mustReset) {
+      this.#release("reset", now);
+      return true;
+    }
+    // The client could still send a message, and take an orderly end for a sign that it was handled.
+    const mayMislead = this.#settings.endsLookAlike && this.#calls.hasOneWay !== false && !this.#hasPeerEnded;
+    if (mayMislead && !this.#takesOneWay) {
+      const lingerMs = this.#needsReceipt ? this.#patienceMs : limits.flowCloseLingerMs;
+      this.#deadlines.linger = Math.min(this.#deadlines.linger, now + lingerMs);
+      return false;
+    }
+    if (!this.#hasReceipt()) return false;
+    if (mayMislead) this.#deadlines.calls = Math.min(this.#deadlines.calls, now + this.#patienceMs);
+    this.#release(mayMislead ? "awaitEnd" : "end", now);
+    return true;
+  }
+
+  /** A slow loop leaves answers in the kernels. They are lost if its side writes to the closed socket, even a mere pong. */
+  #hasReceipt(): boolean {
+    if (!this.#needsReceipt) return true;
+    this.#needsReceipt = false;
+    this.#effects.requestReceipt?.();
+    return this.#effects.isFlushed();
+  }
+
+  /** Gives the connection up with its calls. The messages without an answer that it has taken are still handled. */
+  #cut(problem: PeerError | undefined, now: number): void {
+    if (problem !== undefined) this.#effects.report(problem);
+    this.#isCut = true;
+    this.#deadlines.calls = Number.POSITIVE_INFINITY;
+    if (!this.#isReleased) this.#release("reset", now);
+  }
+
+  #release(how: "end" | "awaitEnd" | "reset", now: number): void {
+    const couldSend = this.#canSend;
+    this.#hasGap = this.hasGap;
+    this.#phase = "lost";
+    this.#deadlines.linkReleased();
+    if (how === "reset") this.#effects.reset();
+    if (!couldSend) return;
+    this.#effects.release(how === "awaitEnd");
+    const hasNoEnd = ({ flow, upload }: Request) => flow?.isQuiet === true || upload?.isComplete === false;
+    this.#endCalls((request) => request.kind === "call" && (request.running !== undefined || hasNoEnd(request)), now);
+    for (const { done } of this.#outgoing.takeAll()) done?.(false, now);
+  }
+
+  get #isDone(): boolean {
+    if (this.#requests.size > 0) return false;
+    return this.#isCut ? this.#pending.oneWay === 0 : this.#running.size === 0;
+  }
+
+  #overflow(what: string): PeerError {
+    return new PeerError(
+      "ERR_PEER_OVERFLOW",
+      `more than ${this.#settings.queueBytesMax} bytes ${what} (queueBytesMax)`,
+    );
+  }
+}
+
+function closing({ message }: Request): PeerError {
+  return new PeerError("ERR_PEER_DROPPED", `${message.type} came while the connection was closing`);
 }

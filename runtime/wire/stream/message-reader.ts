@@ -16,6 +16,13 @@ export class MessageReader<Message> implements AsyncIterable<Message> {
   constructor(source: ChunkSource, stream: FamilyStream<Message>, options?: DecoderOptions) {
     this.#decoder = stream.decoder(options);
     this.#source = opened(source);
+    handOvers.set(source, () => {
+      this.#state = "closed";
+      // The iterator of a Node stream keeps this listener, which stops the stream's `data` events.
+      (source as NodeStream).removeAllListeners?.("readable");
+      this.#wake();
+      return () => this.rest();
+    });
   }
 
   /** The next message, or `undefined` at the end of the stream. If the signal aborts first, it rejects with the signal's reason. */
@@ -99,6 +106,16 @@ export class MessageReader<Message> implements AsyncIterable<Message> {
   }
 }
 
+/**
+ * Ends the reader of a source, if it has one, and leaves the source open for a new owner. A turn of the event loop later, the
+ * result gives the bytes that the reader has taken and not used.
+ */
+export function takeFromReader(source: object): (() => Uint8Array) | undefined {
+  return handOvers.get(source)?.();
+}
+
+const handOvers = /* @__PURE__ */ new WeakMap<object, () => () => Uint8Array>();
+
 interface OpenSource {
   next(): Promise<NextChunk> | NextChunk;
   close(): void;
@@ -134,4 +151,5 @@ function opened(source: ChunkSource): OpenSource {
 interface NodeStream {
   iterator?(options: { readonly destroyOnReturn: boolean }): AsyncIterator<Uint8Array>;
   destroy?(): void;
+  removeAllListeners?(event: "readable"): unknown;
 }

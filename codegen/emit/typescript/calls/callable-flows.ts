@@ -16,6 +16,8 @@ export interface CallableFlow extends Flow {
   readonly partial: readonly string[];
   /** How answers are matched, in each version that has the request and one of its answers. */
   readonly matching: ReadonlyMap<number, Matching>;
+  /** The values of the flow's `counter`, and the answers that have it. */
+  readonly counting: (IdRange & { readonly field: string; readonly answers: readonly string[] }) | undefined;
 }
 
 /** These properties become part of a `Flow` of hawser/calls. */
@@ -24,7 +26,7 @@ export interface Matching {
   readonly ids?: IdRange | undefined;
 }
 
-interface IdRange {
+export interface IdRange {
   readonly type: "number" | "bigint" | "string";
   readonly min: number;
   readonly max: number;
@@ -53,6 +55,8 @@ function resolveFlow(model: Model, name: string, flow: Flow): CallableFlow | str
   if (other !== undefined) return `it has answers in ${answering} and ${other}, and a client reads one family`;
   const twin = Object.keys(model.flows).find((key) => key !== name && model.flows[key]?.ask === flow.ask);
   if (twin !== undefined) return `${twin} also asks with ${flow.ask}; list all answers in one flow`;
+  if (flow.match === undefined && !flow.inOrder)
+    return "nothing says which call an answer belongs to; add match, or inOrder: true";
 
   const requests = familyIn(all, asking);
   const answers = familyIn(all, answering);
@@ -60,20 +64,39 @@ function resolveFlow(model: Model, name: string, flow: Flow): CallableFlow | str
   const matching = new Map<number, Matching>();
   for (const version of model.versions) {
     const present = flow.answer.filter((answer) => findMessage(version, answers, answer));
-    // In a version without a last answer the call could never end.
-    if (!present.some(isLast) || !findMessage(version, requests, flow.ask)) continue;
+    // In a version without its last answer the call could never end.
+    const canEnd = flow.last?.length === 0 ? present.length > 0 : present.some(isLast);
+    if (!canEnd || !findMessage(version, requests, flow.ask)) continue;
     const parts = [
-      idPart(version, requests, flow.ask, flow),
-      ...present.map((answer) => idPart(version, answers, answer, flow)),
+      fieldPart(version, requests, flow.ask, flow.match),
+      ...present.map((answer) => fieldPart(version, answers, answer, flow.match)),
     ].filter((part) => part !== undefined);
     if (flow.match === undefined || parts.length === 0) matching.set(version.number, {});
     else if (parts.length <= present.length)
       return `some of its messages lack ${flow.match} in version ${version.number}`;
-    else matching.set(version.number, { match: flow.match, ids: idRange(parts, version) });
+    else matching.set(version.number, { match: flow.match, ids: idRange(parts, version, FIRST_ID) });
   }
   if (matching.size === 0) return notInAnyVersion;
   const answer = flow.answer.filter((message) => findMessage(all, answers, message));
-  return { ...flow, answer, partial: answer.filter((message) => !isLast(message)), name, requests, answers, matching };
+  const partial = answer.filter((message) => !isLast(message));
+  const resolved = { ...flow, answer, partial, name, requests, answers, matching };
+  return { ...resolved, counting: countingOf(all, resolved) };
+}
+
+function countingOf(all: VersionModel, flow: Omit<CallableFlow, "counting">): CallableFlow["counting"] {
+  const { counter: field, more = [], partial, refusal = [] } = flow;
+  if (field === undefined) return undefined;
+  const answers = partial.length === 0 ? [] : flow.answer.filter((answer) => !refusal.includes(answer));
+  const parts = [
+    ...more.map((message) => fieldPart(all, flow.requests, message, field)),
+    ...answers.map((answer) => fieldPart(all, flow.answers, answer, field)),
+  ];
+  const range = idRange(
+    parts.filter((part) => part !== undefined),
+    all,
+    0,
+  );
+  return range && { ...range, field, answers };
 }
 
 const notInAnyVersion = "no version has both its request and an answer";
@@ -91,14 +114,19 @@ function conflictOf(flow: CallableFlow, earlier: readonly CallableFlow[]): strin
   return undefined;
 }
 
-/** The field with the id, in the frame's header or in the message; `undefined` if the version does not transmit it. */
-function idPart(version: VersionModel, family: Family, message: string, { match }: Flow): Part | undefined {
+/** A field of the frame's header or of the message; `undefined` if the version does not transmit it. */
+function fieldPart(
+  version: VersionModel,
+  family: Family,
+  message: string,
+  field: string | undefined,
+): Part | undefined {
   const { parts } = framedMessage(version, family, message);
-  return propertiesOf({ kind: "sequence", parts }).find(({ name, step }) => name === match && step.kind !== "lacking");
+  return propertiesOf({ kind: "sequence", parts }).find(({ name, step }) => name === field && step.kind !== "lacking");
 }
 
 /** The ids that all messages of a flow accept; `undefined` if counting does not give valid ids. */
-function idRange(parts: readonly Part[], version: VersionModel): IdRange | undefined {
+function idRange(parts: readonly Part[], version: VersionModel, least: number): IdRange | undefined {
   const [first] = parts;
   if (first === undefined || isTag(first)) return undefined;
   const base = baseOf(first.step, version);
@@ -112,8 +140,7 @@ function idRange(parts: readonly Part[], version: VersionModel): IdRange | undef
     return takesDigits ? { type: "string", min: 1, max: textIdMax } : undefined;
   }
   if (base.kind !== "number" || base.scaling || (base.value !== "number" && base.value !== "bigint")) return undefined;
-  // Many protocols use 0 for messages that answer nothing.
-  const min = Math.max(1, ...accepted.map(({ extent }) => Number(extent?.min)));
+  const min = Math.max(least, ...accepted.map(({ extent }) => Number(extent?.min)));
   const max = Math.min(Number.MAX_SAFE_INTEGER, ...accepted.map(({ extent }) => Number(extent?.max)));
   const refused = accepted.flatMap(({ not }) => not.map(Number));
   const range = longestRun(min, max, refused);
@@ -128,4 +155,6 @@ function longestRun(min: number, max: number, refused: readonly number[]): Omit<
   return runs.filter((run) => run.min <= run.max).toSorted((a, b) => b.max - b.min - (a.max - a.min))[0];
 }
 
+/** Many protocols use 0 for messages that answer nothing. */
+const FIRST_ID = 1;
 const textIdMax = 99_999_999;

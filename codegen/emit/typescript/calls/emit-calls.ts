@@ -1,6 +1,7 @@
 import { commentText } from "../../../model/documentation.ts";
 import type { Family, Model } from "../../../model/model.ts";
 import { camelCase, pascalCase } from "../../../model/naming.ts";
+import { serviceOf } from "../../../model/service-model.ts";
 import { isVersioned } from "../../../plan/frame-parts.ts";
 import { type RecordDeclaration, shapesOf, type Variant } from "../../../plan/shapes.ts";
 import { frameEnd } from "../../../stream/frame-ends.ts";
@@ -9,10 +10,14 @@ import { Unsupported } from "../../unsupported.ts";
 import { narrowedTypes } from "../narrowed-types.ts";
 import { printSourceFile } from "../source-file.ts";
 import { type CallableFlow, callableFlows } from "./callable-flows.ts";
+import { flowRows, methodName, negotiationOf } from "./flow-rows.ts";
 
 /** Emits `calls.ts`: for each family with requests, the types of its clients and handlers, and its flows as data. */
 export function emitCalls(model: Model, options: GenerateOptions): readonly GeneratedFile[] {
   const { flows, omissions } = callableFlows(model);
+  if (flows.length === 0 && serviceOf(model) !== undefined) {
+    throw new Unsupported("the output calls is for protocols. A service's calls go through the sessions of its client");
+  }
   if (flows.length === 0) {
     const reasons = omissions.join(" ") || "Add one to flows, such as get: { ask: Get, answer: [Found], match: id }";
     throw new Unsupported(`the output calls needs a flow that can be called. ${reasons}`);
@@ -36,7 +41,9 @@ export function emitCalls(model: Model, options: GenerateOptions): readonly Gene
 function familyText(model: Model, requests: Family, answers: Family, flows: readonly CallableFlow[]): string {
   const name = pascalCase(requests.name);
   const context = `context: calls.FlowContext<${name}Types>`;
-  const oneWay = variantsOf(model, requests).filter((variant) => !flows.some(({ ask }) => ask === variant.name));
+  const negotiation = negotiationOf(model, flows);
+  const ofCalls = flows.flatMap(({ ask, more = [], cancel }) => [ask, ...more, cancel?.ask, negotiation?.ask]);
+  const oneWay = variantsOf(model, requests).filter((variant) => !ofCalls.includes(variant.name));
   const handlers = [
     ...flows.map((flow) => handlerText(model, flow, context)),
     ...oneWay.map((variant) => {
@@ -49,7 +56,7 @@ function familyText(model: Model, requests: Family, answers: Family, flows: read
       resultTypes(
         model,
         flow,
-        flow.answer.filter((answer) => !flow.partial.includes(answer)),
+        flow.answer.filter((answer) => flow.lastWhen !== undefined || !flow.partial.includes(answer)),
       ),
     ),
   );
@@ -83,8 +90,9 @@ export const ${requests.name}Calls: calls.Calls<${name}Types> = {
   requests: ${codecText(model, requests)},
   answers: ${codecText(model, answers)},
   flows: [
-${flows.flatMap(flowRows).join("\n")}
+${flows.flatMap((flow) => flowRows(model, flow, negotiation !== undefined)).join("\n")}
   ],
+  hasOneWay: ${oneWay.length > 0},${negotiation === undefined ? "" : `\n  negotiation: ${negotiation.text},`}
 };`;
 }
 
@@ -94,11 +102,13 @@ function methodText(model: Model, flow: CallableFlow): string {
   const id = ask.fields.find(({ name }) => choosesIds && name === flow.match);
   const type = `messages.${ask.name}`;
   const optional = id === undefined ? '"type"' : `"type" | "${id.name}"`;
-  const isEmpty = ask.fields.every((field) => field === id);
+  const isEmpty = flow.more === undefined && ask.fields.every((field) => field === id);
   const request = `request${isEmpty ? "?" : ""}: Omit<${type}, ${optional}> & Partial<Pick<${type}, ${optional}>>`;
   const answer = flow.answer.map((name) => decodedType(model, recordOf(model, flow.answers, name))).join(" | ");
   const result = flow.partial.length === 0 ? "Promise" : "AsyncIterableIterator";
-  const signature = `(${request}, options?: calls.FlowCallOptions) => ${result}<${answer}>`;
+  const given = flow.more?.map((name) => givenType(model, flow.requests, name, [flow.match, flow.counter])).join(" | ");
+  const more = given === undefined ? "" : `, more: Iterable<${given}> | AsyncIterable<${given}>`;
+  const signature = `(${request}${more}, options?: calls.FlowCallOptions) => ${result}<${answer}>`;
   return member(flow.doc ?? ask.doc, `readonly ${methodName(flow)}: ${signature};`);
 }
 
@@ -107,15 +117,23 @@ function handlerText(model: Model, flow: CallableFlow, context: string): string 
   const answer = resultTypes(model, flow, flow.answer).join(" | ");
   const result =
     flow.partial.length === 0 ? `${answer} | PromiseLike<${answer}>` : `Iterable<${answer}> | AsyncIterable<${answer}>`;
-  const signature = `(request: ${decodedType(model, ask)}, ${context}) => ${result}`;
+  const taken = flow.more?.map((name) => decodedType(model, recordOf(model, flow.requests, name))).join(" | ");
+  const more = taken === undefined ? "" : `, more: AsyncIterable<${taken}>`;
+  const signature = `(request: ${decodedType(model, ask)}${more}, ${context}) => ${result}`;
   return member(flow.doc ?? ask.doc, `readonly ${methodName(flow)}: ${signature};`);
 }
 
-/** The types of answers as a server gives them, which is without their id. */
+/** The types of answers as a server gives them. */
 function resultTypes(model: Model, flow: CallableFlow, answers: readonly string[]): readonly string[] {
-  return answers
-    .map((name) => `messages.${recordOf(model, flow.answers, name).name}`)
-    .map((type) => (flow.match === undefined ? type : `Omit<${type}, "${flow.match}">`));
+  const counterIn = (name: string) => (flow.counting?.answers.includes(name) ? flow.counter : undefined);
+  return answers.map((name) => givenType(model, flow.answers, name, [flow.match, counterIn(name)]));
+}
+
+/** The type of a message without the fields that hawser fills in. */
+function givenType(model: Model, family: Family, message: string, filled: readonly (string | undefined)[]): string {
+  const type = `messages.${recordOf(model, family, message).name}`;
+  const keys = filled.filter((field) => field !== undefined).map((field) => `"${field}"`);
+  return keys.length === 0 ? type : `Omit<${type}, ${keys.join(" | ")}>`;
 }
 
 function codecText(model: Model, family: Family): string {
@@ -127,24 +145,6 @@ function codecText(model: Model, family: Family): string {
     decode: ${isVersioned(model) ? `codec.decode${typeName}` : withVersion},
     frameEnd: ${"reason" in end ? JSON.stringify({ reason: end.reason }) : `stream.${camelCase(typeName)}Stream.frameEnd`},
   }`;
-}
-
-/** Versions that match in the same way share a row. */
-function flowRows(flow: CallableFlow): readonly string[] {
-  const rows = new Map<string, { readonly versions: number[] }>();
-  for (const [version, matching] of flow.matching) {
-    const partial = flow.partial.length === 0 ? undefined : flow.partial;
-    const row = { method: methodName(flow), ask: flow.ask, answers: flow.answer, partial, ...matching };
-    const key = JSON.stringify(matching);
-    rows.set(key, { ...row, versions: [...(rows.get(key)?.versions ?? []), version] });
-  }
-  return [...rows.values()].map((row) => `    ${JSON.stringify(row)},`);
-}
-
-/** Names of flows have no underscore, so the suffix cannot cause another clash. `await` would call a method `then`. */
-function methodName({ name }: CallableFlow): string {
-  const isTaken = ["send", "close", "closed", "then", "toJSON"].includes(name) || name in Object.prototype;
-  return isTaken ? `${name}_` : name;
 }
 
 function member(doc: string, declaration: string): string {

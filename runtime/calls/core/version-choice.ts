@@ -1,0 +1,95 @@
+import { type Calls, idOf, type Negotiation, type TypedMessage, withId } from "./flows.ts";
+import { limits } from "./limits.ts";
+
+/** The answer of `calls.versions`. */
+export interface VersionRange extends TypedMessage {
+  readonly oldest: number;
+  readonly newest: number;
+}
+
+/**
+ * The version in which a client sends. If the schema has `calls.versions`, the client asks the server of each connection, and
+ * takes the newest version that both have. Otherwise it takes its own newest.
+ */
+export class VersionChoice {
+  /** `undefined` while the client asks, and if the two sides share no version. */
+  version: number | undefined;
+  /** Whether requests wait for the server's answer. */
+  isAsking = false;
+  /** When to send the question, for the first time or again. */
+  askAt: number = Number.POSITIVE_INFINITY;
+  readonly newest: number;
+  readonly #calls: Calls;
+  readonly #own: readonly number[];
+  #server: VersionRange | undefined;
+
+  /** `own`: the versions that the client may use, oldest first. */
+  constructor(calls: Calls, own: readonly number[]) {
+    this.#calls = calls;
+    this.#own = own;
+    this.newest = own.at(-1) as number;
+    this.version = this.newest;
+    this.ask();
+  }
+
+  /** Forgets the server's versions. */
+  ask(): void {
+    if (this.#calls.negotiation === undefined || this.isAsking) return;
+    this.version = undefined;
+    this.isAsking = true;
+    this.askAt = Number.NEGATIVE_INFINITY;
+  }
+
+  /** A question of the previous connection gets no answer. */
+  connectionEnded(): void {
+    this.isAsking = false;
+    this.ask();
+  }
+
+  /** The frame that asks. Call it from `askAt` on. */
+  question(now: number): Uint8Array {
+    const negotiation = this.#calls.negotiation as Negotiation;
+    this.askAt = now + limits.flowAskAgainMs;
+    return this.#calls.requests.encode(withId({ type: negotiation.ask }, negotiation, negotiation.id), this.newest);
+  }
+
+  /** Whether the message has the id of the question. Otherwise a `VersionRange` refuses the frame with its id. */
+  hasOwnId(message: TypedMessage): boolean {
+    const { negotiation } = this.#calls;
+    return negotiation !== undefined && idOf(message, negotiation) === negotiation.id;
+  }
+
+  /** Takes the versions that the server has named in any answer. */
+  note(server: VersionRange): void {
+    this.#server = server;
+  }
+
+  /** The server has answered the question. */
+  choose(): void {
+    this.version = this.#own.findLast((version) => this.serverHas(version));
+    this.isAsking = false;
+    this.askAt = Number.POSITIVE_INFINITY;
+  }
+
+  serverHas(version: number): boolean {
+    return this.#server !== undefined && version >= this.#server.oldest && version <= this.#server.newest;
+  }
+
+  /** Adds the versions of both sides to a problem. */
+  explain(problem: string): string {
+    if (this.#server === undefined) return problem;
+    const [own, server] = [textOf(this.#own[0], this.newest), textOf(this.#server.oldest, this.#server.newest)];
+    return `${problem} (the client has ${own}, and the server ${server})`;
+  }
+
+  /** A server without `calls.versions` can only close the connection when it meets a version that it lacks. */
+  get hintAtLoss(): string {
+    const { negotiation, versions } = this.#calls;
+    if (negotiation !== undefined || this.newest === versions[0]) return "";
+    return `; it was sent in version ${this.newest}, so if the server is older, pass the option version`;
+  }
+}
+
+function textOf(oldest: number | undefined, newest: number): string {
+  return oldest === newest ? `version ${newest}` : `the versions ${oldest} to ${newest}`;
+}
