@@ -31,8 +31,6 @@ export interface FrameSigns {
   readonly checkedBits: number;
   /** The name of the message that has all unlisted tags. */
   readonly unlisted?: string;
-  /** Set if the header has the length after the tag. These instructions also measure a frame with an unknown tag. */
-  readonly instructions?: readonly Instruction[];
 }
 
 /** Plans how to find the end of a frame, or gives the reason why that is impossible for this family. */

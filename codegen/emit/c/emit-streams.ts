@@ -14,8 +14,7 @@ export function emitStreams(file: CodecFile): number {
   for (const { family, end } of families) emitReaders(file, family, end);
   if (model.line !== undefined) emitToLine(file, model.line);
   const depth = model.all.types.reduce((sum, type) => sum + (type.depth ?? 0), 0);
-  const programs = families.flatMap(({ end }) => [end.instructions, end.search.instructions ?? []]);
-  return programs.reduce((most, instructions) => Math.max(most, 1, slotsOf(instructions, depth)), 0);
+  return families.reduce((most, { end }) => Math.max(most, 1, slotsOf(end.instructions, depth)), 0);
 }
 
 function emitReaders(file: CodecFile, family: Family, end: FrameEnd): void {
@@ -78,7 +77,7 @@ function familyFunction(
     const isOther = other && `return ((const ${own.type} *)message)->type == ${other.constant};`;
     const { offset = 0, bytes = [] } = search.marker ?? {};
     members.push(
-      ...[instructions, search.instructions ?? instructions].map((one) => printFinder(file, typeName, one)),
+      printFinder(file, typeName, instructions),
       isOther ? define("is_unlisted", "bool @(const void *message)", isOther) : "NULL",
       ...[bytesText(bytes), offset, search.checkedBits],
     );

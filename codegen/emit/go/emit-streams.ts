@@ -121,9 +121,8 @@ function familyText(
   const stepsText = (name: string, steps: readonly Instruction[]) =>
     `\nvar ${name} = []wireStreamStep{\n${steps.map((step) => `\t{${stepText(step)}},\n`).join("")}}\n`;
   const steps = `wireStreamStepsOf${type}`;
-  const searchSteps = search.instructions === undefined ? steps : `wireStreamSearchOf${type}`;
   const { offset = 0, bytes = [] } = search.marker ?? {};
-  const ends = `steps: ${steps}, searchSteps: ${searchSteps}, marker: []byte${valueText(bytes)}, markerOffset: ${offset}, checkedBits: ${search.checkedBits}`;
+  const ends = `steps: ${steps}, marker: []byte${valueText(bytes)}, markerOffset: ${offset}, checkedBits: ${search.checkedBits}`;
   const isUnlisted = unlisted === undefined ? "" : `\t_, isUnlisted = message.(*${names.type(unlisted.typeName)})\n`;
   return `
 var wireStreamOf${type} = &wireStreamFamily{${line === undefined ? ends : "line: wireStreamTheLine"}${isOpening ? ", isOpening: true" : ""}, check: wireStreamCheck${type}}
@@ -132,7 +131,7 @@ func wireStreamCheck${type}(frame []byte) (isUnlisted bool, _ error) {
 \t${unlisted === undefined ? "_" : "message"}, ${isVersioned(model) ? "_, " : ""}err := Decode${goName(family.typeName)}(frame)
 ${isUnlisted}\treturn isUnlisted, err
 }
-${line === undefined ? stepsText(steps, instructions) : ""}${search.instructions === undefined ? "" : stepsText(searchSteps, search.instructions)}`;
+${line === undefined ? stepsText(steps, instructions) : ""}`;
 }
 
 function stepText(instruction: Instruction): string {

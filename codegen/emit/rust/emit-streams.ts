@@ -96,7 +96,6 @@ function framing({ instructions, search, line, isOpening, maxSize }: FrameEnd, c
   const own = line === undefined ? "&STEPS" : "&[]";
   const fields = {
     steps: own,
-    search_steps: search.instructions === undefined ? own : "&SEARCH_STEPS",
     line: line === undefined ? "None" : "Some(&LINE)",
     marker: bytesText(search.marker?.bytes ?? []),
     marker_offset: search.marker?.offset ?? 0,
@@ -108,7 +107,6 @@ function framing({ instructions, search, line, isOpening, maxSize }: FrameEnd, c
   const values = Object.entries(fields).map(([name, value]) => `${name}: ${value},`);
   return [
     ...(line === undefined ? steps("STEPS", instructions) : []),
-    ...(search.instructions === undefined ? [] : steps("SEARCH_STEPS", search.instructions)),
     ...block("static FRAMING: Framing = Framing", values, "};"),
   ];
 }

@@ -57,11 +57,7 @@ function endLines({ maxSize, line, isOpening, instructions, search }: FrameEnd):
     ...(isOpening ? ["isOpening: true,"] : []),
   ];
   if (line !== undefined) return [...traits, "line,", "instructions: [],"];
-  const { instructions: lenient, ...signs } = search;
-  const searchLines = [
-    ...Object.entries(signs).map(([name, value]) => `${name}: ${JSON.stringify(value)},`),
-    ...(lenient === undefined ? [] : instructionLines(lenient)),
-  ];
+  const searchLines = Object.entries(search).map(([name, value]) => `${name}: ${JSON.stringify(value)},`);
   return [...traits, ...instructionLines(instructions), "search: {", ...searchLines.map((text) => `  ${text}`), "},"];
 }
 

@@ -143,7 +143,7 @@ test("frames can follow a length of their own, and a cutter can pass over unknow
   expect(messages).toEqual([Uint8Array.of(7), Uint8Array.of()].map((value) => ({ type: "Rest", value })));
   const end = frameEnd(counted.schema.model, counted.family);
   if ("reason" in end) throw new Error(end.reason);
-  expect(frameMeasurer({ instructions: end.search.instructions ?? [] })(bytes("cafe7f0009"))).toBe(130);
+  expect(frameMeasurer({ instructions: end.instructions })(bytes("cafe7f0009"))).toBe(130);
 });
 
 const size = 16 * 2 ** 20;

@@ -18,8 +18,7 @@ typedef struct {
                             proto_wire_error *error);
   ptrdiff_t size_max;
 #ifndef PROTO_WIRE_LINE
-  /** The second function also measures a frame with an unknown tag. */
-  void (*measure)(wire_run *run), (*measure_any)(wire_run *run);
+  void (*measure)(wire_run *run);
   /** Says whether a message is the one for all tags that the family does not list. */
   bool (*is_unlisted)(const void *message);
   proto_wire_bytes marker;
@@ -344,7 +343,7 @@ static ptrdiff_t wire_kept_start(const wire_call *call, ptrdiff_t start, ptrdiff
 static proto_wire_code wire_look(const wire_call *call, ptrdiff_t at, ptrdiff_t end, int64_t size_max, int64_t *size) {
   proto_wire_finder state;
   wire_begin_frame(&state);
-  const proto_wire_code code = wire_measure(call, call->family->measure_any, &state, at, end, size_max);
+  const proto_wire_code code = wire_measure(call, call->family->measure, &state, at, end, size_max);
   *size = state.size;
   return state.size >= 0 ? PROTO_WIRE_OK : code;
 }
@@ -703,9 +702,9 @@ static proto_wire_code wire_next_valid(const wire_call *call) {
   proto_wire_reader *reader = call->reader;
   proto_wire_finder *state = &reader->finder;
   if (reader->candidates_max == 0) return wire_report(call, PROTO_WIRE_INVALID_VALUE, 0);
-  // A finder's steps belong to one family, and differ from those of the strict reader.
-  if (reader->family != &call->family->measure_any) {
-    reader->family = &call->family->measure_any;
+  // A finder's steps belong to one family. This reader has a key of its own, so it never continues a strict one's frame.
+  if (reader->family != &call->family->measure) {
+    reader->family = &call->family->measure;
     reader->confirmed = 0;
     reader->is_within = false;
     wire_begin_frame(state);
@@ -715,7 +714,7 @@ static proto_wire_code wire_next_valid(const wire_call *call) {
     const ptrdiff_t head = reader->head, left = reader->end - head;
     proto_wire_code code = PROTO_WIRE_OK;
     if (state->size < 0)
-      code = wire_measure(call, call->family->measure_any, state, head, reader->end, wire_size_max(call));
+      code = wire_measure(call, call->family->measure, state, head, reader->end, wire_size_max(call));
     int64_t size = state->size;
     if (size > left) code = PROTO_WIRE_MORE;
     if (size >= 0 && size <= left) code = wire_check(call, head, (ptrdiff_t)size);

@@ -74,8 +74,7 @@ type wireStream struct {
 
 // wireStreamFamily says how the frames of a family end, and what tells them from other bytes. The generator writes it.
 type wireStreamFamily struct {
-	// searchSteps also measure a frame with an unknown tag.
-	steps, searchSteps []wireStreamStep
+	steps []wireStreamStep
 
 	line *wireStreamLine
 

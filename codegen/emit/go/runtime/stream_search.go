@@ -76,7 +76,7 @@ func (w *wireStreamWalk) measure(start *wireStreamStart, end int64) int64 {
 	finder := &start.finder
 	for finder.size == -1 && start.err == nil && start.place < end {
 		finder.data, finder.readErr = w.between(start.place, end), wireStreamMore{}
-		next, err := finder.step(&w.family.searchSteps[start.next], start.next+1)
+		next, err := finder.step(&w.family.steps[start.next], start.next+1)
 		if err == (wireStreamMore{}) {
 			break
 		}

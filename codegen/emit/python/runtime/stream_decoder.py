@@ -200,7 +200,7 @@ class StreamDecoder[Message]:
         stream, key = self._stream, (id(family._frame_end), self._max_size)
         if stream.walk is None or stream.family != key:
             signs = family._frame_end["search"]
-            new_finder = partial(_EndFinder, signs.get("instructions") or family._frame_end["instructions"])
+            new_finder = partial(_EndFinder, family._frame_end["instructions"])
             format = Format(signs, self._max_size, family._decode, family._unlisted, new_finder)
             stream.walk = stream.walk or Walk(stream.data, stream.count - len(stream.data), format)
             stream.walk.follow(format)

@@ -11,8 +11,6 @@ use core::{mem, ptr};
 #[derive(Debug)]
 pub struct Framing {
     pub steps: &'static [Step],
-    /// These steps also measure a frame with an unknown tag.
-    pub search_steps: &'static [Step],
     pub line: Option<&'static Line>,
     pub marker: &'static [u8],
     pub marker_offset: i64,

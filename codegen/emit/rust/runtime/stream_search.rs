@@ -154,7 +154,7 @@ impl Walk {
                 Found::Unfinished => return None,
                 Found::Refused(error) => error.to_string(),
             };
-            match Finder::new(ANY_SIZE).measure(wanted.family.search_steps, queue.data()) {
+            match Finder::new(ANY_SIZE).measure(wanted.family.steps, queue.data()) {
                 Some(size) if offset < self.confirmed && offset + size <= queue.end() => {
                     self.pass(queue, size);
                     on_skip(size, offset, &problem);
@@ -170,7 +170,7 @@ impl Walk {
             .starts
             .entry(place)
             .or_insert_with(|| (Finder::new(max_size), None));
-        let size = finder.measure(family.search_steps, queue.between(place, queue.end()));
+        let size = finder.measure(family.steps, queue.between(place, queue.end()));
         let Some(size) = size.filter(|size| place + size <= queue.end()) else {
             return finder
                 .refusal()
@@ -292,7 +292,7 @@ fn between_pauses(queue: &Queue, Wanted { family, max_size }: Wanted, start: i64
         return None;
     }
     let frame = queue.between(start, end);
-    let is_alone = Finder::new(max_size).measure(family.search_steps, frame) == Some(end - start)
+    let is_alone = Finder::new(max_size).measure(family.steps, frame) == Some(end - start)
         && matches!((family.check)(frame), Ok(false));
     is_alone.then_some(Chain {
         start,
@@ -579,7 +579,7 @@ impl Search {
             (self.kept_bytes(), true)
         };
         match finder.measure(
-            self.wanted.family.search_steps,
+            self.wanted.family.steps,
             queue.between(place, limit.min(place + bytes_max)),
         ) {
             None if finder.refusal().is_none() && limit - place < bytes_max => {
