@@ -94,7 +94,8 @@ function textSchema({ encoding, extent, fill, keepsZeros }: BytesStep, accepted:
     ...accepted.patterns.map((pattern) => `^(?:${pattern})$`),
     ...(upperHalf === undefined ? [] : [`^[\\x00-\\x7f${classOf(upperHalf)}]*$`]),
     ...(stop === undefined ? [] : [`^[^\\x${digitsOf(stop)}]*$`]),
-    ...(stop === undefined && fill !== undefined && fill < 0x80 ? [`(?:^|[^\\x${digitsOf(fill)}])$`] : []),
+    // The pattern starts at the beginning, because V8 misses an astral character before `$` in one that does not.
+    ...(stop === undefined && fill !== undefined && fill < 0x80 ? [`^(?:[\\s\\S]*[^\\x${digitsOf(fill)}])?$`] : []),
   ].map((pattern) => ({ pattern }));
   return {
     type: "string",
