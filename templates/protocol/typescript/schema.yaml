@@ -9,24 +9,38 @@ doc: Sensors report temperatures, and a station confirms them.
 versions:
   1: { status: draft, packing: byte, doc: "The first release." }
 
-# Each frame begins with its version, and with the tag of its message.
-frame: { version: u8, tag: u8 }
+# This header lets the protocol grow: a peer finds the end and the id of a frame whose version or tag it does not know.
+frame:
+  maxSize: 1MiB
+  header: { length: length<u32>, version: version<u8>, id: CallId, kind: tag<u8> }
 
 types:
-  Sequence: { type: u16, example: 7, doc: "Numbers the readings of a sensor." }
+  CallId: { type: u32, example: 7, doc: "Numbers the calls of a connection. An answer repeats it." }
+  VersionNumber: { type: u8, example: 1, doc: "A version of this protocol." }
 
 messages:
   sensor:
+    Hello: { tag: 1, doc: "Asks which versions the station speaks." }
+    Stop: { tag: 2, doc: "Cancels the call with this id." }
+
     Reading:
-      tag: 1
+      tag: 3
       doc: Reports one measurement.
       fields:
-        sequence: Sequence
         room: { type: string<u8>, length: 1.., example: lab, doc: "Where the sensor is." }
         celsius: { type: i16, scale: 0.1, example: 21.5, doc: "The temperature, in steps of a tenth." }
 
   station:
-    Stored: { tag: 1, doc: "The station has the reading.", fields: { sequence: Sequence } }
+    Versions: { tag: 1, doc: "The versions that it speaks.", fields: { oldest: VersionNumber, newest: VersionNumber } }
+    Stopped: { tag: 2, doc: "The call is cancelled." }
+    Failed: { tag: 3, doc: "The station could not handle the call." }
+    Stored: { tag: 4, doc: "The station has the reading." }
+
+# Typed calls send these messages by themselves. Keep them: a frozen protocol cannot gain `versions`.
+calls:
+  versions: { ask: Hello, answer: Versions }
+  cancel: { ask: Stop, answer: Stopped }
+  failure: Failed
 
 flows:
-  report: { ask: Reading, answer: [Stored], match: sequence }
+  report: { ask: Reading, answer: [Stored], match: id }

@@ -4,9 +4,9 @@ import { decodeSensorMessage, encodeSensorMessage } from "./generated/codec.ts";
 import type { SensorMessage } from "./generated/messages.ts";
 import { sensorMessageStream } from "./generated/stream.ts";
 
-const reading: SensorMessage = { type: "Reading", sequence: 7, room: "lab", celsius: 21.5 };
-// Version 1, tag 1, sequence 7, the three bytes of "lab", and 215 tenths of a degree.
-const frame = Uint8Array.of(0x01, 0x01, 0x00, 0x07, 0x03, 0x6c, 0x61, 0x62, 0x00, 0xd7);
+const reading: SensorMessage = { type: "Reading", id: 7, room: "lab", celsius: 21.5 };
+// 12 more bytes: version 1, id 7, tag 3, the three bytes of "lab", and 215 tenths of a degree.
+const frame = Uint8Array.of(0, 0, 0, 12, 1, 0, 0, 0, 7, 3, 3, 0x6c, 0x61, 0x62, 0x00, 0xd7);
 
 test("a reading becomes its bytes, and the bytes become the reading", () => {
   assert.deepEqual([...encodeSensorMessage(reading, 1)], [...frame]);
@@ -16,7 +16,7 @@ test("a reading becomes its bytes, and the bytes become the reading", () => {
 test("a frame that ends early is refused, and the error names the field", () => {
   assert.throws(() => decodeSensorMessage(frame.subarray(0, -1)), {
     code: "ERR_WIRE_TRUNCATED",
-    path: "Reading.celsius",
+    path: "frame.length",
   });
 });
 
