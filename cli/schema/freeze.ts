@@ -1,9 +1,10 @@
 import type { Finding } from "../../codegen/evolution/findings.ts";
 import type { Lock } from "../../codegen/evolution/lock.ts";
+import type { Diagnostic } from "../../codegen/schema/diagnostics.ts";
 import { isLibrary } from "../../codegen/schema/document.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
 import { furtherErrors, printFindings } from "./check.ts";
-import { readTextFile } from "./schema-file.ts";
+import { printDiagnostics, readTextFile } from "./schema-file.ts";
 import { type LoadedSchema, loadSchemaText, readLockOf, writeTextFile } from "./schema-state.ts";
 
 export const freezeCommand: Command = {
@@ -16,9 +17,9 @@ Usage:
   hawser freeze VERSION SCHEMA [--write]
 
 Options:
-  --write    if the version is a draft, first change its status to frozen in the schema, and nothing else
+  --write    if the version is a draft, first change its status to frozen in the schema, and add its packing
 
-A frozen version needs the docs, examples and packing that a draft may leave out. The command lists any that it lacks.
+A frozen version needs the docs and examples that a draft may leave out. The command lists any that it lacks.
 It also records harmless changes to other locked versions. Until then, check prints notes about them.
 A locked version is never overwritten if check refuses or warns of a change. To allow a change, use:
 hawser check SCHEMA --allow RULE --because TEXT
@@ -63,8 +64,11 @@ async function freezeVersion(number: number, schema: string, write: boolean, out
     return 1;
   }
   // This checks the text as it is, so that the diagnostics have the lines of the file.
-  if ((await loadSchemaText(text, schema, output, undefined, { toFreeze: number })) === undefined) {
-    output.printError(`version ${number} stays a draft: only a draft can leave out docs, examples and packing`);
+  const { loadSchema } = await import("../../codegen/schema/load.ts");
+  const released = loadSchema(text, schema, undefined, { toFreeze: number });
+  if (!released.ok) {
+    await printMissing(released.diagnostics, output);
+    output.printError(`version ${number} stays a draft: only a draft can leave out docs and examples`);
     return 1;
   }
   const frozen = await loadSchemaText(withFrozenVersion(text, number, loaded), schema, output);
@@ -76,12 +80,36 @@ async function freezeVersion(number: number, schema: string, write: boolean, out
   return 0;
 }
 
+/** A draft can lack dozens of docs and examples, so they get one line for each line of the schema. */
+async function printMissing(diagnostics: readonly Diagnostic[], output: CommandOutput): Promise<void> {
+  const keys: Partial<Record<Diagnostic["rule"], string>> = { S012: "a doc", L002: "a doc", E004: "an example" };
+  const others = diagnostics.filter(({ rule }) => keys[rule] === undefined);
+  if (others.length > 0) await printDiagnostics(others, output);
+  const missing = diagnostics.filter((diagnostic) => !others.includes(diagnostic));
+  const nameOf = ({ sourceLine, column, length }: Diagnostic) =>
+    sourceLine.slice(column - 1, column - 1 + length).split(":")[0];
+  for (const [place, ofLine] of Map.groupBy(missing, ({ file, line }) => `${file}:${line}`)) {
+    const lists = [...Map.groupBy(ofLine, ({ rule }) => keys[rule])].map(
+      ([key, all]) => `${key} to ${all.map(nameOf).join(", ")}`,
+    );
+    output.printError(`${place}: add ${lists.join("; ")}`);
+  }
+}
+
 /** The schema's text with the version frozen. A schema without a list of versions gets one, with its only version. */
-function withFrozenVersion(text: string, number: number, { source }: LoadedSchema): string {
-  const pointer = `/versions/${number}/status`;
+function withFrozenVersion(text: string, number: number, { source, document }: LoadedSchema): string {
+  const version = `/versions/${number}`;
+  const pointer = `${version}/status`;
   if (source.has(pointer)) {
     const { start, end } = source.value(pointer);
-    return `${text.slice(0, start)}frozen${text.slice(end)}`;
+    const frozen = `${text.slice(0, start)}frozen${text.slice(end)}`;
+    if (source.has(`${version}/packing`)) return frozen;
+    const packing = `packing: ${document.versions[number]?.packing}`;
+    if (text[source.value(version).start] === "{") return `${text.slice(0, start)}frozen, ${packing}${text.slice(end)}`;
+    // The new line goes before that of the status, so that a comment stays beside the status.
+    const key = source.key(pointer).start;
+    const margin = /\r?\n *$/.exec(text.slice(0, key))?.[0] ?? "\n";
+    return `${frozen.slice(0, key)}${packing}${margin}${frozen.slice(key)}`;
   }
   const { start } = source.key("/frame");
   const versions = `versions: { ${number}: { status: frozen, packing: byte, doc: "As it is spoken." } }\n\n`;

@@ -5,7 +5,7 @@ import { child } from "../schema/schema-source.ts";
 import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
 import { canonicalJson, type JsonValue } from "./canonical-json.ts";
 import { namedValue } from "./canonical-value.ts";
-import { type Comparison, earlierFormHint, newVersionHint, removalHint } from "./comparison.ts";
+import { type Comparison, earlierFormHint, newVersionHint, otherFieldHint, removalHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
 import type { LackProjection } from "./projection.ts";
@@ -151,7 +151,7 @@ function compareField(comparison: Comparison, owner: FieldOwner, before: Field, 
   comparison.compareUse(comparison, contentOf(before.step), contentOf(after.step), place);
   if (!hasSameWire(comparison, withoutType(before), withoutType(after))) {
     const change = phrase`was ${fieldText(before)} and is ${fieldText(after)}`;
-    findings.report("C001", "refused", place, change, "put it back; a new version can have a new field");
+    findings.report("C001", "refused", place, change, `put it back; ${otherFieldHint(comparison, "a new field")}`);
   }
   if (before.step.kind === "padding" && after.step.kind === "padding" && before.step.isKept !== after.step.isKept) {
     const change = `${after.step.isKept ? "is now" : "is no longer"} part of the message: the bytes are unchanged, but its type changes`;

@@ -10,7 +10,7 @@ import { acceptedBySide, describeAccepted, isFormWithin, isWithin } from "./acce
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
 import { compareMembers, type TaggedMember } from "./compare-members.ts";
-import { type Comparison, earlierFormHint, renameHint } from "./comparison.ts";
+import { type Comparison, earlierFormHint, otherFieldHint, renameHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
 import { depthOf, meaningOf, phraseOf, textOf } from "./type-meaning.ts";
@@ -124,7 +124,7 @@ function putBack(comparison: Comparison, before: Step, after: Step): string {
     was.kind === is.kind && ["value", "form"].every((key) => Reflect.get(was, key) === Reflect.get(is, key));
   const hasGrown = from.extent && to.extent && to.extent.min <= from.extent.min && to.extent.max > from.extent.max;
   if (isAlike && hasGrown) return earlierFormHint(comparison, `type: ${text.includes(",") ? `"${text}"` : text}`);
-  return `put ${text} back; a new version can have a new field of another type`;
+  return `put ${text} back; ${otherFieldHint(comparison, "a new field of another type")}`;
 }
 
 /**
@@ -253,7 +253,7 @@ function compareNames(comparison: Comparison, before: NamedType, after: NamedTyp
   const isSameWire = hasSameWire(comparison, before.step, after.step);
   if (!isSameWire) {
     const change = phrase`was ${before.name} (${kindPhrase(before.kind)}) and is ${after.name} (${kindPhrase(after.kind)})`;
-    const hint = `put ${before.name} back; a new version can have a new field of another type`;
+    const hint = `put ${before.name} back; ${otherFieldHint(comparison, "a new field of another type")}`;
     comparison.findings.report("C001", "refused", place, change, hint);
   } else if (isRenamed(comparison, before.name, after.name)) {
     reportRenamedType(comparison, before.name, after.name);

@@ -39,6 +39,13 @@ export function newVersionHint(comparison: Comparison): Phrase {
     : `write since: ${draftVersion}`;
 }
 
+/** Follows "put it back" for a field that cannot change. */
+export function otherFieldHint(comparison: Comparison, field: string): string {
+  return isVersionless(comparison)
+    ? "frames carry no version, so add a new message with the new form"
+    : `a new version can have ${field}`;
+}
+
 /** Suggests how to keep the form that a frozen version has. `keys`: what it had, such as `type: u16`. */
 export function earlierFormHint(comparison: Comparison, keys: string): string {
   if (isVersionless(comparison)) return newMessageHint;

@@ -23,8 +23,12 @@ export function checkAndComplete(
 ): SchemaDocument {
   const firstDraft = firstDraftOf(shape.document, toFreeze);
   // Some rules build the model, which needs these keys. Fields stay as they are written, for the positions of errors.
+  // `freeze` writes the packing into the file by itself.
   const undocumented = withoutDoc(shape.document).filter(({ since }) => since >= firstDraft);
-  const written = withAdditions(withPacking(shape.document, firstDraft), undocumented.map(emptyDoc));
+  const written = withAdditions(
+    withPacking(shape.document, firstDraftOf(shape.document, 0)),
+    undocumented.map(emptyDoc),
+  );
   const context = checkRules({ ...shape, document: written }, source, sink, firstDraft);
   if (sink.diagnostics.length > 0 || !Object.hasOwn(written.versions, firstDraft)) return written;
 

@@ -8,6 +8,7 @@ export type RuleId =
   | "S004"
   | "S005"
   | "S006"
+  | "S007"
   | "S010"
   | "S011"
   | "S012"
@@ -106,6 +107,7 @@ export type RuleId =
   | "A001"
   | "A002"
   | "A003"
+  | "A004"
   | "K020"
   | "K021"
   | "G001"
@@ -131,6 +133,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   S005: { topic: "schema", summary: "The file contains a mapping." },
   S006: { topic: "too large", summary: "The file is at most 1 MiB and at most 32 levels deep." },
+  S007: { topic: "format", summary: "The file is a schema of hawser, and not a `.proto` or `.ksy` file." },
   S010: { topic: "shape", summary: "A value has the type and form that its key requires." },
   S011: { topic: "key", summary: "A schema uses only keys that the language has." },
   S012: { topic: "key", summary: "Required keys are present. What only drafts have needs no `doc` and no `packing`." },
@@ -433,6 +436,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   A001: { topic: "amplification", summary: "Every entry of a list or map takes at least one byte on the wire." },
   A002: { topic: "recursion", summary: "If types contain themselves, one of them has a `depth`." },
   A003: { topic: "depth", summary: "A type with a `depth` contains itself, and has finite values." },
+  A004: { topic: "size", summary: "The smallest value of a type or message has at most 2^20 values and 64 MiB." },
   K020: {
     topic: "bits",
     summary:

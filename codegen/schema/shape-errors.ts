@@ -167,6 +167,8 @@ function messageOf(error: ErrorObject): string {
       return `${name} is empty`;
     case "maxLength":
       return `${name} has more than ${error.params["limit"]} characters`;
+    case "maxItems":
+      return `${name} has more than ${error.params["limit"]} entries`;
     case "minimum":
       return `${name} is ${show(error.data)}, the least is ${error.params["limit"]}`;
     case "maximum":

@@ -32,7 +32,7 @@ export function loadStoredSchema(text: string): LoadResult {
   const read = () => {
     throw new Error("a stored schema has no imports");
   };
-  return loadSchema(text, path, { path, read });
+  return loadSchema(text, path, { path, read }, { isStored: true });
 }
 
 /** JSON, with the notations of YAML for the numbers that JSON lacks. */

@@ -43,17 +43,26 @@ describe("a first schema without docs, examples and packing", () => {
     const path = saved("ping.yaml", ping);
     const { exitCode, stderr } = await runHawser(["freeze", "1", path, "--write"]);
     expect(exitCode).toBe(1);
-    expect(stderr.match(/(?<=yaml:)\d+:\d+ \w+/g)).toEqual([
-      "1:1 S012",
-      "5:5 S012",
-      "5:31 E004",
-      "5:31 L002",
-      "5:40 E004",
-      "5:40 L002",
-    ]);
-    expect(stderr).toContain("version 1 stays a draft");
+    expect(stderr.replaceAll(path, "ping.yaml")).toBe(`ping.yaml:1: add a doc to protocol
+ping.yaml:5: add a doc to Ping, id, text; an example to id, text
+version 1 stays a draft: only a draft can leave out docs and examples
+`);
     expect(readFileSync(path, "utf8")).toBe(ping);
     expect(existsSync(join(folder, "ping.lock.json"))).toBe(false);
+  });
+
+  test.each([
+    ["{ status: draft, doc: First. }", "{ status: frozen, packing: byte, doc: First. }"],
+    [
+      "\n    status: draft # for now\n    doc: First.",
+      "\n    packing: byte\n    status: frozen # for now\n    doc: First.",
+    ],
+  ])("gets its packing from freeze: %j", async (draft, frozen) => {
+    const schema = (version: string) =>
+      `protocol: ping\ndoc: Pings.\nversions:\n  1: ${version}\nframe: { tag: u8 }\nmessages: { m: { Ping: { tag: 1, doc: Hi. } } }\n`;
+    const path = saved("ping.yaml", schema(draft));
+    expect(await runHawser(["freeze", "1", path, "--write"])).toMatchObject({ exitCode: 0 });
+    expect(readFileSync(path, "utf8")).toBe(schema(frozen));
   });
 
   test("is stored with all the keys that earlier releases require", () => {
@@ -88,16 +97,12 @@ messages:
     const path = saved("ping.yaml", schema);
     expect(await runHawser(["freeze", "1", path])).toMatchObject({ exitCode: 0 });
     const { stderr } = await runHawser(["freeze", "2", path, "--write"]);
-    expect(stderr.match(/(?<=yaml:\d+:\d+ ).*/g)).toEqual([
-      'S012 key: "2" lacks "packing"',
-      'S012 key: "2" lacks "doc"',
-      'E004 example: "load" of Ping needs an example: there is no example of u8',
-      'L002 missing doc: "load" has no doc, only the type u8?',
-    ]);
+    expect(stderr.match(/(?<=yaml:\d+: ).*/g)).toEqual(["add a doc to 2", "add an example to load; a doc to load"]);
     const complete = schema
-      .replace("status: draft", 'status: draft, packing: bit, doc: "Adds the load."')
+      .replace("status: draft", 'status: draft, doc: "Adds the load."')
       .replace("since: 2", 'since: 2, example: 40, doc: "In percent."');
     expect(await runHawser(["freeze", "2", saved("ping.yaml", complete), "--write"])).toMatchObject({ exitCode: 0 });
+    expect(readFileSync(path, "utf8")).toContain("2: { status: frozen, packing: bit, ");
   });
 });
 
@@ -127,7 +132,7 @@ test("imported types need docs and examples when the importing schema is frozen"
   const path = saved("ping.yaml", `${ping.replace("u32", "Id")}imports: { ./types.yaml: [Id] }\n`);
   expect(await runHawser(["check", path])).toMatchObject({ exitCode: 0 });
   expect((await runHawser(["freeze", "1", path, "--write"])).stderr).toMatch(
-    /types\.yaml:2:3 S012 key: "Id" lacks "doc"/,
+    /types\.yaml:2: add an example to Id; a doc to Id/,
   );
 });
 

@@ -28,9 +28,11 @@ describe("bad schemas", () => {
     );
     // D012, E007 and P015 are warnings about valid schemas: see *-warnings.test.ts and old-clients.test.ts.
     // H001 to H004 are about the short form: see test/short-form.
+    // S007 depends on the name of the file: see other-formats.test.ts.
     // I002 to I004 need several files: see imports.test.ts.
     // V010, G001 and G002 come from running the codec: see proof.test.ts.
     expect(Object.keys(rules).filter((rule) => !broken.has(rule as keyof typeof rules))).toEqual([
+      "S007",
       "I002",
       "I003",
       "I004",

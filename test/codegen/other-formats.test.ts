@@ -67,3 +67,12 @@ async function expectFrame(frame: object, definition: object, fields: object, he
 }
 
 const doc = "For a test.";
+
+test.each([
+  ["ping.proto", 'syntax = "proto3";\nmessage Ping { uint32 id = 1; }\n', "Protocol Buffers"],
+  ["ping.ksy", "meta: { id: ping }\nseq: [{ id: id, type: u1 }]\n", "Kaitai Struct"],
+])("%s gets one error, which names its format", (file, text, format) => {
+  expect(loadSchema(text, file)).toMatchObject({
+    diagnostics: [{ rule: "S007", message: expect.stringContaining(format) }],
+  });
+});

@@ -191,7 +191,9 @@ class RulerBuilder {
       });
       return;
     }
-    const value = role.kind === "constant" || role.kind === "version" ? ` = ${constantText(role.value)}` : "";
+    // One ruler can stand for several versions, so it leaves out the number of a `version<T>`.
+    const value =
+      (role.kind === "constant" && !role.isVersion) || role.kind === "version" ? ` = ${constantText(role.value)}` : "";
     const detail =
       (role.kind === "version" && base.kind === "number" ? numberName(base) : (step.notation ?? "")) + value;
     const isFlag = base.kind === "number" && base.value === "boolean";

@@ -94,7 +94,12 @@ function lengthProblem(
     return [`"${field.name}" is the tag, which tells messages apart`, "a length has a field of its own"];
   if (isScaled(context, field.site.type, field.definition)) return scaledLengthProblem(`"${field.name}"`);
   const content = base?.kind === "null" ? context.baseOf(base.content)?.type : base;
-  if (content !== undefined && (integerRangeOf(content) === undefined || sites.length > 1))
+  if (sites.length > 1)
+    return [
+      `"${field.name}" has several types, chosen by "${field.definition.by}", so it cannot be a length`,
+      "give each case a struct with the length and with what it counts, and choose among these structs",
+    ];
+  if (content !== undefined && integerRangeOf(content) === undefined)
     return [phrase`"${field.name}" is ${type}, so it cannot be a length`, "give it an integer type, such as u16"];
   if (tooWide(integer) !== undefined || !isComputed || integer?.varies !== true) return tooWide(integer);
   const message = `"${field.name}" has a variable size, but is written before its value is known`;

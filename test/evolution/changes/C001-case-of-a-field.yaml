@@ -1,7 +1,7 @@
 # C001-case-of-a-field.yaml:62:9 C001 wire: version 1: client.Order.price was u32 by kind2 { 2: u64 } and is u32 by kind2 { 3: u64 }
 #    |
 # 62 |         price: { type: u32, by: kind2, cases: { 3: u64 }, example: 7, doc: "How much." }
-#    |         ^^^^^ put u32 by kind2 { 2: u64 } back; a new version can have a new field of another type
+#    |         ^^^^^ put u32 by kind2 { 2: u64 } back; frames carry no version, so add a new message with the new form
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C001-condition.yaml:61:9 C001 wire: version 1: client.Order.day was u16, when kind2=1 and is u16, when kind2=2
 #    |
 # 61 |         day: { type: u16, when: kind2=2, example: 7, doc: "When." }
-#    |         ^^^ put it back; a new version can have a new field
+#    |         ^^^ put it back; frames carry no version, so add a new message with the new form
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C001-constant.yaml:59:9 C001 wire: version 1: client.Order.reserved was u7 with the value 0 and is u7 with the value 1
 #    |
 # 59 |         reserved: { type: u7, value: 1, doc: "Nothing." }
-#    |         ^^^^^^^^ put it back; a new version can have a new field
+#    |         ^^^^^^^^ put it back; frames carry no version, so add a new message with the new form
 protocol: shop
 doc: A shop.
 versions:

@@ -1,12 +1,12 @@
 # C001-order-of-some-bits.yaml:43:9 C001 wire: version 1: client.Order.cold was bit and is bitle
 #    |
 # 43 |         cold: { type: bitle, doc: "Whether it is cooled." }
-#    |         ^^^^ put bit back; a new version can have a new field of another type
+#    |         ^^^^ put bit back; frames carry no version, so add a new message with the new form
 #
 # C001-order-of-some-bits.yaml:44:9 C001 wire: version 1: client.Order.shelf was u7 and is u7le
 #    |
 # 44 |         shelf: { type: u7le, example: 1, doc: "Where." }
-#    |         ^^^^^ put u7 back; a new version can have a new field of another type
+#    |         ^^^^^ put u7 back; frames carry no version, so add a new message with the new form
 protocol: shop
 doc: A shop.
 versions:

@@ -1,12 +1,12 @@
 # C001-scale-and-offset.yaml:34:3 C001 wire: version 1: Weight was u16 as raw * 0.1 and is u16 as raw * 0.01
 #    |
 # 34 |   Weight: { type: u16, scale: 0.01, example: 1, doc: "How heavy." }
-#    |   ^^^^^^ put u16 as raw * 0.1 back; a new version can have a new field of another type
+#    |   ^^^^^^ put u16 as raw * 0.1 back; frames carry no version, so add a new message with the new form
 #
 # C001-scale-and-offset.yaml:42:9 C001 wire: version 1: client.Order.price was u32 and is u32 as raw - 1
 #    |
 # 42 |         price: { type: u32, offset: -1, example: 1, doc: "How much." }
-#    |         ^^^^^ put u32 back; a new version can have a new field of another type
+#    |         ^^^^^ put u32 back; frames carry no version, so add a new message with the new form
 protocol: shop
 doc: A shop.
 versions:

@@ -6,7 +6,7 @@
 # C001-scale.yaml:65:9 C001 wire: version 1: client.Order.text was string<words*4> and is string<words*2>
 #    |
 # 65 |         text: { type: "string<words*2>", example: four, doc: "A text." }
-#    |         ^^^^ put string<words*4> back; a new version can have a new field of another type
+#    |         ^^^^ put string<words*4> back; frames carry no version, so add a new message with the new form
 protocol: shop
 doc: A shop.
 versions:
