@@ -141,10 +141,11 @@ describe("a field with a condition and a default", () => {
     expect(moved(moved("01060101016101080a", 2), 1)).toBe("01060101016101080a");
   });
 
-  test("refuses another value where it has no place, and is needed where it has one", () => {
+  test("refuses another value where it has no place, and is written if it is left out where it has one", () => {
     const refused = expect.objectContaining({ code: "ERR_WIRE_INVALID_VALUE", path: "Both.cell" });
     expect(() => codec.encodeClientMessage({ type: "Both", mode: 0, cell: 6 }, 2)).toThrow(refused);
-    expect(() => codec.encodeClientMessage({ type: "Both", mode: 1 }, 2)).toThrow(refused);
+    const both = { type: "Both", mode: 1, note: "a" };
+    expect(codec.encodeClientMessage(both, 2)).toEqual(codec.encodeClientMessage({ ...both, cell: 5 }, 2));
   });
 });
 
