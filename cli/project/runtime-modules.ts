@@ -6,6 +6,7 @@ import { Unsupported } from "../../codegen/emit/unsupported.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
+import { clientFlows } from "./client-flows.ts";
 import type { ProjectTask } from "./tasks.ts";
 
 type Warn = (line: string) => void;
@@ -18,6 +19,7 @@ export function runtimeModules(task: ProjectTask, document: SchemaDocument, warn
   const options = { ...task, wireImport: "../../runtime/wire/small.ts", sourceName: basename(task.schema) };
   const files: GeneratedFile[] = [];
   if (listsVersions) files.push({ name: "versions.ts", text: versionList(model, options) });
+  if (task.listsFlows) files.push({ name: "flows.ts", text: clientFlows(model, options) });
   if (webCodecSince !== undefined)
     files.push({ name: "web-codec.ts", text: webCodec(model, webCodecSince, options, warn) });
   return files;

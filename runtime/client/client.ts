@@ -19,6 +19,7 @@ import {
 } from "../protocol/client/client-events.ts";
 import { type ClientObservation, type ClientStateName, observations } from "../protocol/client/client-observation.ts";
 import { ClientSession } from "../protocol/client/client-session.ts";
+import type { AnswerTo, FlowMethods, RequestOf, ServedFlow } from "../protocol/client/plain-flows.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import type { VersionedParts } from "../protocol/client/schema-fit.ts";
 import { InvalidArgumentError, messageOf, RequestError, SessionError } from "../protocol/shared/errors.ts";
@@ -337,6 +338,20 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     const roundTripMs = await new Promise<number | undefined>((settle) => this.#step({ type: "ping", settle }));
     if (roundTripMs !== undefined) return roundTripMs;
     throw new RequestError("ERR_DISCONNECTED", "not-applied", "there is no connection");
+  }
+
+  /**
+   * @internal Sends the request of a flow in `generated/protocol/flows.ts`, and resolves with its answer. It does not wait for a
+   * connection, and sends nothing again.
+   */
+  callFlow<Flow extends ServedFlow>(flow: Flow, fields: RequestOf<Flow>): Promise<AnswerTo<Flow>> {
+    // A new flow in the schema needs a method of the same name, which usually only calls this one.
+    this satisfies FlowMethods;
+    return new Promise((resolve, reject) => {
+      const settle = (outcome: ServerMessage | RequestError) =>
+        outcome instanceof RequestError ? reject(outcome) : resolve(outcome as AnswerTo<Flow>);
+      this.#step({ type: "flowCall", call: { flow, fields, timeoutMs: this.#options.requestTimeoutMs, settle } });
+    });
   }
 
   /** For hawser's own use. Submits a command of a gateway, or its request about a job. */

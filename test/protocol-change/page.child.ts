@@ -16,5 +16,5 @@ await using server = await startServer({
   stateMachine: new Notebook(),
 });
 const client = await page.connect({ members: { a: server.address } });
-console.log(String(await client.sessionCount()));
+console.log(String((await client.info()).sessionCount));
 await client.close();

@@ -36,9 +36,6 @@ test("only the schemas and the files with real behaviour change", async () => {
   });
   expect(runIn(folder, "git", "diff", "--name-only", "--", ":!generated").printed.trim().split("\n")).toEqual([
     "runtime/client/client.ts",
-    "runtime/protocol/client/client-events.ts",
-    "runtime/protocol/client/client-observation.ts",
-    "runtime/protocol/client/client-session.ts",
     "runtime/protocol/server/session-requests.ts",
     "schema/log.yaml",
     "schema/messages.yaml",
@@ -77,12 +74,18 @@ test("stores use the new format of the log unless they are told to keep the form
 test("the compiler refuses to send a new message without its version", () => {
   edit("runtime/protocol/server/session-requests.ts", (text) => text.replace(/sendSince\(\d+, /, "send("));
   edit("runtime/protocol/client/client-session.ts", (text) =>
-    text.replace(/!this\.#output\.sendSince\(\d+, (.*)\)\)/, "[this.#output.send($1)].length === 0)"),
+    text.replace('{ type: "CloseSession", reason: "ClientShutdown" }', '{ type: "GetInfo", infoId: 1 }'),
   );
   const isEdited = (file: string) => /\/(session-requests|client-session)\.ts$/.test(file);
   const printed = typeErrorsOf(join(folder, "tsconfig.json"), isEdited);
   expect(printed).toMatch(/session-requests\.ts.*"Info"/);
   expect(printed).toMatch(/client-session\.ts.*"GetInfo"/);
+});
+
+test("the compiler names the client's core for a message that answers no plain flow", () => {
+  edit("generated/protocol/flows.ts", (text) => text.replace(/("name":"info".*),"ids":\[.*\]/, "$1"));
+  const printed = typeErrorsOf(join(folder, "tsconfig.json"), (file) => file.endsWith("/client-session.ts"));
+  expect(printed).toMatch(/client-session\.ts.*'Info'/);
 });
 
 test("an error in the last schema keeps npm run codegen from writing the files of an earlier one", () => {
@@ -106,6 +109,17 @@ test("npm run codegen refuses a new field without since", () => {
 });
 
 // These tests come last, because they leave other generated code behind.
+test("a new reason with olderAs closes a session at a server that lacks it", () => {
+  const value = `      Restarting: { tag: 99, since: ${newestVersion + 1}, olderAs: ClientShutdown, doc: "It comes back." }`;
+  edit("schema/messages.yaml", (text) => text.replace(/(\n {2}CloseReason:\n(?:.+\n)+? {4}values:\n)/, `$1${value}\n`));
+  edit("runtime/protocol/client/client-session.ts", (text) =>
+    text.replace('reason: "ClientShutdown"', 'reason: "Restarting"'),
+  );
+  const generated = node("cli/project/generate.ts");
+  expect(generated.status, generated.printed).toBe(0);
+  expect(node("test/protocol-change/older-reason.child.ts")).toEqual({ status: 0, printed: "true 1\n" });
+});
+
 test("messages whose new fields would make their batch too long are sent alone", () => {
   const field = `echo: { type: bytes<u32>?, since: ${newestVersion + 1}, ignorable: true, doc: "An echo." }`;
   edit("schema/messages.yaml", (text) =>

@@ -21,6 +21,7 @@ import type { CircuitState } from "./circuit-breaker.ts";
 import type { Extension } from "./extension-calls.ts";
 import type { GatewayJob, GatewayJobs } from "./gateway-jobs.ts";
 import type { ClientSessionLimits } from "./limits.ts";
+import type { FlowCall } from "./plain-flows.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
 import type { RetryPolicy } from "./retry-policy.ts";
 import type { VersionedParts } from "./schema-fit.ts";
@@ -179,6 +180,8 @@ interface InternalClientEvents {
    * no connection or that ends first. It must not call the session.
    */
   readonly ping: { readonly type: "ping"; readonly settle: (roundTripMs?: number) => void };
+  /** @internal The application makes a call of a flow that has no code of its own. */
+  readonly flowCall: { readonly type: "flowCall"; readonly call: FlowCall };
   /** @internal The codec has refused a message of the effect `send`, usually because its version lacks something in it. */
   readonly unsent: { readonly type: "unsent"; readonly message: ClientMessage; readonly problem: string };
 }

@@ -51,7 +51,7 @@ export type ObservedEvent =
     };
 
 /** An event that gives one observation. */
-type SingleEvent = Exclude<ClientEvent, { readonly type: "calls" | "ping" | "unsent" }>;
+type SingleEvent = Exclude<ClientEvent, { readonly type: "calls" | "ping" | "flowCall" | "unsent" }>;
 
 /**
  * The observations of an event that came at `now` in this `state`, and had these `effects`. An event with several calls gives
@@ -63,8 +63,8 @@ export function observations(
   now: number,
   effects: readonly ClientEffect[],
 ): readonly ClientObservation[] {
-  // Programs may switch over all types of `ObservedEvent`, so these two get none. Their results show otherwise.
-  if (event.type === "ping" || event.type === "unsent") return [];
+  // Programs may switch over all types of `ObservedEvent`, so these get none. Their results show otherwise.
+  if (event.type === "ping" || event.type === "flowCall" || event.type === "unsent") return [];
   if (event.type === "deadline") {
     const sendsKeepAlive = effects.some(
       (effect) => effect.type === "send" && typesIn(effect.message).includes("KeepAlive"),

@@ -20,7 +20,6 @@ import { RequestError, SessionError } from "../shared/errors.ts";
 import { hasReached, positionOf } from "../shared/history.ts";
 import { isOtherCaller } from "../shared/identity.ts";
 import { storeIn } from "../shared/job-notices.ts";
-import { unhandled } from "../shared/unhandled.ts";
 import { confirmsEnd, hasHistory, hasServices } from "../shared/versions.ts";
 import { visibleText } from "../shared/visible-text.ts";
 import type { Call } from "./call.ts";
@@ -44,6 +43,7 @@ import {
 } from "./client-state.ts";
 import type { ClientFigures } from "./client-tally.ts";
 import { ClientWatches } from "./client-watches.ts";
+import { FlowCalls } from "./flow-calls.ts";
 import type { GatewayJob, GatewayJobs } from "./gateway-jobs.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import { type ClientSessionLimits, limits } from "./limits.ts";
@@ -74,6 +74,7 @@ export class ClientSession {
   readonly #output: ClientOutput;
   readonly #fit: SchemaFit;
   readonly #calls: ClientCalls;
+  readonly #flowCalls: FlowCalls;
   readonly #route: ClientRoute;
   readonly #search: LeaderSearch;
   readonly #watches: ClientWatches;
@@ -124,6 +125,7 @@ export class ClientSession {
       this.#output,
       this.#fit,
     );
+    this.#flowCalls = new FlowCalls(this.#output);
     this.#route = new ClientRoute({ ...options, limits: this.#limits }, this.#output);
     this.#search = new LeaderSearch(options, this.#limits, this.#route, this.#output);
     this.#watches = new ClientWatches(this.#output, this.#limits, this.#fit, options.consistentWatches);
@@ -173,7 +175,7 @@ export class ClientSession {
     const ofConnection = earliest(stateDeadline(this.#state), this.#search.nextDeadline, this.#watches.nextDeadline);
     // The client saves no token before its session is granted, so until then only the calls' own deadlines count.
     const ofCalls = this.#isGranted ? this.#calls.nextDeadline : this.#calls.nextCallDeadline;
-    return earliest(earliest(ofCalls, ofConnection, ofWork), this.#inbox.nextDeadline);
+    return earliest(earliest(ofCalls, ofConnection, ofWork), this.#inbox.nextDeadline, this.#flowCalls.nextDeadline);
   }
 
   /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
@@ -187,7 +189,10 @@ export class ClientSession {
     this.#calls.sendCommands(now);
     const state = this.#state;
     if (state.name === "closing" && state.isReporting && this.#calls.size === 0) this.#closeSession(state.at);
-    if (before.name === "connected" && state !== before) before.keepAlives.end();
+    if (before.name === "connected" && state !== before) {
+      before.keepAlives.end();
+      this.#flowCalls.disconnected();
+    }
     const hasConnection = state.name === "connected" || state.name === "connecting";
     // A call that gets no answer is the first sign that the leader may have changed.
     if (hasConnection && this.#calls.size > 0) this.#search.waiting(now);
@@ -240,6 +245,9 @@ export class ClientSession {
         return;
       case "ping":
         this.#ping(event.settle);
+        return;
+      case "flowCall":
+        this.#flowCalls.begin(event.call, this.#state.name === "connected", this.#now);
         return;
       case "saved":
       case "saveFailed":
@@ -498,7 +506,8 @@ export class ClientSession {
       case "Batch": // Decoders refuse a batch inside a batch.
         return;
       default:
-        unhandled(message);
+        // A new message compiles here only if it answers a plain flow.
+        this.#flowCalls.answered(message);
     }
   }
 
@@ -736,6 +745,7 @@ export class ClientSession {
         this.#watches.unsent(message.watchId, problem);
         return;
       default:
+        if (this.#flowCalls.unsent(message, problem)) return;
         if (this.#state.name !== "closing" && this.#state.name !== "over")
           this.#end("sessionRejected", new SessionError("ERR_UNSUPPORTED", "unknown", problem));
     }
@@ -801,6 +811,7 @@ export class ClientSession {
     if (state.name === "closing" && state.at <= this.#now) this.#finishClosing();
     if (state.name === "closing" || state.name === "over") return;
     this.#inbox.deadline(this.#now);
+    this.#flowCalls.deadline(this.#now);
     this.#watches.deadline(this.#now);
     this.#work?.deadline(this.#now);
     // A keep-alive tells a slow leader, which answers it, from a dead one.
