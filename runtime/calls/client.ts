@@ -8,7 +8,7 @@ import { AbortGroups } from "./abort-groups.ts";
 import { Answers } from "./answers.ts";
 import type { Call, Failure, Receiver } from "./core/call.ts";
 import { ClientCore } from "./core/client-core.ts";
-import type { Calls, CallTypes, Flow, TypedMessage } from "./core/flows.ts";
+import { type Calls, type CallTypes, type Flow, type TypedMessage, withField } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
 import { Dialer } from "./dialer.ts";
@@ -216,7 +216,13 @@ class ClientShell {
       throw new RequestError("ERR_UNSUPPORTED", "not-applied", obstacle as string);
     }
     const more = flow.more && checkSource(source, flow);
-    const call = this.#newCall(flow, { ...fields, type: flow.ask }, options, connection, receiver);
+    const call = this.#newCall(
+      flow,
+      withField(fields as TypedMessage, "type", flow.ask),
+      options,
+      connection,
+      receiver,
+    );
     if (more !== undefined) this.#sendMoreFrom(more, call);
     return this.#start(call, options?.signal);
   }

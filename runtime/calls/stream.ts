@@ -94,6 +94,9 @@ class StreamLink implements Link {
   readonly #events: LinkEvents;
   readonly #closed = deferred();
   #isDecoding = true;
+  /** A stream that flows before it has a listener loses its bytes. */
+  #isListening = false;
+  #isReading = true;
   #isEstablished: boolean;
 
   constructor(stream: ByteStream, decoder: Decoder, events: LinkEvents) {
@@ -126,7 +129,8 @@ class StreamLink implements Link {
     stream.on("data", (chunk) => this.#deliver(() => decoder.push(chunk)));
     stream.on("end", end);
     stream.on("close", () => events.lost());
-    stream.resume();
+    this.#isListening = true;
+    this.setReading(this.#isReading);
     if (rest !== undefined) this.#deliver(() => decoder.push(rest));
     // A stream that has ended already may emit nothing more, and a link must report no event before it is returned.
     if (stream.destroyed) inMicrotask(() => events.lost());
@@ -153,6 +157,8 @@ class StreamLink implements Link {
   }
 
   readonly setReading = (isReading: boolean): void => {
+    this.#isReading = isReading;
+    if (!this.#isListening) return;
     if (isReading) this.#stream.resume();
     else this.#stream.pause();
   };
@@ -164,7 +170,7 @@ class StreamLink implements Link {
       if (stream.readableEnded) resolve(false);
       void this.#closed.promise.then(() => resolve(false));
     });
-    stream.resume();
+    this.setReading(true);
     stream.end();
     return (await (Number.isFinite(withinMs) ? withTimeout(hasRead, withinMs) : hasRead)) === true;
   };
@@ -186,7 +192,7 @@ class StreamLink implements Link {
   async close(): Promise<void> {
     if (this.#stream.destroyed) return;
     // Unread bytes would make the kernel reset the connection, and lose the last frames.
-    this.#stream.resume();
+    this.setReading(true);
     this.#stream.end();
     const timer = setTimeout(() => this.#giveUp(), limits.flowCloseLingerMs);
     await this.#closed.promise;

@@ -440,6 +440,17 @@ test("calls work on a socket whose opening a reader has read, with the bytes tha
   expect([pushes, await reader.read()]).toEqual([[{ type: "Changed", key: "ahead" }], undefined]);
 });
 
+test("a server that takes over from a reader also gets the bytes that wait in the stream", async () => {
+  const written: Uint8Array[] = [];
+  const stream = new Duplex({ read() {}, write: (chunk, _encoding, done) => done(void written.push(chunk)) });
+  stream.push(Buffer.concat([peek("opening"), peek("a")]));
+  await new MessageReader(stream, clientMessageStream).read();
+  stream.push(peek("b"));
+  stream.push(null);
+  await serveStream(clientCalls, stream, shelf).closed;
+  expect(messagesIn(Buffer.concat(written))).toMatchObject([{ key: "a" }, { key: "b" }]);
+});
+
 test("a reader that still waits for bytes loses none to the calls", async () => {
   const socket = (await serve()).dial();
   const reader = new MessageReader(socket, serverMessageStream);

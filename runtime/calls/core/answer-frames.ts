@@ -9,6 +9,7 @@ import {
   type Negotiation,
   type TypedMessage,
   type VersionedMessage,
+  withField,
   withId,
 } from "./flows.ts";
 import type { Request } from "./request.ts";
@@ -20,7 +21,7 @@ export function encodeAnswer(codec: FamilyCodec, request: Request, flow: Flow, r
     throw new TypeError(`its result has the type ${answer?.type}, it must be ${flow.answers.join(" or ")}`);
   }
   const counter = flow.counter?.answers.includes(answer.type) ? flow.counter : undefined;
-  const counted = counter ? { ...answer, [counter.field]: countAt(request.answerCount, counter) } : answer;
+  const counted = counter ? withField(answer, counter.field, countAt(request.answerCount, counter)) : answer;
   const frame = codec.encode(withId(counted, flow, request.id), request.version);
   if (counter !== undefined) request.answerCount++;
   return { frame, isLast: !isPartial(answer, flow, () => codec.decode(frame).message) };

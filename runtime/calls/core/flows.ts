@@ -183,7 +183,14 @@ export function idOf(message: object, { match }: Pick<Flow, "match">): unknown {
 }
 
 export function withId(message: TypedMessage, { match }: Pick<Flow, "match">, id: unknown): TypedMessage {
-  return match === undefined ? message : { ...message, [match]: id };
+  return match === undefined ? message : withField(message, match, id);
+}
+
+/** V8 takes ten times as long for one literal with both the spread and the field. */
+export function withField<Fields extends object>(fields: Fields | undefined, name: string, value: unknown): Fields {
+  const copy: Record<string, unknown> = { ...fields };
+  copy[name] = value;
+  return copy as Fields;
 }
 
 export const idTypes: Readonly<Record<IdRange["type"], (count: number) => number | bigint | string>> = {

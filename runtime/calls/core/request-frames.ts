@@ -1,7 +1,17 @@
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { WireError } from "../../wire/index.ts";
 import { errorOf, type Progress } from "./call.ts";
-import { type CallFrame, type Calls, countAt, type Flow, idOf, isEnd, type TypedMessage, withId } from "./flows.ts";
+import {
+  type CallFrame,
+  type Calls,
+  countAt,
+  type Flow,
+  idOf,
+  isEnd,
+  type TypedMessage,
+  withField,
+  withId,
+} from "./flows.ts";
 import { firstId } from "./id-table.ts";
 import type { VersionChoice } from "./version-choice.ts";
 
@@ -75,7 +85,7 @@ export class RequestFrames {
         `a request of ${flow.method}() has the type ${message?.type}, it must be ${expected}`,
       );
     }
-    const counted = counter ? { ...message, [counter.field]: countAt(progress.requestCount++, counter) } : message;
+    const counted = counter ? withField(message, counter.field, countAt(progress.requestCount++, counter)) : message;
     const { encode, decode } = this.#calls.requests;
     const frame = encode(withId(counted, flow, progress.id), progress.version);
     return { frame, isLast: isEnd(message, more, () => decode(frame).message) };

@@ -227,7 +227,7 @@ export class ServerCore {
   }
 
   #queueSetUp(): void {
-    if (this.#setUp !== "due" || this.#pending.setUp > 0) return;
+    if (this.#setUp !== "due" || this.#pending.setUp > 0 || this.isClosed) return;
     this.#queue(newRequest("setUp", { message: { type: "onConnect" }, version: this.peerVersion }, undefined, 0));
   }
 
