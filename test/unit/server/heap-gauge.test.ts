@@ -1,6 +1,9 @@
 import { execFileSync } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { collectGarbage, lastCollection } from "../../../runtime/shell/heap-gauge.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
+import { until } from "../../support/until.ts";
 
 const gauge = new URL("../../../runtime/shell/heap-gauge.ts", import.meta.url).href;
 
@@ -20,4 +23,18 @@ test.each<[string, string[], string, string]>([
   // Without a flag that fits, the young generation is guessed.
   if (before === "") expect(Number(printed)).toBe(512);
   else expect(Number(printed)).toBeGreaterThan(480);
+});
+
+test("only a full collection counts, because a young one leaves the old generation's garbage", async () => {
+  const first = lastCollection();
+  collectGarbage("major");
+  await until(() => lastCollection() !== first);
+  const seen = new Set();
+  for (let count = 0; count < 20; count++) {
+    collectGarbage("minor");
+    await sleep(1);
+    seen.add(lastCollection());
+  }
+  // V8 may make a full collection of its own meanwhile.
+  expect(seen.size).toBeLessThanOrEqual(3);
 });
