@@ -1,8 +1,11 @@
 /** Two releases of one protocol meet in each order, with no version set by hand. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { expect } from "vitest";
-import { testKinds } from "./cases.ts";
-import { kinds, reporter } from "./connections.ts";
+import { connectZeromq } from "hawser/calls";
+import { expect, test } from "vitest";
+import { Dealer } from "zeromq";
+import { freePort } from "../support/child-server.ts";
+import { numbers, testKinds } from "./cases.ts";
+import { kinds, reporter, serveRouter } from "./connections.ts";
 import { chunksOf, files } from "./files.ts";
 import { requestCalls } from "./generated/files/calls.ts";
 import { requestCalls as olderRequestCalls } from "./generated/older-files/calls.ts";
@@ -59,4 +62,19 @@ testKinds("one client follows a rollback and an upgrade of its server", [], asyn
     ["ERR_UNSUPPORTED not-applied", 1],
     [0, 2],
   ]);
+});
+
+test.each([0, 1])("a Dealer that spreads its calls over both releases gets each answered once: %i", async (first) => {
+  const dealer = new Dealer({ linger: 0 });
+  const handled: string[] = [];
+  for (const release of first === 0 ? [requestCalls, olderCalls] : [olderCalls, requestCalls]) {
+    const address = `tcp://127.0.0.1:${await freePort()}`;
+    const size = ({ name }: { name: string }) => ({ type: "Sized", size: handled.push(name) });
+    await serveRouter(address, { ...files, size }, {}, release);
+    dealer.connect(address);
+  }
+  await using client = connectZeromq(requestCalls, dealer);
+  const names = numbers(100);
+  await Promise.all(names.map((name) => client.size({ name })));
+  expect(handled.toSorted()).toEqual(names.toSorted());
 });

@@ -458,12 +458,13 @@ export class ClientCore {
     const choice = this.#choice;
     choice.note(message as VersionRange);
     if (choice.hasOwnId(message)) {
-      if (choice.isAsking) this.#chooseVersion();
+      if (choice.isAsking) choice.choose();
+      this.#repeatRefused();
       return;
     }
     const negotiation = this.#calls.negotiation as NonNullable<Calls["negotiation"]>;
     const progress = this.#ids.get(negotiation, idOf(message, negotiation));
-    if (version === choice.version && !choice.serverHas(version)) choice.ask();
+    choice.refused(version);
     if (progress?.version === version) this.#refused(progress, now);
     if (this.#areIdsShared || (progress === undefined && this.#oneWaySent > 0)) {
       const problem = choice.explain(`the server does not know a message that was sent in version ${version}`);
@@ -477,18 +478,18 @@ export class ClientCore {
     // The refused frame may be another one with this id, so the handler may have run.
     if (call.flow?.more !== undefined || this.#areIdsShared) {
       if (progress.state === "sent") this.#giveUp(progress, { code: "ERR_UNSUPPORTED", reason }, now);
-    } else if (progress.state === "sent" && progress.frame !== undefined && this.#choice.isAsking) {
+    } else if (progress.state === "sent" && progress.frame !== undefined && !this.#choice.serverHas(version)) {
       this.#move(progress, "refused");
+      this.#repeatRefused();
     } else {
       this.#forget(progress);
       if (isAwaited(progress)) call.reject(errorOf(call, "refused", { code: "ERR_UNSUPPORTED", reason }));
     }
   }
 
-  /** All refusals have come before this answer. The refused calls get their old places among the waiting ones. */
-  #chooseVersion(): void {
-    this.#choice.choose();
-    if (this.#counts.refused === 0) return;
+  /** Once a version is chosen, the refused calls get their old places among the waiting ones. */
+  #repeatRefused(): void {
+    if (this.#choice.isAsking || this.#counts.refused === 0) return;
     this.#progress.forEach((progress) => {
       if (progress.state === "refused") {
         this.#releaseId(progress);

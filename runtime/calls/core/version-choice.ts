@@ -22,6 +22,8 @@ export class VersionChoice {
   readonly #calls: Calls;
   readonly #own: readonly number[];
   #server: VersionRange | undefined;
+  /** The versions of the server whose refusal has caused the question. Behind a proxy, another server may answer that. */
+  #refusing: VersionRange | undefined;
 
   /** `own`: the versions that the client may use, oldest first. */
   constructor(calls: Calls, own: readonly number[]) {
@@ -64,15 +66,24 @@ export class VersionChoice {
     this.#server = server;
   }
 
+  /** The server that was noted last has refused a frame of this version. */
+  refused(version: number): void {
+    if (version !== this.version || this.serverHas(version)) return;
+    this.#refusing = this.#server;
+    this.ask();
+  }
+
   /** The server has answered the question. */
   choose(): void {
-    this.version = this.#own.findLast((version) => this.serverHas(version));
+    const shared = this.#own.filter((version) => this.serverHas(version));
+    this.version = shared.findLast((version) => has(this.#refusing, version)) ?? shared.at(-1);
+    this.#refusing = undefined;
     this.isAsking = false;
     this.askAt = Number.POSITIVE_INFINITY;
   }
 
   serverHas(version: number): boolean {
-    return this.#server !== undefined && version >= this.#server.oldest && version <= this.#server.newest;
+    return has(this.#server, version);
   }
 
   /** Adds the versions of both sides to a problem. */
@@ -88,6 +99,10 @@ export class VersionChoice {
     if (negotiation !== undefined || this.newest === versions[0]) return "";
     return `; it was sent in version ${this.newest}, so if the server is older, pass the option version`;
   }
+}
+
+function has(range: VersionRange | undefined, version: number): boolean {
+  return range !== undefined && version >= range.oldest && version <= range.newest;
 }
 
 function textOf(oldest: number | undefined, newest: number): string {
