@@ -130,6 +130,20 @@ function wideSubject(): Subject {
   );
 }
 
+/** The wide `value` is also a length and a count. */
+function sizingSubject(): Subject {
+  const fields = {
+    text: "string<v32>",
+    items: "list<v32, u8>",
+    joined: { type: "v32", example: 1 },
+    plain: "i64",
+  };
+  return comparing(
+    subjectOf("sizing", { messages: { M0: { tag: 0, fields } } }),
+    [1, 2].map((joined) => ({ type: "M0", text: "ab", items: [1, 2, 3], joined, plain: BigInt(joined) })),
+  );
+}
+
 /** `Inner` gets such a number as a parameter. */
 function parameterSubject(): Subject {
   const types = { Inner: { struct: { first: "u8", large: { type: "u8", when: "joined>300" } } } };
@@ -146,6 +160,7 @@ test.for(languages)("readers in $name compute varints and numbers of odd widths"
   const subjects = [
     joinedSubject(),
     wideSubject(),
+    sizingSubject(),
     swappedSubject(),
     decidingSubject("big"),
     decidingSubject("little"),
