@@ -11,6 +11,7 @@ import {
 } from "../command.ts";
 import type { FamilyCodecs } from "../frames/family-codecs.ts";
 import { requireJavaPackage } from "../generate/generate.ts";
+import { onInterrupt } from "../on-interrupt.ts";
 import { loadSchemaFile } from "../schema/schema-file.ts";
 import type { GeneratedTarget } from "./generated-codec.ts";
 import { languageNames } from "./languages.ts";
@@ -85,13 +86,15 @@ async function testGenerated(
   const { runConformance } = await import("./run-conformance.ts");
   // Generated code imports custom functions by a relative path, which must not lead through a link.
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "hawser-conform-")));
+  const removeFolder = () => rmSync(folder, { recursive: true, force: true });
+  using _ = onInterrupt(removeFolder);
   try {
     const built = await buildCodec(codecs.model, target, folder, output);
     if (built === undefined) return 1;
     const tests = generatedTests(codecs, built.check, output.printError);
     return await runConformance(codecs, tests, built.command ?? [], options, output);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    removeFolder();
   }
 }
 
