@@ -1,14 +1,17 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { jsonShapes } from "../../codegen/json/json-shapes.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { VersionModel } from "../../codegen/model/model.ts";
 import { frameSizeMax, substitutesIn } from "../../codegen/plan/encoder-rules.ts";
+import { jsonCodec } from "../../runtime/wire/index.ts";
 import { withFormerMaps } from "../../runtime/wire/maps.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
 import { documentOf } from "../support/document-of.ts";
 import { root } from "../support/run-program.ts";
+import { completed } from "../support/short-schema.ts";
 
 // The other languages are compared with TypeScript on the same schema, in verify/conformance/codecs.
 const text = readFileSync(join(root, "verify/conformance/codecs/added-parts.yaml"), "utf8");
@@ -83,4 +86,14 @@ test("the encoders of a service neither substitute nor limit", () => {
     undefined,
     [],
   ]);
+});
+
+test("JSON has the defaults of fields that were left out, except one whose type an earlier field selects", () => {
+  const fields =
+    "{ kind: u8, size: { type: u8, since: 2, default: 3 }, body: { by: kind, cases: { 0: bytes<u8> }, since: 2, default: ab, example: ab } }";
+  const schema = `versions: [byte, byte]\nframe: { version: u8, tag: u8 }\nmessages:\n  Ask: { tag: 1, fields: ${fields} }`;
+  const shapes = jsonShapes(lowerSchema(documentOf(JSON.stringify(completed(schema)))));
+  const { toJson } = jsonCodec<object>(shapes, "MMessage", () => [], [2, 1], { fillsDefaults: true });
+  for (const body of [undefined, Uint8Array.of(97, 98)])
+    expect(toJson({ type: "Ask", kind: 9, body })).toBe('{"type":"Ask","kind":9,"size":3}');
 });

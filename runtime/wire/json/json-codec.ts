@@ -4,9 +4,8 @@ import { JsonReader } from "./json-reader.ts";
 import { JsonWriter } from "./json-writer.ts";
 import { checkOwnValue } from "./own-values.ts";
 import { type JsonLimits, parseJson } from "./parse-json.ts";
-import type { JsonShapes, JsonUnionShape } from "./shapes.ts";
+import type { JsonField, JsonShapes, JsonUnionShape } from "./shapes.ts";
 import type { JsonView, VersionedValue } from "./versions.ts";
-import { withDefaults } from "./with-defaults.ts";
 
 /** Turns the messages of a family into JSON, and JSON into messages. Its functions throw WireError, whose `path` names the field. */
 export interface JsonCodec<Message, Read = Message> {
@@ -82,12 +81,11 @@ export function jsonCodec<Message, Read extends Message = Message>(
         : `expected ${numbers.toReversed().join(", ")}`;
     throw new WireError("ERR_WIRE_UNSUPPORTED_VERSION", "version", 0, `is ${version}, ${expected}`);
   };
+  const defaultOf = fillsDefaults
+    ? (field: JsonField) => new JsonReader(shapes, false, false).defaultOf(field)
+    : undefined;
   const toJson = (message: Message, { version, view }: ToJsonOptions = {}): string => {
-    if (version === undefined)
-      return new JsonWriter(shapes, false, view).message(
-        fillsDefaults ? withDefaults(message, shapes, family) : message,
-        union,
-      );
+    if (version === undefined) return new JsonWriter(shapes, false, view, defaultOf).message(message, union);
     // The decoder gives a case that the version lacks in the form that its readers know.
     return new JsonWriter(shapes, false, { version }).message(encoded(message, checksOf(version))(), union);
   };

@@ -16,9 +16,17 @@ export class JsonWriter {
   readonly #shapes: JsonShapes;
   readonly #bytesAsText: boolean;
   readonly #view: JsonView | undefined;
+  readonly #defaultOf: ((field: JsonField) => unknown) | undefined;
   #depth = 0;
 
-  constructor(shapes: JsonShapes, bytesAsText: boolean = false, view: JsonView | undefined = undefined) {
+  /** With `defaultOf`, a message may leave out a field that has a default. */
+  constructor(
+    shapes: JsonShapes,
+    bytesAsText: boolean = false,
+    view: JsonView | undefined = undefined,
+    defaultOf?: (field: JsonField) => unknown,
+  ) {
+    this.#defaultOf = defaultOf;
     this.#view = view;
     this.#bytesAsText = bytesAsText;
     this.#shapes = shapes;
@@ -147,7 +155,14 @@ export class JsonWriter {
     let deciders = withConstants(record, outer);
     for (const one of record.fields) {
       const { name, isOptional, decides } = one;
-      const field = values[name];
+      const isFilled =
+        values[name] === undefined &&
+        this.#defaultOf !== undefined &&
+        one.default !== undefined &&
+        one.versions?.isRequired !== true;
+      // The default of a field with `by` need not fit the selected type, and readers give it to an omitted field.
+      if (isFilled && one.shape.kind === "choice") continue;
+      const field = isFilled ? this.#defaultOf?.(one) : values[name];
       const key = keyIn(one, this.#view);
       const isLeftOut =
         key === undefined || (field === undefined && (isOptional || one.versions?.removed !== undefined));
