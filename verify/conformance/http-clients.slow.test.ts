@@ -218,7 +218,7 @@ from members import Members
 class Supplier:
     def fetch(self, job):
         print("fetched", flush=True)
-        return stock.Fetched(-1)
+        return stock.Fetched(count=-1)
 Members.from_environment().work(service, "Fetch", Supplier())
 `;
 const GO_INVALID = `package main

@@ -122,7 +122,7 @@ beforeAll(async () => {
     const generate = ["generate", schema, "--out", join(folder, language, "generated"), "--emit", language];
     await runStep(root, [process.execPath, ...sourceFlags, "cli/main.ts", ...generate]);
   }
-  replaceIn(join(python, "worker.py"), "return stock.Fetched(job.count)", PYTHON_JOB);
+  replaceIn(join(python, "worker.py"), "return stock.Fetched(count=job.count)", PYTHON_JOB);
   replaceIn(join(go, "worker/main.go"), "return &stock.Fetched{Count: job.Count}, nil", GO_JOB);
   replaceIn(join(go, "worker/main.go"), '"log"', '"log"; "net/http"; "strconv"; "strings"');
   replaceIn(join(python, "worker.py"), "count=8", 'count=int(os.environ["PLACES"])');
