@@ -7,7 +7,7 @@ export const outputSummaries = {
   python: "<protocol>/*.py: a package for Python, with types, encoders and decoders",
   rust: "<protocol>/*.rs: a crate for Rust, or a module if DIR has lib.rs, main.rs or mod.rs",
   java: "<package>/*.java: records, sealed interfaces, encoders and decoders for Java 25",
-  c: "<protocol>.h and <protocol>.c: types, encoders and decoders for C11 to C23, without allocation",
+  c: "<protocol>.h and <protocol>.c: types and codecs for C11 to C23, without allocation",
   kaitai: "kaitai/*.ksy: readers in eleven languages, by the compiler of Kaitai Struct",
   vectors: "vectors/*.json: messages with their bytes, and frames and messages that must be refused",
   dissector: "<protocol>.lua, with which Wireshark shows frames",
