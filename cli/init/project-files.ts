@@ -45,7 +45,8 @@ export async function projectFiles(root: string, project: Project): Promise<read
     content: path === "package.json" ? packageText(JSON.parse(content), own, project) : content,
   }));
   const hasPage = project.parts.includes("react");
-  files.push(...(await generatedFiles(templates, hasPage ? ["typescript", "react"] : ["typescript"], "src")));
+  const further = project.kind === "protocol" ? (["calls"] as const) : hasPage ? (["react"] as const) : [];
+  files.push(...(await generatedFiles(templates, ["typescript", ...further], "src")));
   for (const language of project.languages) {
     const written = await templateFiles(join(templates, language));
     for (const { path, content } of written) files.push({ path: `${language}/${path}`, content });
@@ -80,7 +81,7 @@ function withPart(
 
 async function generatedFiles(
   templates: string,
-  emit: readonly (OtherLanguage | "typescript" | "react")[],
+  emit: readonly (OtherLanguage | "typescript" | "calls" | "react")[],
   folder: string,
 ): Promise<readonly ProjectFile[]> {
   const { loadSchema } = await import("../../codegen/schema/load.ts");

@@ -118,7 +118,7 @@ test("its copy of hawser begins a protocol alone, which passes its tests in each
   const [typescript, python, go] = ["test", "test:python", "test:go"].map((one) => run(`npm run --silent ${one}`));
   for (const tests of [typescript, python, go])
     expect(tests).toMatchObject({ status: 0, stdout: expect.not.stringMatching(/^(created|updated|removed) /m) });
-  expect(typescript?.stdout).toMatch(/\bpass 3\n/);
+  expect(typescript?.stdout).toMatch(/\bpass 4\n/);
   expect(python?.stderr).toContain("Ran 2 tests");
   expect(go?.stdout).toMatch(/^ok/);
   expect(run("gofmt -l go").stdout).toBe("");

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
+import { duplexPair } from "node:stream";
 import { test } from "node:test";
+import { connectStream, serveStream } from "hawser/calls";
+import { sensorCalls } from "./generated/calls.ts";
 import { decodeSensorMessage, encodeSensorMessage } from "./generated/codec.ts";
 import type { SensorMessage } from "./generated/messages.ts";
 import { sensorMessageStream } from "./generated/stream.ts";
@@ -25,4 +28,20 @@ test("a stream gives whole messages, wherever its chunks end", async () => {
   const chunks = [frame.subarray(0, 3), frame.subarray(3), frame];
   for await (const { message } of sensorMessageStream.read(chunks)) messages.push(message);
   assert.deepEqual(messages, [reading, reading]);
+});
+
+test("a sensor calls a station, here over a pair of streams in place of a socket", async () => {
+  const [sensorSide, stationSide] = duplexPair();
+  const rooms: string[] = [];
+  serveStream(sensorCalls, stationSide, {
+    report({ room }) {
+      rooms.push(room);
+      return { type: "Stored" };
+    },
+  });
+  const station = connectStream(sensorCalls, sensorSide);
+  const answer = await station.report({ room: "lab", celsius: 21.5 });
+  await station.close();
+  assert.equal(answer.type, "Stored");
+  assert.deepEqual(rooms, ["lab"]);
 });
