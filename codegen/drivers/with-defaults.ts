@@ -2,6 +2,7 @@ import { ExampleValues } from "../interpret/example-values.ts";
 import { chosenBy, deciding, type Known } from "../interpret/names.ts";
 import { familyOf } from "../interpret/read-frame.ts";
 import type { ValueRecord } from "../interpret/value.ts";
+import { frameOf } from "../model/frame.ts";
 import { baseOf, fieldsOf, sequencesOf } from "../model/measure.ts";
 import type { Family, Model, SequenceStep, Step, VersionModel } from "../model/model.ts";
 import { framedMessage } from "../plan/framed-messages.ts";
@@ -30,7 +31,7 @@ class Defaults {
     if (found === undefined) throw new Error(`there is no such message: ${JSON.stringify(message)}`);
     const { parts } = framedMessage(this.#version, this.#family, String(message["type"]));
     return this.#fields(
-      found,
+      { ...found, parts: [...frameOf(this.#family).header, ...found.parts] },
       message,
       knownFields(message as ValueRecord, { ...found, parts }, new Map(), this.#version),
     );

@@ -1,9 +1,8 @@
 import type { BitOrder } from "../model/bit-layout.ts";
-import { bodyOf } from "../model/frame.ts";
-import { isHeaderVersion } from "../model/header-version.ts";
+import { bodyOf, type Frame, frameOf } from "../model/frame.ts";
 import { layoutKey } from "../model/measure.ts";
 import type { Family, Model, Step, VersionModel } from "../model/model.ts";
-import { findMessage } from "./frame-parts.ts";
+import { familyIn, findMessage } from "./frame-parts.ts";
 import { framedMessage } from "./framed-messages.ts";
 import { layoutIn, typeLayoutIn } from "./layouts.ts";
 import { functionsOwner } from "./type-names.ts";
@@ -40,11 +39,11 @@ export function messageFunction(
   name: string,
   isNestedMessage = false,
 ): FunctionName & { readonly version: VersionModel; readonly isNestedMessage: boolean } {
-  const { step, head } = framedMessage(wanted, family, name);
+  const { step } = framedMessage(wanted, family, name);
   const isOwn = isNestedMessage && step.parts.some((part) => bodyOf(part) !== undefined);
-  // A message's encoder also writes the parts before the tag, so versions cannot share it if their number is among them.
+  // A message's encoder also writes the header before the tag, so versions that differ there cannot share it.
   const { version, suffix } =
-    [...head].some(isHeaderVersion) && model.versions.length > 1
+    layoutIn(model, wanted, (one) => headerStep(one, family)).suffix !== ""
       ? { version: wanted, suffix: `V${wanted.number}` }
       : layoutIn(model, wanted, (one) => findMessage(one, family, name, isOwn));
   const base = (isOwn ? "Inner" : "") + step.type.typeName;
@@ -55,6 +54,16 @@ export function messageFunction(
     isNestedMessage: isOwn,
   };
 }
+
+function headerStep(version: VersionModel, { name }: Family): Step {
+  const frame = frameOf(familyIn(version, name));
+  const step = headerSteps.get(frame) ?? { kind: "sequence", parts: frame.header };
+  headerSteps.set(frame, step);
+  return step;
+}
+
+/** Layout keys are cached by step, and each message asks for that of its header. */
+const headerSteps = new WeakMap<Frame, Step>();
 
 /**
  * The function for a list, struct or union: the named type's function if the type determines the bytes, otherwise

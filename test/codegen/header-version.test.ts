@@ -59,3 +59,12 @@ test.each([
 ])("a stream of %s goes on after an unknown version and an unknown tag", (frame, frames) => {
   expect(cut(schemaWith(frame), frames)).toEqual(frames);
 });
+
+test("each version writes its own header, also for a message that never changes", async () => {
+  const document = schemaWith(
+    "{ version: u8, headers: { m: { old: { type: u8, removed: 2, default: 3 }, kind: tag<u8> } } }",
+  );
+  const codec = (await buildCodec(document, folder)).get("m") as BuiltCodec;
+  const frames = [1, 2].map((version) => Buffer.from(codec.encode({ type: "Same", old: 3 }, version)).toString("hex"));
+  expect(frames).toEqual(["010301", "0501"]);
+});

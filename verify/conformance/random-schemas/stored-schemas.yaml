@@ -122,3 +122,20 @@ a stream gives the version of a header that has a length:
   messages:
     m:
       M: { doc: d }
+
+a struct before the tag gains a field, and the version shares a byte after the tag:
+  versions: { 1: { status: draft, packing: byte, doc: d }, 2: { status: draft, packing: byte, doc: d } }
+  frame:
+    header:
+      f1: S
+      f2: { type: tag<u4>, doc: d }
+      f3: { type: version<u4>, doc: d }
+  types:
+    S:
+      doc: d
+      struct:
+        a: { type: u8, value: 0, removed: 2 }
+        b: { type: u8, since: 2, default: 3, example: 4, doc: d }
+  messages:
+    m:
+      M: { tag: 1, doc: d }
