@@ -72,7 +72,7 @@ function shortened(mapping: Mapping, path: SchemaPath): Mapping {
     case "case":
       return { ...mapping, doc: "-", examples: undefined };
     case "value":
-      // Drop `olderAs`: it affects only answers, and earlier releases cannot read a schema that has it.
+      // Drop `olderAs`: in a service it affects only answers, and earlier releases cannot read a schema that has it.
       return { ...mapping, doc: "-", olderAs: undefined };
     case "message":
       return { ...mapping, doc: "-", examples: undefined, ...("from" in mapping && { fields: undefined }) };

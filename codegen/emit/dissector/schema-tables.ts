@@ -1,5 +1,6 @@
 import { answerFamilies, askFamilies, familiesInModel } from "../../model/flow-messages.ts";
 import { type VersionPlace, versionPlaceOf } from "../../model/header-version.ts";
+import { byteCount } from "../../model/max-size.ts";
 import { sequencesOf } from "../../model/measure.ts";
 import type { Family, Model, NamedType, VersionModel } from "../../model/model.ts";
 import { isRecursive } from "../../model/recursion.ts";
@@ -79,10 +80,4 @@ function labelsOf({ name, step }: NamedType): readonly (readonly [string, LuaTab
     sequencesOf(one.step).flatMap(({ type }) => one.is.map((tag) => [tag, type?.name] as const)),
   );
   return [[name, Object.fromEntries(cases)]];
-}
-
-/** `64MiB` → 67108864 */
-function byteCount(size: string): number {
-  const [, count, unit = ""] = /^([0-9]+)(KiB|MiB|GiB)?$/.exec(size) ?? [];
-  return Number(count) * 1024 ** ["", "KiB", "MiB", "GiB"].indexOf(unit);
 }

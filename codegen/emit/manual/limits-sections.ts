@@ -1,6 +1,7 @@
 import { versionPlaceOf } from "../../model/header-version.ts";
 import { fieldsOf, flagOf } from "../../model/measure.ts";
 import type { Checks, NamedType, Part, Role, Step } from "../../model/model.ts";
+import { frameSizeMax } from "../../plan/encoder-rules.ts";
 import { anchorOfHead, anchorOfMessage, anchorOfType, anchorWithin } from "./anchors.ts";
 import { code, codeLink, type Inline, type Lines, paragraph, type Row, row, type Section, section } from "./block.ts";
 import { headerOf } from "./frame-header.ts";
@@ -20,7 +21,7 @@ export function limitsSection(source: ManualSource): Section {
   const size =
     maxSize === undefined
       ? "The schema sets no limit for the size of a frame."
-      : `A frame has up to ${maxSizeText(maxSize)} unless a program sets another limit. That is not part of the format, and no codec enforces it.`;
+      : `A frame has up to ${maxSizeText(maxSize)} unless a program sets another limit. ${frameSizeMax(source.model) === undefined ? "No codec enforces it" : "Encoders refuse a larger frame"}.`;
   const columns = ["Of", "Limit", "A decoder says"];
   const none = paragraph("No value has a limit beyond its type.");
   return section("limits", "Limits", [
@@ -175,7 +176,10 @@ function encodingRows(source: ManualSource): Row[] {
   return [
     error("OUT_OF_RANGE", "a number, length or count outside its limits"),
     error("INVALID_VALUE", "a value that is missing, of another type, or does not match its pattern"),
-    error("TOO_LARGE", "a value that is too long for its length or count"),
+    error(
+      "TOO_LARGE",
+      `a value that is too long for its length or count${frameSizeMax(source.model) === undefined ? "" : ", or a frame above the limit"}`,
+    ),
     ...(hasDepths(source) ? [error("TOO_DEEP", tooDeepText)] : []),
     ...(source.model.versions.length === 1 ? [] : [error("NOT_IN_VERSION", "a value that the version does not carry")]),
     ...(!isVersioned(source) ? [] : [error("UNSUPPORTED_VERSION", "a version that the schema does not have")]),

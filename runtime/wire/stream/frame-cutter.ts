@@ -236,13 +236,13 @@ export function frameMeasurer(
 
 /** What a search needs to know of a family's frames. */
 export function framingOf(frameEnd: FrameEnd, options: StreamOptions): Framing {
-  const { marker, checkedBits = 0, instructions = frameEnd.instructions } = frameEnd.search ?? {};
+  const { marker, checkedBits = 0 } = frameEnd.search ?? {};
   return {
     prefixBytes: frameEnd.prefixSize ?? 0,
     marker,
     checkedBits,
     maxSize: maxSizeOf(frameEnd, options),
-    measurer: (maxSize) => frameMeasurer({ instructions }, { maxSize }),
+    measurer: (maxSize) => frameMeasurer({ instructions: frameEnd.instructions }, { maxSize }),
   };
 }
 

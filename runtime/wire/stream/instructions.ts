@@ -25,8 +25,6 @@ export interface FrameSigns {
   readonly checkedBits: number;
   /** The name of the message that has all unlisted tags. */
   readonly unlisted?: string | undefined;
-  /** Set if the header has the length behind the tag. These instructions also measure a frame with an unknown tag. */
-  readonly instructions?: readonly FrameInstruction[] | undefined;
 }
 
 /**
