@@ -11,6 +11,8 @@ import { binary, here, type Operand, offsetShape, plus, term, variable } from ".
 
 /** Describes a language whose types hold more values than their shapes. Its encoders need further checks. */
 export interface WiderTypes {
+  /** Whether a map can have a key twice. */
+  readonly repeatsKeys?: boolean;
   /** The integer type in which programs hold a number. */
   readonly holderOf?: (shape: IntegerShape) => IntegerShape;
   /** The condition that a field or an element is a null reference; `undefined` if it cannot be one. */

@@ -44,7 +44,7 @@ export class CodecFile {
     this.names = types.names;
     this.literals = new CLiterals(types, (of, record, name) => this.written(of, record, name));
     this.decoders = planDecoder(model);
-    this.encoders = planEncoderProgram(model, types.shapes);
+    this.encoders = planEncoderProgram(model, types.shapes, { repeatsKeys: true });
     this.memoryType = memoryType;
   }
 

@@ -24,6 +24,7 @@ messages:
   client:
     WireText: { tag: 1, doc: Has the name of a function of the runtime. }
     Flow: { tag: 2, doc: F., fields: { litres: { type: u32, scale: 0.001, example: 1, doc: L. } } }
+    Label: { tag: 4, doc: L., fields: { texts: { type: "map<u8, string<u8>, u8>", example: { a: 1 }, doc: T. } } }
     Start:
       tag: 3
       doc: S.
@@ -84,6 +85,36 @@ test.skipIf(lacks("gcc", "--version") || lacks("clang", "--version"))(
     expect((await run(folder, [join(folder, "in-c")])).output).toBe(
       "37 9 0.10000000000000001 OK OK ERR_WIRE_OUT_OF_RANGE ",
     );
+  },
+);
+
+test.skipIf(lacks("gcc", "--version"))(
+  "the encoder of C refuses a repeated key, also far from its first use",
+  async () => {
+    write(
+      "c",
+      "keys.c",
+      `#include <stdio.h>
+    #include "pump.h"
+    int main(void) {
+      char keys[100];
+      pump_entry_of_map_of_u8 entries[100];
+      for (int at = 0; at < 100; at++) {
+        keys[at] = (char)(1 + at * 7 % 100);
+        entries[at] = (pump_entry_of_map_of_u8){{&keys[at], 1}, 1};
+      }
+      const pump_client_message message = {PUMP_LABEL, {.label = {{entries, 100}}}};
+      for (int round = 0; round < 2; round++, keys[99] = keys[2]) {
+        uint8_t frame[400];
+        size_t size;
+        pump_wire_error error = {0};
+        printf("%s ", pump_wire_code_name(pump_encode_client_message(&message, PUMP_V1, frame, sizeof frame, &size, &error)));
+        if (round == 1) printf("%s %zu", error.path, error.offset);
+      }
+    }\n`,
+    );
+    await expectClean("gcc -Wall -Wextra keys.c pump.c -o keys");
+    expect((await run(folder, [join(folder, "keys")])).output).toBe("OK ERR_WIRE_INVALID_VALUE Label.texts 2");
   },
 );
 
