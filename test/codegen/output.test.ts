@@ -129,9 +129,12 @@ describe("writeOutput", () => {
     } as const;
     const short = loadSchema("service: kv\ncommands: { Ping: {} }\n", "kv.yaml");
     if (!short.ok) throw new Error("the short form is wrong");
+    const called = loadSchema(await readFile(join(import.meta.dirname, "../calls/files.yaml"), "utf8"), "kv.yaml");
+    if (!called.ok) throw new Error("the schema with calls is wrong");
     const given = [
       ...generate(loaded.document, options),
-      ...generate(short.document, { ...options, emit: ["typescript", "react", "calls"] }),
+      ...generate(called.document, { ...options, emit: ["calls"] }),
+      ...generate(short.document, { ...options, emit: ["typescript", "react"] }),
     ];
     expect(given.length).toBeGreaterThan(outputNames.length);
     expect(given.filter(({ name }) => !isGeneratedName(name))).toEqual([]);
