@@ -9,6 +9,7 @@ import type { OwnFunctions } from "../../codegen/interpret/functions.ts";
 import { loadFunctions } from "../../codegen/interpret/load-functions.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { writeFrame } from "../../codegen/interpret/write-frame.ts";
+import { frameOf } from "../../codegen/model/frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { sequencesOf } from "../../codegen/model/measure.ts";
 import type { Family } from "../../codegen/model/model.ts";
@@ -149,7 +150,8 @@ describe.each(allSchemas)("the rulers of %s", (file) => {
     const ruler = messageRuler(family, name, version);
     expectSums(ruler);
     if (withLeastValues.includes(file) && !containsMessages(message, version)) {
-      const least = Object.fromEntries(leastFields(message, version));
+      const parts = [...frameOf(family).header, ...message.parts];
+      const least = Object.fromEntries(leastFields({ ...message, parts }, version));
       expect(writeFrame(version, family.name, { type: name, ...least }).bytes.length).toBe(ruler.minimumBytes);
     }
     const examples = new ExampleValues(version).ofMessage(family.name, name);
@@ -322,6 +324,7 @@ test("the manual reads the file of the output model, and nothing else of the sch
     "model/encodings.ts",
     "model/flow-messages.ts",
     "model/frame.ts",
+    "model/header-version.ts",
     "model/measure.ts",
     "model/read-model.ts",
     "model/recursion.ts",

@@ -144,7 +144,7 @@ function alike(
 
 /** Whether the schema declares versions. Otherwise it has one, without a doc, and readers need not know of it. */
 export function hasVersions({ model }: ManualSource): boolean {
-  return model.versions.some(({ doc }) => doc !== "");
+  return model.versions.length > 1 || model.versions.some(({ doc }) => doc !== "");
 }
 
 /** Whether frames say the version in which they are written. */

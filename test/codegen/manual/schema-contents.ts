@@ -17,8 +17,10 @@ export function anchorsOf({ frame, types, messages, flows = {}, versions }: Sche
       return [anchor, ...named(anchor, fields)];
     }),
   );
+  // Families that share `frame.header` have one table, with the anchors of the first.
+  const sharing = Object.keys(messages).find((family) => frame.heads?.[family] === undefined);
   const ofHeads = Object.keys(messages).flatMap((family) =>
-    named(`head-${family}`, frame.heads?.[family] ?? frame.head),
+    named(`head-${family}`, frame.heads?.[family] ?? (family === sharing ? frame.head : undefined)),
   );
   return [
     ...ofHeads,
