@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isRequiredUntilRemoved } from "../json/json-shapes.ts";
 import { recordsOf } from "../json/records.ts";
 import { lowerVersion } from "../model/lower.ts";
+import { lowerFlows } from "../model/lower-flows.ts";
 import { fieldsOf, sequencesOf } from "../model/measure.ts";
 import type { Lifetime, Model } from "../model/model.ts";
 import { callsOf, familyNamed, lowerService } from "../model/service-model.ts";
@@ -22,6 +23,7 @@ export function modelOfVersion(model: Model, today: SchemaDocument, number: numb
       if (isRequiredUntilRemoved(part, record)) Object.assign(part, { default: undefined });
   const own = {
     ...model,
+    ...lowerFlows(document, all),
     ...lowerService(document),
     all,
     versions: [onlyIn(number, lowerVersion(document, { number, packing, doc }))],
