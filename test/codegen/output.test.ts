@@ -129,7 +129,7 @@ describe("writeOutput", () => {
     } as const;
     const short = loadSchema("service: kv\ncommands: { Ping: {} }\n", "kv.yaml");
     if (!short.ok) throw new Error("the short form is wrong");
-    const called = loadSchema(await readFile(join(import.meta.dirname, "../calls/files.yaml"), "utf8"), "kv.yaml");
+    const called = loadSchema(readFileSync(join(import.meta.dirname, "../calls/files.yaml"), "utf8"), "kv.yaml");
     if (!called.ok) throw new Error("the schema with calls is wrong");
     const given = [
       ...generate(loaded.document, options),

@@ -25,6 +25,8 @@ export interface FrameSigns {
   readonly checkedBits: number;
   /** The name of the message that has all unlisted tags. */
   readonly unlisted?: string | undefined;
+  /** Only code of 0.5.0 and before has it. The type lets the compiler say what to do. */
+  readonly instructions?: "run hawser generate";
 }
 
 /**
