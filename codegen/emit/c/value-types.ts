@@ -1,5 +1,12 @@
 import { acronymSnakeCase } from "../../model/naming.ts";
-import type { Declaration, IntegerShape, Shape, Shapes, UnionDeclaration } from "../../plan/shapes.ts";
+import type {
+  Declaration,
+  FieldDeclaration,
+  IntegerShape,
+  Shape,
+  Shapes,
+  UnionDeclaration,
+} from "../../plan/shapes.ts";
 import { member, target } from "./c-text.ts";
 import { type CNames, schemaName, valueNames } from "./names.ts";
 
@@ -185,11 +192,14 @@ export class CTypes {
     const known = this.#members.get(this.key(owner));
     if (known !== undefined) return known;
     const nameOf = this.names.members();
+    // Under its own name, an older program's `.retries = 3` would compile, set only `has_value`, and send 0.
+    const fieldMember = ({ name, shape, isWrapped }: FieldDeclaration): [string, Member] => [
+      name,
+      { name: nameOf(isWrapped ? `${name}OrDefault` : name), shape, isBoxed: this.isBoxed(shape) },
+    ];
     const members = new Map<string, Member>(
       owner.kind === "record"
-        ? this.shapes
-            .declared("record", owner)
-            .fields.map(({ name, shape }) => [name, { name: nameOf(name), shape, isBoxed: this.isBoxed(shape) }])
+        ? this.shapes.declared("record", owner).fields.map(fieldMember)
         : this.#cases(owner, nameOf).map((one) => [this.key(one.shape), one]),
     );
     this.#members.set(this.key(owner), members);

@@ -74,11 +74,15 @@ test.skipIf(lacks("gcc", "--version") || lacks("clang", "--version"))(
     int main(void) {
       pump_start start = pump_start_defaults;
       start.goal.type = PUMP_GOAL_LEVEL;
-      printf("%d %d %.17g ", start.retries.value, start.limits.most.value, start.gain.value);
+      printf("%d %d %.17g ", start.retries_or_default.value, start.limits.most_or_default.value, start.gain_or_default.value);
       show((pump_client_message){PUMP_START, {.start = start}});
       show((pump_client_message){PUMP_FLOW, {.flow = {strtod("4294967.295", NULL)}}});
       show((pump_client_message){PUMP_FLOW, {.flow = {strtod("4294967.296", NULL)}}});
     }\n`,
+    );
+    write("c", "older.c", '#include "pump.h"\npump_start start = {.retries = 3};\n');
+    expect((await run(folder, ["gcc", "-fsyntax-only", "older.c"])).errors).toMatch(
+      /error: .*no member named .retries./,
     );
     await expectClean("clang -Wall -Wextra -fsyntax-only pump.c");
     await expectClean("gcc -Wall -Wextra -fsingle-precision-constant main.c pump.c -o in-c");

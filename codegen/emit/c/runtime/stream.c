@@ -702,7 +702,7 @@ static proto_wire_code wire_next_valid(const wire_call *call) {
   proto_wire_reader *reader = call->reader;
   proto_wire_finder *state = &reader->finder;
   if (reader->candidates_max == 0) return wire_report(call, PROTO_WIRE_INVALID_VALUE, 0);
-  // A finder's steps belong to one family. This reader has a key of its own, so it never continues a strict one's frame.
+  // A finder's steps belong to one family. This reader has its own key, so it never continues a strict frame.
   if (reader->family != &call->family->measure) {
     reader->family = &call->family->measure;
     reader->confirmed = 0;
