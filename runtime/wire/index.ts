@@ -22,7 +22,7 @@ export { type JsonCheck, type JsonCodec, type JsonOptions, jsonCodec, type ToJso
 export { type JsonLimits, parseJson, RoundedNumber } from "./json/parse-json.ts";
 export type * from "./json/shapes.ts";
 export { type KnownFields, withKnownFields } from "./known-fields.ts";
-export { endMap, mapOf, newMap } from "./maps.ts";
+export { endMap, mapOf, newMap, olderValue } from "./maps.ts";
 export * from "./odd-integers.ts";
 export * from "./own-functions.ts";
 export type { Checksum, OwnType as CustomCodec, OwnType, OwnValue, WrittenFrame } from "./own-type.ts";

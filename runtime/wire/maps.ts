@@ -23,6 +23,11 @@ export function mapOf<Value>(entries: Readonly<Record<string, Value>>): Record<s
   return rules === "former" ? { ...entries } : Object.assign(newMap<Value>(), entries);
 }
 
+/** The `olderAs` of an enum value. Encoders of 0.5.0 ignored it, and the entries of a log that they have answered must replay alike. */
+export function olderValue<Value>(value: Value, olderAs: Value): Value {
+  return rules === "former" ? value : olderAs;
+}
+
 /** @internal Whether decoders follow the rules of 0.5.0 at present. */
 export function hasFormerMaps(): boolean {
   return rules === "former";

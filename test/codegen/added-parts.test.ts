@@ -53,6 +53,12 @@ describe("olderAs", () => {
     expect(() => readIn(1, { state: "Refunded" })).toThrow("Report.detail");
   });
 
+  test("an old entry of a log refuses the value, as it did when it was answered", () => {
+    expect(() => withFormerMaps(() => readIn(1, { limits: { state: "Disputed" } }))).toThrow(
+      'is "Disputed", version 1 has no place for it',
+    );
+  });
+
   test("a value without one is refused", () => {
     expect(() => readIn(2, { state: "Lost" })).toThrow('Report.state is "Lost", version 2 has no place for it');
   });

@@ -44,7 +44,9 @@ export function substituted(file: CodecFile, version: VersionModel, value: strin
         const unnamed = step.keepsUnknown
           ? ` || (wire.isUnknownTag(value) && value.unknown === ${lacking.number})`
           : "";
-        writer.writeLine(`if (value === "${lacking.name}"${unnamed}) return "${written.name}";`);
+        writer.writeLine(
+          `if (value === "${lacking.name}"${unnamed}) return wire.olderValue(value, "${written.name}");`,
+        );
       }
       writer.writeLine("return value;");
     },

@@ -178,11 +178,13 @@ class CodecLaws {
 
   #requireBack(message: unknown, frame: Uint8Array): void {
     const read = outcome(() => this.#subject.codec.decode(frame));
-    this.#requireSame(
-      accepted(read, "the decoder refuses what the encoder wrote", () => `${show(message)} as ${hexOf(frame)}`),
-      message,
-      hexOf(frame),
+    const back = accepted(
+      read,
+      "the decoder refuses what the encoder wrote",
+      () => `${show(message)} as ${hexOf(frame)}`,
     );
+    if (!this.#isSame(back, message) && isSubstituted(this.#subject, frame, message)) return;
+    this.#requireSame(back, message, hexOf(frame));
   }
 
   #requireSame(read: unknown, expected: unknown, frame: string): void {

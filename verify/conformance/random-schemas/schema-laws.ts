@@ -18,6 +18,7 @@ import { undoChange } from "./earlier-forms.ts";
 import { Examined, load, textOf } from "./examined.ts";
 import * as functions from "./own-functions.ts";
 import { hexOf, Samples, show } from "./samples.ts";
+import { isSubstituted } from "./substituted.ts";
 
 /** Something that holds for every valid schema, and needs no expected values. It throws if it is broken. */
 export type Law = (examined: Examined) => void;
@@ -94,6 +95,7 @@ function release(examined: Examined): void {
     for (const frame of [...written.map((one) => one.frame), ...damaged]) {
       const version = versionOf(subject, frame);
       if (version === undefined || version === newest) continue;
+      if (isSubstituted(subject, frame)) continue;
       const [was, is] = [codec, subject.codec].map((one) => {
         const again = outcome(() => one.encode(one.decode(frame), version));
         return again instanceof wire.WireError ? again.code : hexOf(again);
