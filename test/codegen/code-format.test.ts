@@ -10,7 +10,7 @@ const PROTOCOL = `protocol: echo
 doc: Any.
 frame: { tag: u8 }
 messages: { up: { Ping: { tag: 1, doc: Any. } }, down: { Pong: { tag: 1, doc: Any. } } }
-flows: { ping: { ask: Ping, answer: [Pong] } }
+flows: { ping: { ask: Ping, answer: [Pong], inOrder: true } }
 `;
 
 /** Loads a generated module, as if a release with that code format had written all of them. */

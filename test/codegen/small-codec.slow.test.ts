@@ -62,7 +62,9 @@ describe.each(webVersions)("$schema in version $version.number", async ({ out, m
 test("pages get the full codec, with a warning, if the small one lacks a feature", () => {
   const warnings: string[] = [];
   const document = withNewField("type: v32?, example: 1");
-  const files = runtimeModules({ ...projectTasks[0]!, listsFlows: false, webCodecSince: 1 }, document, (line) => warnings.push(line));
+  const files = runtimeModules({ ...projectTasks[0]!, listsFlows: false, webCodecSince: 1 }, document, (line) =>
+    warnings.push(line),
+  );
   expect(files.find(({ name }) => name === "web-codec.ts")?.text).toContain('export * from "./codec.ts"');
   expect(warnings).toEqual([expect.stringContaining("cannot express a varint")]);
 });
