@@ -11,6 +11,7 @@ import type { Examined } from "./examined.ts";
 import * as functions from "./own-functions.ts";
 import { accepted, hexOf, Samples, show } from "./samples.ts";
 import type { Law } from "./schema-laws.ts";
+import { isSubstituted } from "./substituted.ts";
 
 /** The laws of the codec for TypeScript, for one family. */
 class CodecLaws {
