@@ -2,6 +2,7 @@ import java.util.concurrent.TimeoutException;
 import org.zeromq.SocketType;
 import org.zeromq.ZContext;
 import org.zeromq.ZMQ;
+import stock.ProtocolVersion;
 import stock.ResponseMessage;
 import stock.Take;
 import stock.Taken;
@@ -19,12 +20,12 @@ public final class Client {
       dealer.setHandshakeIvl(2_000);
       dealer.setReceiveTimeOut(10_000);
       dealer.connect("tcp://127.0.0.1:7100");
-      dealer.send(request.encode());
+      dealer.send(request.encode(ProtocolVersion.V1));
       byte[] frame = dealer.recv();
       if (frame == null) {
         throw new TimeoutException("no answer within 10 s");
       }
-      switch (ResponseMessage.decode(frame)) {
+      switch (ResponseMessage.decode(frame).message()) {
         case Taken taken -> System.out.println(taken.left() + " left");
         case TooFew tooFew -> System.out.println(tooFew.missing() + " missing");
       }
