@@ -13,7 +13,8 @@ with zmq.Context() as context, context.socket(zmq.DEALER) as dealer:
     dealer.send(stock.encode_request_message(request, 1))
     if not dealer.poll(10_000):
         sys.exit("no answer within 10 s")
-    match stock.decode_response_message(dealer.recv()).message:
+    answer, _version = stock.decode_response_message(dealer.recv())
+    match answer:
         case stock.Taken(left=left):
             print(f"{left} left")
         case stock.TooFew(missing=missing):

@@ -17,7 +17,9 @@ describe.each(files.filter((file) => file.endsWith(".md")))("%s", (page) => {
   const text = readFileSync(join(root, page), "utf8");
 
   test("links to what the package holds", () => {
-    const targets = [...text.matchAll(/\]\(([^)#:\s]+)(?:#[^)]*)?\)/g)].map(([, target = ""]) => target);
+    // A call of a generic function in Go looks like a link.
+    const prose = text.replaceAll(/^```.*?^```/gms, "");
+    const targets = [...prose.matchAll(/\]\(([^)#:\s]+)(?:#[^)]*)?\)/g)].map(([, target = ""]) => target);
     expect(targets.filter((target) => !isPacked(join(dirname(page), target)))).toEqual([]);
   });
 

@@ -25,7 +25,9 @@ describeWithReleasedSources(release050, "the typed calls of 0.5.0", (sources) =>
       pushes: [{ type: "Changed", key: "noted" }],
       errors: [],
     };
-    expect(JSON.parse(await client.said("{"))).toEqual({ tcp: got, zmtp: got, webSocket: got, router: got });
+    // Nothing shows a Dealer that its message has arrived, and today's close says so.
+    const router = caller === "its" ? got : { ...got, errors: ["ERR_PEER_LOST"] };
+    expect(JSON.parse(await client.said("{"))).toEqual({ tcp: got, zmtp: got, webSocket: got, router });
     expect(server.errors).toBe("");
   });
 });

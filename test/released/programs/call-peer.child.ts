@@ -62,7 +62,7 @@ async function converse(dial: (options: calls.CallClientOptions<Untyped>) => Unt
   const peeked = await Promise.all(["e", "f"].map((key) => client.peek({ key })));
   const load = () => client.load({ size: 0, data: new Uint8Array(500_000).fill(7) });
   const loaded = await Promise.all(Array.from({ length: 40 }, load));
-  await client.close();
+  await client.close().catch(({ code }: calls.PeerError) => errors.push(code));
   return {
     keys: [...found, ...peeked].map((answer) => ("key" in answer ? answer.key : answer.type)),
     loadedBytes: loaded.reduce((sum, { data }) => sum + data.length, 0),
