@@ -21,7 +21,7 @@ export type { Removals } from "./json/converted-values.ts";
 export { type JsonCheck, type JsonCodec, type JsonOptions, jsonCodec, type ToJsonOptions } from "./json/json-codec.ts";
 export { type JsonLimits, parseJson, RoundedNumber } from "./json/parse-json.ts";
 export type * from "./json/shapes.ts";
-export { type KnownFields, withKnownFields } from "./known-fields.ts";
+export { type KnownContent, type KnownFields, withKnownFields } from "./known-fields.ts";
 export { endMap, mapOf, newMap, olderValue } from "./maps.ts";
 export * from "./odd-integers.ts";
 export * from "./own-functions.ts";

@@ -2,15 +2,15 @@ import { isObject } from "./values.ts";
 import { WireError } from "./wire-error.ts";
 
 /** The types that a family's messages can contain, by name. */
-export type KnownFields = Readonly<Record<string, Content>>;
+export type KnownFields = Readonly<Record<string, KnownContent>>;
 
 /** Where a value has fields. A text is the name of a type, and null is a value without fields. */
-type Content =
+export type KnownContent =
   | string
   | null
-  | { readonly fields: Readonly<Record<string, Content>> }
-  | { readonly cases: Readonly<Record<string, Content>> }
-  | { readonly items: Content };
+  | { readonly fields: Readonly<Record<string, KnownContent>> }
+  | { readonly cases: Readonly<Record<string, KnownContent>> }
+  | { readonly items: KnownContent };
 
 /**
  * Returns the frame of a message, unless the message has a property that its encoder has ignored. A misspelt optional field would
@@ -28,7 +28,7 @@ export function withKnownFields<Frame>(
 }
 
 /** The path of the first unknown property that has a value. */
-function unknownIn(value: unknown, content: Content | undefined, types: KnownFields): string | undefined {
+function unknownIn(value: unknown, content: KnownContent | undefined, types: KnownFields): string | undefined {
   if (!content || !isObject(value)) return undefined;
   if (typeof content === "string") return unknownIn(value, types[content], types);
   if ("cases" in content) return unknownIn(value, content.cases[Reflect.get(value as object, "type")], types);
