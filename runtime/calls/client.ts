@@ -143,9 +143,9 @@ class ClientShell {
       wake: () => inMicrotask(() => atEndOfTurn(() => this.#step((now) => this.#core.resume(now)))),
       report: (error) => report(error, options.onError),
       dropped: (error) => this.#dialer.doubt(error),
-      release: (failure, unconfirmed) => {
+      release: (failure, unconfirmed, question) => {
         if (!this.#core.isOpen) this.#alarm.clear();
-        this.#dialer.release(failure, unconfirmed, !this.#core.isOpen);
+        this.#dialer.release(failure, { count: unconfirmed, question }, !this.#core.isOpen);
       },
     });
     const sendWaiting = () => this.#step((now) => this.#core.sendWaiting(now));

@@ -3,9 +3,12 @@ import { limits as sessionLimits } from "../protocol/client/limits.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { deferred } from "../shell/deferred.ts";
 import { nextTurn } from "../shell/next-turn.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import type { Failure } from "./core/call.ts";
+import type { TypedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
+import type { ReceiptQuestion } from "./core/version-choice.ts";
 import type { Link, LinkEvents, OpenLink } from "./link.ts";
 
 export interface DialerSettings {
@@ -21,6 +24,12 @@ export interface DialerEvents extends Pick<LinkEvents, "received" | "writable"> 
   report(error: PeerError): void;
 }
 
+/** The messages of `send` whose arrival no answer has shown. */
+export interface Unconfirmed {
+  readonly count: number;
+  readonly question: ReceiptQuestion | undefined;
+}
+
 interface Attempt {
   readonly link: Link;
   readonly startedAt: number;
@@ -29,6 +38,8 @@ interface Attempt {
   hasEnded: boolean;
   /** Why the link has failed, which may show only while it closes. */
   cause: unknown;
+  /** Gets the messages that arrive while the link closes, and `undefined` when no more can. */
+  watcher?: (message: TypedMessage | undefined) => void;
 }
 
 /** Opens and closes the links of a client, one after the other, and tells the program of messages that are in doubt. */
@@ -96,7 +107,7 @@ export class Dialer {
   }
 
   /** Closes the present link. Unless it `isLast`, another one follows after the backoff. */
-  release(failure: Failure, unconfirmed: number, isLast: boolean): void {
+  release(failure: Failure, unconfirmed: Unconfirmed, isLast: boolean): void {
     const attempt = this.#attempt;
     this.#attempt = undefined;
     clearTimeout(this.#timer);
@@ -115,6 +126,7 @@ export class Dialer {
     const lose = (cause: unknown, reason: string) => {
       attempt.hasEnded = true;
       attempt.cause ??= cause;
+      attempt.watcher?.(undefined);
       if (!attempt.isUsable) return;
       attempt.isUsable = false;
       this.#events.lost({ code: "ERR_DISCONNECTED", reason, cause });
@@ -123,11 +135,13 @@ export class Dialer {
       lose(cause, cause === undefined ? "the connection has ended" : textOfThrown(cause));
     const link = this.#openLink({
       received: (decoded, frameBytes) => {
+        attempt.watcher?.(decoded.message);
         if (!attempt.isUsable) return;
         if (this.#events.isSetUp()) this.#backoff.reset();
         this.#events.received(decoded, frameBytes);
       },
       badFrame: (cause) => {
+        attempt.watcher?.(undefined);
         if (!attempt.isUsable) return;
         const error = new PeerError("ERR_PEER_FRAME", "the server sent a bad frame", { cause });
         attempt.isUsable = false;
@@ -162,17 +176,22 @@ export class Dialer {
     this.#events.report(new PeerError("ERR_PEER_LOST", `${reason}; connecting again in ${delayMs} ms`));
   }
 
-  async #close(attempt: Attempt, failure: Failure, unconfirmed: number): Promise<void> {
-    const awaitsEvidence = failure.code === "ERR_CLOSED" && unconfirmed > 0;
-    const hasArrived = awaitsEvidence && (await confirm(attempt, this.#settings.closeTimeoutMs));
-    const closed = attempt.link.close();
+  async #close(attempt: Attempt, failure: Failure, { count, question }: Unconfirmed): Promise<void> {
+    const { closeTimeoutMs } = this.#settings;
+    const awaitsEvidence = failure.code === "ERR_CLOSED" && count > 0;
+    const hasEvidence = question !== undefined || attempt.link.confirm !== undefined;
+    const confirm = () =>
+      question ? confirmByAnswer(attempt, question, closeTimeoutMs) : confirmByEnd(attempt, closeTimeoutMs);
+    const hasArrived = awaitsEvidence && (await confirm());
     // The program's time is over, or the link has failed.
-    const hasGivenUp = awaitsEvidence && !hasArrived && attempt.link.confirm !== undefined;
+    const hasGivenUp = awaitsEvidence && hasEvidence && !hasArrived;
+    if (hasGivenUp) attempt.link.abort?.();
+    const closed = attempt.link.close();
     if (!hasGivenUp) await closed;
-    if (unconfirmed === 0 || hasArrived) return;
-    const lack = attempt.link.confirm ? "the server has not confirmed the close" : "this connection gives no evidence";
+    if (count === 0 || hasArrived) return;
+    const lack = hasEvidence ? "the server has not confirmed the close" : "this connection gives no evidence";
     const cause = attempt.cause ?? (awaitsEvidence ? lack : failure.reason);
-    const problem = `the last ${unconfirmed} of the messages of send() may not have arrived`;
+    const problem = `the last ${count} of the messages of send() may not have arrived`;
     const error = new PeerError("ERR_PEER_LOST", problem, { cause });
     if (awaitsEvidence) this.#doubt = error;
     else this.doubt(error);
@@ -185,13 +204,22 @@ export class Dialer {
   }
 }
 
-async function confirm(attempt: Attempt, withinMs: number): Promise<boolean> {
+async function confirmByAnswer(attempt: Attempt, question: ReceiptQuestion, withinMs: number): Promise<boolean> {
+  if (attempt.hasEnded) return false;
+  const verdict = new Promise<boolean>((resolve) => {
+    attempt.watcher = (message) => {
+      const found = message !== undefined && question.verdictOn(message);
+      if (found !== undefined) resolve(found);
+    };
+  });
+  attempt.link.setReading?.(true);
+  attempt.link.write(question.frame);
+  return (await withTimeout(verdict, withinMs)) === true;
+}
+
+async function confirmByEnd(attempt: Attempt, withinMs: number): Promise<boolean> {
   // An end that the server has sent earlier proves nothing, so it is read first. One turn may come before the sockets' own.
   await nextTurn();
   await nextTurn();
-  const { link, hasEnded } = attempt;
-  if (hasEnded || link.confirm === undefined) return false;
-  if (await link.confirm(withinMs)) return true;
-  link.abort?.();
-  return false;
+  return !attempt.hasEnded && (await attempt.link.confirm?.(withinMs)) === true;
 }

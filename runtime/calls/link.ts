@@ -19,7 +19,7 @@ export interface Link {
   readonly confirm?: ((withinMs: number) => Promise<boolean>) | undefined;
   /** Discards the written frames, and ends the connection so that the peer sees a failure. `close` follows. */
   readonly abort?: (() => void) | undefined;
-  /** Closes after the written frames have left, or after a time limit. A failure goes to `LinkEvents.lost`. */
+  /** Closes after the written frames have left, or after a time limit. */
   close(): Promise<void>;
 }
 
@@ -35,9 +35,6 @@ export interface LinkEvents {
 }
 
 export type OpenLink = (events: LinkEvents) => Link;
-
-/** The cause of `LinkEvents.lost` when `Link.close` runs out of time. */
-export const slowClose: string = `the connection was still busy ${limits.flowCloseLingerMs} ms after close()`;
 
 /** Waits before the next look at a queue that has no event. */
 export function pause(failedLooks = 0): Promise<void> {

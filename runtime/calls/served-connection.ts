@@ -102,6 +102,10 @@ export class ServedConnection implements LinkEvents {
     this.#step((now) => this.#core.receive(decoded, frameBytes, now));
   }
 
+  askedForReceipt(confirm: () => void): void {
+    this.#step((now) => this.#core.askedForReceipt(confirm, now));
+  }
+
   badFrame(cause: unknown): void {
     this.#step((now) => this.#core.receiveBadFrame(cause, now));
   }

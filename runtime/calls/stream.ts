@@ -10,7 +10,7 @@ import { type CallClient, type CallClientOptions, openClient } from "./client.ts
 import { requestsOfServer } from "./core/answer-frames.ts";
 import type { Calls, CallTypes, FamilyCodec, VersionedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
-import { type Link, type LinkEvents, slowClose, takeOwnership } from "./link.ts";
+import { type Link, type LinkEvents, takeOwnership } from "./link.ts";
 import { ServerShell } from "./server.ts";
 import type { CallServer, CallServerOptions, RefusalOptions } from "./server-types.ts";
 
@@ -68,7 +68,10 @@ export function serveStream<Types extends CallTypes>(
   const decoder = decoderOf(requests, { maxSize, onSkip });
   const shell = new ServerShell({ ...calls, answers: withLine(calls.answers) }, handlers, serverOptions, "stream");
   const identity = { address: stream?.remoteAddress, publicKey: undefined };
-  const connection = shell.accept(identity, (events) => new StreamLink(stream, decoder, events));
+  const connection = shell.accept(
+    identity,
+    (events) => new StreamLink(stream, decoder, events, () => brokenFrameOf(calls)),
+  );
   const server = shell.asServer(() => {});
   connection.begin();
   void connection.closed.promise.then(server.close);
@@ -92,6 +95,7 @@ type Decoder = StreamDecoder<{ readonly decoded: VersionedMessage; readonly fram
 class StreamLink implements Link {
   readonly #stream: ByteStream;
   readonly #events: LinkEvents;
+  readonly #brokenFrame: (() => Uint8Array | undefined) | undefined;
   readonly #closed = deferred();
   #isDecoding = true;
   /** A stream that flows before it has a listener loses its bytes. */
@@ -99,11 +103,13 @@ class StreamLink implements Link {
   #isReading = true;
   #isEstablished: boolean;
 
-  constructor(stream: ByteStream, decoder: Decoder, events: LinkEvents) {
+  /** `brokenFrame` gives the bytes with which `abort` ends a stream that it cannot reset. */
+  constructor(stream: ByteStream, decoder: Decoder, events: LinkEvents, brokenFrame?: () => Uint8Array | undefined) {
     withMethods("stream", stream, ["on", "write", "pause", "resume", "end", "destroy"]);
     takeOwnership(stream);
     this.#stream = stream;
     this.#events = events;
+    this.#brokenFrame = brokenFrame;
     // Node would otherwise end this side as soon as the peer ends its own, before the last answers.
     stream.allowHalfOpen = true;
     stream.setNoDelay?.();
@@ -166,7 +172,8 @@ class StreamLink implements Link {
   readonly confirm = async (withinMs: number): Promise<boolean> => {
     const stream = this.#stream as ByteStream & Socket;
     const hasRead = new Promise<boolean>((resolve) => {
-      stream.on("end", () => resolve(stream.writableFinished === true));
+      // The decoder sees the end first, and stops if that is within a frame.
+      stream.on("end", () => resolve(stream.writableFinished === true && this.#isDecoding));
       if (stream.readableEnded) resolve(false);
       void this.#closed.promise.then(() => resolve(false));
     });
@@ -177,16 +184,14 @@ class StreamLink implements Link {
 
   readonly abort = (): void => {
     const stream = this.#stream as ByteStream & Socket;
-    try {
-      const beneathTls = stream.encrypted ? stream._parent : undefined;
-      if (this.#isEstablished && !stream.writableEnded && !stream.destroyed) {
-        beneathTls?.write(TLS_FATAL_ALERT);
-        (beneathTls ?? stream).resetAndDestroy?.();
-      }
-    } catch {
-      // Node resets only TCP. The kernel does it for the others, if they have unread bytes.
+    const isOpen = this.#isEstablished && !stream.writableEnded && !stream.destroyed;
+    const start = isOpen && !reset(stream) ? this.#brokenFrame?.() : undefined;
+    if (start === undefined) {
+      stream.destroy();
+      return;
     }
-    stream.destroy();
+    stream.write(start);
+    stream.end();
   };
 
   async close(): Promise<void> {
@@ -194,9 +199,8 @@ class StreamLink implements Link {
     // Unread bytes would make the kernel reset the connection, and lose the last frames.
     this.setReading(true);
     this.#stream.end();
-    const timer = setTimeout(() => this.#giveUp(), limits.flowCloseLingerMs);
-    await this.#closed.promise;
-    clearTimeout(timer);
+    await withTimeout(this.#closed.promise, limits.flowCloseLingerMs);
+    this.#closed.resolve();
     this.#stream.destroy();
   }
 
@@ -206,13 +210,6 @@ class StreamLink implements Link {
       this.#isEstablished ||= !socket.destroyed;
       this.#events.writable();
     });
-  }
-
-  #giveUp(): void {
-    // The peer of a socket ends its side when it has read everything. A serial port gives no such sign.
-    const awaitsPeer = this.#stream.connecting !== undefined && !this.#stream.readableEnded;
-    if (awaitsPeer || this.#stream.writableLength > 0) this.#events.lost(slowClose);
-    this.#closed.resolve();
   }
 
   #deliver(read: () => Decoder): void {
@@ -225,6 +222,33 @@ class StreamLink implements Link {
       this.#events.badFrame(error);
     }
   }
+}
+
+/** Returns false for a stream that has no TCP beneath it, such as a Unix socket or a pipe. */
+function reset(stream: ByteStream & Socket): boolean {
+  const beneathTls = stream.encrypted ? stream._parent : undefined;
+  try {
+    beneathTls?.write(TLS_FATAL_ALERT);
+    return (beneathTls ?? stream).resetAndDestroy?.() !== undefined;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * A byte that is no complete answer. A stream that ends with it has broken off, so its client takes the end for no evidence.
+ * Only the sender of a message without an answer needs that sign.
+ */
+function brokenFrameOf({ answers, hasOneWay }: Calls): Uint8Array | undefined {
+  const isBroken = (bytes: Uint8Array) => {
+    try {
+      Array.from(decoderOf(answers, {}).push(bytes).finish());
+      return false;
+    } catch {
+      return true;
+    }
+  };
+  return hasOneWay === false ? undefined : Array.from({ length: 256 }, (_, byte) => Uint8Array.of(byte)).find(isBroken);
 }
 
 /**

@@ -6,7 +6,7 @@ import { requestsOfServer } from "./core/answer-frames.ts";
 import type { Calls, CallTypes, FamilyCodec } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
-import { deliverFrame, isProbe, type Link, type LinkEvents, pause, pollDelayMs, slowClose } from "./link.ts";
+import { deliverFrame, isProbe, type Link, type LinkEvents, pollDelayMs } from "./link.ts";
 import type { ServedConnection } from "./served-connection.ts";
 import { ServerShell } from "./server.ts";
 import type { CallServer, CallServerOptions, RefusalOptions } from "./server-types.ts";
@@ -31,7 +31,7 @@ export function connectTransport<Types extends CallTypes>(
     const connection = transport.connect(address, { received, lost: events.lost });
     const ends: Ends = {
       send: (frame) => connection.send(frame),
-      close: () => flushAndClose(connection, events),
+      close: () => connection.close(),
       waitingBytes: () => connection.waitingBytes,
       isEstablished: () => connection.wasOpen ?? true,
       setReading: connection.setReading?.bind(connection),
@@ -89,6 +89,7 @@ export async function serveTransport<Types extends CallTypes>(
       if (connection === undefined || (silent.delete(connection) && isProbe(frame, calls.requests))) return;
       deliverFrame(frame, requests, connection);
     },
+    askedForReceipt: (routingId, confirm) => connections.get(routingId)?.askedForReceipt(confirm),
     overflowed: (routingId) => connections.get(routingId)?.lost("the transport's queue for the peer is full"),
     broke: (routingId, reason) => connections.get(routingId)?.lost(reason),
     lost: (routingId) => connections.get(routingId)?.lost(),
@@ -129,19 +130,6 @@ function withWebSocket(ends: Ends, connection: ClientConnection): Ends {
     confirm: (withinMs) => confirmOverWebSocket(connection, withinMs),
   };
 }
-
-/** A connection reports no failure after its `close`, so the waiting frames must leave first. */
-async function flushAndClose(connection: ClientConnection, events: LinkEvents): Promise<void> {
-  const lateAt = performance.now() + limits.flowCloseLingerMs - TIMER_TOLERANCE_MS;
-  const isLate = () => performance.now() >= lateAt;
-  while ((connection.waitingBytes ?? 0) > 0 && !isLate()) await pause();
-  await connection.close();
-  // libzmq does not say whether it has sent or discarded its frames. It discards them only at the time limit.
-  if (isLate()) events.lost(slowClose);
-}
-
-/** A transport's own time limit is the same, and its timer can fire slightly early. */
-const TIMER_TOLERANCE_MS = 20;
 
 /** A client's connection, or one connection of a listener. */
 interface Ends extends Pick<Link, "close" | "isEstablished" | "setReading" | "confirm" | "abort"> {

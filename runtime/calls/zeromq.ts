@@ -6,16 +6,7 @@ import { requestsOfServer } from "./core/answer-frames.ts";
 import { type Calls, type CallTypes, type FamilyCodec, type Flow, isStream } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { PeerError } from "./core/peer-error.ts";
-import {
-  deliverFrame,
-  isProbe,
-  type Link,
-  type LinkEvents,
-  type OpenLink,
-  pause,
-  slowClose,
-  takeOwnership,
-} from "./link.ts";
+import { deliverFrame, isProbe, type Link, type LinkEvents, type OpenLink, pause, takeOwnership } from "./link.ts";
 import type { ServedConnection } from "./served-connection.ts";
 import { ServerShell, unknownPeer } from "./server.ts";
 import type { CallServer, CallServerOptions, RefusalOptions } from "./server-types.ts";
@@ -204,7 +195,6 @@ class SocketLink implements Link {
     // The package puts off some sends to a later turn, and closing the socket would lose such a frame.
     const endsAt = performance.now() + limits.flowCloseLingerMs;
     while (this.#isSending && performance.now() < endsAt) await pause();
-    if (this.#isSending) this.#events.lost(slowClose);
     this.#release();
   }
 

@@ -1,5 +1,6 @@
 import { once } from "node:events";
-import { connect, createServer, type Server, type Socket } from "node:net";
+import { connect, createServer, type NetConnectOpts, type Server, type Socket } from "node:net";
+import { join } from "node:path";
 import * as tls from "node:tls";
 import * as calls from "hawser/calls";
 import { createMemoryTransport } from "hawser/transport/memory";
@@ -12,6 +13,7 @@ import { Dealer, type Request, Router } from "zeromq";
 import type { Transport } from "../../runtime/transport/transport.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
+import { newDirectory } from "../support/directories.ts";
 import { eventually } from "../support/until.ts";
 import { type ClientTypes, clientCalls } from "./generated/shelf/calls.ts";
 
@@ -37,7 +39,7 @@ export interface Kind {
   readonly lacks: { readonly [ability in Ability]?: string };
 }
 
-export type Ability = "serverPause" | "clientPause" | "evidence" | "disconnect" | "answerLimit";
+export type Ability = "serverPause" | "clientPause" | "evidence" | "receipt" | "disconnect" | "answerLimit";
 
 const hidden = "libzmq hides its connections";
 const unbounded = "libzmq reads on by itself";
@@ -49,11 +51,15 @@ const lacksOfLibzmq = {
   answerLimit: "it sends any size",
 };
 
-type KindName = "tcp" | "tls" | "memory" | "zmtp" | "ws" | "webSocket" | "zeromq" | "dealer" | "router";
+type KindName = "tcp" | "unix" | "tls" | "memory" | "zmtp" | "ws" | "webSocket" | "zeromq" | "dealer" | "router";
 
 const untypedKinds: Record<KindName, Pick<Kind, "lacks"> & { place(protocol?: Protocol): Promise<AnyPlace> }> = {
   tcp: {
-    place: (protocol) => streamPlace(protocol, createServer, (port) => connect(port, host)),
+    place: (protocol) => streamPlace(protocol, createServer, connect),
+    lacks: { answerLimit: "none is set" },
+  },
+  unix: {
+    place: (protocol) => streamPlace(protocol, createServer, connect, { path: join(newDirectory(), "socket") }),
     lacks: { answerLimit: "none is set" },
   },
   tls: {
@@ -63,7 +69,7 @@ const untypedKinds: Record<KindName, Pick<Kind, "lacks"> & { place(protocol?: Pr
       return streamPlace(
         protocol,
         (accept) => tls.createServer({ key: pemOf(keyFile), cert: pemOf(certFile) }, accept),
-        (port) => tls.connect({ host, port, ca: pemOf(certificates.ca.certFile) }),
+        (address) => tls.connect({ ...address, ca: pemOf(certificates.ca.certFile) }),
       );
     },
     lacks: { answerLimit: "none is set" },
@@ -90,7 +96,7 @@ const untypedKinds: Record<KindName, Pick<Kind, "lacks"> & { place(protocol?: Pr
         dial: dealerClient(protocol, address),
       };
     },
-    lacks: { clientPause: unbounded, evidence: hidden, disconnect: hidden },
+    lacks: { clientPause: unbounded, receipt: hidden, evidence: hidden, disconnect: hidden },
   },
   router: {
     async place(protocol = clientCalls) {
@@ -100,7 +106,7 @@ const untypedKinds: Record<KindName, Pick<Kind, "lacks"> & { place(protocol?: Pr
         dial: dealerClient(protocol, address),
       };
     },
-    lacks: lacksOfLibzmq,
+    lacks: { ...lacksOfLibzmq, receipt: hidden },
   },
 };
 
@@ -132,16 +138,17 @@ export function reporter(): { readonly reports: string[]; readonly onError: (err
 async function streamPlace(
   protocol: Protocol | undefined,
   create: (accept: (socket: Socket) => void) => Server,
-  open: (port: number) => Socket,
+  open: (address: NetConnectOpts) => Socket,
+  given?: NetConnectOpts,
 ): Promise<AnyPlace> {
-  const port = await freePort();
+  const address = given ?? { host, port: await freePort() };
   return {
     async serve(handlers, options, definition = protocol ?? clientCalls) {
       const servers: calls.CallServer[] = [];
       const listener = create((socket) =>
         servers.push(calls.serveStream(definition, socket, handlers, { ...impatient, ...options })),
       );
-      await once(listener.listen(port, host), "listening");
+      await once(listener.listen(address), "listening");
       return closedAtEnd({
         async close() {
           listener.close();
@@ -150,7 +157,7 @@ async function streamPlace(
       });
     },
     dial: (options, definition = protocol ?? clientCalls) =>
-      closedAtEnd(calls.connectStream(definition, () => open(port), options)),
+      closedAtEnd(calls.connectStream(definition, () => open(address), options)),
   };
 }
 

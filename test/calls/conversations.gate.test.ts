@@ -82,6 +82,24 @@ testKinds("a handler that throws or hangs fails one call, and the caller sees no
   expect([(await client.size({ name: "" })).size, reports]).toEqual([2, ["ERR_PEER_HANDLER", "ERR_PEER_HANDLER"]]);
 });
 
+testKinds(
+  "close waits for the handlers of its messages, so it never confirms what a crash loses",
+  ["receipt"],
+  async (kind) => {
+    const [gate, handled] = [deferred(), [] as string[]];
+    const Touch: RequestHandlers["Touch"] = ({ name }) => gate.promise.then(() => handled.push(name));
+    const { client, place } = await startFiles(kind, { Touch }, { inFlightMax: 1 });
+    const impatient = place.dial({ closeTimeoutMs: 300 });
+    await impatient.send({ type: "Touch", id: 0, name: "impatient" });
+    await expect(impatient.close()).rejects.toMatchObject({ code: "ERR_PEER_LOST" });
+    for (const name of "ab") await client.send({ type: "Touch", id: 0, name });
+    const closed = client.close();
+    gate.resolve();
+    await closed;
+    expect(handled.filter((name) => name !== "impatient")).toEqual(["a", "b"]);
+  },
+);
+
 // ---------------------------------------------------------------- several requests
 
 testKinds("uploads run beside each other, and beside a stream in both directions", [], async (kind) => {

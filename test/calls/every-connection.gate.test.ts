@@ -137,6 +137,17 @@ testKinds(
   },
 );
 
+testKinds(
+  "a close is not confirmed while a message still waits for its handler",
+  ["evidence", "serverPause"],
+  async (kind) => {
+    const { client } = await start(kind, { Put: never }, { inFlightMax: 1 }, { closeTimeoutMs: 300 });
+    await client.sum();
+    for (const key of "ab") await client.send({ type: "Put", key, data: noData });
+    await expect(client.close()).rejects.toMatchObject({ code: "ERR_PEER_LOST" });
+  },
+);
+
 for (const end of ["its deadline", "a stop that drops messages"]) {
   testKinds(`close rejects at ${end}`, ["evidence", "serverPause"], async (kind) => {
     const closeTimeoutMs = end === "its deadline" ? 100 : 1e6;
@@ -151,7 +162,7 @@ for (const end of ["its deadline", "a stop that drops messages"]) {
       { inFlightMax: 1, queueBytesMax: 1000, closeTimeoutMs: 200 },
       { closeTimeoutMs },
     );
-    for (const key of numbers(40)) await client.send({ type: "Put", key, data: new Uint8Array(20_000) });
+    for (const key of numbers(40)) await client.send({ type: "Put", key, data: new Uint8Array(2_000) });
     await started.promise;
     const closed = client.close();
     if (end !== "its deadline") void server.close();

@@ -19,6 +19,8 @@ import { deferred } from "../../runtime/shell/deferred.ts";
 import { until } from "../support/until.ts";
 import { useLimits } from "../support/use-limits.ts";
 import type { ServerOptions } from "./connections.ts";
+import { files } from "./files.ts";
+import { requestCalls } from "./generated/files/calls.ts";
 import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
 import { encodeClientMessage, encodeServerMessage } from "./generated/shelf/codec.ts";
 import { clientMessageStream, serverMessageStream } from "./generated/shelf/stream.ts";
@@ -400,6 +402,16 @@ test("a client that reconnects gives up a handshake that hangs, and keeps a conn
   const connected = sockets.length;
   await sleep(400);
   expect([(await client.sum()).total, sockets.length]).toEqual([2, connected]);
+});
+
+test("with calls.versions, the end that a kernel sends for a dead server confirms nothing", async () => {
+  const port = await listen((socket) => {
+    socket.on("end", () => socket.end());
+    return serveStream(requestCalls, socket, { ...files, Touch: never }, { onError() {} });
+  });
+  const client = connectStream(requestCalls, connect(port, "127.0.0.1"), { closeTimeoutMs: 300 });
+  await client.send({ type: "Touch", id: 0, name: "" });
+  await expect(client.close()).rejects.toMatchObject({ code: "ERR_PEER_LOST" });
 });
 
 test("a stopping server handles the messages that cross its own end", async () => {

@@ -20,7 +20,7 @@ import { IdTable } from "./id-table.ts";
 import { limits } from "./limits.ts";
 import { PeerError } from "./peer-error.ts";
 import { RequestFrames } from "./request-frames.ts";
-import { VersionChoice, type VersionRange } from "./version-choice.ts";
+import { type ReceiptQuestion, VersionChoice, type VersionRange } from "./version-choice.ts";
 import { type ReadyCall, WaitingCalls } from "./waiting-calls.ts";
 
 export interface ClientSettings {
@@ -54,8 +54,8 @@ export interface ClientEffects {
   report(error: PeerError): void;
   /** The server has not handled a message of `send`. */
   dropped(error: PeerError): void;
-  /** The core is done with the connection. No answer has shown the arrival of its last `unconfirmed` messages of `send`. */
-  release(failure: Failure, unconfirmed: number): void;
+  /** The core is done with the connection. No answer has shown the arrival of its last `unconfirmed` messages of `send`, but that to `question` would. */
+  release(failure: Failure, unconfirmed: number, question: ReceiptQuestion | undefined): void;
 }
 
 type Arrival = { readonly decoded: VersionedMessage; readonly bytes: number } | { readonly failure: Failure };
@@ -458,7 +458,7 @@ export class ClientCore {
     const choice = this.#choice;
     choice.note(message as VersionRange);
     if (choice.hasOwnId(message)) {
-      if (choice.isAsking) choice.choose();
+      choice.answered();
       this.#repeatRefused();
       return;
     }
@@ -646,9 +646,10 @@ export class ClientCore {
     this.#isPaused = false;
     this.#inbox.clear();
     this.#followUps.clear();
+    const question = unconfirmed > 0 && !this.#settings.hidesConnections ? this.#choice.receiptQuestion() : undefined;
     this.#choice.connectionEnded();
     if (this.#effects.setUp !== undefined) this.#setUp = "due";
-    this.#effects.release(failure, unconfirmed);
+    this.#effects.release(failure, unconfirmed, question);
   }
 
   #move(progress: Progress, state: CallState): void {

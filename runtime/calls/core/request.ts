@@ -3,15 +3,20 @@ import type { Place } from "./chain.ts";
 import { type Flow, idOf, type TypedMessage, type VersionedMessage } from "./flows.ts";
 import type { PeerError } from "./peer-error.ts";
 
-/** What a server takes in order: a call, a message without an answer, the hook for a new connection, or a question for its versions. */
+/**
+ * What a server takes in order: a call, a message without an answer, the hook for a new connection, or a
+ * question for a receipt, which the one for its versions is too.
+ */
 export interface Request extends VersionedMessage {
-  readonly kind: "call" | "oneWay" | "setUp" | "versions";
+  readonly kind: "call" | "oneWay" | "setUp" | "receipt";
   /** Only a call has one. */
   readonly flow: Flow | undefined;
   /** Kept apart from the message, which a handler may change. */
   readonly id: unknown;
   readonly bytes: number;
   readonly upload: Upload | undefined;
+  /** Gives a receipt. */
+  confirm: (() => void) | undefined;
   /** Why a waiting call gets no handler. */
   verdict: PeerError | "cancelled" | undefined;
   /** Whether nothing more is sent for it. Its handler may still run. */
@@ -45,7 +50,7 @@ export class Upload {
 
 export function newRequest(
   kind: Request["kind"],
-  { message, version, reply }: VersionedMessage,
+  { message, version }: VersionedMessage,
   flow: Flow | undefined,
   bytes: number,
 ): Request {
@@ -53,11 +58,11 @@ export function newRequest(
     kind,
     message,
     version,
-    reply,
     flow,
     id: flow && idOf(message, flow),
     bytes,
     upload: flow?.more === undefined ? undefined : new Upload(),
+    confirm: undefined,
     verdict: undefined,
     isOver: false,
     answerCount: 0,

@@ -101,7 +101,7 @@ export class ServerCore {
   /** This connection's place among those that wait. */
   #waiting: Place<ServerCore> | undefined;
   /** The requests that are not over. `quiet` counts a part of `call`. */
-  readonly #pending = { call: 0, quiet: 0, oneWay: 0, setUp: 0, versions: 0 };
+  readonly #pending = { call: 0, quiet: 0, oneWay: 0, setUp: 0, receipt: 0 };
   /** Bytes of `#requests`. */
   #requestBytes = 0;
   #pushedBytes = 0;
@@ -189,13 +189,20 @@ export class ServerCore {
     if (flow === undefined && this.#openCalls.isFollowUp(message)) {
       this.#receiveFollowUp(message, bytes, now);
     } else if (reply !== undefined) {
-      this.#take(newRequest("versions", decoded, undefined, bytes), now);
+      this.#takeReceipt(decoded, bytes, () => this.#outgoing.push({ frame: reply }), now);
       this.#queueSetUp();
     } else {
       this.#queueSetUp();
       if (isInOrder(flow)) this.#receivedInOrder++;
       this.#take(newRequest(flow === undefined ? "oneWay" : "call", decoded, flow, bytes), now);
     }
+    this.advance(now);
+  }
+
+  /** The client asks through its transport whether its messages were handled. */
+  askedForReceipt(confirm: () => void, now: number): void {
+    const question = { message: { type: "receipt" }, version: this.peerVersion };
+    this.#takeReceipt(question, limits.flowMessageOverheadBytes, confirm, now);
     this.advance(now);
   }
 
@@ -206,6 +213,12 @@ export class ServerCore {
     this.#effects.report(new PeerError("ERR_PEER_FRAME", "the peer sent a bad frame", { cause }));
     this.#takeNothingMore(now);
     this.advance(now);
+  }
+
+  #takeReceipt(question: VersionedMessage, bytes: number, confirm: () => void, now: number): void {
+    const request = newRequest("receipt", question, undefined, bytes);
+    request.confirm = confirm;
+    this.#take(request, now);
   }
 
   #take(request: Request, now: number): void {
@@ -514,13 +527,15 @@ export class ServerCore {
   #startNext(now: number): boolean {
     const request = this.#requests.first;
     if (request === undefined || this.#turns.first !== this || this.#setUp === "running") return false;
-    const { kind, flow, verdict, reply } = request;
+    const { kind, flow, verdict, confirm } = request;
     if (isInOrder(flow) && this.#runningInOrder !== undefined) return false;
+    // A receipt must also hold if the process dies just after it.
+    if (kind === "receipt" && this.#running.toArray().some((other) => other.kind === "oneWay")) return false;
     const isBehindGap = this.#isAfterGap && isInOrder(flow) && this.#canSend;
     // A refusal would tell the client that its earlier messages have arrived.
     const isDropped =
       (kind === "call" && this.#isCut) || (this.#setUp === "refused" && (kind === "oneWay" || this.#mustReset));
-    const needsHandler = !isBehindGap && !isDropped && verdict === undefined && reply === undefined;
+    const needsHandler = !isBehindGap && !isDropped && verdict === undefined && confirm === undefined;
     if (needsHandler && this.#running.sizeOfPeer >= this.#settings.inFlightMax) return false;
     this.#requests.shift();
     this.#blockedAt = undefined;
@@ -535,7 +550,7 @@ export class ServerCore {
     if (isDropped) this.#drop(request, now);
     else if (isBehindGap) this.#dropBehindGap(request, now);
     else if (verdict !== undefined && !this.#sendVerdict(request, verdict, now)) this.#drop(request, now);
-    else if (reply !== undefined && this.#canSend) this.#outgoing.push({ frame: reply });
+    else if (this.#canSend) confirm?.();
     return true;
   }
 
@@ -666,8 +681,8 @@ export class ServerCore {
   /** Takes the next step toward the end, if one is due. Returns whether that may have made new work. */
   #moveTowardEnd(now: number): boolean {
     if (this.isOpen && !this.#hasUnansweredCall) return false;
-    const { call, quiet, oneWay, setUp, versions } = this.#pending;
-    const others = this.#mustReset ? 0 : oneWay + setUp + versions;
+    const { call, quiet, oneWay, setUp, receipt } = this.#pending;
+    const others = this.#mustReset ? 0 : oneWay + setUp + receipt;
     if (this.isOpen) {
       if (call + others === quiet) this.#beginToEnd(now);
       return !this.isOpen;

@@ -7,6 +7,13 @@ export interface VersionRange extends TypedMessage {
   readonly newest: number;
 }
 
+/** Asks whether all earlier messages were handled. */
+export interface ReceiptQuestion {
+  readonly frame: Uint8Array;
+  /** Takes each later message of the server. `undefined` means that it says nothing about that. */
+  verdictOn(message: TypedMessage): boolean | undefined;
+}
+
 /**
  * The version in which a client sends. If the schema has `calls.versions`, the client asks the server of each connection, and
  * takes the newest version that both have. Otherwise it takes its own newest.
@@ -22,6 +29,8 @@ export class VersionChoice {
   readonly #calls: Calls;
   readonly #own: readonly number[];
   #server: VersionRange | undefined;
+  /** The questions on this connection that have no answer yet. */
+  #openQuestions = 0;
   /** The versions of the server whose refusal has caused the question. Behind a proxy, another server may answer that. */
   #refusing: VersionRange | undefined;
 
@@ -45,14 +54,34 @@ export class VersionChoice {
   /** A question of the previous connection gets no answer. */
   connectionEnded(): void {
     this.isAsking = false;
+    this.#openQuestions = 0;
     this.ask();
   }
 
   /** The frame that asks. Call it from `askAt` on. */
   question(now: number): Uint8Array {
-    const negotiation = this.#calls.negotiation as Negotiation;
     this.askAt = now + limits.flowAskAgainMs;
-    return this.#calls.requests.encode(withId({ type: negotiation.ask }, negotiation, negotiation.id), this.newest);
+    this.#openQuestions++;
+    return this.#questionIn(this.newest);
+  }
+
+  /** A server answers the question only after the handlers of earlier messages, so it also serves as a receipt. */
+  receiptQuestion(): ReceiptQuestion | undefined {
+    const { negotiation } = this.#calls;
+    if (negotiation === undefined || this.version === undefined) return undefined;
+    let answersDue = this.#openQuestions + 1;
+    const verdictOn = (message: TypedMessage) => {
+      if (message.type !== negotiation.answer) return undefined;
+      // With another id it refuses one of the messages.
+      if (!this.hasOwnId(message)) return false;
+      return --answersDue === 0 ? true : undefined;
+    };
+    return { frame: this.#questionIn(this.version), verdictOn };
+  }
+
+  #questionIn(version: number): Uint8Array {
+    const negotiation = this.#calls.negotiation as Negotiation;
+    return this.#calls.requests.encode(withId({ type: negotiation.ask }, negotiation, negotiation.id), version);
   }
 
   /** Whether the message has the id of the question. Otherwise a `VersionRange` refuses the frame with its id. */
@@ -73,8 +102,10 @@ export class VersionChoice {
     this.ask();
   }
 
-  /** The server has answered the question. */
-  choose(): void {
+  /** The server has answered a question. */
+  answered(): void {
+    this.#openQuestions--;
+    if (!this.isAsking) return;
     const shared = this.#own.filter((version) => this.serverHas(version));
     this.version = shared.findLast((version) => has(this.#refusing, version)) ?? shared.at(-1);
     this.#refusing = undefined;

@@ -6,7 +6,7 @@ import { limits as socketLimits } from "../sockets/limits.ts";
 import { FrameProgress, Heartbeat, Receipts } from "../sockets/liveness.ts";
 import { ReadingTurns } from "../sockets/reading-turns.ts";
 import { takenBytes } from "../sockets/taken-bytes.ts";
-import { pieceBytes, piecesProtocol, serverCloseCodes } from "./subprotocol.ts";
+import { closeCodes, pieceBytes, piecesProtocol, serverCloseCodes } from "./subprotocol.ts";
 
 /** Callbacks of a peer. None is called after `lost` or `finish`. */
 export interface PeerHandlers {
@@ -15,6 +15,8 @@ export interface PeerHandlers {
   progressed(): void;
   /** Too many bytes wait for the client. `lost` follows. */
   overflowed(): void;
+  /** Like `ListenerHandlers.askedForReceipt`. */
+  readonly askedForReceipt?: ((confirm: () => void) => void) | undefined;
   /** Like `ListenerHandlers.broke`. */
   broke?(reason: string): void;
   /** The connection was lost. This is never called during `send`. */
@@ -80,7 +82,9 @@ export class Peer {
     const close = socket.close.bind(socket);
     socket.close = (code, reason) => {
       this.#deliverYielded();
-      close(code, reason);
+      const isReply = this.#phase === "open" && code === closeCodes.done;
+      if (isReply && handlers.askedForReceipt !== undefined) handlers.askedForReceipt(() => close(code, reason));
+      else close(code, reason);
     };
   }
 

@@ -136,6 +136,7 @@ class ZmtpListener implements Listener {
         if (this.#clients.has(routingId)) this.#handlers.progressed?.(routingId);
       },
       tooLong: this.#handlers.tooLong?.bind(this.#handlers, routingId),
+      askedForReceipt: this.#handlers.askedForReceipt?.bind(this.#handlers, routingId),
       overflowed: () => this.#handlers.overflowed?.(routingId),
       broke: (reason) => {
         if (this.#clients.has(routingId)) this.#handlers.broke?.(routingId, reason);

@@ -36,6 +36,8 @@ export interface PeerEffects {
   progressed?: (() => void) | undefined;
   /** Like `ConnectionHandlers.tooLong`. */
   tooLong?: ((frame: LongFrame) => boolean) | undefined;
+  /** Like `ListenerHandlers.askedForReceipt`. */
+  askedForReceipt?: ((confirm: () => void) => void) | undefined;
 }
 
 /**
@@ -276,7 +278,12 @@ export class Peer {
     if (command?.type === "Pong") this.#receipts?.answered(command.context, now);
     if (command?.type !== "Ping") return;
     if (command.ttl > 0) this.#lifetimeEndsAt = now + command.ttl * millisecondsPerTick;
-    this.#sendCommands([encodeCommandMessage({ type: "Pong", context: command.context })]);
+    const pong = encodeCommandMessage({ type: "Pong", context: command.context });
+    const confirm = () => this.#sendCommands([pong]);
+    // A heartbeat has no context.
+    if (command.context.length > 0 && this.#effects.askedForReceipt !== undefined)
+      this.#effects.askedForReceipt(confirm);
+    else confirm();
     const isProgress = this.#settings.socketType === "CLIENT" && progressContext.equals(command.context);
     if (isProgress) this.#effects.progressed?.();
   }

@@ -27,6 +27,8 @@ export interface ZmtpSocketHandlers {
   readonly progressed?: (() => void) | undefined;
   /** Like `ConnectionHandlers.tooLong`. */
   readonly tooLong?: ((frame: LongFrame) => boolean) | undefined;
+  /** Like `ListenerHandlers.askedForReceipt`. */
+  readonly askedForReceipt?: ((confirm: () => void) => void) | undefined;
   /** Too many bytes wait for the peer. `lost` follows. */
   overflowed?(): void;
   /** Like `ListenerHandlers.broke`. */
@@ -87,12 +89,14 @@ export class ZmtpSocket {
     socket.on("end", () => this.#readEnd());
     // Frames that waited in the kernel during a pause are lost with the connection, so the owner is told.
     socket.on("error", ({ message }) => (this.#isPaused ? this.#break(message) : this.#lose(message)));
-    const { tooLong } = handlers;
+    const { tooLong, askedForReceipt } = handlers;
     const effects: PeerEffects = {
       write: (bytes) => this.#sendCommand(bytes),
       ready: () => this.#becomeReady(),
       progressed: handlers.progressed,
       tooLong: tooLong && ((frame) => this.#phase !== "open" || tooLong(frame)),
+      // A connection that is finishing no longer delivers its frames, so it confirms none.
+      askedForReceipt: askedForReceipt && ((confirm) => askedForReceipt(() => this.#phase === "open" && confirm())),
     };
     this.#peer = new Peer(settings, effects, performance.now());
     this.#alarm.set(this.#peer.nextDeadline);
@@ -297,8 +301,6 @@ export class ZmtpSocket {
   // ---------------------------------------------------------------- sending
 
   #sendCommand(frame: Uint8Array): void {
-    // A PONG would confirm the messages before its PING, which are no longer delivered.
-    if (this.#phase === "finishing" && this.#isReady && this.#isDelivering) return;
     if (!this.#outbox.addCommand(frame)) {
       this.#overflow();
       return;
