@@ -204,7 +204,7 @@ test("closing a reader releases a source whose chunk it has refused, and a web s
 test("a program chooses the family of each frame, also after another one has read a part", () => {
   const decoder = streamOf(postgresql.named("frontend")).decoder();
   expect(decoder.push(hex("5a00")).readAs(streamOf(postgresql.named("backend")))).toBeUndefined();
-  expect(() => decoder.read()).toThrow("frame.kind");
+  expect(decoder.read()).toBeUndefined();
   decoder.push(hex("000005 49 58 00000004"));
   expect(decoder.readAs(streamOf(postgresql.named("backend")))).toMatchObject({ type: "ReadyForQuery" });
   expect(decoder.read()).toEqual({ type: "Terminate" });

@@ -163,7 +163,7 @@ describe("families", () => {
     { ...ports, sequence: 7, payload, isFromServer: true },
   ];
   const familiesOf = async (all: readonly Sent[], options: Parameters<typeof decoded>[2]) =>
-    (await decoded(await modbus, capture(all), options)).lines.map(({ family: [family] }) => family);
+    (await decoded(await modbus, capture(all), options)).lines.map(({ family }) => family);
   const both = { client: ["request"], server: ["response"] };
   const high = { clientPort: 1000, serverPort: 5020 };
 
