@@ -23,7 +23,7 @@ export type CallClient<Types extends CallTypes> = Types["methods"] & CallConnect
 export interface CallConnection<Types extends CallTypes> extends AsyncDisposable {
   /** Sends a message that has no answer. Resolves when the connection has taken it, which does not prove its arrival. */
   send(message: Types["oneWay"], options?: FlowCallOptions): Promise<void>;
-  /** Closes the connection. Calls without an answer fail with `ERR_CLOSED`. It rejects if a message of `send` may not have arrived. */
+  /** Closes the connection. Calls without an answer fail with `ERR_CLOSED`. It rejects if a message of `send` may not have been handled. */
   close(): Promise<void>;
   /** Resolves when the client has closed, for any reason. */
   readonly closed: Promise<void>;
@@ -68,8 +68,8 @@ export interface CallClientOptions<Types extends CallTypes> {
 export interface LinkTraits {
   /** Whether the link may change its connection unnoticed. */
   readonly hidesConnections?: boolean;
-  /** Why the link cannot carry the calls of a flow. */
-  readonly obstacleTo?: (flow: Flow) => string | undefined;
+  /** Why the link cannot carry a call. `isQuiet`: the call has no time limit. */
+  readonly obstacleTo?: (flow: Flow, isQuiet: boolean) => string | undefined;
 }
 
 export function openClient<Types extends CallTypes>(
@@ -211,7 +211,9 @@ class ClientShell {
 
   #invoke({ method, connection, fields, source, options }: Invocation, receiver: Receiver): Call {
     const flow = this.#flows.find((candidate) => candidate.method === method);
-    const obstacle = flow ? this.#traits.obstacleTo?.(flow) : `version ${this.#versions.at(-1)} has no flow ${method}`;
+    const obstacle = flow
+      ? this.#traits.obstacleTo?.(flow, isQuietCall(flow, options))
+      : `version ${this.#versions.at(-1)} has no flow ${method}`;
     if (flow === undefined || obstacle !== undefined) {
       throw new RequestError("ERR_UNSUPPORTED", "not-applied", obstacle as string);
     }
@@ -259,7 +261,7 @@ class ClientShell {
       const problem = `${message.type} was not sent: it was aborted`;
       throw new RequestError("ERR_ABORTED", "not-applied", problem, { cause: given.signal.reason });
     }
-    const isQuiet = flow?.isQuiet === true && given?.timeoutMs === undefined;
+    const isQuiet = isQuietCall(flow, given);
     return {
       flow,
       message,
@@ -319,6 +321,10 @@ class ClientShell {
     this.#alarm.set(this.#core.nextDeadline);
     return result;
   }
+}
+
+function isQuietCall(flow: Flow | undefined, options: FlowCallOptions | undefined): boolean {
+  return flow?.isQuiet === true && options?.timeoutMs === undefined;
 }
 
 /** A `finally` would delay the promise, so that a later answer could reach the program first. */

@@ -74,7 +74,7 @@ export class Dialer {
     return this.#closed.promise;
   }
 
-  /** Like `closed`, but rejects if a message of `send` may not have arrived. */
+  /** Like `closed`, but rejects if a message of `send` may not have been handled. */
   get outcome(): Promise<void> {
     return this.#outcome.promise;
   }
@@ -191,7 +191,7 @@ export class Dialer {
     if (count === 0 || hasArrived) return;
     const lack = hasEvidence ? "the server has not confirmed the close" : "this connection gives no evidence";
     const cause = attempt.cause ?? (awaitsEvidence ? lack : failure.reason);
-    const problem = `the last ${count} of the messages of send() may not have arrived`;
+    const problem = `the last ${count} of the messages of send() may not have been handled`;
     const error = new PeerError("ERR_PEER_LOST", problem, { cause });
     if (awaitsEvidence) this.#doubt = error;
     else this.doubt(error);

@@ -11,6 +11,7 @@ import { requestsOfServer } from "./core/answer-frames.ts";
 import type { Calls, CallTypes, FamilyCodec, VersionedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 import { type Link, type LinkEvents, takeOwnership } from "./link.ts";
+import { PendingLink } from "./pending-link.ts";
 import { ServerShell } from "./server.ts";
 import type { CallServer, CallServerOptions, RefusalOptions } from "./server-types.ts";
 
@@ -37,11 +38,11 @@ export interface ByteStream {
 
 /**
  * Makes calls over a byte stream, which may still be connecting. The client owns the stream from now on. With `reconnect`,
- * give a function that opens a new stream.
+ * give a function that opens a new stream. It may be asynchronous, for example to exchange openings first.
  */
 export function connectStream<Types extends CallTypes>(
   calls: Calls<Types>,
-  stream: ByteStream | (() => ByteStream),
+  stream: ByteStream | (() => ByteStream | Promise<ByteStream>),
   options: CallClientOptions<NoInfer<Types>> & DecoderOptions = {},
 ): CallClient<Types> {
   const { maxSize, onSkip, ...clientOptions } = options;
@@ -51,7 +52,9 @@ export function connectStream<Types extends CallTypes>(
   const onStream = { ...calls, requests: withLine(calls.requests) };
   return openClient(onStream, clientOptions, (events) => {
     const decoder = decoderOf(calls.answers, { maxSize, onSkip });
-    return new StreamLink(typeof stream === "function" ? stream() : stream, decoder, events);
+    const opened = typeof stream === "function" ? stream() : stream;
+    const linkTo = (given: ByteStream) => new StreamLink(given, decoder, events);
+    return opened instanceof Promise ? new PendingLink(opened.then(linkTo), events) : linkTo(opened);
   });
 }
 

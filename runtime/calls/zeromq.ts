@@ -68,9 +68,14 @@ export function connectZeromq<Types extends CallTypes>(
   return openClient(calls, clientOptions, openLink, { hidesConnections: true, obstacleTo });
 }
 
-/** A ROUTER drops messages at its high-water mark, and a reconnection loses some. Only a counter shows that within a call. */
-function obstacleTo(flow: Flow): string | undefined {
+/**
+ * A ROUTER drops messages at its high-water mark, and a reconnection loses some. Only a counter shows that within a call. And only
+ * a time limit shows that a new server has none of the old one's calls.
+ */
+function obstacleTo(flow: Flow, isQuiet: boolean): string | undefined {
   const { counter } = flow;
+  if (isQuiet)
+    return `libzmq does not say when its server has restarted, so each call of ${flow.method}() needs a timeoutMs`;
   if (!isStream(flow) || (counter && counter.max - counter.min + 1 >= limits.flowCounterValuesMin)) return undefined;
   return `libzmq can lose some of a call's messages unnoticed, so the flow ${flow.method} needs a counter of at least 16 bits`;
 }

@@ -25,6 +25,8 @@ import {
   type ServerOptions,
   serveRouter as serveRouterAt,
 } from "./connections.ts";
+import { files } from "./files.ts";
+import { requestCalls } from "./generated/files/calls.ts";
 import { type ClientClient, type ClientHandlers, type ClientTypes, clientCalls } from "./generated/shelf/calls.ts";
 import { decodeServerMessage, encodeClientMessage } from "./generated/shelf/codec.ts";
 import { listen, shelf } from "./shelf.ts";
@@ -256,6 +258,16 @@ test("a Dealer refuses a stream without a counter, and still makes other calls",
     message: expect.stringContaining("the flow dump needs a counter"),
   });
   expect((await client.sum()).total).toBe(2);
+});
+
+test("a Dealer refuses a subscription without a time limit, which a restart of its server would end unnoticed", async () => {
+  const address = `tcp://127.0.0.1:${await freePort()}`;
+  await serveRouterAt(address, files, {}, requestCalls);
+  await using client = calls.connectZeromq(requestCalls, attach(new Dealer(), address));
+  await expect(client.watch({ name: "" }).next()).rejects.toThrow("each call of watch() needs a timeoutMs");
+  const changes = client.watch({ name: "a" }, { timeoutMs: 2000 });
+  expect((await changes.next()).value).toMatchObject({ name: "a" });
+  await expect(changes.next()).rejects.toMatchObject({ code: "ERR_TIMEOUT" });
 });
 
 test("a loop fails at the first answer that a proxy has dropped", async () => {

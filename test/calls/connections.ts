@@ -39,7 +39,7 @@ export interface Kind {
   readonly lacks: { readonly [ability in Ability]?: string };
 }
 
-export type Ability = "serverPause" | "clientPause" | "evidence" | "receipt" | "disconnect" | "answerLimit";
+export type Ability = "serverPause" | "clientPause" | "evidence" | "receipt" | "silence" | "disconnect" | "answerLimit";
 
 const hidden = "libzmq hides its connections";
 const unbounded = "libzmq reads on by itself";
@@ -79,10 +79,10 @@ const untypedKinds: Record<KindName, Pick<Kind, "lacks"> & { place(protocol?: Pr
     lacks: { serverPause: "it has no socket", clientPause: "it has no socket" },
   },
   zmtp: { place: (protocol) => transportPlace(protocol, "tcp", zmtp), lacks: {} },
-  ws: { place: (protocol) => transportPlace(protocol, "ws", webSocketServer()), lacks: {} },
+  ws: { place: (protocol) => transportPlace(protocol, "ws", webSocketServer(), webSocket()), lacks: {} },
   webSocket: {
-    place: (protocol) => transportPlace(protocol, "ws", webSocketServer(), webSocket()),
-    lacks: "WebSocket" in globalThis ? { clientPause: "the standard class has no pause" } : {},
+    place: (protocol) => transportPlace(protocol, "ws", webSocketServer(), webSocket({ WebSocket })),
+    lacks: { clientPause: "the standard class has no pause" },
   },
   zeromq: {
     place: (protocol) => transportPlace(protocol, "tcp", zeromq),
@@ -96,7 +96,7 @@ const untypedKinds: Record<KindName, Pick<Kind, "lacks"> & { place(protocol?: Pr
         dial: dealerClient(protocol, address),
       };
     },
-    lacks: { clientPause: unbounded, receipt: hidden, evidence: hidden, disconnect: hidden },
+    lacks: { clientPause: unbounded, receipt: hidden, silence: hidden, evidence: hidden, disconnect: hidden },
   },
   router: {
     async place(protocol = clientCalls) {
@@ -106,7 +106,7 @@ const untypedKinds: Record<KindName, Pick<Kind, "lacks"> & { place(protocol?: Pr
         dial: dealerClient(protocol, address),
       };
     },
-    lacks: { ...lacksOfLibzmq, receipt: hidden },
+    lacks: { ...lacksOfLibzmq, receipt: hidden, silence: hidden },
   },
 };
 

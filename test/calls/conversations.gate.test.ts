@@ -25,10 +25,26 @@ testKinds("600 loops that leave early stop all their handlers", [], async (kind)
     }
   };
   const { client, reports } = await startFiles(kind, { watch });
-  for (let round = 0; round < 600; round++) for await (const _ of client.watch({ name: "a" })) break;
+  for (let round = 0; round < 600; round++)
+    for await (const _ of client.watch({ name: "a" }, { timeoutMs: 30_000 })) break;
   await until(() => running === 0);
   expect([(await client.size({ name: "" })).size, reports]).toEqual([2, []]);
 });
+
+testKinds(
+  "subscriptions whose handlers ignore their signals do not block a client that has left them",
+  [],
+  async (kind) => {
+    const watch: RequestHandlers["watch"] = async function* ({ name }) {
+      yield { type: "Changed", name };
+      await never();
+    };
+    const { client } = await startFiles(kind, { watch }, { inFlightMax: 2, closeTimeoutMs: 1 });
+    for (let round = 0; round < 5; round++)
+      for await (const _ of client.watch({ name: "" }, { timeoutMs: 10_000 })) break;
+    expect((await client.size({ name: "" })).size).toBe(2);
+  },
+);
 
 testKinds("an abort, a timeout and a close each abort the handler, also of a full server", [], async (kind) => {
   const reasons: string[] = [];
@@ -172,19 +188,23 @@ testKinds("a field ends the answers, and the marked one is delivered", [], async
   expect(pieces.map(({ data, index }) => Buffer.from(data).toString() + index)).toEqual(["a0", "b1", "c2"]);
 });
 
-testKinds("a subscription outlasts the time limits of both sides, and a stop ends it at once", [], async (kind) => {
-  const watch: RequestHandlers["watch"] = async function* (request, context) {
-    await sleep(1500);
-    yield* files.watch(request, context);
-  };
-  const options = { handlerTimeoutMs: 500, closeTimeoutMs: 1e6 };
-  const { client, server, reports } = await startFiles(kind, { watch }, options, { timeoutMs: 1000 });
-  const changes = client.watch({ name: "a" });
-  expect((await changes.next()).value).toMatchObject({ name: "a" });
-  await server.close();
-  await expect(changes.next()).rejects.toMatchObject({ code: "ERR_HANDLER_FAILED" });
-  expect(reports).toEqual([]);
-});
+testKinds(
+  "a subscription outlasts the time limits of both sides, and a stop ends it at once",
+  ["silence"],
+  async (kind) => {
+    const watch: RequestHandlers["watch"] = async function* (request, context) {
+      await sleep(1500);
+      yield* files.watch(request, context);
+    };
+    const options = { handlerTimeoutMs: 500, closeTimeoutMs: 1e6 };
+    const { client, server, reports } = await startFiles(kind, { watch }, options, { timeoutMs: 1000 });
+    const changes = client.watch({ name: "a" });
+    expect((await changes.next()).value).toMatchObject({ name: "a" });
+    await server.close();
+    await expect(changes.next()).rejects.toMatchObject({ code: "ERR_HANDLER_FAILED" });
+    expect(reports).toEqual([]);
+  },
+);
 
 // ---------------------------------------------------------------- hooks
 

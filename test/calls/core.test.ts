@@ -120,6 +120,24 @@ test("a client without reconnect ends when a stream that it has left goes on blo
   expect(events).toEqual(["write", "close", "ERR_PEER_STALLED"]);
 });
 
+test.each([
+  [false, 4, "and 4 other calls are in flight (inFlightMax)"],
+  [true, 0, "it was sent in version 2, so if the server is older, pass the option version"],
+])("a timeout names what may have caused it: %s, %i", (hidesConnections, others, cause) => {
+  const settings = { ...lone, hidesConnections, lateAnswerMs: Number.POSITIVE_INFINITY };
+  const core = new ClientCore(clientCalls, settings, idleEffects);
+  const errors: string[] = [];
+  const flow = clientCalls.flows.findLast(({ ask }) => ask === "Sum");
+  for (const timeoutMs of [...Array(others).fill(100), 1]) {
+    core.start(
+      { flow, message: { type: "Sum" }, timeoutMs, resolve() {}, reject: (error) => errors.push(`${error}`) },
+      0,
+    );
+  }
+  core.deadline(1);
+  expect(errors).toEqual([expect.stringContaining(cause)]);
+});
+
 function receive(core: ClientCore, message: object, bytes: number, now: number): void {
   core.receive({ message: message as TypedMessage, version: 2 }, bytes, now);
 }

@@ -28,7 +28,7 @@ async function accept(): Promise<{ readonly port: number; readonly accepted: Pro
 test.each([
   ["zmtp", "tcp", zmtp, zmtp],
   ["the package ws", "ws", webSocketServer(), webSocketServer()],
-  ["the platform's WebSocket", "ws", webSocketServer(), webSocket()],
+  ["the platform's WebSocket", "ws", webSocketServer(), webSocket({ WebSocket })],
 ])("over %s, a close that crosses the server's is no evidence", async (_, scheme, listening, connecting) => {
   const notes: string[] = [];
   const Note: ClientHandlers["Note"] = ({ key }, { peer }) => {

@@ -3,6 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
 import { keysOf, noData, numbers, start, testKinds } from "./cases.ts";
+import { chunksOf, files, startFiles } from "./files.ts";
+import { type RequestHandlers, requestCalls } from "./generated/files/calls.ts";
 import type { ClientClient, ClientHandlers } from "./generated/shelf/calls.ts";
 import { shelf } from "./shelf.ts";
 
@@ -46,6 +48,35 @@ testKinds("a slow loop holds the handler back, and no time limit counts meanwhil
   expect(await settled(() => yielded)).toBeLessThan(2000);
   expect([await keysOf(answers), reports]).toEqual([[...numbers(3000).slice(1), "last"], []]);
 });
+
+testKinds(
+  "a stream in both directions passes a handler that is slower than its client",
+  ["clientPause", "serverPause"],
+  async (kind) => {
+    const copy: RequestHandlers["copy"] = async function* (_, chunks) {
+      for await (const { data, done } of chunks) yield await sleep(1, { type: "Piece", data, done } as const);
+    };
+    const { client } = await startFiles(kind, { copy });
+    let bytes = 0;
+    for await (const { data } of client.copy({}, chunksOf(2000, 60_000))) bytes += data.length;
+    expect(bytes).toBe(120_000_000);
+  },
+);
+
+testKinds(
+  "a quiet handler that leaves its requests unread does not block the connection for good",
+  ["serverPause"],
+  async (kind) => {
+    const flows = requestCalls.flows.map((flow) => ({ ...flow, isQuiet: flow.method === "put" }));
+    const place = await kind.place({ ...requestCalls, flows });
+    await place.serve({ ...files, put: () => new Promise(() => {}) }, { handlerTimeoutMs: 300, onError() {} });
+    const client = place.dial();
+    await expect(client.put({ name: "" }, chunksOf(1000, 60_000), { timeoutMs: 20_000 })).rejects.toMatchObject({
+      code: "ERR_HANDLER_FAILED",
+    });
+    expect((await client.size({ name: "" })).size).toBe(2);
+  },
+);
 
 /** Sends 60 MB, which is more than all queues and kernels hold. */
 async function flood(client: ClientClient, sent: string[] = []): Promise<void> {

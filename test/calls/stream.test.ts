@@ -8,6 +8,7 @@ import {
   type CallServer,
   connectStream,
   connectTransport,
+  type Flow,
   type PeerError,
   serveStream,
   serveTransport,
@@ -374,7 +375,7 @@ test("a failed connection reports the messages whose arrival no answer has shown
   await client.send({ type: "Note", key: "b" });
   socket.destroy(new Error("cut"));
   await client.closed;
-  expect(reports).toEqual(["the last 1 of the messages of send() may not have arrived: Error: cut"]);
+  expect(reports).toEqual(["the last 1 of the messages of send() may not have been handled: Error: cut"]);
 });
 
 test("a refuse that rejects is reported, and ends no process", async () => {
@@ -461,6 +462,41 @@ test("a server that takes over from a reader also gets the bytes that wait in th
   stream.push(null);
   await serveStream(clientCalls, stream, shelf).closed;
   expect(messagesIn(Buffer.concat(written))).toMatchObject([{ key: "a" }, { key: "b" }]);
+});
+
+test("a client that reconnects reads the opening of each connection, and outlasts one that fails", async () => {
+  let count = 0;
+  const port = await listen((socket) => {
+    if (++count === 2) return void socket.end();
+    socket.write(encodeServerMessage({ type: "Changed", key: "greeting" }, 2));
+    return serveStream(clientCalls, socket, shelf);
+  });
+  const open = async () => {
+    const socket = connect(port, "127.0.0.1");
+    if ((await new MessageReader(socket, serverMessageStream).read()) === undefined) throw new Error("no greeting");
+    return socket;
+  };
+  const reports: string[] = [];
+  await using client = connectStream(clientCalls, open, {
+    reconnect: true,
+    onError: ({ message }) => reports.push(message),
+  });
+  await client.close_();
+  await until(() => reports.length > 0);
+  expect([(await client.peek({ key: "a" })).key, count]).toEqual(["a", 3]);
+  expect(reports[1]).toContain("no greeting");
+});
+
+test("an upload without an id that is left unfinished ends its connection at once", async () => {
+  const byOrder = ({ match: _, cancel: __, ids: ___, ...flow }: Flow): Flow => flow;
+  const { negotiation: _, ...rest } = requestCalls;
+  const calls = { ...rest, flows: requestCalls.flows.map(byOrder) };
+  const client = connectStream(calls, connect(await listen((socket) => void socket.resume()), "127.0.0.1"), {
+    onError() {},
+  });
+  const failing = { [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error("no disk")) }) };
+  await expect(client.put({ id: 1, name: "" }, failing)).rejects.toThrow("no disk");
+  await expect(client.size({ id: 1, name: "" })).rejects.toThrow("put() was left before the end of its requests");
 });
 
 test("a reader that still waits for bytes loses none to the calls", async () => {

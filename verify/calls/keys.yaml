@@ -17,6 +17,8 @@ messages:
     Note: { tag: 6, doc: "Has no answer.", fields: { key: Key } }
     Put: { tag: 7, doc: "A request.", fields: { id: Id, key: Key } }
     Part: { tag: 8, doc: "One of many requests.", fields: { id: Id, key: Key, done: bool } }
+    Load: { tag: 10, doc: "A request.", fields: { key: Key } }
+    Row: { tag: 11, doc: "One of many requests.", fields: { key: Key, done: bool } }
     Watch: { tag: 9, doc: "A request.", fields: { id: Id, key: Key } }
 
   server:
@@ -33,4 +35,5 @@ flows:
   peek: { ask: Peek, answer: [Peeked], inOrder: true }
   dump: { ask: Dump, answer: [Line, Peeked], last: [Peeked], inOrder: true }
   put: { ask: Put, more: [Part], end: { when: done=true }, answer: [Found], match: id }
+  load: { ask: Load, more: [Row], end: { when: done=true }, answer: [Peeked], inOrder: true }
   watch: { ask: Watch, answer: [Entry, Found], last: [Found], match: id, quiet: true }

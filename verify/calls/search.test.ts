@@ -63,7 +63,7 @@ const failures = ["ERR_TIMEOUT", "ERR_ABORTED", "ERR_DISCONNECTED", "ERR_CLOSED"
 const situations = [
   ...failures.flatMap((code) => [`${code} unknown`, `${code} not-applied`]),
   ...["answered", "refused", "refused late", "several answers", "paused", "freed", "pushed"],
-  ...["expired", "dropped", "confirmed", "stalled", "reconnected", "read on", "left streams"],
+  ...["expired", "dropped", "confirmed", "stalled", "reconnected", "read on", "left streams", "left upload", "receipt"],
   ...["cancelled", "interrupted", "uploaded", "upload failed", "sent by the hook", "sent again", "message refused"],
   ...[
     "ERR_HANDLER_FAILED unknown",

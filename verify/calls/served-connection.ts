@@ -144,6 +144,20 @@ export class ServedConnection {
     this.core.stop(now, 50, allMs);
   }
 
+  /** The client's transport asks for a receipt. */
+  askForReceipt(now: number): void {
+    const notes = [...this.#notes];
+    this.core.askedForReceipt(() => {
+      const isOver = (key: string) =>
+        !this.handlers.some((one) => one.key === key && one.request.running !== undefined);
+      assert(
+        notes.every((key) => this.started.includes(key) && isOver(key)),
+        "a receipt follows the handlers of all earlier messages",
+      );
+      if (notes.length > 0) this.#note("receipt");
+    }, now);
+  }
+
   break(now: number): void {
     this.#isBroken = true;
     this.core.lose(now);
@@ -230,7 +244,8 @@ export class ServedConnection {
     const progress = { answers: 0, parts: 0, hasLastPart: false };
     this.handlers.push({ request, key, ...progress, isWaiting: false, isHung: false, isAborted: false });
     const counted = this.handlers.filter((one) => one.request.running !== undefined);
-    assert(counted.length <= this.#profile.inFlightMax, "at most inFlightMax handlers run");
+    const placed = counted.filter(({ request: { flow, isOver } }) => !(flow?.isQuiet && isOver));
+    assert(placed.length <= this.#profile.inFlightMax, "at most inFlightMax handlers run");
     assert(counted.filter((one) => isInOrder(one.request.flow)).length <= 1, "one handler without an id runs");
     // A handler may change its request.
     Reflect.deleteProperty(request.message, "id");

@@ -99,7 +99,9 @@ export class World {
       },
       report: ({ code, message }) => {
         assert.equal(code, "ERR_PEER_STALLED");
-        this.#note(message.startsWith("streams") ? "left streams" : "stalled");
+        this.#note(
+          message.startsWith("streams") ? "left streams" : message.includes("was left") ? "left upload" : "stalled",
+        );
       },
       dropped: () => {
         assert.equal(link, "hidden", "a server of the chosen version knows all messages");
@@ -174,7 +176,8 @@ export class World {
     if (expected === undefined) return false;
     expected.wantsPart = false;
     expected.hasSentLastPart = choice % 3 === 0;
-    const part = { type: "Part", key: `${expected.key}/${expected.parts++}`, done: expected.hasSentLastPart };
+    const type = expected.call.flow?.more?.types[0];
+    const part = { type, key: `${expected.key}/${expected.parts++}`, done: expected.hasSentLastPart };
     assert.equal(this.#client.sendMore(expected.call, part, this.#now), !part.done);
     return true;
   }
@@ -278,6 +281,8 @@ export class World {
     else if (choice < 25 || (choice > 60 && this.#profile.link === "hidden")) {
       this.#connection?.break(this.#now);
       this.#lose(choice);
+    } else if (choice > 25 && choice < 50) {
+      this.#connection?.askForReceipt(this.#now);
     } else if (choice === 25) {
       // A close delivers all that has arrived, because the program has no later turn for it.
       this.#unseenAnswers = Number.NEGATIVE_INFINITY;
@@ -405,7 +410,7 @@ export class World {
     const expected = this.#calls.get(keyOf(message).replace(/\/.*/, ""));
     assert(expected !== undefined, "a waiting request is a copy");
     assert(!expected.outcome?.startsWith("ERR"), "nothing of a call leaves after its failure");
-    if (message.type === "Part") {
+    if (message.type === "Part" || message.type === "Row") {
       expected.dueAt = this.#now + expected.call.timeoutMs;
       return;
     }
@@ -454,7 +459,7 @@ const sharedRequests = [
   { type: "Put" },
   { type: "Watch" },
 ];
-const plainRequests = [...sharedRequests, { type: "Peek" }, { type: "Dump" }, { type: "Note" }];
+const plainRequests = [...sharedRequests, { type: "Peek" }, { type: "Dump" }, { type: "Load" }, { type: "Note" }];
 const declaredRequests = [
   ...sharedRequests,
   { type: "Chat" },

@@ -35,7 +35,12 @@ export function excessOfLostCalls(count: number): string | undefined {
 }
 
 export const endlessStreams: string =
-  "streams that the program has left still run, and block its other calls; give their flow a cancel, or set reconnect";
+  "streams that the program has left still run, and block its other calls; set reconnect, or give a flow with match a cancel";
+
+/** The server would wait for the rest, and no later call of the flow could be answered before that. */
+export function unfinishedUpload({ method }: Flow): string {
+  return `a call of ${method}() was left before the end of its requests; always end them, if need be with a message that gives up`;
+}
 
 function sharingIds(flow: Flow, calls: readonly Progress[]): readonly Progress[] {
   return calls.filter(({ call }) => call.flow?.match === flow.match);

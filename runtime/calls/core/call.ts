@@ -47,6 +47,8 @@ export interface Progress {
   /** How many further requests it has sent, and how many answers with a counter it has got. */
   requestCount: number;
   answerCount: number;
+  /** Whether it has written its last request. */
+  hasEndedRequests: boolean;
   /** The size of the offered answers that the program has not taken. */
   unreadBytes: number;
   /** The size of the request, once it is sent. */
@@ -78,6 +80,7 @@ export function newProgress(call: Call, number: number, now: number): Progress {
     oneWayBefore: 0,
     requestCount: 0,
     answerCount: 0,
+    hasEndedRequests: call.flow?.more === undefined,
     unreadBytes: 0,
     bytes: 0,
     dueAt: now + call.timeoutMs,

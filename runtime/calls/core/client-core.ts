@@ -1,5 +1,11 @@
 import { Fifo } from "../../protocol/collections/fifo.ts";
-import { blockageByLostCalls, blockageByStreams, endlessStreams, excessOfLostCalls } from "./blockage.ts";
+import {
+  blockageByLostCalls,
+  blockageByStreams,
+  endlessStreams,
+  excessOfLostCalls,
+  unfinishedUpload,
+} from "./blockage.ts";
 import { type Call, type CallState, errorOf, type Failure, isAwaited, newProgress, type Progress } from "./call.ts";
 import { Chain } from "./chain.ts";
 import {
@@ -117,6 +123,10 @@ export class ClientCore {
   /** Whether an answer was delivered that the program may not have seen yet. */
   #isProgramBehind = false;
   #isWakeDue = false;
+  /** Why only a new connection can go on, until the step that has found it is over. */
+  #blockedBy: string | undefined;
+  /** Why the previous connection has ended. */
+  #lastLoss: string | undefined;
   #end: Failure | undefined;
 
   constructor(calls: Calls, settings: ClientSettings, effects: ClientEffects) {
@@ -260,6 +270,7 @@ export class ClientCore {
   sendWaiting(now: number): void {
     // A stream within this process can deliver the answer during the write.
     if (this.#isSending) return;
+    if (this.#blockedBy !== undefined && this.#end === undefined) this.#replaceConnection(this.#blockedBy);
     this.#isSending = true;
     while (this.#end === undefined && this.#hasWork(now) && this.#effects.canWrite() && this.#sendNext(now));
     this.#isSending = false;
@@ -285,7 +296,8 @@ export class ClientCore {
   }
 
   #hasWork(now: number): boolean {
-    return this.#counts.waiting > 0 || this.#followUps.size > 0 || this.#choice.askAt <= now || this.#setUp === "due";
+    const isDue = this.#setUp === "due" || this.#blockedBy !== undefined;
+    return this.#counts.waiting > 0 || this.#followUps.size > 0 || this.#choice.askAt <= now || isDue;
   }
 
   #sendNext(now: number): boolean {
@@ -363,7 +375,10 @@ export class ClientCore {
     const { call } = progress;
     const isCurrent = state === "sent" ? progress.state === "sent" : !isAwaited(progress);
     if (call.progress === undefined || !isCurrent) return;
-    if (state === "sent") progress.dueAt = now + call.timeoutMs;
+    if (state === "sent") {
+      progress.dueAt = now + call.timeoutMs;
+      progress.hasEndedRequests = !wantsMore;
+    }
     this.#effects.write(frame);
     if (wantsMore) call.wantMore?.();
   }
@@ -378,7 +393,7 @@ export class ClientCore {
       // A message for `onMessage`, or the end of the connection, must not reach the program before an earlier answer.
       if (progress === undefined && this.#isProgramBehind) break;
       this.#inbox.shift();
-      if ("failure" in arrival) this.#disconnect(arrival.failure, this.#choice.hintAtLoss);
+      if ("failure" in arrival) this.#disconnect(arrival.failure, this.#choice.hintAtSilence);
       else if (progress !== undefined) this.#answer(progress, arrival.decoded.message, arrival.bytes, now);
       else if (arrival.decoded.message.type === this.#calls.negotiation?.answer) this.#takeRange(arrival.decoded, now);
       else this.#passOn(arrival.decoded.message);
@@ -543,10 +558,14 @@ export class ClientCore {
     const { abandoned, lost } = this.#counts;
     const passed = `${call.timeoutMs} ms have passed`;
     if (this.#isPaused) return `${passed}, and the connection waits for a loop over the answers of another call`;
-    if (state === "sent") return passed;
-    if (this.#choice.isAsking) return `${passed}, and no server has answered ${this.#calls.negotiation?.ask}`;
+    if (state === "sent") return this.#settings.hidesConnections ? passed + this.#choice.hintAtSilence : passed;
     if (this.#setUp === "running" && call.connection === undefined) return `${passed}, and onConnect is not over`;
-    return abandoned + lost === 0 ? passed : `${passed}, and earlier calls still wait for their last answers`;
+    if (this.#lastLoss !== undefined && (this.#choice.isAsking || !this.#effects.wasEstablished())) {
+      return `${passed}, and no connection has been ready since the last one ended: ${this.#lastLoss}`;
+    }
+    if (this.#choice.isAsking) return `${passed}, and no server has answered ${this.#calls.negotiation?.ask}`;
+    if (abandoned + lost > 0) return `${passed}, and earlier calls still wait for their last answers`;
+    return this.#isFull() ? `${passed}, and ${this.#counts.sent} other calls are in flight (inFlightMax)` : passed;
   }
 
   #schedule({ state, dueAt, lostAt }: Progress): void {
@@ -583,6 +602,8 @@ export class ClientCore {
     if (cancelling !== undefined) {
       const frame = this.#calls.requests.encode(withId({ type: cancelling.ask }, flow, id), version);
       this.#followUps.push({ progress, frame, state: "abandoned", wantsMore: false });
+    } else if (isInOrder(flow) && !progress.hasEndedRequests) {
+      this.#blockedBy = unfinishedUpload(flow);
     } else if (isStream(flow)) {
       progress.endlessAt = now + Math.min(call.timeoutMs, this.#settings.lostAfterMs);
     }
@@ -630,6 +651,8 @@ export class ClientCore {
     // Nothing has left over a connection that was never established, so those calls are known to be not applied.
     const wasEstablished = this.#effects.wasEstablished();
     this.#connection++;
+    this.#blockedBy = undefined;
+    this.#lastLoss = failure.reason;
     this.#progress.forEach((progress) => {
       const { call, state } = progress;
       // A client that reconnects keeps its unsent calls for the next connection.

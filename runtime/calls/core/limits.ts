@@ -12,6 +12,8 @@ export class CallLimits {
   readonly flowAskAgainMs: number = 1_000;
   /** @internal Calls that a client has sent, and handlers that a server runs. They are equal so that no request waits in a server. */
   readonly flowInFlightMax: number = 256;
+  /** @internal Handlers of cancelled quiet calls that need no place while they stop. One that ignores its signal waits for its next event. */
+  readonly flowStoppingHandlersMax: number = 10_000;
   /** @internal Bytes of unanswered requests from which a client waits. It is half of `flowQueueBytesMax`, so a server does not drop it. */
   readonly flowInFlightBytesMax: number = 8 * 1024 * 1024;
   /** @internal Calls that wait in a client to be sent. */

@@ -21,6 +21,10 @@ export interface Request extends VersionedMessage {
   verdict: PeerError | "cancelled" | undefined;
   /** Whether nothing more is sent for it. Its handler may still run. */
   isOver: boolean;
+  /** Whether its handler has given its place up, and has yet to stop. */
+  isStopping: boolean;
+  /** Whether its handler waits for the connection to take an answer. */
+  isSending: boolean;
   /** How many answers with a counter it has got. */
   answerCount: number;
   /** Present while its handler has a place. */
@@ -65,6 +69,8 @@ export function newRequest(
     confirm: undefined,
     verdict: undefined,
     isOver: false,
+    isStopping: false,
+    isSending: false,
     answerCount: 0,
     running: undefined,
     clock: undefined,

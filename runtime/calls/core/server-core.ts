@@ -72,7 +72,7 @@ interface Outgoing {
  *
  * Handlers start in the order of their requests, and only while the peer reads its answers. So at most `inFlightMax`
  * answers wait. Handlers of flows without `match` run one at a time, because only the order identifies their answers.
- * A cancelled call is answered at once, but its handler keeps its place until it stops or its time is over.
+ * A cancelled call is answered at once, but unless it is quiet, its handler keeps its place until it stops or its time is over.
  *
  * A call whose handler fails gets the program's refusal, or else the schema's failure. Without either, only the end of the
  * connection can tell the caller. So the connection serves on, and ends as soon as that costs no other call its answer.
@@ -342,13 +342,17 @@ export class ServerCore {
 
   /** The clock of a handler that waits for the peer to read stays stopped. */
   #serveReader(request: Request, now: number): void {
-    if (this.#openCalls.serveReader(request) && request.clock?.isInChain) this.#startClock(request, now);
+    const hasTaken = this.#openCalls.serveReader(request);
+    const isWorking = request.running !== undefined && !request.isSending && !request.isOver;
+    if (isWorking && (hasTaken || !request.clock?.isInChain)) this.#startClock(request, now);
   }
 
   #sendPartial(request: Request, frame: Uint8Array, now: number, next?: (wantsMore: boolean) => void): void {
     this.#running.stopClock(request);
+    request.isSending = true;
     this.#needsReceipt = true;
     const done = (wasSent: boolean, at: number) => {
+      request.isSending = false;
       const wantsMore = wasSent && !request.isOver;
       if (wantsMore) this.#startClock(request, at);
       else this.#finish(request, at);
@@ -380,8 +384,8 @@ export class ServerCore {
     }
     this.#sendVerdict(request, verdict, now);
     this.#setOver(request);
-    // A handler that waits for the peer to read is finished when its answer has left.
-    if (request.flow?.isQuiet) this.#startClock(request, now);
+    if (request.flow?.isQuiet) this.#running.awaitStop(request, now);
+    this.#wakeOldest();
     this.#effects.abort(request, reason);
   }
 
@@ -536,7 +540,7 @@ export class ServerCore {
     const isDropped =
       (kind === "call" && this.#isCut) || (this.#setUp === "refused" && (kind === "oneWay" || this.#mustReset));
     const needsHandler = !isBehindGap && !isDropped && verdict === undefined && confirm === undefined;
-    if (needsHandler && this.#running.sizeOfPeer >= this.#settings.inFlightMax) return false;
+    if (needsHandler && this.#running.placesOfPeer >= this.#settings.inFlightMax) return false;
     this.#requests.shift();
     this.#blockedAt = undefined;
     this.#requestBytes -= request.bytes;

@@ -124,8 +124,8 @@ export class VersionChoice {
     return `${problem} (the client has ${own}, and the server ${server})`;
   }
 
-  /** A server without `calls.versions` can only close the connection when it meets a version that it lacks. */
-  get hintAtLoss(): string {
+  /** A server without `calls.versions` can only close the connection, or stay silent, when it meets a version that it lacks. */
+  get hintAtSilence(): string {
     const { negotiation, versions } = this.#calls;
     if (negotiation !== undefined || this.newest === versions[0]) return "";
     return `; it was sent in version ${this.newest}, so if the server is older, pass the option version`;

@@ -22,7 +22,7 @@ export interface WebSocketOptions {
    * consist of the characters that HTTP permits in a header's token, and of those of Base64. Default: none.
    */
   readonly token?: string | (() => string | Promise<string>) | undefined;
-  /** The class of the sockets. Default: the platform's own. */
+  /** The class of the sockets. Default: the platform's own, or for typed calls in Node that of the package `ws`. */
   readonly WebSocket?: SocketClass | undefined;
 }
 
@@ -53,7 +53,8 @@ export function webSocket(options: WebSocketOptions = {}): Transport {
     },
     connect(address, handlers) {
       const url = parseWebSocketAddress(address);
-      return new WebSocketConnection(url, WebSocket, tokens, handlers);
+      const SocketOf = options.WebSocket ?? handlers.socketClass?.() ?? WebSocket;
+      return new WebSocketConnection(url, SocketOf as SocketClass, tokens, handlers);
     },
     listen: async () => {
       throw new InvalidArgumentError("webSocket() only connects: a server needs webSocketServer()");

@@ -1,5 +1,7 @@
 import { subscribe } from "node:diagnostics_channel";
 import type { SocketClass } from "./connection.ts";
+import { corkedSocketOf } from "./corked-socket.ts";
+import { loadWs } from "./package.ts";
 
 /**
  * The platform's own class of sockets, with the cause of a failure. Node's sockets hide it, as browsers do. Node's HTTP
@@ -21,6 +23,14 @@ export function platformWebSocket(): SocketClass {
       return failures.get(this.#target);
     }
   };
+}
+
+/**
+ * The class of the package `ws`. Node's own cannot pause, and it stops reading at a ping while its writes wait, so it deadlocks
+ * with a server that has paused. Bun and Deno only imitate that package.
+ */
+export function pausableWebSocket(): SocketClass | undefined {
+  return "bun" in process.versions || "deno" in process.versions ? undefined : corkedSocketOf(loadWs());
 }
 
 /** Why the newest request for a WebSocket failed, by URL. Only URLs to which hawser has connected are kept. */

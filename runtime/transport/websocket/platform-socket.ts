@@ -4,3 +4,8 @@ import type { SocketClass } from "./connection.ts";
 export function platformWebSocket(): SocketClass {
   return globalThis.WebSocket;
 }
+
+/** A platform's own sockets are the only ones. */
+export function pausableWebSocket(): SocketClass | undefined {
+  return undefined;
+}
