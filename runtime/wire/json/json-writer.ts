@@ -19,7 +19,7 @@ export class JsonWriter {
   readonly #defaultOf: ((field: JsonField) => unknown) | undefined;
   #depth = 0;
 
-  /** With `defaultOf`, a message may leave out a field that has a default. */
+  /** With `defaultOf`, a message may leave out a field that has a default. An optional field that is left out stays absent. */
   constructor(
     shapes: JsonShapes,
     bytesAsText: boolean = false,
@@ -157,6 +157,7 @@ export class JsonWriter {
       const { name, isOptional, decides } = one;
       const isFilled =
         values[name] === undefined &&
+        !isOptional &&
         this.#defaultOf !== undefined &&
         one.default !== undefined &&
         one.versions?.isRequired !== true;

@@ -55,7 +55,7 @@ test("values are those of decoders, and __proto__ is an ordinary key", () => {
   });
   expect(json.fromJson('{"type":"Data","value":"00ff"}')).toEqual({ type: "Data", value: Uint8Array.of(0, 255) });
   const { value } = json.fromJson('{"type":"Names","value":{"__proto__":1}}') as { value: object };
-  expect([Object.entries(value), Object.getPrototypeOf(value)]).toEqual([[["__proto__", 1]], Object.prototype]);
+  expect([Object.entries(value), Object.getPrototypeOf(value)]).toEqual([[["__proto__", 1]], null]);
 });
 
 test("with the option type, the JSON can leave it out and cannot have another", () => {
