@@ -4,15 +4,25 @@ import { anySeed } from "../../../test/support/seed.ts";
 import { completed } from "../../../test/support/short-schema.ts";
 import { Examined } from "../random-schemas/examined.ts";
 import { runCodecs } from "./run-codecs.ts";
-import { checkedSchema } from "./schemas.ts";
+import { type CheckedSchema, checkedSchema } from "./schemas.ts";
+
+/** Expects each language to refuse so many of the schema's `messages`, beyond the vectors that it refuses anyway. */
+async function expectRefusals(schema: CheckedSchema, count: number) {
+  const seed = anySeed();
+  const ofVectors = await runCodecs(() => true, [{ ...schema, messages: [] }], seed);
+  const outcomes = await runCodecs(() => true, [schema], seed);
+  outcomes.forEach(({ name, isSkipped, failures, unwritable }, index) => {
+    if (isSkipped) return;
+    const all = ofVectors[index].unwritable.all + count;
+    expect.soft({ failures, unwritable }, name).toEqual({ failures: [], unwritable: { passed: all, all } });
+  });
+}
 
 test("all languages refuse the value of another case at the byte that TypeScript names", async () => {
   const valid = ["Several", "Wrapped"].map((type) => ({ type, kind: 255, one: 7 }));
   const messages = [...valid, ...[0, 64, 128].map((kind) => ({ type: "Wrapped", kind, one: 7 }))];
   const schema = { ...checkedSchema("verify/conformance/codecs/chosen-null.yaml", 0), messages };
-  const outcomes = await runCodecs(() => true, [schema], anySeed());
-  for (const { name, failures, unwritable } of outcomes.filter(({ isSkipped }) => !isSkipped))
-    expect.soft({ failures, unwritable }, name).toEqual({ failures: [], unwritable: { passed: 3, all: 3 } });
+  await expectRefusals(schema, 3);
 });
 
 test("all languages take only the codes of CoAP that their decoders give", async () => {
@@ -35,7 +45,5 @@ test("all languages refuse an empty value that would read as absent", async () =
     { type: "Open", text: "", more: [] },
     { type: "Last", l: [] },
   ];
-  const outcomes = await runCodecs(() => true, [{ ...schema, randomMessages: 0, messages }], anySeed());
-  for (const { name, failures, unwritable } of outcomes.filter(({ isSkipped }) => !isSkipped))
-    expect.soft({ failures, unwritable }, name).toEqual({ failures: [], unwritable: { passed: 3, all: 3 } });
+  await expectRefusals({ ...schema, randomMessages: 0, messages }, 3);
 });
