@@ -45,7 +45,7 @@ export function substituted(file: CodecFile, version: VersionModel, value: strin
           ? ` || (wire.isUnknownTag(value) && value.unknown === ${lacking.number})`
           : "";
         writer.writeLine(
-          `if (value === "${lacking.name}"${unnamed}) return wire.olderValue(value, "${written.name}");`,
+          `if (value === "${lacking.name}"${unnamed}) return wire.olderValue<${file.type(name)}>(value, "${written.name}");`,
         );
       }
       writer.writeLine("return value;");

@@ -139,3 +139,26 @@ a struct before the tag gains a field, and the version shares a byte after the t
   messages:
     m:
       M: { tag: 1, doc: d }
+
+a value of an open enum has a substitute:
+  versions: { 1: { status: draft, packing: byte, doc: d }, 2: { status: draft, packing: byte, doc: d } }
+  frame: { version: u8, tag: u8 }
+  types:
+    Kind: { enum: u8, unknown: keep, doc: d, values: { A: { tag: 0, doc: d }, B: { tag: 1, since: 2, olderAs: A, doc: d } } }
+  messages:
+    m:
+      M: { tag: 1, doc: d, fields: { kind: { type: Kind, doc: d } } }
+
+a header ends inside of a byte of the trailer, before padding:
+  frame:
+    header:
+      tag: { type: tag<u8>, doc: d }
+      outer: { type: length<z32>, doc: d }
+      high: { type: u6, example: 2, doc: d }
+      inner: { type: length<u10-1>, doc: d }
+      zero: { type: u7, value: 0, doc: d }
+    trailer: { last: { type: i16, example: 0, doc: d } }
+  types: {}
+  messages:
+    m:
+      M: { tag: 1, doc: d, fields: { gap: { type: align<1>, doc: d }, value: { type: u8, example: 1, doc: d } } }

@@ -422,9 +422,12 @@ function readers.scope(walk, node, tree, path)
 end
 
 function readers.padding(walk, node, tree, path)
-  if node.to == 1 and walk.bit > 0 then
+  if node.to == 1 then
+    -- The rest of a byte that has been begun cannot be missing.
+    if walk.bit == 0 then return end
     walk:add(tree, node.field, walk:range(walk.at, 1))
     walk.at, walk.bit = walk.at + 1, 0
+    return
   end
   local size = -walk.at % node.to
   local _, range = walk:take(size, path)
