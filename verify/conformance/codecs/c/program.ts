@@ -47,7 +47,7 @@ export class Program {
   /** Builds the driver or the fuzzer together with the codec. A warning about the codec is an error. */
   async build(name: "check" | "fuzz", { compiler }: Machine): Promise<void> {
     const { main } = writeMain(this.folder, this.codec, `${name}.c`);
-    const flags = ["-O0", "-iquote", import.meta.dirname, '-DSTREAM_TASKS="stream-tasks.h"'];
+    const flags = ["-O0", "-iquote", ".", "-iquote", import.meta.dirname, '-DSTREAM_TASKS="stream-tasks.h"'];
     const inputs = { folder: this.folder, sources: [import.meta.dirname], tools: [[...compiler, "--version"]] };
     await cachedBuild({ ...inputs, program: name }, async () => {
       await runStep(this.folder, [...compiler, "-pedantic", ...warnings, "-c", this.source, "-o", "codec.o"]);
