@@ -8,6 +8,8 @@ import { typeNamed } from "../model/measure.ts";
 import type { Model, NumberName, Part, VersionModel } from "../model/model.ts";
 import { serviceOf } from "../model/service-model.ts";
 import type { SchemaValue } from "../schema/document.ts";
+import { hasConditionalDefault } from "./fields.ts";
+import { fieldsWhen } from "./references.ts";
 
 /** A value of an enum that a version lacks, and the value that its encoders write instead. */
 export interface Substitute {
@@ -44,17 +46,23 @@ export function frameSizeMax(model: Model): number | undefined {
 
 /**
  * The default that encoders write for a field that a program has left out. A field that may be absent has none, because absent is
- * one of its values. That is not so if the values of an earlier field decide its presence.
+ * one of its values. That is not so if other fields decide its presence. `fields` are those of its struct or message.
  */
-export function fallbackOf({
-  step,
-  default: given,
-  isOptionalLater,
-  isAbsentElsewhere,
-}: Part): SchemaValue | undefined {
-  if (isOptionalLater || isAbsentElsewhere) return undefined;
+export function fallbackOf(part: Part, fields: readonly Part[]): SchemaValue | undefined {
+  const { step, default: given, isOptionalLater, isAbsentElsewhere } = part;
+  if (given === undefined || isOptionalLater || isAbsentElsewhere) return undefined;
   const own = step.kind === "lacking" ? step.step : step;
   if (own.kind !== "optional") return given;
-  const isDecided = own.by.kind === "part" && (own.by.is ?? own.by.ranges) !== undefined;
-  return isDecided && given !== null ? given : undefined;
+  return given !== null && own.by.kind === "part" && isDecided(part, own.by.part, fields) ? given : undefined;
+}
+
+/** Whether the `when` of a field holds or fails regardless of the field itself. */
+function isDecided({ since, removed = Infinity }: Part, deciderName: string, fields: readonly Part[]): boolean {
+  const decider = fields.findLast(({ name }) => name === deciderName);
+  if (decider?.role?.kind !== "used") return true;
+  // Encoders compute this number. A flag follows a field without a default, if all versions of this field have one.
+  const isFlag = decider.step.kind === "number" && decider.step.value === "boolean";
+  const setsFlag = (other: Part) =>
+    !hasConditionalDefault(other) && other.since <= since && (other.removed ?? Infinity) >= removed;
+  return isFlag && fieldsWhen(deciderName, fields).some(setsFlag);
 }

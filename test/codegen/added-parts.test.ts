@@ -71,6 +71,12 @@ test.each([1, 2, 3])("version %i reads the defaults of fields that were left out
   expect(read).toMatchObject({ limits: { most: 9 }, mode: "Paid", urgent: true, sizes: [1, 2], extra: 5, count: 4 });
 });
 
+test("a field that was left out gets its default wherever other fields decide that it is there", () => {
+  const hexOf = (fields: object, version: number) =>
+    Buffer.from(encode({ type: "Retry", ...fields }, version)).toString("hex");
+  expect([hexOf({ place: 7 }, 2), hexOf({ again: false }, 3)]).toEqual(["0204040107050103", "03040000"]);
+});
+
 test("null, zero and false are no defaults", () => {
   const fields = { count: null, note: null, urgent: false, label: "", sizes: [], high: 0 };
   expect(decode(encode({ type: "Ask", id: 1, limits: { state: "Open" }, ...fields }, 3))).toMatchObject(fields);
@@ -86,7 +92,9 @@ test("a frame above maxSize is refused, except in an old entry of a log", () => 
 
 test("the encoders of a service neither substitute nor limit", () => {
   const calls = `${text.replace("  client:", "  command:")}  result:\n    Done: { tag: 1, doc: It is done. }\nflows:\n`;
-  const flows = ["Ask", "Report", "Blob"].map((ask) => `  ${ask.toLowerCase()}: { ask: ${ask}, answer: [Done] }\n`);
+  const flows = ["Ask", "Report", "Retry", "Blob"].map(
+    (ask) => `  ${ask.toLowerCase()}: { ask: ${ask}, answer: [Done] }\n`,
+  );
   const model = lowerSchema(documentOf(calls + flows.join("")));
   expect([frameSizeMax(model), substitutesIn(model, model.versions[0] as VersionModel, "State")]).toEqual([
     undefined,

@@ -22,10 +22,11 @@ test("types that use another type twice, level upon level, are each looked at on
   const types = [
     'S0: { doc: "S.", struct: { a: { type: u8, example: 1, doc: "A." } } }',
     'U0: { doc: "U.", union: u8, cases: { A: { tag: 1, doc: "A." } } }',
-    ...levels.map((level) => `S${level}: { doc: "S.", struct: { a: S${level - 1}, b: S${level - 1} } }`),
+    ...levels.map((level) => `S${level}: { doc: "S.", struct: { a: S${level - 1}?, b: S${level - 1}? } }`),
     ...levels.map((level) => {
       const fields = `{ a: U${level - 1}, b: U${level - 1} }`;
-      return `U${level}: { doc: "U.", union: u8, cases: { A: { tag: 1, doc: "A.", fields: ${fields} } } }`;
+      const cases = `{ A: { tag: 1, doc: "A.", fields: ${fields} }, B: { tag: 2, doc: "B." } }`;
+      return `U${level}: { doc: "U.", union: u8, cases: ${cases} }`;
     }),
   ];
   const fields = `s: { type: "list<u16, S40>", doc: "S." }\nu: { type: "list<u16, U40>", doc: "U." }`;

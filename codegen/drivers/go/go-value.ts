@@ -1,12 +1,13 @@
 import { unmarked } from "../../emit/go/libraries.ts";
-import { fieldNames, PackageNames } from "../../emit/go/names.ts";
+import { PackageNames } from "../../emit/go/names.ts";
 import { GoTypes } from "../../emit/go/value-types.ts";
-import { contentOf } from "../../emit/vectors/vector-source.ts";
+import { contentOf, typeNameOf } from "../../emit/vectors/vector-source.ts";
 import { ExampleValues } from "../../interpret/example-values.ts";
 import { chosenBy, deciding, type Known } from "../../interpret/names.ts";
 import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../interpret/value.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { Family, Model, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
+import { propertiesOf } from "../../plan/fields.ts";
 import { messagesIn } from "../../plan/frame-parts.ts";
 import { framedMessage } from "../../plan/framed-messages.ts";
 import { tagOf } from "../../plan/tags.ts";
@@ -43,22 +44,27 @@ export class GoValues {
     return { type, value };
   }
 
-  #record(value: ValueRecord, step: SequenceStep, outer: ReadonlyMap<string, Known> = new Map()): GoValue {
-    const known = knownFields(value, step, outer, this.#context.all);
-    const fields = [...fieldNames(step)].flatMap(([part, field]) => {
+  /** The step of a struct has no `type`, so `name` says which one it is. */
+  #record(
+    value: ValueRecord,
+    step: SequenceStep,
+    outer: ReadonlyMap<string, Known> = new Map(),
+    name = step.type?.typeName ?? "",
+  ): GoValue {
+    const { all, types } = this.#context;
+    const known = knownFields(value, step, outer, all);
+    const record = { kind: "record", name } as const;
+    const fields = propertiesOf(step).flatMap((part) => {
+      const field = types.field(record, part.name ?? "");
       const own = value[part.name ?? ""];
       const given = own === undefined && !isAbsent(part, value, this.#version) ? this.#defaultOf(part) : own;
       if (given === undefined) return [];
       // Nil stands for the default of such a field, so null needs one more pointer.
-      if (given === null && this.#isWrapped(step, part)) return [[field, { null: null }] as const];
+      if (given === null && types.shapes.declaredField(record, part.name ?? "").isWrapped)
+        return [[field, { null: null }] as const];
       return [[field, this.#value(given, part.step, known)] as const];
     });
     return Object.fromEntries(fields);
-  }
-
-  #isWrapped({ type }: SequenceStep, { name = "" }: Part): boolean {
-    const shapes = zeroedShapesOf(this.#context.all);
-    return type !== undefined && shapes.declaredField({ kind: "record", name: type.typeName }, name).isWrapped === true;
   }
 
   /** A field that a vector leaves out has its default. */
@@ -119,7 +125,7 @@ export class GoValues {
       return Object.fromEntries(
         Object.entries(value).map(([key, item]) => [key, this.#value(item ?? null, base.item, known)]),
       );
-    if (base.kind === "sequence") return this.#record(value, base, known);
+    if (base.kind === "sequence") return this.#record(value, base, known, typeNameOf(step, all));
     if (value["type"] === undefined)
       return this.#typed("*UnknownCase", {
         Tag: unknownTag(value["unknown"] ?? null, base),
@@ -135,6 +141,7 @@ export class GoValues {
 
 interface Spelling {
   readonly names: PackageNames;
+  readonly types: GoTypes;
   readonly typeOf: (step: Step, family: Family | undefined) => string;
 }
 
@@ -143,7 +150,11 @@ function spellingOf(model: Model): Spelling {
   if (known !== undefined) return known;
   const names = new PackageNames(model);
   const types = new GoTypes(zeroedShapesOf(model.all), names);
-  const spelling: Spelling = { names, typeOf: (step, family) => unmarked(types.text(types.shapes.of(step, family))) };
+  const spelling: Spelling = {
+    names,
+    types,
+    typeOf: (step, family) => unmarked(types.text(types.shapes.of(step, family))),
+  };
   spellings.set(model, spelling);
   return spelling;
 }

@@ -54,7 +54,9 @@ export function emitC(
   const trims = file.definitions.some((text) => text.includes("wire_trim("));
   const [inHeader, inSource] = [runtimeOf(model, "h", slots), runtimeOf(model, "c", slots, trims)];
   // The other words of the declarations are members, which can have the name of a function of the runtime.
-  const usedTypes = wordsIn(bareCode(declarations)).filter((word) => word.startsWith(`${model.protocol}_`));
+  const usedTypes = wordsIn(bareCode(declarations)).filter(
+    (word) => word.startsWith(`${model.protocol}_`) || word === file.code("by_name"),
+  );
   const code = [...offered, ...usedTypes, file.header, ...defaults, ...file.definitions].join("\n");
   const needed = neededBy(code, [...inHeader, ...inSource, ...own]);
   const texts = (all: readonly Definition[]) => all.filter((one) => needed.has(one)).map(({ text }) => text);

@@ -111,12 +111,16 @@ class TypesFile {
     const { tags } = record;
     const wire = tags && wireLine(...tags.map(describeTag), describeLifetime(record.lifetime));
     const lines = record.fields.flatMap(({ name }) => this.#field(record, name));
+    const byName = `${this.#types.names.prefix.toUpperCase()}_WIRE_BY_NAME`;
+    const needsNames = record.fields.some(({ isWrapped }) => isWrapped);
     this.#define(this.#types.text(record), [record.doc, wire], () => {
+      if (needsNames) writer.line(byName);
       for (const [index, { part, isWrapped }] of record.fields.entries()) {
         if (isTag(part)) writer.doc(tagDoc(tags));
         else writer.doc(part.doc, partWireLine(part, record.lifetime), isWrapped ? WRAPPED_DOC : undefined);
         writer.line(lines[index] as string);
       }
+      if (needsNames) writer.line(`${byName}_END`);
       if (lines.length === 0) writer.line("char unused; // C has no struct without members.");
     });
   }

@@ -108,6 +108,12 @@ class MessagesFile {
         else this.#writer.doc(part.doc, partWireLine(part, record.lifetime), isWrapped ? WRAPPED_DOC : undefined);
         this.#writer.line(`${this.#types.field(record, name)} ${this.#types.text(shape)}`);
       }
+      // A literal without names would get past the suffix of a field that accepts nil in its plain form too.
+      const { shapes } = this.#types;
+      if (!record.fields.some(({ shape, isWrapped }) => isWrapped && this.#types.canBeNil(shapes.inside(shape))))
+        return;
+      this.#begin("Literals must name their fields.");
+      this.#writer.line("_ struct{}");
     });
   }
 

@@ -1,7 +1,7 @@
-import type { Model, Part, SequenceStep } from "../../model/model.ts";
-import { propertiesOf } from "../../plan/fields.ts";
+import type { Model } from "../../model/model.ts";
 import { lengthFields } from "../../plan/frame-length.ts";
 import { isVersioned, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
+import type { FieldDeclaration } from "../../plan/shapes.ts";
 import { customFunctions } from "../custom-functions.ts";
 import { runtimeSource } from "../runtime-source.ts";
 import { std } from "./libraries.ts";
@@ -17,10 +17,14 @@ export function goName(name: string): string {
   return exported.replaceAll(initialisms, (found) => found.toUpperCase());
 }
 
-/** The fields of a struct, each with its name in Go. */
-export function fieldNames(step: SequenceStep): ReadonlyMap<Part, string> {
+/**
+ * The Go names of a struct's fields, by their names in the schema. A field in which nil stands for the default has a suffix. Under
+ * its own name, a program that sets nil to mean null or empty would compile, and send the default.
+ */
+export function fieldNames(fields: readonly FieldDeclaration[]): ReadonlyMap<string, string> {
   const taken = new Set<string>();
-  return new Map(propertiesOf(step).map((part) => [part, free(goName(part.name ?? ""), taken)]));
+  const own = fields.map((field) => [field, free(goName(field.name), taken)] as const);
+  return new Map(own.map(([{ name, isWrapped }, text]) => [name, isWrapped ? free(`${text}OrDefault`, taken) : text]));
 }
 
 /** The names of a package that the schema gives: types and the values of enums. */

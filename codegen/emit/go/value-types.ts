@@ -12,7 +12,7 @@ import { customType, fieldNames, type PackageNames } from "./names.ts";
 export class GoTypes {
   readonly shapes: Shapes;
   readonly #names: PackageNames;
-  readonly #fields = new Map<string, ReadonlyMap<string | undefined, string>>();
+  readonly #fields = new Map<string, ReadonlyMap<string, string>>();
 
   constructor(shapes: Shapes, names: PackageNames) {
     this.shapes = shapes;
@@ -59,10 +59,7 @@ export class GoTypes {
 
   field(record: Shape, name: string): string {
     const declared = this.shapes.declared("record", record);
-    if (!this.#fields.has(declared.name)) {
-      const names = fieldNames({ kind: "sequence", parts: declared.fields.map(({ part }) => part) });
-      this.#fields.set(declared.name, new Map([...names].map(([part, field]) => [part.name, field])));
-    }
+    if (!this.#fields.has(declared.name)) this.#fields.set(declared.name, fieldNames(declared.fields));
     const found = this.#fields.get(declared.name)?.get(name);
     if (found === undefined) throw new Error(`${declared.name} has no field ${name}`);
     return found;

@@ -76,6 +76,16 @@ messages:
         reason: { type: u8, when: limits.state=Paid, example: 1, doc: "A substitute meets its condition." }
         phase: { type: State, since: 3, default: Paid, doc: "Decides by its default." }
         later: { type: u8, when: phase=Paid, since: 3, default: 8, example: 1, doc: "A default meets its condition." }
+    Retry:
+      tag: 4
+      doc: Loses a field, and gains fields with other conditions.
+      fields:
+        gone: { type: u8, removed: 3, default: 4, example: 1, doc: "Has its default for its removal." }
+        hasPlace: { type: bool, doc: "Is computed." }
+        place: { type: u8, when: hasPlace, example: 1, doc: "Sets the flag." }
+        floor: { type: u8, when: hasPlace, since: 2, default: 5, example: 1, doc: "Follows the flag." }
+        again: { type: bool, since: 2, default: true, doc: "Stays in the message." }
+        times: { type: u8, when: again=true, since: 2, default: 3, example: 1, doc: "A default meets its condition." }
     Blob:
       tag: 3
       doc: Can be too large.

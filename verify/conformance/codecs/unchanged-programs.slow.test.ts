@@ -33,11 +33,17 @@ ${added(`      mode: { type: Mode, since: 2, default: And }
       label: { type: string<u8>, since: 2, default: x }
       sizes: { type: "list<u8, u8>", since: 2, default: [3] }
       zero: { type: u8, since: 2, default: 0 }
-      extra: { type: u8, when: id=7, since: 2, default: 5 }`)}
+      extra: { type: u8, when: id=7, since: 2, default: 5 }
+      retry: { type: bool, since: 2, default: true }
+      times: { type: u8, when: retry=true, since: 2, default: 6 }
+      step: { type: u8, when: page.first, since: 2, default: 8 }`)}
 `;
 }
 
-const FRAMES = { 1: ["0101010200", "0101070200"], 2: ["020101021400010178010300", "02010702140001017801030005"] };
+const FRAMES = {
+  1: ["0101010200", "0101070200"],
+  2: ["020101021400010178010300010608", "02010702140001017801030005010608"],
+};
 
 interface Language {
   readonly emit: OutputName;
@@ -163,27 +169,106 @@ describe.each(languages)("$emit", ({ emit, tool, files, build, start }) => {
     "an unchanged program sends the defaults of new fields, and still writes version 1",
     async () => {
       for (const hasGrown of [false, true]) {
-        const folder = newDirectory();
-        const document = documentOf(JSON.stringify(completed(schema(hasGrown), "shop")));
-        const wireImport = join(root, "runtime/wire/index.ts");
-        const options = { emit: [emit], wireImport, importExtension: ".ts", sourceName: "shop.yaml" } as const;
-        const generated = generate(document, { ...options, rust: { isModule: true } }).map(({ name, text }) => [
-          name,
-          text,
-        ]);
-        for (const [name = "", text = ""] of [...generated, ...Object.entries(files)]) {
-          mkdirSync(dirname(join(folder, name)), { recursive: true });
-          writeFileSync(join(folder, name), text);
-        }
-        const outputOf = async (command: string) => {
-          const { output, errors, status } = await run(folder, command.split(" "));
-          expect(status, output + errors).toBe(0);
-          return output;
-        };
-        if (build !== undefined) await outputOf(build);
+        const folder = programOf(schema(hasGrown), emit, files);
+        if (build !== undefined) await outputOf(folder, build);
         for (const version of hasGrown ? ([1, 2] as const) : ([1] as const))
-          expect((await outputOf(`${start} ${version}`)).trim().split("\n")).toEqual(FRAMES[version]);
+          expect((await outputOf(folder, `${start} ${version}`)).trim().split("\n")).toEqual(FRAMES[version]);
       }
     },
   );
 });
+
+/** In Go and C, a field that a program does not set is zero, so a field with another default needs a form of its own. */
+describe("fields that start as zero", () => {
+  const text = `
+versions: [byte, byte]
+frame: { version: u8, tag: u8 }
+messages:
+  Old:
+    tag: 1
+    fields:
+      hasPlace: bool
+      place: { type: u8, when: hasPlace }
+      gone: { type: u8, removed: 2, default: 4 }
+      floor: { type: u8, when: hasPlace, since: 2, default: 5 }
+  Cap: { tag: 2, fields: { id: u8, limit: { type: "null<255, u8>", since: 2, default: 0 } } }
+  Tagged: { tag: 3, fields: { id: u8, tags: { type: "list<u8, u8>", since: 2, default: [7] } } }
+  Page: { tag: 4, fields: { first: u8, size: { type: u8, since: 2, default: 3 } } }
+`;
+  const go = (message: string) =>
+    programOf(text, "go", {
+      "go.mod": "module check\n\ngo 1.27\n",
+      "main.go": `package main
+        import ("check/shop"; "fmt")
+        func main() {
+          for _, version := range []shop.ProtocolVersion{shop.V1, shop.V2} {
+            frame, _ := shop.AppendMMessage(nil, &shop.${message}, version)
+            fmt.Printf("%x ", frame)
+          }
+        }`,
+    });
+  const c = (name: string, initializer: string) =>
+    programOf(text, "c", {
+      "main.c": `#include <stdio.h>
+        #include "shop.h"
+        int main(void) {
+          const shop_m_message message = {.type = SHOP_${name.toUpperCase()}, .as.${name} = ${initializer}};
+          for (unsigned version = 1; version <= 2; version++) {
+            uint8_t frame[64];
+            size_t size = 0;
+            shop_encode_m_message(&message, version, frame, sizeof frame, &size, NULL);
+            for (size_t at = 0; at < size; at++) printf("%02x", frame[at]);
+            printf(" ");
+          }
+        }`,
+    });
+
+  describe.skipIf(lacks("go", "version"))("Go", () => {
+    test("a removed field, and one that shares a computed flag, are sent with their defaults", async () => {
+      expect(await outputOf(go("Old{Place: new(uint8(7))}"), "go run .")).toBe("0101010704 0201010705 ");
+    });
+
+    test.each([
+      ["Cap{ID: 1, Limit: nil}", "unknown field Limit"],
+      ["Tagged{ID: 1, Tags: nil}", "unknown field Tags"],
+      ["Cap{1, nil}", "too few values"],
+    ])("%s does not compile, because nil would send the default", async (message, error) => {
+      expect((await run(go(message), ["go", "build", "."])).errors).toContain(error);
+    });
+  });
+
+  describe.skipIf(lacks("gcc", "--version"))("C", () => {
+    test.each([
+      ["old", "{.place = {true, 7}}", "0101010704 0201010705 "],
+      ["page", "{0}", "010400 02040003 "],
+    ])("%s %s is sent with its defaults", async (name, initializer, frames) => {
+      const folder = c(name, initializer);
+      await outputOf(folder, "gcc -std=c11 -pedantic-errors main.c shop.c -o main");
+      expect(await outputOf(folder, "./main")).toBe(frames);
+    });
+
+    test.each(["{1, 9}", "{1, 0}"])("%s does not compile, because it would not set the value", async (initializer) => {
+      expect((await run(c("page", initializer), ["gcc", "-c", "main.c"])).errors).toContain("error: positional");
+    });
+  });
+});
+
+/** Writes the generated code of a schema and the files of a program into a new folder. */
+function programOf(text: string, emit: OutputName, files: Language["files"]): string {
+  const folder = newDirectory();
+  const document = documentOf(JSON.stringify(completed(text, "shop")));
+  const wireImport = join(root, "runtime/wire/index.ts");
+  const options = { emit: [emit], wireImport, importExtension: ".ts", sourceName: "shop.yaml" } as const;
+  const generated = generate(document, { ...options, rust: { isModule: true } }).map((file) => [file.name, file.text]);
+  for (const [name = "", content = ""] of [...generated, ...Object.entries(files)]) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), content);
+  }
+  return folder;
+}
+
+async function outputOf(folder: string, command: string): Promise<string> {
+  const { output, errors, status } = await run(folder, command.split(" "));
+  expect(status, output + errors).toBe(0);
+  return output;
+}

@@ -50,6 +50,22 @@ typedef struct {
 #define PROTO_WIRE_TEXT(literal)                                                                                       \
   { "" literal, sizeof(literal) - 1 }
 
+/**
+ * Encloses the members of a struct with a field `_or_default`, so that GCC refuses an initializer without their names:
+ * a number in that field's place would only set `has_value`. `{0}` stays valid, because GCC does not check the first
+ * member of an inner struct.
+ */
+#if defined(__GNUC__) && !defined(__clang__) && !defined(__cplusplus)
+#pragma GCC diagnostic error "-Wdesignated-init"
+#define PROTO_WIRE_BY_NAME struct __attribute__((designated_init)) {
+#define PROTO_WIRE_BY_NAME_END                                                                                         \
+  }                                                                                                                    \
+  ;
+#else
+#define PROTO_WIRE_BY_NAME
+#define PROTO_WIRE_BY_NAME_END
+#endif
+
 /** The caller's memory for the lists of decoded messages. It needs no alignment. Set `used` to 0 to free them all. */
 typedef struct {
   void *memory;
