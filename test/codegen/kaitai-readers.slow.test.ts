@@ -28,7 +28,7 @@ async function readersOf(path: string, schema?: string) {
   const readers = new Map<string, Read>();
   // A file in `javascript/` follows the usual one, and replaces it here.
   for (const { name, text } of emitKaitai(model, { sourceName: path })) {
-    if (name.includes("/java/")) continue;
+    if (/\/(java|rust)\//.test(name)) continue;
     const ksy = parse(text);
     const [source = ""] = Object.values(await compiler.compile("javascript", ksy, null, false));
     const exported: Record<string, new (stream: unknown) => unknown> = {};
@@ -67,8 +67,21 @@ test.each([...composingSchemas, ...wideSchemas])(
 
 test("signals of both orders are read as their raw numbers", async () => {
   const { readers } = await readersOf("test/codegen/emit/steps/signals.yaml");
-  const engine = { running: true, speed: 1625, coolant: 130, torque: 4096 - 401, voltage: 13_800, counter: 6 };
+  const engine = { running: true, speed: 1625, coolant: 130, torque: -401, voltage: 13_800, counter: 6 };
   expect(readers.get("signals_v1_bus")?.("2468b30cc1bcde6bd1dd")).toMatchObject({ message: { body: engine } });
+});
+
+test.each(["python", "lua"])("the file of a draft without docs compiles for %s", async (language) => {
+  const schema = "protocol: ping\nframe: { tag: u8 }\nmessages: { client: { Ping: { tag: 1, fields: { id: u32 } } } }";
+  const { model } = await readersOf("ping.yaml", schema);
+  for (const { text } of emitKaitai(model, { sourceName: "ping.yaml" }))
+    expect(Object.values(await compiler.compile(language, parse(text), null, false))).toHaveLength(1);
+});
+
+test("a number that a frame may end before is not lost", async () => {
+  const schema = "protocol: last\nframe: {}\nmessages: { m: { Last: { fields: { n: { type: i64, when: rest } } } } }";
+  const { readers } = await readersOf("last.yaml", schema);
+  expect(readers.get("last_v1_m")?.("fffffffffffffffe")).toMatchObject({ message: { n: { value: -2 } } });
 });
 
 test("a struct gets the fields around it as parameters", async () => {

@@ -46,7 +46,7 @@ function showMember(shape: KsyShape, member: KsyMember): string {
       (type) =>
         `if (${classOf(shape, type)}* one = dynamic_cast<${classOf(shape, type)}*>(from->${id}())) ${add("show_one(one)")}`,
     );
-    return `if (!from->_is_null_${id}()) { ${choices.join(" ")} }`;
+    return `${member.hasDefault ? "" : `if (!from->_is_null_${id}()) `}{ ${choices.join(" ")} }`;
   }
   const shown = isRepeated
     ? `std::string list; for (size_t at = 0; at < from->${id}()->size(); at++) list += ${one(member, `from->${id}()->at(at)`)} + ","; ${add("closed(list, '[', ']')")}`

@@ -43,7 +43,7 @@ export async function javaReaderErrors(models: readonly Model[]): Promise<readon
 async function writeReaders(model: Model, folder: string, packageName: string): Promise<void> {
   mkdirSync(join(folder, packageName));
   // A file in `java/` follows the usual one, and replaces it here.
-  const all = emitKaitai(model, { sourceName: "schema" }).filter(({ name }) => !name.includes("/javascript/"));
+  const all = emitKaitai(model, { sourceName: "schema" }).filter(({ name }) => !/\/(javascript|rust)\//.test(name));
   const files = new Map(all.map(({ name, text }) => [basename(name), text]));
   for (const ksy of files.values())
     for (const [name, source] of Object.entries(await compileKsy("java", parse(ksy))))

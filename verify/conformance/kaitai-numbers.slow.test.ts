@@ -25,7 +25,7 @@ const numbers = [
 function subjectOf(name: string, schema: object): Subject {
   const file = `${name}.yaml`;
   const [subject] = subjectsOf(file, stringify(completed(stringify(schema), name)), () => []) as [Subject];
-  // The file for Java, if there is one, has names that suit all languages.
+  // The file for Java or Rust, if there is one, suits all languages.
   const { text } = emitKaitai(subject.model, { sourceName: file }).findLast(
     ({ name }) => !name.includes("/javascript/"),
   )!;
@@ -49,11 +49,15 @@ function withFrames(subject: Subject, complete: Frames, truncated: Frames): Subj
 }
 
 /** Each message has its number a second time, as a plain `i64`. If the two differ, the reader asks for a byte too many. */
-function comparing(subject: Subject, messages: readonly { type: string; plain: bigint }[]): Subject {
+function comparing(
+  subject: Subject,
+  messages: readonly { type: string; plain: bigint }[],
+  number = "joined.value",
+): Subject {
   const ksy = parse(subject.ksy);
   const bodies = Object.values<{ seq: object[] }>(ksy.types).filter(({ seq }) => /"plain"/.test(JSON.stringify(seq)));
   expect(bodies).toHaveLength(new Set(messages.map(({ type }) => type)).size);
-  for (const { seq } of bodies) seq.push({ id: "missing", size: `joined.value.as<s8> == plain.as<s8> ? 0 : 1` });
+  for (const { seq } of bodies) seq.push({ id: "missing", size: `${number}.as<s8> == plain.as<s8> ? 0 : 1` });
   const framesWith = (flipped: bigint) =>
     messages.map((message) => ({
       id: `${message.type} ${message.plain}`,
@@ -78,6 +82,35 @@ function swappedSubject(): Subject {
   return comparing(
     subjectOf("swapped", { versions: ["bit"], messages: { M0: { tag: 0, fields } } }),
     [0, 0.1, 1e300].map((joined) => ({ type: "M0", flags: [true], joined, plain: bitsOf(joined) })),
+  );
+}
+
+/** Kaitai reads bits without a sign. With `isWrapped` they share a byte with a list, so the number has a type of its own. */
+function signedSubject(isWrapped: boolean): Subject {
+  const widths = isWrapped ? ["i8", "i16", "i32"] : ["i4", "i12", "i16", "i31", "i32"];
+  const cases = widths.map((joined, tag) => {
+    const bits = Number.parseInt(joined.slice(1), 10);
+    const around = isWrapped ? { flags: "list<u8, bool>", joined, fill: "align<1>" } : { flag: "bool", joined };
+    const values = [-1, 0, 2 ** (bits - 1) - 1, -(2 ** (bits - 1))];
+    return { type: `M${tag}`, tag, fields: { plain: "i64", ...around }, values };
+  });
+  const messages = Object.fromEntries(cases.map(({ type, tag, fields }) => [type, { tag, fields }]));
+  return comparing(
+    subjectOf(isWrapped ? "wrapped" : "signs", { versions: ["bit"], messages }),
+    cases.flatMap(({ type, values }) =>
+      values.map((joined) => ({ type, flag: true, flags: [true], joined, plain: BigInt(joined) })),
+    ),
+    isWrapped ? "joined.value" : "joined",
+  );
+}
+
+/** An earlier field selects the type that comes before the number. */
+function chosenSubject(): Subject {
+  const chosen = { by: "kind", cases: { 1: "u16", 2: "string<u8>" }, type: "u8" };
+  const fields = { kind: "u8", chosen, joined: { type: "v32", example: 1 }, plain: "i64" };
+  return comparing(
+    subjectOf("chosen", { messages: { M0: { tag: 0, fields } } }),
+    [1, 2, 3].map((kind) => ({ type: "M0", kind, chosen: kind === 2 ? "ab" : 7, joined: kind, plain: BigInt(kind) })),
   );
 }
 
@@ -162,6 +195,9 @@ test.for(languages)("readers in $name compute varints and numbers of odd widths"
     wideSubject(),
     sizingSubject(),
     swappedSubject(),
+    signedSubject(false),
+    signedSubject(true),
+    chosenSubject(),
     decidingSubject("big"),
     decidingSubject("little"),
   ];

@@ -17,6 +17,8 @@ export interface KsyMember {
   /** For `struct` this is the name of one type, for `switch` the names of all possible types. */
   readonly kind: "bool" | "bytes" | "enum" | "float" | "integer" | "string" | "struct" | "switch";
   readonly types: readonly string[];
+  /** Whether a switch has a type for all other values. */
+  readonly hasDefault: boolean;
   readonly isRepeated: boolean;
   /** The flag that says whether the member is present. */
   readonly flag: { readonly id: string; readonly isBool: boolean } | undefined;
@@ -63,6 +65,7 @@ function memberOf({ id, type, enum: enumName, if: condition, repeat }: Attribute
   return {
     id,
     ...kindOf(type, enumName),
+    hasDefault: typeof type === "object" && "_" in type.cases,
     isRepeated: repeat !== undefined,
     flag: flag === undefined ? undefined : { id: flag, isBool: flag === condition },
   };

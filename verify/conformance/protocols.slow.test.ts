@@ -175,13 +175,12 @@ function isSame(found: unknown, expected: unknown, model: Model): boolean {
   return found instanceof Uint8Array && addresses.includes(Buffer.from(found).toString("hex"));
 }
 
-/** A value as readers return it, for each number of the schema: without its scale, and unsigned if it fills no whole bytes. */
+/** A value as readers return it, for each number of the schema: without its scale. */
 function rawNumbersOf(value: number, { versions }: Model): readonly number[] {
   const steps = versions.flatMap((version) => version.families.flatMap(({ frame }) => stepsWithin(frame, version)));
   return steps.flatMap((step) => {
     if (step.kind !== "number") return [];
-    const raw = step.scaling === undefined ? value : rawOf(value, step.scaling);
-    return raw < 0 && step.isSigned && step.bits % 8 !== 0 ? raw + 2 ** step.bits : raw;
+    return step.scaling === undefined ? value : rawOf(value, step.scaling);
   });
 }
 

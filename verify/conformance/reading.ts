@@ -1,4 +1,5 @@
 import { fieldId } from "../../codegen/emit/kaitai/names.ts";
+import { needsSign, unsignedId } from "../../codegen/emit/kaitai/signed-bits.ts";
 import { bytesOfText } from "../../codegen/interpret/forms.ts";
 import { type BaseStep, baseOf, fixedBits } from "../../codegen/model/measure.ts";
 import type {
@@ -195,7 +196,9 @@ class Expectation {
     const bytes =
       base.kind === "number" ? integerBytes(integerOf(base, value), base.bits / 8) : floatBytes(base.bits, value);
     if (!isBig) return { [fieldId(name)]: Array.from(bytes.toReversed(), String) };
-    if (base.bits < 64) return { [fieldId(name)]: String(unsigned(bytes)) };
+    // The programs that print readings show attributes, and not the instance with the sign.
+    if (base.bits < 64)
+      return { [needsSign(base) ? unsignedId(fieldId(name)) : fieldId(name)]: String(unsigned(bytes)) };
     return {
       [fieldId(name, "high")]: String(unsigned(bytes.subarray(0, 4))),
       [fieldId(name, "low")]: String(unsigned(bytes.subarray(4))),

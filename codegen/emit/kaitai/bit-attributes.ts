@@ -6,13 +6,13 @@ import { fieldId } from "./names.ts";
 import { enumPart, numberAttribute } from "./number-types.ts";
 import type { PlacedValue } from "./placed-value.ts";
 import { isPartial, type ShiftedForm, ShiftedForms } from "./shifted-forms.ts";
+import { needsSign } from "./signed-bits.ts";
 import { countMax } from "./sizes.ts";
 import { validNumber, validPrefix } from "./valid.ts";
 
 /**
  * Attributes for values that start or end inside a byte. Off a byte boundary Kaitai reads only integers, of any number
- * of bits. So texts and bytes become arrays of bytes, 64-bit numbers become two halves, and signed numbers become their
- * unsigned bits.
+ * of bits. So texts and bytes become arrays of bytes, and 64-bit numbers become two halves.
  */
 export class BitAttributes {
   readonly #file: KsyFile;
@@ -55,13 +55,15 @@ export class BitAttributes {
     }
     const type = this.#type(bits);
     if (step.kind !== "number") return [{ ...named, type }];
+    const sign = needsSign(step) ? { signedBits: bits } : {};
     if (isPartial(step)) {
       const place = { checks, isOptional, enumName: composite?.name };
-      return [{ ...named, ...numberAttribute(this.#file, { ...step, order: this.forms.order }, place) }];
+      return [{ ...named, ...numberAttribute(this.#file, { ...step, order: this.forms.order }, place), ...sign }];
     }
-    if (step.value === "name") return [{ ...named, type, ...enumPart(this.#file, step, composite?.name ?? "") }];
+    if (step.value === "name")
+      return [{ ...named, type, ...enumPart(this.#file, step, composite?.name ?? ""), ...sign }];
     const valid = step.isSigned ? undefined : validNumber({ type, isOptional }, checks);
-    return [{ ...named, type, ...(valid === undefined ? {} : { valid }) }];
+    return [{ ...named, type, ...(valid === undefined ? {} : { valid }), ...sign }];
   }
 
   #type(bits: number): string {

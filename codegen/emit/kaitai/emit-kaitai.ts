@@ -11,10 +11,12 @@ import type { Ksy, KsyAttribute, KsyType } from "./ksy.ts";
 import { type Content, KsyFile, type Target } from "./ksy-file.ts";
 import { messageType } from "./message-types.ts";
 import { Sequence } from "./sequence.ts";
+import { withSigns } from "./signed-bits.ts";
+import { withSeveralTypes } from "./switches.ts";
 
 /**
- * Emits a .ksy file for each version of each family: `kaitai/zraft_v2_client.ksy`. Where Java or JavaScript needs a
- * different file, `kaitai/java/` or `kaitai/javascript/` has one of the same name.
+ * Emits a .ksy file for each version of each family: `kaitai/zraft_v2_client.ksy`. Where Java, JavaScript or Rust needs a
+ * different file, `kaitai/java/`, `kaitai/javascript/` or `kaitai/rust/` has one of the same name.
  */
 export function emitKaitai(model: Model, options: Pick<GenerateOptions, "sourceName">): GeneratedFile[] {
   return model.versions.flatMap((version) =>
@@ -47,7 +49,7 @@ export function ksyId(
 
 function ksyOf(model: Model, version: VersionModel, family: Family, target: Target): Ksy {
   const file = new KsyFile(model, version, family, attributesOf, target);
-  const exact = (type: KsyType) => (target === "javascript" ? withExactNumbers(file, type) : type);
+  const exact = (type: KsyType) => withSigns(workarounds[target]?.(file, type) ?? type);
   const frame = exact({ seq: frameAttributes(file) });
   const types = Object.fromEntries(Object.entries(file.types).map(([name, type]) => [name, exact(type)]));
   const { protocol, doc } = model;
@@ -61,7 +63,7 @@ function ksyOf(model: Model, version: VersionModel, family: Family, target: Targ
     },
     doc: `${doc}\n\nVersion ${version.number}: ${version.doc}`,
     ...frame,
-    // Making the numbers exact can add types.
+    // The workarounds can add types.
     types: { ...file.types, ...types },
     ...(Object.keys(file.enums).length === 0 ? {} : { enums: file.enums }),
   };
@@ -90,11 +92,11 @@ function isHeader({ role }: Part): boolean {
 
 /**
  * Prints a .ksy file. Lines are not folded, so each doc stays on one line. Docs are escaped, so they cannot end a
- * comment in any target language.
+ * comment in any target language. An empty doc is left out, because it crashes the compiler for Python and Lua.
  */
 function printKsy(ksy: Ksy, options: Pick<GenerateOptions, "sourceName">): string {
   const clean = (key: unknown, value: unknown): unknown =>
-    key === "doc" && typeof value === "string" ? commentSafe(value) : value;
+    key === "doc" && typeof value === "string" ? (value.trim() === "" ? undefined : commentSafe(value)) : value;
   return `# ${generatedHeader(options.sourceName)}\n${stringify(ksy, clean, { lineWidth: 0 })}`;
 }
 
@@ -113,4 +115,9 @@ function commentSafe(doc: string): string {
     .replaceAll("\\", "\\\\");
 }
 
-const languages = { javascript: "JavaScript", java: "Java" } as const;
+const workarounds: Partial<Record<Target, (file: KsyFile, type: KsyType) => KsyType>> = {
+  javascript: withExactNumbers,
+  rust: withSeveralTypes,
+};
+
+const languages = { javascript: "JavaScript", rust: "Rust", java: "Java" } as const;

@@ -26,7 +26,8 @@ export function withExactNumbers(file: KsyFile, type: KsyType): KsyType {
       return { ...attribute, valid: { expr: [...termsOf(valid, "_"), `_ <= ${SAFE_MAX}`].join(" and ") } };
     const checked = valid === undefined ? {} : { valid: { expr: termsOf(valid, "_.value").join(" and ") } };
     const halves = { ...attribute, type: halvesType(file, order), ...checked };
-    if (attribute.repeat !== undefined) return halves;
+    // An instance is computed later, when the stream is somewhere else.
+    if (attribute.repeat !== undefined || condition?.includes("_io.")) return halves;
     // `fieldId` escapes the names of fields that begin like this.
     const inner = `f_halves_${id}`;
     instances[id] = { ...(doc && { doc }), ...(condition && { if: condition }), value: `${inner}.value` };

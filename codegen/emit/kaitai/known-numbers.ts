@@ -18,7 +18,7 @@ interface Known {
   readonly form?: BitsForm | undefined;
 }
 
-/** A `wrapped` number is the `value` of a type, and is read as unsigned bits. */
+/** A `wrapped` number is the `value` of a type. */
 type BitsForm = ShiftedForm | { readonly kind: "wrapped" };
 
 /** The attributes of a type and of the types around it, for expressions. */
@@ -195,7 +195,7 @@ function numberOf(found: Found, listed: readonly Plain[]): string {
   if (form === undefined && isOwnNumber(step)) return `${path}.value`;
   const own = form === undefined ? path : bitsOf(path, step, form);
   const number = (isNamed && !isWrapped(found)) || isBit(step) ? `${own}.to_i` : own;
-  // Kaitai reads the bits of a signed number without its sign.
+  // Halves and bytes have no sign. This leaves a number that has its sign as it is.
   return form !== undefined && step.isSigned
     ? `(${number} >= ${2 ** (step.bits - 1)} ? ${number} - ${2 ** step.bits} : ${number})`
     : number;

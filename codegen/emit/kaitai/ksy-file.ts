@@ -23,7 +23,7 @@ export interface Content {
 export type AttributesOf = (file: KsyFile, content: Content) => readonly KsyAttribute[];
 
 /** The file for one language avoids what that language cannot compile or gets wrong, even where that changes the reader. */
-export type Target = "any" | "java" | "javascript";
+export type Target = "any" | "java" | "javascript" | "rust";
 
 /** Collects the parts of a .ksy file. Types and enums are created when they are first needed. */
 export class KsyFile {

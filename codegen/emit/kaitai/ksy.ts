@@ -40,6 +40,8 @@ export interface KsyAttribute {
   readonly "repeat-expr"?: number | string;
   readonly "repeat-until"?: string;
   readonly valid?: KsyValid;
+  /** The width of a signed number that is read as bits. Kaitai has no such key, so `withSigns` replaces it. */
+  readonly signedBits?: number;
 }
 
 export interface KsySwitch {

@@ -8,7 +8,7 @@ import { innerMessage, type KsyAttribute, type KsyType, surplus } from "./ksy.ts
 import type { KsyFile } from "./ksy-file.ts";
 import { fieldId, UniqueNames, valueId } from "./names.ts";
 import { numberType, oneOf } from "./number-types.ts";
-import { switchOn } from "./switches.ts";
+import { noFieldsType, switchOn } from "./switches.ts";
 
 /** Where a message is in its frame. */
 export interface MessagePlace {
@@ -88,7 +88,7 @@ function bodiesOf(
   typeOf: (sequence: SequenceStep) => string | undefined,
 ): readonly KsyAttribute[] {
   // Without a case of its own, a message without fields would be read as that of unlisted tags.
-  const empty = () => unlistedCase(choice) && file.type("no fields", "no_fields", () => ({ seq: [] }));
+  const empty = () => unlistedCase(choice) && noFieldsType(file);
   const bodies = choice.cases.flatMap(({ is, isOther, step }) => {
     const type = (step.kind === "sequence" ? typeOf(step) : undefined) ?? empty();
     const keys = isOther ? ["_"] : is.map((tag) => tags.text(tag));

@@ -13,6 +13,7 @@ import type { KsyFile, Owner } from "./ksy-file.ts";
 import { fieldId } from "./names.ts";
 import { argumentsOf, parametersOf } from "./parameters.ts";
 import { type PlacedValue, placed, placedPart } from "./placed-value.ts";
+import { needsSign } from "./signed-bits.ts";
 import { switchOn } from "./switches.ts";
 import { noCaseType, ValueAttributes } from "./value-attributes.ts";
 
@@ -86,7 +87,7 @@ export class MovingBits {
 
   #type(value: PlacedValue): string {
     const { step, composite, notation } = value;
-    if (step.kind === "number" || step.kind === "float") return this.#orderedType(step, value);
+    if (step.kind === "number" || step.kind === "float") return this.#orderedType(step, value, needsSign(step));
     if (step.kind === "bytes") return this.#bytesType(step, value);
     if (composite === undefined) return this.#holder(notation, { value: step });
     const file = this.#file;
@@ -142,8 +143,8 @@ export class MovingBits {
   }
 
   /** A little-endian number keeps its byte order after a flag, so it is put together from its bytes. */
-  #orderedType(step: NumberStep | FloatStep, { placement }: PlacedValue): string {
-    if (step.bits <= 8 || numberOrder(step, placement) === this.#order) return this.#numberType(step);
+  #orderedType(step: NumberStep | FloatStep, { placement }: PlacedValue, isSigned = false): string {
+    if (step.bits <= 8 || numberOrder(step, placement) === this.#order) return this.#numberType(step, isSigned);
     const count = step.bits / 8;
     const bytes = Array.from({ length: count }, (_, index) => ({ expression: `groups[${index}]`, bits: 8 }));
     return this.#file.type(`swapped ${count}`, `n_swapped_${step.bits}`, () => ({
@@ -155,9 +156,12 @@ export class MovingBits {
     }));
   }
 
-  #numberType({ bits }: NumberStep | FloatStep): string {
+  /** Tags and lengths stay unsigned, as the expressions that use them expect. */
+  #numberType({ bits }: NumberStep | FloatStep, isSigned = false): string {
     const type = `b${bits}${this.#order === "little" ? "le" : ""}`;
-    return this.#file.type(`number ${type}`, `n_${type}`, () => ({ seq: [{ id: "value", type }] }));
+    const name = `n_${isSigned ? "signed_" : ""}${type}`;
+    const value = { id: "value", type, ...(isSigned ? { signedBits: bits } : {}) };
+    return this.#file.type(`number ${name}`, name, () => ({ seq: [value] }));
   }
 }
 

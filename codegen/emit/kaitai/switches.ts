@@ -1,5 +1,5 @@
 import type { Step } from "../../model/model.ts";
-import type { KsySwitch } from "./ksy.ts";
+import type { KsyAttribute, KsySwitch, KsyType } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";
 
 /**
@@ -28,4 +28,24 @@ export function switchOn(
 /** Whether a step is a number that fits an `s4`. */
 export function isNarrow(step: Step): boolean {
   return step.kind === "number" && step.bits < 32 && step.longer === undefined;
+}
+
+/**
+ * If a switch has only one type, Kaitai's compiler for Rust repeats that type's getters on the switch, and misnames the result
+ * of one that is a switch too. An empty type for all other values avoids that.
+ */
+export function withSeveralTypes(file: KsyFile, type: KsyType): KsyType {
+  const seq = type.seq.map((attribute): KsyAttribute => {
+    if (typeof attribute.type !== "object") return attribute;
+    const { cases } = attribute.type;
+    // The name of a type can be followed by its arguments.
+    const [only = "", ...others] = new Set(Object.values(cases).map((name) => name.replace(/\(.*/, "")));
+    if (others.length > 0 || !file.types[only]?.seq.some((inner) => typeof inner.type === "object")) return attribute;
+    return { ...attribute, type: { ...attribute.type, cases: { _: noFieldsType(file), ...cases } } };
+  });
+  return { ...type, seq };
+}
+
+export function noFieldsType(file: KsyFile): string {
+  return file.type("no fields", "no_fields", () => ({ seq: [] }));
 }
