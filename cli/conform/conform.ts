@@ -88,13 +88,20 @@ async function testGenerated(
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "hawser-conform-")));
   const removeFolder = () => rmSync(folder, { recursive: true, force: true });
   using _ = onInterrupt(removeFolder);
+  let exitCode: ExitCode | undefined;
   try {
     const built = await buildCodec(codecs.model, target, folder, output);
     if (built === undefined) return 1;
     const tests = generatedTests(codecs, built.check, output.printError);
-    return await runConformance(codecs, tests, built.command ?? [], options, output);
+    exitCode = await runConformance(codecs, tests, built.command ?? [], options, output);
+    return exitCode;
   } finally {
     removeFolder();
+    // The program around the code is made from the schema, so it misreads the types of another state.
+    if (exitCode !== 0 && target.generated !== undefined)
+      output.printError(
+        `${target.generated} must come from this state of the schema; if not, run hawser generate again`,
+      );
   }
 }
 

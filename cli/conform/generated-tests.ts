@@ -38,7 +38,7 @@ export function generatedTests(codecs: FamilyCodecs, check: CaseCheck, warn: (li
   };
   return tests.map((test) => {
     const { id, kind, vector } = test;
-    const input = kind === "decode" || kind === "refuse" ? vector.hex : JSON.stringify(vector.message);
+    const input = kind === "decode" || kind === "refuse" ? String(vector.hex) : JSON.stringify(vector.message);
     return { id, note: vector.note, input, run: (ask) => run(test, ask) };
   });
 }
@@ -51,7 +51,7 @@ function caseOf(model: Model, { kind, vector }: VectorTest): Case {
   if (kind === "refuse") return { ...common, frame: Buffer.from(vector.hex, "hex"), refusal: vector };
   const message = valueOfJson(vector.message) as ValueRecord;
   if (kind === "refuse-encode") return { ...common, message, refusal: anyRefusal };
-  const frame = Buffer.from(vector.hex, "hex");
+  const frame = Buffer.from(vector.hex ?? "", "hex");
   return { ...common, frame, message, decodeOnly: kind === "decode", encodeOnly: kind === "encode" };
 }
 

@@ -3,11 +3,12 @@ import { withDefaults } from "../../codegen/drivers/with-defaults.ts";
 import type { GoldenVector } from "../../codegen/emit/vectors/golden-vectors.ts";
 import type { RefusedVector } from "../../codegen/emit/vectors/refused-vectors.ts";
 import type { UnencodableVector } from "../../codegen/emit/vectors/unencodable-vectors.ts";
-import { hexOf, valueOfJson } from "../../codegen/interpret/value.ts";
+import { hexOf, type Value, valueOfJson } from "../../codegen/interpret/value.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { type FamilyCodec, type FamilyCodecs, typeOf } from "../frames/family-codecs.ts";
 import { type Answer, parseAnswer } from "./answers.ts";
 import { frameDifferences, isJsonObject, jsonDifferences, jsonText, shortened } from "./differences.ts";
+import { type EditedExample, withValue } from "./edited-examples.ts";
 import { type Test, type VectorTest, vectorTests } from "./vector-tests.ts";
 
 /** One request to an adapter. */
@@ -32,6 +33,7 @@ export function testCases(codecs: FamilyCodecs, exactErrors: boolean): readonly 
 
 function taskOf({ kind, vector }: VectorTest, codecs: FamilyCodecs, exactErrors: boolean): Task | undefined {
   if (kind === "refuse") return refuseTask(vector, exactErrors);
+  if ("edit" in vector) return editedTask(vector, codecs);
   if (kind === "refuse-encode") return refuseEncodeTask(vector, codecs);
   const codec = codecs.named(vector.family);
   const { message } = codec.decode(Buffer.from(vector.hex, "hex"));
@@ -75,12 +77,35 @@ function refuseTask({ hex, code, path, offset }: RefusedVector, exactErrors: boo
 
 /** Returns `undefined` for a message that has no JSON, such as one with a `u53` of 2^53. */
 function refuseEncodeTask({ family, version, message }: UnencodableVector, codecs: FamilyCodecs): Task | undefined {
-  const layout = codecs.model.versions.find(({ number }) => number === version) ?? codecs.model.all;
-  const value = withDefaults(codecs.model, layout, family, valueOfJson(message));
+  const value = withAllFields(valueOfJson(message), family, version, codecs);
   const input = unlessRefused(() => codecs.named(family).writeJson(value, version));
-  const differences = (answer: CodecAnswer) =>
-    answer.kind === "error" ? [] : [`expected an error, got ${answerText(answer)}`];
-  return input === undefined ? undefined : { input, differences };
+  return input === undefined ? undefined : { input, differences: refusalDifferences };
+}
+
+function refusalDifferences(answer: CodecAnswer): readonly string[] {
+  return answer.kind === "error" ? [] : [`expected an error, got ${answerText(answer)}`];
+}
+
+/** The JSON of a version would lose the edit, so the edited value is taken from the JSON of all versions. */
+function editedTask(vector: EditedExample, codecs: FamilyCodecs): Task | undefined {
+  const { family, hex, edit } = vector;
+  const codec = codecs.named(family);
+  const example = withAllFields(edit.example, family, edit.version, codecs);
+  const input = unlessRefused(() => {
+    const all = edit.value === undefined ? "{}" : codec.writeJson(withValue(example, edit.path, edit.value), undefined);
+    const value = edit.path.reduce((outer, key) => outer?.[key], JSON.parse(all));
+    const text = codec.writeJson(example, edit.version);
+    // JSON.stringify would lose the sign of -0.
+    return text.includes("-0.0") ? undefined : JSON.stringify(withValue(JSON.parse(text), edit.path, value));
+  });
+  if (input === undefined) return undefined;
+  if (hex === undefined) return { input, differences: refusalDifferences };
+  const { message } = codec.decode(Buffer.from(hex, "hex"));
+  return { ...encodeTask({ ...vector, hex }, codec, message), input };
+}
+
+function withAllFields(message: Value, family: string, version: number, { model }: FamilyCodecs): unknown {
+  return withDefaults(model, model.versions.find(({ number }) => number === version) ?? model.all, family, message);
 }
 
 function testCase({ id, kind, vector }: VectorTest, { input, differences }: Task): TestCase {

@@ -71,7 +71,7 @@ describe.for(languages)("the generated code in $language", (one) => {
   withCompiler("fails if two fields are swapped in both directions, although each frame round-trips", async () => {
     const swapped = sensor.replace("first: u8, second: u8", "second: u8, first: u8");
     const run = await conformAfter(one, swapped, (source) => source);
-    expect(run).toMatchObject({ exitCode: 1 });
+    expect(run).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("run hawser generate again") });
     for (const kind of ["decode", "encode"]) expect(run.printed).toContain(`FAIL v1/${kind}/device.Reading.first/max:`);
   });
 });

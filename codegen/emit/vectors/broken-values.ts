@@ -25,6 +25,7 @@ export function refusedValues(site: ValueSite, source: VectorSource): readonly B
     ...outside(site, base, decode, natural),
     ...unsafeIntegers(base),
     ...repeatedKeys(base, site.value),
+    ...keysRepeatedApart(base, site, source),
     ...unlisted(base, typeNameOf(site.step, source.version) ?? ""),
   ];
 }
@@ -186,6 +187,29 @@ function repeatedKeys(base: Step, value: Value): readonly BrokenValue[] {
   if (first === undefined) return [];
   const entries = new WrittenEntries([first, ...others.slice(0, -1), first]);
   return [brokenValue("repeated-key", "repeated-key", entries, "The last entry has the key of the first.")];
+}
+
+/** The keys a, b and a. The two values of a differ, and the first is zero or empty if it can be, as a missing entry often is. */
+function keysRepeatedApart(base: Step, site: ValueSite, source: VectorSource): readonly BrokenValue[] {
+  const [first] = base.kind === "list" && isRecord(site.value) ? Object.entries(site.value) : [];
+  if (base.kind !== "list" || base.key === undefined || first?.[1] === undefined) return [];
+  const { version } = source;
+  const [key, item] = [first[0], first[1]];
+  const keyType = acceptedValues(base.key, version, () => undefined);
+  const other = ["b", "a", key + key].find((one) => one !== key && isAcceptedText(one, keyType));
+  if (other === undefined) return [];
+  const { extent, not } = acceptedValues(base.item, version, () => undefined);
+  const kind = item instanceof Uint8Array ? "bytes" : typeof item;
+  const mayBeZero = extent !== undefined && extent.min <= 0n && extent.max >= 0n && not.length === 0;
+  const zeros: Partial<Record<typeof kind, Value>> = { number: 0, bigint: 0n, boolean: false, bytes: new Uint8Array() };
+  const isText = contentOf(base.item, version).kind === "bytes" && kind === "string";
+  const zero = (mayBeZero ? (isText ? "" : zeros[kind]) : undefined) ?? item;
+  const entries = new WrittenEntries([
+    [key, zero],
+    [other, item],
+    [key, item],
+  ]);
+  return [brokenValue("repeated-key-apart", "repeated-key", entries, "The third entry has the key of the first.")];
 }
 
 /** 64-bit integers outside JavaScript's safe range. */

@@ -41,6 +41,19 @@ export function tooWideFrames(frame: WrittenFrame, part: WrittenPart, version: V
     });
 }
 
+/** The frame with a `length` field that is too small by one. A decoder that only compares it with the bytes left would accept that. */
+export function withShortLength(frame: WrittenFrame, part: WrittenPart, version: VersionModel): DamagedFrame[] {
+  const number = part.kind === "length" && part.step !== undefined ? baseOf(part.step, version) : undefined;
+  if (number?.kind !== "number" || !isPlain(number) || part.bit % 8 !== 0 || number.bits % 8 !== 0) return [];
+  const digits = Buffer.from(frame.bytes.slice(part.bit / 8, (part.bit + number.bits) / 8));
+  const length = Number.parseInt((number.order === "little" ? digits.reverse() : digits).toString("hex"), 16);
+  if (length === 0) return [];
+  const bytes = withNumber(frame, part, number, length - 1);
+  const note = `The length is ${length - 1} instead of ${length}.`;
+  // Which of the two a decoder finds first depends on the frame.
+  return (["truncated", "trailing"] as const).map((rule) => ({ id: `${part.id}/length-short`, rule, bytes, note }));
+}
+
 /** The same varint with the first bit beyond its type. */
 function withOverflow({ bytes }: WrittenFrame, part: WrittenPart, { bits }: NumberStep): readonly DamagedFrame[] {
   const [start, end] = [part.bit / 8, (part.bit + part.bitCount) / 8];

@@ -143,7 +143,7 @@ class GoldenVectors {
     });
     return [
       ...written.map(({ vector }) => vector),
-      ...this.#afterZero(message, usual.value, frame),
+      ...this.#afterZero(message, written),
       ...this.#ignored(message, usual.value, frame),
       ...this.#overlong(message, written),
     ];
@@ -199,16 +199,25 @@ class GoldenVectors {
     return [none, ...alone];
   }
 
-  /** Messages with old bytes after the zero that ends a `string[n]`, as programs in C leave them. */
-  #afterZero({ family, name }: VectorMessage, value: ValueRecord, frame: WrittenFrame): readonly GoldenVector[] {
-    return frame.parts.flatMap(({ kind, id, step, bit, bitCount }) => {
-      const base = step && contentOf(step, this.#source.version);
-      if (kind !== "content" || base?.kind !== "bytes" || !endsAtZero(base)) return [];
-      const bytes = frame.bytes.with((bit + bitCount) / 8 - 1, 0xff);
-      if (!this.#isRead(family, bytes, value)) return [];
-      const note = "What follows the first zero is ignored.";
-      return [this.#vector(family, { id: `${family}.${name}${id}/after-zero`, value, note, decodeOnly: true }, bytes)];
-    });
+  /** Messages with old bytes after the zero that ends a `string[n]`, as programs in C leave them. The text must be short enough. */
+  #afterZero({ family, name }: VectorMessage, written: readonly Written[]): readonly GoldenVector[] {
+    const vectors = new Map<string, GoldenVector>();
+    for (const { candidate, frame } of written) {
+      for (const { kind, id, step, bit, bitCount } of frame.parts) {
+        const base = kind === "content" && step !== undefined ? contentOf(step, this.#source.version) : undefined;
+        if (base?.kind !== "bytes" || !endsAtZero(base) || vectors.has(id)) continue;
+        // Other variations can have many more texts than the example.
+        const isExample = candidate.id === `${family}.${name}`;
+        if (!isExample && !candidate.id.startsWith(`${family}.${name}${id}/`)) continue;
+        const { value } = candidate;
+        const bytes = frame.bytes.with((bit + bitCount) / 8 - 1, 0xff);
+        if (!this.#isRead(family, bytes, value)) continue;
+        const note = "What follows the first zero is ignored.";
+        const one = { id: `${family}.${name}${id}/after-zero`, value, note, decodeOnly: true };
+        vectors.set(id, this.#vector(family, one, bytes));
+      }
+    }
+    return [...vectors.values()];
   }
 
   /** Messages with extra bytes after the last field, if the frame allows them. */

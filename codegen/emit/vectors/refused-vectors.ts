@@ -17,6 +17,7 @@ import {
   tooWideFrames,
   withLastBit,
   withNumber,
+  withShortLength,
   withSignBit,
 } from "./damaged-frames.ts";
 import { deepMessages } from "./deep-messages.ts";
@@ -137,8 +138,9 @@ class RefusedVectors {
     if (frame === undefined) return [];
     const parts = frame.parts.slice(0, headerLength(frame));
     const cut = parts.flatMap((part) => damagedFrames(frame, part, version));
+    const short = parts.flatMap((part) => withShortLength(frame, part, version));
     const empty = { id: "/empty", rule: "truncated" as const, bytes: new Uint8Array(0), note: "Nothing." };
-    return [...cut, empty, ...parts.flatMap((part) => this.#wrongHeader(frame, part, family))];
+    return [...cut, empty, ...parts.flatMap((part) => this.#wrongHeader(frame, part, family)), ...short];
   }
 
   #wrongHeader(frame: WrittenFrame, part: WrittenPart, family: string): readonly DamagedFrame[] {
@@ -219,6 +221,7 @@ class RefusedVectors {
       ...misread,
       ...inside,
       ...this.#cutLists(message, example.value),
+      ...withParts(withShortLength),
     ].map((one) => ({
       ...one,
       id: `.${message.name}${one.id}`,
