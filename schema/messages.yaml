@@ -52,7 +52,7 @@ frame:
   version: u8 # set by the answer to the handshake, see above
   tag: u8 # numbered separately in each direction
   byteOrder: big
-  maxSize: 64MiB # default of a local limit, not part of the protocol
+  maxSize: 64MiB # the default of a limit that each peer can lower
   trailing: ignore # bytes after the last field are skipped
 
 # ------------------------------------------------------------------ vocabulary

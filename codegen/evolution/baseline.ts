@@ -2,6 +2,7 @@ import type { SchemaDocument, VersionDefinition } from "../schema/document.ts";
 import { documentIn } from "../schema/earlier-forms.ts";
 import { exampleDigests } from "./examples.ts";
 import { type FirstTags, firstTagsOf } from "./first-members.ts";
+import { maxSizeOf } from "./frame-limits.ts";
 import { projectVersion, type VersionProjection } from "./projection.ts";
 import { type Taken, takenIn } from "./taken.ts";
 import { type Units, unitsOf } from "./units.ts";
@@ -21,13 +22,14 @@ export interface BaselineVersion {
   readonly examples: Readonly<Record<string, string>>;
   readonly units: Units;
   readonly firstTags: FirstTags;
+  readonly maxSize?: number | undefined;
 }
 
 /** All that a comparison needs to know of one version of a schema. */
 export function versionState(document: SchemaDocument, number: number): Omit<BaselineVersion, "status"> {
   const projection = projectVersion(document, number);
   const [units, firstTags] = [unitsOf(documentIn(document, number), projection), firstTagsOf(document, projection)];
-  return { projection, examples: exampleDigests(document, number), units, firstTags };
+  return { projection, examples: exampleDigests(document, number), units, firstTags, maxSize: maxSizeOf(document) };
 }
 
 /** Makes a baseline from a schema. Tags and names of drafts may change freely. */

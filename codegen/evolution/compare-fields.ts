@@ -291,8 +291,9 @@ function reportAdded(comparison: Comparison, owner: FieldOwner, field: Field): v
   const named = { label: phrase`field ${place.label}`, pointer: place.pointer };
   if (comparison.isDraft) {
     const otherwise = isOptional(field) ? "absent" : defaultText(field, comparison.after);
-    // All versions share one type, in which a default does not make the field optional.
-    const isRequired = field.default !== undefined && field.step.kind !== "optional" && field.role === undefined;
+    // All versions share one type. In a service, a default does not make the field optional.
+    const isRequired =
+      comparison.isService && field.default !== undefined && field.step.kind !== "optional" && field.role === undefined;
     const duty = isRequired
       ? phrase`; TypeScript programs must set it, even when they write those ${terms.versions}`
       : "";

@@ -1,10 +1,12 @@
-import { conditionOfEnding, familiesIn, namesOfEnding } from "../model/flow-messages.ts";
-import type { Ending } from "../schema/document.ts";
+import { askFamilies, conditionOfEnding, familiesIn, namesOfEnding, resolvedFlows } from "../model/flow-messages.ts";
+import type { Ending, SchemaDocument } from "../schema/document.ts";
 import { child } from "../schema/schema-source.ts";
+import type { Baseline } from "./baseline.ts";
 import { type Comparison, isVersionless } from "./comparison.ts";
-import type { Place } from "./findings.ts";
-import type { FlowProjection } from "./projection.ts";
+import type { Findings, Place } from "./findings.ts";
+import type { FlowProjection, VersionProjection } from "./projection.ts";
 import { renamedFlows, renamedNegotiation } from "./renamed-flows.ts";
+import { isService } from "./service-changes.ts";
 
 /** C060 and C062. */
 export function compareFlows(comparison: Comparison): void {
@@ -27,6 +29,32 @@ export function compareFlows(comparison: Comparison): void {
     findings.report("C060", "note", { label: `flow ${name}`, pointer: child("/flows", name) }, "is new");
   }
   compareNegotiation(comparison);
+}
+
+/**
+ * C060: a message that peers send without an answer does not become a request. A program has either a handler for it or one for
+ * the flow, so it would fail with the others. A schema without flows can gain them, because it had no typed calls.
+ */
+export function checkNewRequests(
+  baseline: Baseline,
+  frozen: VersionProjection,
+  document: SchemaDocument,
+  findings: Findings,
+): void {
+  const requestsOf = ({ ask, more }: Pick<FlowProjection, "ask" | "more">) => [ask, ...namesOfEnding(more)];
+  // A version lacks the flows whose answers are newer, so all released versions count.
+  const released = [...baseline.versions.values()].filter(({ status }) => status !== "draft");
+  const known = new Set(released.flatMap(({ projection }) => Object.values(projection.flows).flatMap(requestsOf)));
+  if (known.size === 0 || isService(document)) return;
+  for (const [name, flow] of Object.entries(resolvedFlows(document))) {
+    const place = { label: `flow ${name}`, pointer: child("/flows", name) };
+    const families = askFamilies(flow.ask, familiesIn(document));
+    for (const request of requestsOf(flow)) {
+      if (known.has(request) || !familiesIn(frozen)(request).some((family) => families.includes(family))) continue;
+      const hint = `declare a new message in place of ${request}, which older peers send and handle without a flow`;
+      findings.report("C060", "refused", place, `has the request ${request}, which had no flow`, hint);
+    }
+  }
 }
 
 const answersHint = "the bytes are unchanged, but programs may wait for an answer that the old flow promised";

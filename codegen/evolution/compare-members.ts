@@ -49,16 +49,23 @@ export function compareMembers<Member extends TaggedMember>(
     }
     if (!isSameTag(same.tag, member.tag)) {
       const { label, pointer } = group.place(member.name);
-      const change = `had tag ${showTag(member.tag)} and has ${showTag(same.tag)}`;
-      const hint = member.isUnlisted
-        ? "write unknown: keep"
-        : `write tag: ${typeof member.tag === "object" ? `[${showTag(member.tag)}]` : showTag(member.tag)}`;
-      comparison.findings.report("C022", "refused", { label, pointer: `${pointer}/tag` }, change, hint);
+      const change = `had ${isTagless(member) ? "no tag" : `tag ${showTag(member.tag)}`} and has ${showTag(same.tag)}`;
+      comparison.findings.report("C022", "refused", { label, pointer: `${pointer}/tag` }, change, tagHint(member));
     }
     pairs.push([member, same]);
   }
   for (const member of added) reportAdded(comparison, group, member);
   return pairs;
+}
+
+function isTagless({ tag, isUnlisted }: TaggedMember): boolean {
+  return !isUnlisted && typeof tag === "object" && tag.length === 0;
+}
+
+function tagHint(member: TaggedMember): string {
+  if (member.isUnlisted) return "write unknown: keep";
+  if (isTagless(member)) return "remove the tag";
+  return `write tag: ${typeof member.tag === "object" ? `[${showTag(member.tag)}]` : showTag(member.tag)}`;
 }
 
 /**

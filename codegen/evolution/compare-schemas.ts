@@ -4,6 +4,7 @@ import { documentIn } from "../schema/earlier-forms.ts";
 import { child, type SchemaSource } from "../schema/schema-source.ts";
 import { pointerInTables } from "../schema/table-rows.ts";
 import type { Baseline, BaselineVersion } from "./baseline.ts";
+import { checkNewRequests } from "./compare-flows.ts";
 import { compareIdleFields } from "./compare-idle-fields.ts";
 import { compareUse } from "./compare-types.ts";
 import { compareVersions } from "./compare-versions.ts";
@@ -11,9 +12,10 @@ import type { EvolutionRuleId } from "./evolution-rules.ts";
 import { exampleDigests } from "./examples.ts";
 import { type Finding, Findings } from "./findings.ts";
 import { withFirstMembers } from "./first-members.ts";
+import { compareMaxSize } from "./frame-limits.ts";
 import { resolveProjection } from "./projected-version.ts";
 import { projectVersion, type VersionProjection } from "./projection.ts";
-import { compareSubstitutes } from "./service-changes.ts";
+import { compareSubstitutes, isService } from "./service-changes.ts";
 import { checkTaken } from "./taken.ts";
 import { compareUnits } from "./units.ts";
 
@@ -81,6 +83,8 @@ function compareVersion(baseline: Baseline, current: SchemaState, number: number
   if (status === "retired" || status === undefined) return [];
   if (known !== undefined && known.status !== "draft" && status === "frozen") {
     const findings = compareFrozen(known, current, number);
+    compareMaxSize(known.maxSize, current.document, findings);
+    checkNewRequests(baseline, known.projection, current.document, findings);
     return [...findings.list];
   }
   if (baseline.document === undefined) return [];
@@ -132,6 +136,7 @@ function compareProjections(
     after: resolveProjection(after),
     findings,
     isDraft,
+    isService: isService(document),
     comparedTypes: new Set(),
     compareUse,
     draftVersion: versionNumbers(document).findLast((one) => document.versions[String(one)]?.status === "draft"),
@@ -149,8 +154,13 @@ function compareExamples(before: BaselineVersion, document: SchemaDocument, numb
   for (const [name, digest] of Object.entries(before.examples)) {
     const [owner = "", member = "", example] = name.split(".");
     if (after[name] === digest || !names.includes(`${owner}.${member}`)) continue;
-    // Reordering values or cases changes the examples that are derived from them, but the old vectors stay valid.
-    inOldOrder ??= exampleDigests(withFirstMembers(document, before.projection, before.firstTags), number);
+    // Reordered values or cases, and a new message that others can contain, change the examples that are derived from them.
+    // But the old vectors stay valid.
+    inOldOrder ??= exampleDigests(
+      withFirstMembers(document, before.projection, before.firstTags),
+      number,
+      before.projection,
+    );
     if (inOldOrder[name] === digest) continue;
     // Names of types begin with a capital letter, those of families do not.
     const isCase = /^[A-Z]/.test(owner);

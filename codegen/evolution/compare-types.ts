@@ -10,7 +10,7 @@ import { acceptedBySide, describeAccepted, isFormWithin, isWithin } from "./acce
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
 import { compareMembers, type TaggedMember } from "./compare-members.ts";
-import { type Comparison, earlierFormHint, otherFieldHint, renameHint } from "./comparison.ts";
+import { type Comparison, earlierFormHint, matchedFieldHint, otherFieldHint, renameHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
 import { depthOf, meaningOf, phraseOf, textOf } from "./type-meaning.ts";
@@ -35,7 +35,8 @@ export function compareUse(comparison: Comparison, before: Step, after: Step, pl
         ? phrase`is ${is}, and the layout of a type in it has changed`
         : phrase`was ${was} and is ${is}`;
     const rule = isResigned(from.step, to.step) ? "C044" : "C001";
-    comparison.findings.report(rule, "refused", blamed.place, change, putBack(comparison, before, after));
+    const hint = matchedFieldHint(comparison, blamed.place) ?? putBack(comparison, before, after);
+    comparison.findings.report(rule, "refused", blamed.place, change, hint);
     return;
   }
   compareAccepted(comparison, before, after, blamed.place);
@@ -211,7 +212,7 @@ function compareAccepted(comparison: Comparison, before: Step, after: Step, plac
       from.encode.extent?.min === to.encode.extent?.min && from.encode.extent?.max === to.encode.extent?.max
         ? "older programs refuse the new values; to widen only the decoders, keep the old constraint and add check: encode"
         : `older programs refuse the new values, also in stored rows; ${earlierFormHint(comparison, limitText(before, comparison))}`;
-    findings.report("C003", "warning", place, change, hint);
+    findings.report("C003", "warning", place, change, matchedFieldHint(comparison, place) ?? hint);
   } else if (isLenient) {
     findings.report("C003", "note", place, `${change}; encoders send the same as before`);
   }

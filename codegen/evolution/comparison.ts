@@ -1,5 +1,6 @@
 import { versionPartOf } from "../model/header-version.ts";
 import type { Step } from "../model/model.ts";
+import { matchHint } from "../schema/rules/history-rules.ts";
 import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
 import type { Findings, Place } from "./findings.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
@@ -12,6 +13,7 @@ export interface Comparison {
   readonly after: ProjectedVersion;
   readonly findings: Findings;
   readonly isDraft: boolean;
+  readonly isService: boolean;
   /** Pairs of named types that were already compared. Types share parts, and each pair is compared only once. */
   readonly comparedTypes: Set<string>;
   /** The version that new members can be added to; `undefined` if every version is frozen. */
@@ -51,6 +53,13 @@ export function earlierFormHint(comparison: Comparison, keys: string): string {
   if (isVersionless(comparison)) return newMessageHint;
   const { draftVersion } = comparison;
   return `${draftVersion === undefined ? "add a new version N, and " : ""}keep the old form with before: { ${draftVersion ?? "N"}: { ${keys} } }`;
+}
+
+/** The hint for a changed field that a flow matches on, which cannot have `before`; `undefined` for other places. */
+export function matchedFieldHint({ after }: Comparison, { pointer }: Place): string | undefined {
+  const [, name] = /^\/messages\/[^/]+\/[^/]+\/fields\/([^/]+)$/.exec(pointer) ?? [];
+  const isMatched = name !== undefined && Object.values(after.projection.flows).some(({ match }) => match === name);
+  return isMatched ? matchHint : undefined;
 }
 
 /** Suggests what to do instead of deleting something from a frozen version. */

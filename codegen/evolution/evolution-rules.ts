@@ -54,13 +54,13 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   },
   C002: {
     topic: "narrower",
-    summary: "A frozen version accepts every value that it accepted before.",
+    summary: "A frozen version accepts every value that it accepted before, and its `maxSize` does not shrink.",
     verdict: "refuses, unless allowed",
     allowedBy: "--allow",
   },
   C003: {
     topic: "wider",
-    summary: "A frozen version sends no values that older programs refuse.",
+    summary: "A frozen version sends no values that older programs refuse, and its `maxSize` does not grow.",
     verdict: "warns",
     allowedBy: "--allow",
   },
@@ -149,7 +149,7 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   C060: {
     topic: "flow",
     summary:
-      "A flow keeps its answers, `match`, `more`, `end`, `last`, `counter`, `cancel` and `failure`. It can gain the last two with new messages.",
+      "A flow keeps its answers, `match`, `more`, `end`, `last`, `counter`, `cancel` and `failure`. It can gain the last two with new messages. In a protocol with flows, a message that had none does not become a request.",
     verdict: "refuses, unless allowed; warns of other answers and of another `match`",
     allowedBy: "--allow",
   },

@@ -4,15 +4,28 @@ import type { SchemaDocument, SchemaValue } from "../schema/document.ts";
 import { digestOf, type JsonValue } from "./canonical-json.ts";
 import { canonicalValue } from "./canonical-value.ts";
 import { CycleVisits } from "./cycle-visits.ts";
-import { versionOf } from "./projection.ts";
+import { type VersionProjection, versionOf } from "./projection.ts";
 
 /**
  * Digests of a version's examples, which are its golden test vectors. `client.Query` is the example of a message that
  * its types and fields give, `client.Query.Empty` its further example `Empty`, and `RequestFailure.NotLeader` the
- * example of a case's fields.
+ * example of a case's fields. With `older`, a nested message is one that this state of the version had.
  */
-export function exampleDigests(document: SchemaDocument, number: number): Readonly<Record<string, string>> {
-  return exampleDigestsIn(versionOf(document, number));
+export function exampleDigests(
+  document: SchemaDocument,
+  number: number,
+  older?: VersionProjection,
+): Readonly<Record<string, string>> {
+  const version = versionOf(document, number);
+  if (older === undefined) return exampleDigestsIn(version);
+  return exampleDigestsIn({ ...version, families: version.families.map((family) => holdingOnly(older, family)) });
+}
+
+function holdingOnly({ messages }: VersionProjection, family: Family): Family {
+  const { held, name } = family;
+  if (held === undefined || !Object.hasOwn(messages, name)) return family;
+  const tags = new Set(Object.values(messages[name] ?? {}).flatMap(({ tag }) => tag ?? []));
+  return { ...family, held: { ...held, cases: held.cases.filter(({ is }) => is.every((tag) => tags.has(tag))) } };
 }
 
 export function exampleDigestsIn(version: VersionModel): Readonly<Record<string, string>> {

@@ -42,6 +42,7 @@ export const lockShape: object = {
       {
         units: mapOf(objectOf({}, { unit: { type: "string" }, as: { type: "string" } })),
         firstTags: mapOf({ type: "integer" }),
+        maxSize: { type: "integer", minimum: 0 },
       },
     ),
     allowance: objectOf({

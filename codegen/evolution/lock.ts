@@ -46,6 +46,8 @@ export interface LockedVersion extends VersionDigests {
   /** These two are left out if they are empty. */
   readonly units?: Units;
   readonly firstTags?: FirstTags;
+  /** The largest frame of a protocol, in bytes. Formats before 5 lack it. */
+  readonly maxSize?: number;
   readonly projection: VersionProjection;
 }
 
@@ -116,19 +118,22 @@ function checkedVersion(
 /** The text of the lock file. Equal locks give the same text. */
 export function lockText({ protocol, versions, taken, records }: Lock): string {
   const entries = Object.entries(versions).map(([number, locked]) => {
-    const { wire, accept, source, allowed, examples, units, firstTags, projection } = locked;
-    return [number, withoutUndefined({ wire, accept, source, allowed, examples, units, firstTags, projection })];
+    const { wire, accept, source, allowed, examples, units, firstTags, maxSize, projection } = locked;
+    return [
+      number,
+      withoutUndefined({ wire, accept, source, allowed, examples, units, firstTags, maxSize, projection }),
+    ];
   });
-  const format = Object.values(versions).some(({ projection }) => needsNewestFormat(projection)) ? FORMAT : 4;
+  const format = Object.values(versions).some(needsNewestFormat) ? FORMAT : 4;
   const file = withoutUndefined({ lock: format, protocol, versions: Object.fromEntries(entries), taken, records });
   return `${jsonLines(file, 160)}\n`;
 }
 
-/** Format 5 adds keys to flows. A lock without them keeps format 4, so that earlier releases can still read it. */
-function needsNewestFormat({ flows, negotiation }: VersionProjection): boolean {
+/** Format 5 adds `maxSize`, and keys to flows. A lock without them keeps format 4, so that earlier releases can still read it. */
+function needsNewestFormat({ maxSize, projection: { flows, negotiation } }: LockedVersion): boolean {
   const hasNewKey = ({ last, more, counter, cancel, failure }: FlowProjection) =>
     [conditionOfEnding(last), more, counter, cancel, failure].some((value) => value !== undefined);
-  return negotiation !== undefined || Object.values(flows).some(hasNewKey);
+  return maxSize !== undefined || negotiation !== undefined || Object.values(flows).some(hasNewKey);
 }
 
 /** Adds a version of the schema to the lock, or replaces its entry. */
@@ -138,14 +143,18 @@ export function withVersion(
   number: number,
   allowed: readonly Allowance[],
 ): Lock {
-  const { units, firstTags, ...state } = versionState(document, number);
+  const { units, firstTags, maxSize, ...state } = versionState(document, number);
+  const known = lock?.versions[String(number)];
+  // The entry of an earlier release keeps its format until the schema states a limit.
+  const hasLimit = known === undefined || known.maxSize !== undefined || document.frame.maxSize !== undefined;
   const resolved = resolveProjection(state.projection);
   const optional = Object.entries({ units, firstTags }).filter(([, entries]) => Object.keys(entries).length > 0);
   const version: LockedVersion = {
     ...digestsOf(resolved),
-    allowed: [...(lock?.versions[String(number)]?.allowed ?? []), ...allowed],
+    allowed: [...(known?.allowed ?? []), ...allowed],
     ...state,
     ...Object.fromEntries(optional),
+    ...(hasLimit && maxSize !== undefined && { maxSize }),
   };
   const nothing: Taken = { messages: {}, types: {} };
   return {
@@ -159,8 +168,8 @@ export function withVersion(
 /** Makes a baseline from a lock. */
 export function lockBaseline(lock: Lock): Baseline {
   const versions = Object.entries(lock.versions).map(([number, locked]) => {
-    const { projection, examples, units = {}, firstTags = {} } = locked;
-    return [Number(number), { status: "frozen", projection, examples, units, firstTags }] as const;
+    const { projection, examples, units = {}, firstTags = {}, maxSize } = locked;
+    return [Number(number), { status: "frozen", projection, examples, units, firstTags, maxSize }] as const;
   });
   return { versions: new Map(versions), taken: lock.taken, document: undefined };
 }

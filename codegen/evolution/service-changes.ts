@@ -1,3 +1,5 @@
+import { callKinds } from "../model/service-model.ts";
+import type { SchemaDocument } from "../schema/document.ts";
 import { child } from "../schema/schema-source.ts";
 import { type Phrase, phrase, terms } from "../schema/vocabulary.ts";
 import { type Comparison, removalHint, renameHint } from "./comparison.ts";
@@ -151,4 +153,11 @@ function positions({ types }: VersionProjection, row: string, fields: readonly s
 
 function listText(names: readonly string[]): string {
   return `[${names.join(", ")}]`;
+}
+
+/** Whether a schema has the parts of a service, and a flow for each of its calls. */
+export function isService({ messages, flows = {}, tables, timers }: SchemaDocument): boolean {
+  const calls = callKinds.flatMap((kind) => Object.keys(messages[kind] ?? {}));
+  const asks = new Set(Object.values(flows).map(({ ask }) => ask));
+  return (calls.length > 0 || tables !== undefined || timers !== undefined) && calls.every((name) => asks.has(name));
 }

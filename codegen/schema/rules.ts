@@ -436,7 +436,11 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   A001: { topic: "amplification", summary: "Every entry of a list or map takes at least one byte on the wire." },
   A002: { topic: "recursion", summary: "If types contain themselves, one of them has a `depth`." },
   A003: { topic: "depth", summary: "A type with a `depth` contains itself, and has finite values." },
-  A004: { topic: "size", summary: "The smallest value of a type or message has at most 2^20 values and 64 MiB." },
+  A004: {
+    topic: "size",
+    summary:
+      "The smallest value of a type or message has at most 2^18 values and 64 MiB, and a message fits `maxSize`.",
+  },
   K020: {
     topic: "bits",
     summary:

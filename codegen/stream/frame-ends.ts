@@ -107,9 +107,6 @@ function lengthOfAnyFrame(model: Model, family: Family): Block | undefined {
   return blocks.every((block) => isDeepStrictEqual(block, blocks[0])) ? blocks[0] : undefined;
 }
 
-/** Bytes of a frame in a stream, if the schema has no `maxSize`: the same as `frameSizeMax` of the runtime for TypeScript. */
-export const defaultMaxSize = 67_108_864;
-
 /** The families whose frames have an end. */
 export function familiesWithEnds(model: Model): readonly { readonly family: Family; readonly end: FrameEnd }[] {
   return model.all.families.flatMap((family) => {

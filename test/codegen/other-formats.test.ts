@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { writeFrame } from "../../codegen/interpret/write-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
+import { formatSchema } from "../../codegen/schema/format/format-schema.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { buildCodec } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
@@ -72,7 +73,8 @@ test.each([
   ["ping.proto", 'syntax = "proto3";\nmessage Ping { uint32 id = 1; }\n', "Protocol Buffers"],
   ["ping.ksy", "meta: { id: ping }\nseq: [{ id: id, type: u1 }]\n", "Kaitai Struct"],
 ])("%s gets one error, which names its format", (file, text, format) => {
-  expect(loadSchema(text, file)).toMatchObject({
-    diagnostics: [{ rule: "S007", message: expect.stringContaining(format) }],
-  });
+  for (const read of [loadSchema, formatSchema])
+    expect(read(text, file)).toMatchObject({
+      diagnostics: [{ rule: "S007", message: expect.stringContaining(format) }],
+    });
 });

@@ -62,7 +62,7 @@ describe("hawser freeze", () => {
     });
     expect(readFileSync("shop.lock.json", "utf8")).toBe(text);
     expect(text.endsWith("}\n")).toBe(true);
-    expect(text).toContain('\n  "lock": 4,\n');
+    expect(text).toContain('\n  "lock": 5,\n');
   });
 
   test("what is written does not depend on the order and the prose of the schema", async () => {
@@ -343,7 +343,7 @@ describe("a lock that is not as it was written", () => {
     ],
     [
       "has a new format",
-      (text) => text.replace('"lock": 4', '"lock": 6'),
+      (text) => text.replace('"lock": 5', '"lock": 6'),
       "it has format 6, which a later hawser wrote",
     ],
     ["lacks a part", (text) => text.replace('"packing": "byte",', ""), "must have required property 'packing'"],

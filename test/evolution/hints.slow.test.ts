@@ -44,6 +44,7 @@ flows:
 const counted = ["messages", "server", "Counted", "fields"];
 const message = (tag: number, more: object = {}) => ({ tag, doc: "A message.", fields: { id: "Id" }, ...more });
 const note = { type: "u8?", example: 1, doc: "A note." };
+const wideId = { type: "u32", example: 7, doc: "Numbers the calls." };
 const draft = { status: "draft", doc: "The second one." };
 
 /** What the author does: values by their paths. `undefined` deletes. */
@@ -75,6 +76,8 @@ const changes: Readonly<Record<string, readonly (readonly [Path, unknown])[]>> =
   ],
   "a value": [[["types", "Unit", "values", "Box"], { tag: 2, doc: "Boxes." }]],
   "a wider field": [[[...counted, "count", "type"], "u32"]],
+  "a smaller maxSize": [[["frame", "maxSize"], 100]],
+  "a request that had no flow": [[["flows", "reset"], { ask: "Reset", answer: ["Counted"], inOrder: true }]],
   "a field of another type": [[[...counted, "count", "type"], "f32"]],
   "a deleted message": [[["messages", "client", "Reset"], undefined]],
   "another frame": [[["frame", "byteOrder"], "little"]],
@@ -90,6 +93,60 @@ describe.each(Object.entries(frames))("a frozen protocol with %s", (_, frame) =>
     expect(await author.run("check")).toMatchObject({ exitCode: 0, printed: "" });
     // A new message or flow never has to be given up.
     if (/^a (message|flow|cancel)/.test(name)) for (const [path] of edits) expect(author.has(path)).toBe(true);
+  });
+});
+
+describe("the hints lead to a valid schema", () => {
+  async function followed(schema: string, edits: readonly (readonly [Path, unknown])[]): Promise<Author> {
+    const author = new Author(schema);
+    expect(await author.run("freeze", "1", "--write")).toMatchObject({ exitCode: 0 });
+    author.edit(edits);
+    await author.followHints("check");
+    await author.followHints("freeze", "1", "--write");
+    if (author.has(["versions", 2])) await author.followHints("freeze", "2", "--write");
+    expect(await author.run("check")).toMatchObject({ exitCode: 0, printed: "" });
+    return author;
+  }
+  const tagless = schemaWith("{}")
+    .replace(/ {4}Reset.*\n/, "")
+    .replaceAll(/tag: 1,(?= doc: Asks)|^ {6}tag: 1\n/gm, "");
+  const peek = { doc: "A message.", fields: { id: "Id" } };
+
+  test("from a second message where frames have no tag", async () => {
+    const author = await followed(tagless, [[["messages", "client", "Peek"], peek]]);
+    expect(author.has(["messages", "peek", "Peek"])).toBe(true);
+  });
+
+  test("from a new tag", async () => {
+    await followed(tagless, [
+      [["frame", "tag"], "u8"],
+      [["messages", "client", "Count", "tag"], 1],
+      [["messages", "server", "Counted", "tag"], 1],
+    ]);
+  });
+
+  test.each([
+    ["range", "1..20"],
+    ["type", "u16"],
+  ])("from a wider %s of a field that a flow matches on", async (key, value) => {
+    const id = '{ type: u8, range: 1..9, example: 7, doc: "Numbers the calls." }';
+    const paths = [["messages", "client", "Count", "fields"], counted].map((fields) => [...fields, "id", key]);
+    const schema = schemaWith(frames["a version"]).replaceAll("id: Id", `id: ${id}`);
+    const author = await followed(
+      schema.replace(/ {2}Id: .*\n/, ""),
+      paths.map((path) => [path, value]),
+    );
+    expect(author.has(["flows", "countWide"])).toBe(true);
+  });
+
+  test("from a message with the lowest tag, which another message can contain", async () => {
+    const batch =
+      '    Batch: { tag: 7, doc: Has others., fields: { all: { type: "list<u8, message<u8>>", doc: All. } } }\n';
+    const path = ["messages", "client", "Peek"];
+    const author = await followed(schemaWith(frames["no version"]).replace("  server:", `${batch}$&`), [
+      [path, message(0)],
+    ]);
+    expect(author.has(path)).toBe(true);
   });
 });
 
@@ -123,7 +180,7 @@ class Author {
       expect(seen, "the hints lead in a circle").not.toContain(stderr);
       seen.push(stderr);
       const [, line, column, hint = stderr] =
-        /stock\.yaml:(\d+):(\d+) [A-Z]\d+ .*\n.*\n.*\n.*\^ (.*)/.exec(stderr) ?? [];
+        /stock\.yaml:(\d+):(\d+) (?:warning )?[A-Z]\d+ .*\n.*\n.*\n.*\^ (.*)/.exec(stderr) ?? [];
       this.#follow(hint, this.#pathAt(Number(line), Number(column)));
     }
   }
@@ -158,6 +215,24 @@ class Author {
       putBack();
       this.#set(["messages", "client", "CountAgain"], message(9));
       this.#set(["flows", "countAgain"], { ask: "CountAgain", answer, match: "id" });
+    } else if (hint.endsWith("give each new message a family of its own, and no tag")) {
+      const [name, definition] = [String(at[2]), this.#read().getIn(at)];
+      if (!this.#frozen.hasIn(at)) this.#set(["messages", name.toLowerCase(), name], definition);
+      this.#set(this.#frozen.hasIn(at) ? [...at, "tag"] : at, undefined);
+    } else if (hint === "remove the tag") this.#set(at, undefined);
+    else if (hint.startsWith("declare a new message in place of")) {
+      this.#set(["messages", "client", "ResetAgain"], { tag: 9, doc: "A message." });
+      this.#set([...at, "ask"], "ResetAgain");
+    } else if (hint.endsWith("add a new flow whose messages have a field of another name")) {
+      for (const path of this.#edited) this.#set(path, this.#frozen.getIn(path));
+      const wide = { doc: "A message.", tag: 9, fields: { wideId } };
+      this.#set(["messages", "client", "CountWide"], wide);
+      this.#set(["messages", "server", "CountedWide"], wide);
+      this.#set(["flows", "countWide"], { ask: "CountWide", answer: ["CountedWide"], match: "wideId" });
+      this.#edited = [
+        ["messages", "client", "CountWide"],
+        ["messages", "server", "CountedWide"],
+      ];
     } else if (/^put \w+ back/.test(hint)) {
       putBack();
       if (hint.includes("add a new message")) this.#set(["messages", "server", "Newer"], message(9));

@@ -1,6 +1,7 @@
+import { defaultMaxSize } from "../../model/max-size.ts";
 import type { Family, Line } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
-import { defaultMaxSize, type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
+import { type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
 import { unlistedOf } from "../../stream/frame-marker.ts";
 import { sized } from "./c-text.ts";
 import type { CodecFile } from "./codec-file.ts";

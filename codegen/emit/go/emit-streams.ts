@@ -1,6 +1,7 @@
+import { defaultMaxSize } from "../../model/max-size.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
-import { defaultMaxSize, type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
+import { type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
 import { unlistedOf } from "../../stream/frame-marker.ts";
 import type { Instruction } from "../../stream/instructions.ts";
 import type { GoAddition } from "./emit-json.ts";

@@ -1,5 +1,6 @@
+import { defaultMaxSize } from "../../model/max-size.ts";
 import type { Family, Line } from "../../model/model.ts";
-import { defaultMaxSize, frameEnd } from "../../stream/frame-ends.ts";
+import { frameEnd } from "../../stream/frame-ends.ts";
 import type { Instruction } from "../../stream/instructions.ts";
 import { type Codec, stepsText } from "./codec.ts";
 import type { JavaWriter } from "./java-text.ts";

@@ -1,8 +1,9 @@
 import { jsonLines } from "../../json-lines.ts";
+import { defaultMaxSize } from "../../model/max-size.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
-import { defaultMaxSize, type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
+import { type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
 import { unlistedOf } from "../../stream/frame-marker.ts";
 import { runtimeSource } from "../runtime-source.ts";
 import { jsonLiteral, type PythonModules } from "./emit-json.ts";

@@ -1,7 +1,8 @@
+import { defaultMaxSize } from "../../model/max-size.ts";
 import type { Family, Line, Model } from "../../model/model.ts";
 import { acronymSnakeCase, pascalCase } from "../../model/naming.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
-import { defaultMaxSize, type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
+import { type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
 import { unlistedOf } from "../../stream/frame-marker.ts";
 import type { Instruction } from "../../stream/instructions.ts";
 import { runtimeSource } from "../runtime-source.ts";

@@ -1,5 +1,6 @@
 import { type Diagnostic, DiagnosticSink } from "../diagnostics.ts";
 import type { SchemaValue } from "../document.ts";
+import { reportsOtherFormat } from "../other-formats.ts";
 import { readSchemaSource } from "../schema-source.ts";
 import { isShortText } from "../short/short-document.ts";
 import { commentsOf } from "./comments.ts";
@@ -23,7 +24,7 @@ export type FormatResult =
 export function formatSchema(text: string, file: string): FormatResult {
   const before = text.replace(/^\ufeff/, "").replaceAll(/\r\n?/g, "\n");
   const sink = new DiagnosticSink(before, file);
-  const source = readSchemaSource(before, sink);
+  const source = reportsOtherFormat(file, sink) ? undefined : readSchemaSource(before, sink);
   const { diagnostics } = sink;
   if (source === undefined || diagnostics.length > 0) return { ok: false, diagnostics };
   const after = printTree(readSourceTree(before), isShortText(before));

@@ -51,6 +51,10 @@ export function checkHistory(context: RuleContext): readonly number[] {
   return [...changes].toSorted((a, b) => a - b);
 }
 
+/** A flow has one `match` for all versions, so a new field cannot replace it. */
+export const matchHint =
+  "put it back as it was; a flow matches on it, so add a new flow whose messages have a field of another name";
+
 function checkField(context: RuleContext, group: FieldGroup, field: Field): void {
   const { name, pointer, definition, site } = field;
   const isPlain =
@@ -62,7 +66,8 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     const message = `"${name}" ${problem ?? "has when"}, so it cannot have elsewhere`;
     context.reportKey("V011", `${pointer}/elsewhere`, message, "give it a default instead");
   } else if (problem !== undefined) {
-    const hint = "add a new field with since, and write removed on this one";
+    const isMatched = Object.values(context.document.flows ?? {}).some(({ match }) => match === name);
+    const hint = isMatched ? matchHint : "add a new field with since, and write removed on this one";
     context.reportKey("V011", `${pointer}/before`, `"${name}" ${problem}, so it cannot change`, hint);
   }
   const others = group.fields.filter((other) => other !== field).flatMap(namesOf);

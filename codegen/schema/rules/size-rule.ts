@@ -1,8 +1,12 @@
-import type { TypeExpression } from "../../model/type-expression.ts";
+import { lowerVersion } from "../../model/lower.ts";
+import { byteCount, defaultMaxSize } from "../../model/max-size.ts";
+import { leastBits, sequencesOf } from "../../model/measure.ts";
+import type { Length, TypeExpression } from "../../model/type-expression.ts";
 import type { DiagnosticSink } from "../diagnostics.ts";
-import type { Constraints } from "../document.ts";
+import type { Constraints, SchemaDocument } from "../document.ts";
+import { child, type SchemaSource } from "../schema-source.ts";
 import { phrase, typePhrase } from "../vocabulary.ts";
-import { parseRange } from "./integer-range.ts";
+import { isIntegerRange, parseRange } from "./integer-range.ts";
 import {
   type Field,
   type FieldGroup,
@@ -24,7 +28,6 @@ interface Size {
  */
 export function checkSizes(context: RuleContext, sink: DiagnosticSink): void {
   const sizes = new Sizes(context);
-  const hint = "let a count or a length decide the size, as in list<u32, T> or bytes<u32>";
   const hasCause = ({ type }: TypeSite) => {
     let isFound = false;
     visitType(type, (part) => {
@@ -32,28 +35,64 @@ export function checkSizes(context: RuleContext, sink: DiagnosticSink): void {
     });
     return isFound;
   };
-  const check = (site: TypeSite, constraints: Constraints): boolean => {
+  const check = (site: TypeSite, constraints: Constraints, siblings: readonly Field[] = []): boolean => {
     if (hasCause(site)) return false;
-    let excess: string | undefined;
-    visitType(site.type, (part) => {
-      excess ??= excessOf(sizes.ofType(part, part === site.type ? constraints : {}));
-    });
+    const excessWith = (own: Constraints, fields: readonly Field[]) => {
+      let found: string | undefined;
+      visitType(site.type, (part) => {
+        found ??= excessOf(sizes.ofType(part, part === site.type ? own : {}, fields));
+      });
+      return found;
+    };
+    const excess = excessWith(constraints, siblings);
     if (excess === undefined) return true;
+    const hint = excessWith({}, []) === undefined ? boundHint : fixedHint;
     const message = phrase`even the smallest ${typePhrase(site.type)} has more than ${excess}`;
     sink.report("A004", context.source.value(site.pointer), message, hint);
     return false;
   };
   for (const { site, constraints } of context.aliases.values()) check(site, constraints);
   for (const group of context.groups) {
-    const fit = group.fields.flatMap((field) => sitesOfField(field).map((site) => check(site, field.definition)));
+    const fit = group.fields.flatMap((field) =>
+      sitesOfField(field).map((site) => check(site, field.definition, group.fields)),
+    );
     const excess = fit.every(Boolean) ? excessOf(sizes.ofGroup(group)) : undefined;
     if (excess === undefined) continue;
     sink.report(
       "A004",
       context.source.key(group.pointer),
       `even the smallest ${group.name} has more than ${excess}`,
-      hint,
+      fixedHint,
     );
+  }
+}
+
+const fixedHint = "let a count or a length decide the size, as in list<u32, T> or bytes<u32>";
+const boundHint = "lower the least count, length or number of characters that it must have";
+
+/** A004, for a valid schema: each message of the newest version fits `maxSize`. Otherwise no encoder would write it. */
+export function checkFrameSizes(document: SchemaDocument, source: SchemaSource, sink: DiagnosticSink): void {
+  const { maxSize } = document.frame;
+  const [number, declared] = Object.entries(document.versions).at(-1) ?? [];
+  if (maxSize === undefined || declared === undefined) return;
+  const version = lowerVersion(document, { ...declared, number: Number(number) });
+  for (const { name: family, frame } of version.families) {
+    const messages = sequencesOf(frame).map((step) => ({
+      name: step.type?.name ?? "",
+      bits: leastBits(step, version),
+    }));
+    const aroundBits = leastBits(frame, version) - Math.min(...messages.map(({ bits }) => bits));
+    for (const { name, bits } of messages) {
+      const size = Math.ceil((aroundBits + bits) / 8);
+      if (!(size > byteCount(maxSize))) continue;
+      const message = `even the smallest ${name} has ${size} bytes, and maxSize is ${maxSize}`;
+      sink.report(
+        "A004",
+        source.key(child(child("/messages", family), name)),
+        message,
+        `write maxSize: ${size} or more`,
+      );
+    }
   }
 }
 
@@ -70,25 +109,25 @@ class Sizes {
     this.#context = context;
   }
 
-  ofType(written: TypeExpression, own: Constraints = {}): Size {
+  /** `siblings` are the fields that can have its count or length. */
+  ofType(written: TypeExpression, own: Constraints = {}, siblings: readonly Field[] = []): Size {
     // Only the constraints of a use can change the size of a named type.
-    const isPlain = written.kind === "named" && own.count === undefined && own.length === undefined;
-    return isPlain ? this.#named(written) : this.#measured(written, own);
+    return written.kind === "named" && !hasBounds(own) ? this.#named(written) : this.#measured(written, own, siblings);
   }
 
   /** Measures each named type once, which also ends the search in a type that contains itself. */
   #named(type: TypeExpression & { readonly kind: "named" }): Size {
     if (!this.#known.has(type.name)) {
       this.#known.set(type.name, single);
-      this.#known.set(type.name, this.#measured(type, {}));
+      this.#known.set(type.name, this.#measured(type, {}, []));
     }
     return this.#known.get(type.name) ?? single;
   }
 
-  #measured(written: TypeExpression, own: Constraints): Size {
+  #measured(written: TypeExpression, own: Constraints, siblings: readonly Field[]): Size {
     const { type, constraints = [] } = this.#context.baseOf(written) ?? {};
-    const least = (key: "count" | "length", fixed?: unknown) =>
-      Math.max(typeof fixed === "number" ? fixed : 0, ...[own, ...constraints].map((one) => leastOf(one[key])));
+    const least = (key: SizeBound, length?: Length) =>
+      Math.max(this.#leastLength(length, siblings), ...[own, ...constraints].map((one) => leastOf(one[key])));
     switch (type?.kind) {
       case "list":
         return this.#repeated(type.element, least("count", type.length));
@@ -96,28 +135,38 @@ class Sizes {
         return this.#repeated(type.value, least("count"));
       case "string":
       case "bytes":
-        return { values: 1, bytes: least("length", type.length) };
+        return { values: 1, bytes: Math.max(least("length", type.length), least("characters")) };
       case "fixedBytes":
         return { values: 1, bytes: type.byteCount };
       case "sized":
         return this.ofType(type.content);
       case "named":
-        if (type !== written || own.count !== undefined || own.length !== undefined) return this.#named(type);
+        if (type !== written || hasBounds(own)) return this.#named(type);
         return smallest(this.#context.groupsOf(type.name).map((group) => this.ofGroup(group)));
       default:
         return single;
     }
   }
 
-  ofGroup({ fields }: FieldGroup): Size {
-    const add = (sum: Size, one: Size) => ({ values: sum.values + one.values, bytes: sum.bytes + one.bytes });
-    return fields.map((field) => this.#ofField(field)).reduce(add, single);
+  /** A fixed length or count, or the least number of the field that has it. */
+  #leastLength(length: Length | undefined, siblings: readonly Field[]): number {
+    if (typeof length !== "object") return typeof length === "number" ? length : 0;
+    const field = siblings.find(({ name }) => name === length.name);
+    if (field === undefined) return 0;
+    const { constraints = [] } = this.#context.baseOf(field.site.type) ?? {};
+    const least = Math.max(...[field.definition, ...constraints].map(({ range }) => leastOf(range)));
+    return least * length.times - length.more;
   }
 
-  #ofField(field: Field): Size {
+  ofGroup({ fields }: FieldGroup): Size {
+    const add = (sum: Size, one: Size) => ({ values: sum.values + one.values, bytes: sum.bytes + one.bytes });
+    return fields.map((field) => this.#ofField(field, fields)).reduce(add, single);
+  }
+
+  #ofField(field: Field, siblings: readonly Field[]): Size {
     const { site, definition } = field;
     if (site.optional || definition.when !== undefined) return single;
-    return smallest(sitesOfField(field).map(({ type }) => this.ofType(type, definition)));
+    return smallest(sitesOfField(field).map(({ type }) => this.ofType(type, definition, siblings)));
   }
 
   #repeated(element: TypeExpression, count: number): Size {
@@ -127,8 +176,14 @@ class Sizes {
   }
 }
 
+type SizeBound = "count" | "length" | "characters";
+
+function hasBounds({ count, length, characters }: Constraints): boolean {
+  return (count ?? length ?? characters) !== undefined;
+}
+
 function leastOf(range: string | undefined): number {
-  return range === undefined ? 0 : Number(parseRange(range).min ?? 0);
+  return range === undefined || !isIntegerRange(range) ? 0 : Number(parseRange(range).min ?? 0);
 }
 
 function smallest(sizes: readonly Size[]): Size {
@@ -137,8 +192,7 @@ function smallest(sizes: readonly Size[]): Size {
 
 const single: Size = { values: 1, bytes: 0 };
 
-/** `check` writes out each value of an example, which takes it most of a minute for this many. */
-const VALUES_MAX = 2 ** 20;
+/** `check` writes out each value of an example, which takes it some seconds for this many. An image of 240 x 320 x 3 fits. */
+const VALUES_MAX = 2 ** 18;
 
-/** The largest frame that readers of streams take by default. */
-const BYTES_MAX = 64 * 2 ** 20;
+const BYTES_MAX = defaultMaxSize;

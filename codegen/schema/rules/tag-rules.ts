@@ -39,7 +39,7 @@ export function checkTags(context: RuleContext): void {
 
 /** U002: if frames have no tag, the family has one message, without a `tag`. Otherwise every message has a `tag`. */
 function checkTagless(context: RuleContext, family: string): void {
-  const { messages } = context.document;
+  const { messages, versions } = context.document;
   const members = Object.entries(messages[family] ?? {});
   const hasTags = tagTypeOf(context, family) !== undefined;
   for (const [index, [name, { tag, unknown }]] of members.entries()) {
@@ -49,7 +49,9 @@ function checkTagless(context: RuleContext, family: string): void {
       context.reportKey("U002", pointer, `${name} has no tag, so decoders cannot identify it`, "add tag: and a number");
     } else if (!hasTags && (tag !== undefined || index > 0)) {
       const message = `frames have no tag, so decoders cannot tell ${tag === undefined ? "the messages apart" : `that this is ${name}`}`;
-      const hint = "add tag: u8 to the frame, or keep one message in the family, without a tag";
+      const hint = Object.values(versions).every(({ status }) => status === "draft")
+        ? "add tag: u8 to the frame, or keep one message in the family, without a tag"
+        : "a frozen frame cannot get a tag, so give each new message a family of its own, and no tag";
       context.reportKey("U002", pointer, message, hint);
     }
   }

@@ -1,22 +1,37 @@
-# smallest-size.yaml:23:17 A004 size: even the smallest list<u32, u8> has more than 1,048,576 values
+# smallest-size.yaml:38:17 A004 size: even the smallest list<u32, u8> has more than 262,144 values
 #    |
-# 23 |   Rows: { type: "list<u32, u8>", count: 2000000.. }
-#    |                 ^^^^^^^^^^^^^^^ let a count or a length decide the size, as in list<u32, T> or bytes<u32>
+# 38 |   Rows: { type: "list<u32, u8>", count: 2000000.. }
+#    |                 ^^^^^^^^^^^^^^^ lower the least count, length or number of characters that it must have
 #
-# smallest-size.yaml:44:3 A004 size: even the smallest S19 has more than 1,048,576 values
+# smallest-size.yaml:57:3 A004 size: even the smallest S17 has more than 262,144 values
 #    |
-# 44 |   S19: { struct: { a: S18, b: S18 } }
+# 57 |   S17: { struct: { a: S16, b: S16 } }
 #    |   ^^^ let a count or a length decide the size, as in list<u32, T> or bytes<u32>
 #
-# smallest-size.yaml:58:40 A004 size: even the smallest list[60000, list[60000, u8]] has more than 1,048,576 values
+# smallest-size.yaml:73:40 A004 size: even the smallest list[60000, list[60000, u8]] has more than 262,144 values
 #    |
-# 58 |     Image: { tag: 1, fields: { pixels: "list[60000, list[60000, u8]]" } }
+# 73 |     Image: { tag: 1, fields: { pixels: "list[60000, list[60000, u8]]" } }
 #    |                                        ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^ let a count or a length decide the size, as in list<u32, T> or bytes<u32>
 #
-# smallest-size.yaml:60:41 A004 size: even the smallest list<u8, list[60000, bytes[60000]]> has more than 64 MiB
+# smallest-size.yaml:75:41 A004 size: even the smallest list<u8, list[60000, bytes[60000]]> has more than 64 MiB
 #    |
-# 60 |     Blocks: { tag: 3, fields: { blocks: "list<u8, list[60000, bytes[60000]]>?", rows: Rows } }
+# 75 |     Blocks: { tag: 3, fields: { blocks: "list<u8, list[60000, bytes[60000]]>?", rows: Rows } }
 #    |                                         ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^ let a count or a length decide the size, as in list<u32, T> or bytes<u32>
+#
+# smallest-size.yaml:78:39 A004 size: even the smallest list[1000, list[1000, u8]] has more than 262,144 values
+#    |
+# 78 |     Slow: { tag: 6, fields: { pixels: "list[1000, list[1000, u8]]" } }
+#    |                                       ^^^^^^^^^^^^^^^^^^^^^^^^^^^^ let a count or a length decide the size, as in list<u32, T> or bytes<u32>
+#
+# smallest-size.yaml:79:45 A004 size: even the smallest string<u32> has more than 64 MiB
+#    |
+# 79 |     Text: { tag: 7, fields: { text: { type: string<u32>, characters: 2000000000.. } } }
+#    |                                             ^^^^^^^^^^^ lower the least count, length or number of characters that it must have
+#
+# smallest-size.yaml:80:80 A004 size: even the smallest list<n, u64> has more than 262,144 values
+#    |
+# 80 |     Counted: { tag: 8, fields: { n: { type: u32, range: 1000000000.. }, items: "list<n, u64>" } }
+#    |                                                                                ^^^^^^^^^^^^^^ lower the least count, length or number of characters that it must have
 protocol: bad
 frame: { tag: u8 }
 types:
@@ -59,3 +74,7 @@ messages:
     Tree: { tag: 2, fields: { root: S30 } }
     Blocks: { tag: 3, fields: { blocks: "list<u8, list[60000, bytes[60000]]>?", rows: Rows } }
     Fine: { tag: 4, fields: { pixels: "list[240, list[320, u8]]" } }
+    Colours: { tag: 5, fields: { pixels: "list[240, list[320, list[3, u8]]]" } }
+    Slow: { tag: 6, fields: { pixels: "list[1000, list[1000, u8]]" } }
+    Text: { tag: 7, fields: { text: { type: string<u32>, characters: 2000000000.. } } }
+    Counted: { tag: 8, fields: { n: { type: u32, range: 1000000000.. }, items: "list<n, u64>" } }

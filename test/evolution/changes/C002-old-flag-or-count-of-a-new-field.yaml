@@ -23,7 +23,7 @@
 # 96 |         count: Cell
 #    |                ^^^^ give that field a length or count of its own
 #
-# C002-old-flag-or-count-of-a-new-field.yaml:97:9 note C011 new field: version 2: field client.Set.cells is new, and [] in older versions; TypeScript programs must set it, even when they write those versions
+# C002-old-flag-or-count-of-a-new-field.yaml:97:9 note C011 new field: version 2: field client.Set.cells is new, and [] in older versions
 #    |
 # 97 |         cells: { type: "list<count, Cell>", since: 2, default: [], doc: "Some numbers." }
 #    |         ^^^^^

@@ -1,14 +1,14 @@
-# C011-defaults-with-names.yaml:49:9 note C011 new field: version 2: field client.Draw.colour is new, and "Blue" in older versions; TypeScript programs must set it, even when they write those versions
+# C011-defaults-with-names.yaml:49:9 note C011 new field: version 2: field client.Draw.colour is new, and "Blue" in older versions
 #    |
 # 49 |         colour: { type: Colour, since: 2, default: Blue }
 #    |         ^^^^^^
 #
-# C011-defaults-with-names.yaml:50:9 note C011 new field: version 2: field client.Draw.points is new, and [{"x":1,"colour":"Blue"}] in older versions; TypeScript programs must set it, even when they write those versions
+# C011-defaults-with-names.yaml:50:9 note C011 new field: version 2: field client.Draw.points is new, and [{"x":1,"colour":"Blue"}] in older versions
 #    |
 # 50 |         points: { type: "list<u8, Point>", since: 2, default: [{ x: 1, colour: Blue }], doc: "Some places." }
 #    |         ^^^^^^
 #
-# C011-defaults-with-names.yaml:51:9 note C011 new field: version 2: field client.Draw.shapes is new, and {"a":{"type":"Dot","at":{"x":3,"colour":"Red"}},"b":{"type":"None"}} in older versions; TypeScript programs must set it, even when they write those versions
+# C011-defaults-with-names.yaml:51:9 note C011 new field: version 2: field client.Draw.shapes is new, and {"a":{"type":"Dot","at":{"x":3,"colour":"Red"}},"b":{"type":"None"}} in older versions
 #    |
 # 51 |         shapes: { type: "map<u8, string<u8>, Shape>", …
 #    |         ^^^^^^

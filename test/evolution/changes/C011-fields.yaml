@@ -3,7 +3,7 @@
 # 39 |         note: { type: "string<u16>?", since: 2, example: hi, doc: "A word." }
 #    |         ^^^^
 #
-# C011-fields.yaml:40:9 note C011 new field: version 2: field client.Order.count is new, and 1 in older versions; TypeScript programs must set it, even when they write those versions
+# C011-fields.yaml:40:9 note C011 new field: version 2: field client.Order.count is new, and 1 in older versions
 #    |
 # 40 |         count: { type: u8, since: 2, default: 1, example: 2, doc: "How many." }
 #    |         ^^^^^
