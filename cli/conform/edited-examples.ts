@@ -156,7 +156,8 @@ function sitesIn(parts: readonly Part[], owner: ValueRecord, at: Path, source: V
 }
 
 function leftOut({ field, step }: Site, { examples }: VectorSource): readonly Change[] {
-  const fallback = field && fallbackOf(field.part, field.siblings);
+  // The JSON of a version requires a field that has its default only for its removal.
+  const fallback = field?.part.removed === undefined ? field && fallbackOf(field.part, field.siblings) : undefined;
   // Only TypeScript has the defaults of chosen types, and the drivers of generated code take a missing option for an absent one.
   if (fallback === undefined || ["lacking", "optional", "choice"].includes(step.kind)) return [];
   const written = examples.given(step, fallback);

@@ -102,6 +102,15 @@ test("the encoders of a service neither substitute nor limit", () => {
   ]);
 });
 
+test("JSON leaves an absent field absent, although it has a default", () => {
+  const fields =
+    "{ size: { type: u8, since: 2, default: 3 }, on: { type: bool?, since: 2, default: true, before: { 3: { type: bool } } } }";
+  const schema = `versions: [byte, byte, byte]\nframe: { version: u8, tag: u8 }\nmessages:\n  Ask: { tag: 1, fields: ${fields} }`;
+  const shapes = jsonShapes(lowerSchema(documentOf(JSON.stringify(completed(schema)))));
+  const { toJson } = jsonCodec<object>(shapes, "MMessage", () => [], [3, 2, 1], { fillsDefaults: true });
+  expect(toJson({ type: "Ask" })).toBe('{"type":"Ask","size":3}');
+});
+
 test("JSON has the defaults of fields that were left out, except one whose type an earlier field selects", () => {
   const fields =
     "{ kind: u8, size: { type: u8, since: 2, default: 3 }, body: { by: kind, cases: { 0: bytes<u8> }, since: 2, default: ab, example: ab } }";
