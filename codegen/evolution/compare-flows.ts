@@ -89,8 +89,12 @@ function otherChanges(from: FlowProjection, to: FlowProjection): string[] {
   ];
 }
 
-/** `cancel` and `failure` can be added, but only with messages to which no older peer gives another meaning. */
-function compareOwnMessages({ before, findings }: Comparison, place: Place, from: FlowProjection, to: FlowProjection) {
+/** `cancel` and `failure` can be added, but only with messages to which no older peer gives another meaning. `failure` also needs a new version. */
+function compareOwnMessages(comparison: Comparison, place: Place, from: FlowProjection, to: FlowProjection): void {
+  const { before, findings } = comparison;
+  const serversFirst = isVersionless(comparison)
+    ? "deploy the servers first, because older ones refuse the request"
+    : undefined;
   const namesOf = ({ cancel, failure }: FlowProjection) => ({
     cancel: cancel && [cancel.ask, cancel.answer],
     failure: failure === undefined ? undefined : [failure],
@@ -100,8 +104,16 @@ function compareOwnMessages({ before, findings }: Comparison, place: Place, from
     const [change] = difference(key, known?.join(" and "), present?.join(" and "));
     if (change === undefined) continue;
     if (known !== undefined) findings.report("C060", "refused", place, change, "put it back; peers rely on it");
+    else if (key === "failure" && isVersionless(comparison))
+      findings.report(
+        "C060",
+        "refused",
+        place,
+        change,
+        "remove failure, because older clients cannot read a new answer",
+      );
     else if (present?.every((name) => familiesIn(before.projection)(name).length === 0))
-      findings.report("C060", "note", place, change);
+      findings.report("C060", "note", place, change, serversFirst);
     else findings.report("C060", "refused", place, change, `declare new messages for ${key}, and name those`);
   }
 }

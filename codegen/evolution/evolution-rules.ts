@@ -149,7 +149,7 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   C060: {
     topic: "flow",
     summary:
-      "A flow keeps its answers, `match`, `more`, `end`, `last`, `counter`, `cancel` and `failure`. It can gain the last two with new messages. In a protocol with flows, a message that had none does not become a request.",
+      "A flow keeps its answers, `match`, `more`, `end`, `last`, `counter`, `cancel` and `failure`. It can gain the last two with new messages, but `failure` only if frames carry a version. In a protocol with flows, a message that had none does not become a request.",
     verdict: "refuses, unless allowed; warns of other answers and of another `match`",
     allowedBy: "--allow",
   },

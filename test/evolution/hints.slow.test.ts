@@ -68,6 +68,10 @@ const changes: Readonly<Record<string, readonly (readonly [Path, unknown])[]>> =
     [["messages", "server", "Stopped"], message(2)],
     [["calls"], { cancel: { ask: "Stop", answer: "Stopped" } }],
   ],
+  "a failure": [
+    [["messages", "server", "Failed"], message(2)],
+    [["calls"], { failure: "Failed" }],
+  ],
   "several answers": [[["flows", "count", "last"], []]],
   "a field": [[[...counted, "note"], note]],
   "a field in a second version": [
@@ -219,7 +223,8 @@ class Author {
       const [name, definition] = [String(at[2]), this.#read().getIn(at)];
       if (!this.#frozen.hasIn(at)) this.#set(["messages", name.toLowerCase(), name], definition);
       this.#set(this.#frozen.hasIn(at) ? [...at, "tag"] : at, undefined);
-    } else if (hint === "remove the tag") this.#set(at, undefined);
+    } else if (hint.startsWith("remove failure,")) this.#set(["calls"], undefined);
+    else if (hint === "remove the tag" || hint.endsWith("so remove since")) this.#set(at, undefined);
     else if (hint.startsWith("declare a new message in place of")) {
       this.#set(["messages", "client", "ResetAgain"], { tag: 9, doc: "A message." });
       this.#set([...at, "ask"], "ResetAgain");

@@ -174,7 +174,9 @@ function checkLifetime(context: RuleContext, pointer: string, definition: Lifeti
     isDeclared = false;
     const message = `version ${version} is not declared`;
     const hint = newest === 1 ? "there is only version 1 so far" : `versions are 1 to ${newest}`;
-    context.reportValue("V002", `${pointer}/${key}`, message, `${hint}; declare it under versions`);
+    const isLast = carrierOf(context) === undefined && context.document.versions[newest]?.status === "frozen";
+    const cure = isLast ? `frames carry no version, so remove ${key}` : "declare it under versions";
+    context.reportValue("V002", `${pointer}/${key}`, message, `${hint}; ${cure}`);
   }
   if (!isDeclared) return;
   const { since = container.since, removed = container.removed, deprecated } = definition;

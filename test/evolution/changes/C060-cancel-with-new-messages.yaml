@@ -1,27 +1,17 @@
-# C060-cancel-with-new-messages.yaml:54:5 note C013 new member: version 1: message client.Stop (tag 2) is new; older peers refuse it
+# C060-cancel-with-new-messages.yaml:44:5 note C013 new member: version 1: message client.Stop (tag 2) is new; older peers refuse it
 #    |
-# 54 |     Stop: { tag: 2, doc: "A message." }
+# 44 |     Stop: { tag: 2, doc: "A message." }
 #    |     ^^^^
 #
-# C060-cancel-with-new-messages.yaml:57:5 note C013 new member: version 1: message server.Stopped (tag 2) is new; older peers refuse it
+# C060-cancel-with-new-messages.yaml:47:5 note C013 new member: version 1: message server.Stopped (tag 2) is new; older peers refuse it
 #    |
-# 57 |     Stopped: { tag: 2, doc: "A message." }
+# 47 |     Stopped: { tag: 2, doc: "A message." }
 #    |     ^^^^^^^
 #
-# C060-cancel-with-new-messages.yaml:58:5 note C013 new member: version 1: message server.Failed (tag 3) is new; older peers refuse it
+# C060-cancel-with-new-messages.yaml:50:3 note C060 flow: version 1: flow order had no cancel and has cancel: Stop and Stopped
 #    |
-# 58 |     Failed: { tag: 3, doc: "A message." }
-#    |     ^^^^^^
-#
-# C060-cancel-with-new-messages.yaml:61:3 note C060 flow: version 1: flow order had no cancel and has cancel: Stop and Stopped
-#    |
-# 61 |   order: { ask: Order, answer: [Done], match: id }
-#    |   ^^^^^
-#
-# C060-cancel-with-new-messages.yaml:61:3 note C060 flow: version 1: flow order had no failure and has failure: Failed
-#    |
-# 61 |   order: { ask: Order, answer: [Done], match: id }
-#    |   ^^^^^
+# 50 |   order: { ask: Order, answer: [Done], match: id }
+#    |   ^^^^^ deploy the servers first, because older ones refuse the request
 protocol: shop
 doc: A shop.
 versions:
@@ -55,7 +45,6 @@ messages:
   server:
     Done: { tag: 1, doc: "Done.", fields: { index: Id, a: Flag, b: Flag } }
     Stopped: { tag: 2, doc: "A message." }
-    Failed: { tag: 3, doc: "A message." }
-calls: { cancel: { ask: Stop, answer: Stopped }, failure: Failed }
+calls: { cancel: { ask: Stop, answer: Stopped } }
 flows:
   order: { ask: Order, answer: [Done], match: id }
