@@ -13,7 +13,7 @@ async function expectRefusals(schema: CheckedSchema, count: number) {
   const outcomes = await runCodecs(() => true, [schema], seed);
   outcomes.forEach(({ name, isSkipped, failures, unwritable }, index) => {
     if (isSkipped) return;
-    const all = ofVectors[index].unwritable.all + count;
+    const all = (ofVectors[index]?.unwritable?.all ?? 0) + count;
     expect.soft({ failures, unwritable }, name).toEqual({ failures: [], unwritable: { passed: all, all } });
   });
 }
