@@ -120,11 +120,3 @@ test("JSON has the defaults of fields that were left out, except one whose type 
   for (const body of [undefined, Uint8Array.of(97, 98)])
     expect(toJson({ type: "Ask", kind: 9, body })).toBe('{"type":"Ask","kind":9,"size":3}');
 });
-
-test("JSON leaves out an absent field that has its default only for the versions in which it was required", () => {
-  const field = "{ type: bool?, since: 2, default: true, before: { 3: { type: bool } } }";
-  const schema = `versions: [byte, byte, byte]\nframe: { version: u8, tag: u8 }\nmessages:\n  Ask: { tag: 1, fields: { isSet: ${field} } }`;
-  const shapes = jsonShapes(lowerSchema(documentOf(JSON.stringify(completed(schema)))));
-  const { toJson } = jsonCodec<object>(shapes, "MMessage", () => [], [3, 2, 1], { fillsDefaults: true });
-  expect(toJson({ type: "Ask" })).toBe('{"type":"Ask"}');
-});

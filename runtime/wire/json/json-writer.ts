@@ -158,7 +158,6 @@ export class JsonWriter {
       const isFilled =
         values[name] === undefined &&
         !isOptional &&
-        !isOptional &&
         this.#defaultOf !== undefined &&
         one.default !== undefined &&
         one.versions?.isRequired !== true;
