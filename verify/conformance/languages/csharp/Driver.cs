@@ -46,6 +46,8 @@ public static class Driver
         {
             object member = property.GetValue(value, null);
             if (property.Name.StartsWith("M_") || member == null) continue;
+            // Like the other drivers, this one shows the bits of a signed number, and not the instance with its sign.
+            if (value.GetType().GetProperty("FUnsigned" + property.Name) != null) continue;
             parts.Add("\"" + property.Name + "\":" + Reading(member));
         }
         return "{" + string.Join(",", parts) + "}";
