@@ -76,7 +76,7 @@ function instructionsOf(model: Model, family: Family): readonly Instruction[] {
   return assemble([...(magic.length === 0 ? [] : signature), ...body], routines);
 }
 
-/** Reads the `version<T>` of a header. Each case of `choose` begins with the way back to the start of the frame. */
+/** Reads the `version<T>` of a header. Each case of `choose` first returns to the start of the frame. */
 function lookingAhead({ offset, word, shift, bits }: VersionPlace, choose: (back: Block) => Block): Block {
   const start = offset * 8 + word.bits - shift - bits;
   return [

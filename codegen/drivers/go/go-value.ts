@@ -4,6 +4,7 @@ import { GoTypes } from "../../emit/go/value-types.ts";
 import { contentOf, typeNameOf } from "../../emit/vectors/vector-source.ts";
 import { ExampleValues } from "../../interpret/example-values.ts";
 import { chosenBy, deciding, type Known } from "../../interpret/names.ts";
+import { integerOf } from "../../interpret/number-form.ts";
 import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../interpret/value.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { Family, Model, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
@@ -72,15 +73,6 @@ export class GoValues {
     return given === undefined || given === null ? undefined : this.#defaults.given(step, given);
   }
 
-  #numberOf(value: Value, step: Step): number | bigint | undefined {
-    const base = baseOf(step, this.#context.all);
-    if (typeof value === "number" || typeof value === "bigint") return value;
-    if (typeof value === "boolean") return value ? 1 : 0;
-    if (base.kind !== "number") return undefined;
-    if (isRecord(value)) return Number(value["unknown"]);
-    return base.names?.find(({ name }) => name === value)?.number;
-  }
-
   #value(value: Value, step: Step, known: ReadonlyMap<string, Known>): GoValue {
     const { all, names, family, typeOf } = this.#context;
     const base = baseOf(step, all);
@@ -115,10 +107,8 @@ export class GoValues {
       const inner = this.#value(value, own, known);
       return typeOf(step, family) === "any" ? this.#typed(typeOf(own, family), inner) : inner;
     }
-    if (base.kind === "number" && base.scaling === undefined) {
-      const number = this.#numberOf(value, step);
-      return typeof value === "boolean" ? value : String(number);
-    }
+    if (base.kind === "number" && base.scaling === undefined)
+      return typeof value === "boolean" ? value : String(integerOf(base, value));
     if (base.kind === "function" || !(isList(value) || isRecord(value))) return plainValue(value);
     if (isList(value)) return value.map((item) => this.#value(item, base.kind === "list" ? base.item : step, known));
     if (base.kind === "list")

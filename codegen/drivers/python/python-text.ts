@@ -50,15 +50,6 @@ export class PythonText {
     );
   }
 
-  #numberOf(value: Value, step: Step): number | bigint | undefined {
-    const base = baseOf(step, this.#model.all);
-    if (typeof value === "number" || typeof value === "bigint") return value;
-    if (typeof value === "boolean") return value ? 1 : 0;
-    if (base.kind !== "number") return undefined;
-    if (isRecord(value)) return Number(value["unknown"]);
-    return base.names?.find(({ name }) => name === value)?.number;
-  }
-
   #value(value: Value, step: Step, known: ReadonlyMap<string, Known>): string {
     const base = baseOf(step, this.#model.all);
     if (base.kind === "optional" && value === null) return `package.NULL`;
@@ -85,7 +76,7 @@ export class PythonText {
     if (typeof value === "boolean") return value ? "True" : "False";
     if (value instanceof Uint8Array) return bytesLiteral(value);
     if (typeof value === "string" && base.kind === "number") {
-      if (this.#numberOf(value, step) === undefined) throw new Error(`there is no ${value}`);
+      if (!base.names?.some(({ name }) => name === value)) throw new Error(`there is no ${value}`);
       return `package.${className(this.#nameOf(step))}.${memberName(value)}`;
     }
     if (typeof value === "string") return quoted(value);
