@@ -22,7 +22,7 @@ export { type JsonCheck, type JsonCodec, type JsonOptions, jsonCodec, type ToJso
 export { type JsonLimits, parseJson, RoundedNumber } from "./json/parse-json.ts";
 export type * from "./json/shapes.ts";
 export { type KnownContent, type KnownFields, withKnownFields } from "./known-fields.ts";
-export { endMap, mapOf, newMap, olderValue } from "./maps.ts";
+export { endMap, mapOf, newMap } from "./maps.ts";
 export * from "./odd-integers.ts";
 export * from "./own-functions.ts";
 export type { Checksum, OwnType as CustomCodec, OwnType, OwnValue, WrittenFrame } from "./own-type.ts";
@@ -30,6 +30,7 @@ export * from "./scalars.ts";
 export { Scale } from "./scale.ts";
 export * from "./shared-bits.ts";
 export { checkedFrameEnd, copyInto, hasRoom, reserve, Slab } from "./slab.ts";
+export { olderValue } from "./stored-rules.ts";
 export { FrameCutter, frameMeasurer, type StreamOptions } from "./stream/frame-cutter.ts";
 export { type FrameEnd, type FrameInstruction, type FrameSigns, lengthPrefix } from "./stream/instructions.ts";
 export { frameOnLine, type Line } from "./stream/line.ts";

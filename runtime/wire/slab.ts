@@ -1,5 +1,5 @@
 import { keepInThread, newMemory } from "#wire-platform";
-import { hasFormerMaps } from "./maps.ts";
+import { hasFormerRules } from "./stored-rules.ts";
 import { isBytes } from "./strings.ts";
 import type { Target } from "./target.ts";
 import { frameTooLarge, invalidValue, noRoom } from "./wire-error.ts";
@@ -76,7 +76,7 @@ export function copyInto(frame: Uint8Array, target: Uint8Array, offset: number):
 /** Returns the end of a frame that has been written, unless the frame is larger than the schema's `maxSize`. */
 export function checkedFrameEnd(start: number, end: number, maxSize: number): number {
   // Encoders of 0.5.0 wrote such frames, and the entries of a log that they have answered must replay alike.
-  if (end - start > maxSize && !hasFormerMaps()) throw frameTooLarge(start, end - start, maxSize);
+  if (end - start > maxSize && !hasFormerRules()) throw frameTooLarge(start, end - start, maxSize);
   return end;
 }
 

@@ -6,7 +6,7 @@ import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { VersionModel } from "../../codegen/model/model.ts";
 import { frameSizeMax, substitutesIn } from "../../codegen/plan/encoder-rules.ts";
 import { jsonCodec } from "../../runtime/wire/index.ts";
-import { withFormerMaps } from "../../runtime/wire/maps.ts";
+import { withFormerRules } from "../../runtime/wire/stored-rules.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
 import { documentOf } from "../support/document-of.ts";
@@ -54,7 +54,7 @@ describe("olderAs", () => {
   });
 
   test("an old entry of a log refuses the value, as it did when it was answered", () => {
-    expect(() => withFormerMaps(() => readIn(1, { limits: { state: "Disputed" } }))).toThrow(
+    expect(() => withFormerRules(() => readIn(1, { limits: { state: "Disputed" } }))).toThrow(
       'is "Disputed", version 1 has no place for it',
     );
   });
@@ -87,7 +87,7 @@ test("a frame above maxSize is refused, except in an old entry of a log", () => 
   expect(blob(300)).toHaveLength(300);
   const error = { code: "ERR_WIRE_TOO_LARGE", offset: 0, message: "frame has 301 bytes, maxSize is 300" };
   expect(() => blob(301)).toThrow(expect.objectContaining(error));
-  expect(withFormerMaps(() => blob(301))).toHaveLength(301);
+  expect(withFormerRules(() => blob(301))).toHaveLength(301);
 });
 
 test("the encoders of a service neither substitute nor limit", () => {

@@ -4,8 +4,8 @@ import { jsonShapes } from "../../codegen/json/json-shapes.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { withSortedMaps } from "../../runtime/service/messages/sorted-maps.ts";
 import { jsonCodec } from "../../runtime/wire/index.ts";
-import { withFormerMaps, withRepeatedKeys } from "../../runtime/wire/maps.ts";
 import * as small from "../../runtime/wire/small.ts";
+import { withFormerRules, withRepeatedKeys } from "../../runtime/wire/stored-rules.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
 import { documentOf } from "../support/document-of.ts";
@@ -72,7 +72,7 @@ test("a default and a map from JSON inherit nothing", () => {
 
 test("stored frames keep the last entry of a key, and only old entries of a log see a prototype", () => {
   const frame = frameOf("ann", "ann");
-  expect(withFormerMaps(() => decode(frame))).toStrictEqual({ type: "Share", grants: { ann: 2 }, labels: { b: 2 } });
+  expect(withFormerRules(() => decode(frame))).toStrictEqual({ type: "Share", grants: { ann: 2 }, labels: { b: 2 } });
   const { grants } = withRepeatedKeys(() => decode(frame));
   expect([grants["ann"], grants["constructor"]]).toEqual([2, undefined]);
   expect(() => decode(frame)).toThrow("repeated key");

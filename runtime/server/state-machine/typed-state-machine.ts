@@ -23,7 +23,7 @@ import type {
 } from "../../protocol/shared/payload-codec.ts";
 import { UnusableResult } from "../../protocol/shared/refusal.ts";
 import { checkKeys } from "../../shell/check-options.ts";
-import { withFormerMaps } from "../../wire/maps.ts";
+import { withFormerRules } from "../../wire/stored-rules.ts";
 import { checkStateMachine } from "./check-state-machine.ts";
 
 /**
@@ -274,7 +274,7 @@ async function* decodedChunks<Value>(
 ): AsyncGenerator<Value> {
   const isStrict = logFormat === undefined || hasStrictMaps(logFormat);
   for await (const chunk of chunks)
-    yield isStrict ? decoded<Value>(decoder, chunk) : withFormerMaps(() => decoded<Value>(decoder, chunk));
+    yield isStrict ? decoded<Value>(decoder, chunk) : withFormerRules(() => decoded<Value>(decoder, chunk));
 }
 
 const PARTS: readonly (keyof StateMachineCodec)[] = [

@@ -1,6 +1,7 @@
 import { converted } from "../../wire/json/converted-values.ts";
 import type { JsonShapes } from "../../wire/json/shapes.ts";
-import { hasFormerMaps, mapOf } from "../../wire/maps.ts";
+import { mapOf } from "../../wire/maps.ts";
+import { hasFormerRules } from "../../wire/stored-rules.ts";
 import type { ConversionPlan, ConversionSite } from "./plan.ts";
 
 /** Keeps the values that a conversion takes and returns within the fields of the two releases that its author knew. */
@@ -25,7 +26,7 @@ export class SiteValues {
 
   /** The result of `up` with its maps as decoders give them, so that a row reads alike before and after it is rewritten. */
   upResult(field: string, value: unknown): unknown {
-    if (typeof value !== "object" || !this.#hasMaps || hasFormerMaps()) return value;
+    if (typeof value !== "object" || !this.#hasMaps || hasFormerRules()) return value;
     const record = (fields: object, type: string) => {
       const shape = this.#after[type];
       const copy: Record<string, unknown> = { ...fields };

@@ -13,7 +13,7 @@ import type {
 } from "../../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { saysLockedTable } from "../../protocol/shared/old-protocols/error-texts.ts";
-import { withRepeatedKeys } from "../../wire/maps.ts";
+import { withRepeatedKeys } from "../../wire/stored-rules.ts";
 import { ReleaseRows } from "../conversions/release-rows.ts";
 import { existsIn } from "../definition.ts";
 import type { ServiceMessages } from "../messages/service-messages.ts";

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { hasFormerMaps } from "../../wire/maps.ts";
+import { hasFormerRules } from "../../wire/stored-rules.ts";
 
 /**
  * Whether two rows, messages or parts of them are equal. A decoded map has no prototype, and equals the object that a program
@@ -7,5 +7,5 @@ import { hasFormerMaps } from "../../wire/maps.ts";
  */
 export function isSameValue(one: unknown, other: unknown): boolean {
   // Node takes any object in the place of the options for `skipPrototype: true`.
-  return isDeepStrictEqual(one, other, hasFormerMaps() ? undefined : { skipPrototype: true });
+  return isDeepStrictEqual(one, other, hasFormerRules() ? undefined : { skipPrototype: true });
 }

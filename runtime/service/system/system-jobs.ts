@@ -9,7 +9,7 @@ import type { ApplyContext, Asking, WorkContext, WorkId } from "../../protocol/r
 import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import { refusalOf } from "../../protocol/shared/refusal.ts";
 import { checkKeys } from "../../shell/check-options.ts";
-import { withRepeatedKeys } from "../../wire/maps.ts";
+import { withRepeatedKeys } from "../../wire/stored-rules.ts";
 import type { Message } from "../definition.ts";
 import { predatesSystemTables } from "../old-formats/without-system-tables.ts";
 import type { Context } from "../service-code.ts";

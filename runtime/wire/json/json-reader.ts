@@ -1,4 +1,5 @@
-import { hasFormerMaps, mapOf, newMap } from "../maps.ts";
+import { mapOf, newMap } from "../maps.ts";
+import { hasFormerRules } from "../stored-rules.ts";
 import { hasOwn, isEqual, isRecord } from "../values.ts";
 import { WireError } from "../wire-error.ts";
 import { chosenShape, type Deciders, defaultOf, withConstants } from "./deciders.ts";
@@ -138,7 +139,7 @@ export class JsonReader {
       const inner = `${path}[${JSON.stringify(shortened(key))}]`;
       entries[readText(key, inner)] = this.#inner(key, value, item, inner, deciders);
     }
-    return hasFormerMaps() ? mapOf(entries) : entries;
+    return hasFormerRules() ? mapOf(entries) : entries;
   }
 
   #union(json: JsonObject, union: JsonUnionShape, path: string, deciders: Deciders): unknown {
