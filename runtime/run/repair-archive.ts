@@ -3,13 +3,16 @@
  * A first replay finds how far this code gives the recorded outcomes. A second one ends at the last change of the leader up
  * to there, and its state is uploaded. A restore then begins after the entries that need this code.
  */
+
 import { EngineError } from "../engine/consensus.ts";
 import { FOR_ROLLBACK } from "../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { Archive } from "../server/archive/archive.ts";
+import { refuseMissingKey } from "../server/archive/encryption-check.ts";
 import type { RestorePlan } from "../server/archive/history/restore-plan.ts";
 import { REPAIR_ATTEMPT, type SnapshotFile, snapshotPath } from "../server/archive/names.ts";
+import { readView } from "../server/archive/read-tree.ts";
 import { withIntactFiles } from "../server/archive/restore-run.ts";
 import { uploadParts } from "../server/archive/snapshot-upload.ts";
 import type { Server } from "../server/server.ts";
@@ -37,6 +40,7 @@ export async function repairArchive(
   if (backup === undefined) throw new InvalidArgumentError("--repair-archive needs BACKUP_TO or --backup-to");
   const archive = new Archive(backup.to, backup.key, (problem) => print(`Trying again: ${problem}`));
   try {
+    await refuseMissingKey(archive, (await readView(archive)).tree);
     const repairWith = (stateMachine: StateMachine) =>
       withIntactFiles(archive, {}, print, (plan) =>
         repairBy(plan, { program: { ...program, stateMachine }, settings, archive }),

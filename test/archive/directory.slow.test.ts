@@ -171,6 +171,7 @@ test("a restore says whether its key is missing, wrong or needless, and creates 
   writeFileSync(at("key"), `\uFEFF${KEY}\r\n`);
   vi.stubEnv("HAWSER_BACKUP_KEY_FILE", at("key"));
   expect(await restored()).toBe("a");
+  rmSync(at("archive"), { recursive: true });
   const plain = await start("data");
   await plain.ship("b");
   await plain.stop();

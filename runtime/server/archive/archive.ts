@@ -28,7 +28,7 @@ import {
 import type { OnRetry, Place } from "./place.ts";
 import { S3Error, statusOf } from "./s3-connection.ts";
 import { s3Place } from "./s3-place.ts";
-import { DamagedFileError, isForeign, seal, sealPlain, unseal, unsealPlain } from "./sealing.ts";
+import { DamagedFileError, isEncrypted, isForeign, seal, sealPlain, unseal, unsealPlain } from "./sealing.ts";
 
 /**
  * The chains and files of a continuous backup. A failure of the backing storage rejects with `ERR_STORE_UNAVAILABLE`.
@@ -53,6 +53,10 @@ export class Archive {
     this.name = this.#place.name;
     // The name of an S3 archive lacks its endpoint and region, whereas that of a directory has the absolute path.
     this.address = typeof address === "string" && address.includes("://") ? address : this.name;
+  }
+
+  get hasKey(): boolean {
+    return this.#key !== undefined;
   }
 
   /** Newest first. Empty folders of another store than `storeId`, or than that of the newest chain, are left out. */
@@ -84,11 +88,15 @@ export class Archive {
   /** Resolves with `undefined` if the chain has no origin, or if the storage only permits writing and listing. */
   async originOf(chain: Chain): Promise<Origin | undefined> {
     const path = originPath(chain);
-    const bytes = await this.#place
-      .read(path)
-      .catch((cause) => (isForbidden(cause) ? undefined : this.#unavailable(cause, `cannot give ${path}`)));
+    const bytes = await this.#readIfPermitted(path);
     this.readBytes += bytes?.length ?? 0;
     return bytes && unsealPlain(path, bytes, decodeOriginMessage);
+  }
+
+  /** Resolves with `undefined` if the file is missing or damaged, or if the storage only permits writing and listing. */
+  async isEncrypted(path: string): Promise<boolean | undefined> {
+    const bytes = await this.#readIfPermitted(path);
+    return bytes && isEncrypted(bytes);
   }
 
   /** Only this creates a chain's folder, so that no later upload begins the chain anew on another disk. */
@@ -182,6 +190,12 @@ export class Archive {
 
   close(): void {
     this.#place.close();
+  }
+
+  #readIfPermitted(path: string): Promise<Uint8Array | undefined> {
+    return this.#place
+      .read(path)
+      .catch((cause) => (isForbidden(cause) ? undefined : this.#unavailable(cause, `cannot give ${path}`)));
   }
 
   /** Resolves with `undefined` for a damaged record, which the owner's leader replaces. */

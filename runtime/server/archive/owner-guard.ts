@@ -2,6 +2,7 @@ import type { ReplicatedState } from "../../protocol/replicated/replicated-state
 import { positionOf } from "../../protocol/shared/history.ts";
 import { withTimeout } from "../../shell/with-timeout.ts";
 import { limits } from "../limits.ts";
+import { refuseMissingKey } from "./encryption-check.ts";
 import {
   type ArchiveView,
   type Candidate,
@@ -42,7 +43,7 @@ export class OwnerGuard {
 
   /**
    * Reads the archive. Call this before the store is loaded, because a running leader adds entries to both. Rejects if the
-   * archive cannot be read in time.
+   * archive cannot be read in time, and with `InvalidArgumentError` if its key is missing.
    */
   async readAtStart(): Promise<void> {
     const { archive } = this.#options;
@@ -51,6 +52,7 @@ export class OwnerGuard {
     const hasAnswered = (await withTimeout(archive.chains(), limits.archiveStartTimeoutMs)) !== undefined;
     if (hasAnswered) this.#atStart = await withTimeout(readView(archive), limits.archiveRequestTimeoutMs);
     if (this.#atStart === undefined) throw new Error(`${archive.name} has not answered in time`);
+    await refuseMissingKey(archive, this.#atStart.tree);
     this.isUnchecked = false;
   }
 
@@ -68,12 +70,16 @@ export class OwnerGuard {
     return undefined;
   }
 
-  /** Lets a leader begin a chain, and records its store unless the archive has that record. Rejects with `OwnershipError`. */
+  /**
+   * Lets a leader begin a chain, and records its store unless the archive has that record. Rejects with `OwnershipError`, or with
+   * `InvalidArgumentError` if the archive's key is missing.
+   */
   async admit(view: ArchiveView, writer: string): Promise<void> {
     const { archive, owner: deployment } = this.#options;
     const store = this.#candidate(writer);
     const objection = objectionTo(store, view);
     if (objection !== undefined && !this.#overrules(objection, view)) throw this.#errorOf(objection, store, view);
+    await refuseMissingKey(archive, view.tree);
     const { owner } = view.record;
     const { storeId = "", history } = store;
     const isRecorded = objection === undefined && owner?.restoreIndex !== undefined && describes(owner, store);

@@ -56,6 +56,15 @@ export async function unsealPlain<Content>(
   }
 }
 
+/** What a file says about itself. Returns `undefined` if it is damaged. */
+export function isEncrypted(bytes: Uint8Array): boolean | undefined {
+  try {
+    return decodeFileMessage(bytes).type === "Encrypted";
+  } catch {
+    return undefined;
+  }
+}
+
 /** Whether `unseal` has refused a file for its key or its format. */
 export function isForeign(error: unknown): error is Error {
   return error instanceof InvalidArgumentError || (error instanceof EngineError && error.code === "ERR_STORE_VERSION");
