@@ -27,7 +27,7 @@ export const devFolder: Readonly<
  */
 export async function claimDevFolder(): Promise<DirectoryLock> {
   const mark = join(devFolder.root, ".gitignore");
-  mkdirSync(devFolder.root, { recursive: true });
+  mkdirSync(devFolder.root, { recursive: true, mode: 0o700 });
   if (readdirSync(devFolder.root).length === 0) writeFileSync(mark, MARK);
   if (!existsSync(mark) || readFileSync(mark, "utf8") !== MARK)
     throw new CommandError(`${ROOT} was not made by hawser dev, and stays as it is: move it away`);

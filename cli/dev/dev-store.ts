@@ -72,7 +72,7 @@ export async function prepareStore(
     changedMessages: from && service ? changedMessages(from, service.definition) : [],
   } as const;
   if (former === undefined || from === undefined || service === undefined || !stored?.records.length) {
-    mkdirSync(data, { recursive: true });
+    mkdirSync(data, { recursive: true, mode: 0o700 });
     if (!isDeepStrictEqual(former, program)) storeProgram(data, program);
     return { ...ready, changes: [], misfits: [], stalled: stalledIn(stored?.records ?? []) };
   }

@@ -7,7 +7,7 @@ import { syncDirectory } from "../shell/sync-directory.ts";
 import { EngineError } from "./consensus.ts";
 
 /**
- * Creates `directory` and its parents if they are missing, durably, and checks that it can be used.
+ * Creates `directory` and its parents if they are missing, durably, and checks that it can be used. A new one is private.
  *
  * Errors: `ERR_DATA_DIRECTORY_UNUSABLE`, with the path, the system's error code and the solution.
  */
@@ -58,8 +58,11 @@ export function problemOf(directory: string, error: unknown): string {
   return `${messageOf(error)}; check the disk`;
 }
 
-/** `mkdir` with `recursive` never returns below a directory such as /proc, where nothing can be created. */
-export async function makeDirectory(directory: string): Promise<void> {
+/**
+ * Only its owner can enter a new directory. New parents get the usual mode, because root may create a store for another user.
+ * `mkdir` with `recursive` never returns below a directory such as /proc, where nothing can be created.
+ */
+export async function makeDirectory(directory: string, mode = 0o700): Promise<void> {
   const found = await stat(directory).catch((error: unknown) => {
     if (errorCodeOf(error) !== "ENOENT") throw error;
     return undefined;
@@ -67,9 +70,9 @@ export async function makeDirectory(directory: string): Promise<void> {
   if (found?.isDirectory()) return;
   if (found !== undefined) throw new Error(`EEXIST: ${directory} is not a directory`);
   const parent = dirname(directory);
-  if (parent !== directory) await makeDirectory(parent);
+  if (parent !== directory) await makeDirectory(parent, 0o777);
   try {
-    await mkdir(directory);
+    await mkdir(directory, mode);
   } catch (error) {
     // Another process may have created the directory just now.
     if (errorCodeOf(error) !== "EEXIST") throw error;
@@ -85,6 +88,9 @@ export function errorCodeOf(error: unknown): string | undefined {
   if (code === `Unknown system error -${systemConstants.errno.EDQUOT}`) return "EDQUOT";
   return typeof code === "string" ? code : /^(E[A-Z]+)\b/.exec(error.message)?.[1];
 }
+
+/** The mode of each file of a store. Its directory may be open to others, as a mount point is. */
+export const FILE_MODE = 0o600;
 
 const shortages: ReadonlySet<unknown> = new Set(["EMFILE", "ENFILE", "ENOSPC", "EDQUOT", "ENOMEM", "EACCES", "EPERM"]);
 

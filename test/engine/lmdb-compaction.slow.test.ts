@@ -122,16 +122,16 @@ test("a hard link of the data file is reported, and a symbolic link in its place
   });
 });
 
-test("the new files have the owner and the permissions of the former data file", async () => {
+test("the new files have the owner of the former data file, and are private", async () => {
   const directory = await stoppedAfterErasing();
   const path = join(directory, "data.mdb");
   rmSync(join(directory, "lock.mdb"));
   chmodSync(path, 0o640);
   if (process.getuid?.() === 0) chownSync(path, 1234, 5678);
-  const { uid, gid, mode } = statSync(path);
+  const { uid, gid } = statSync(path);
   expect((await compact(directory)).exitCode).toBe(0);
   for (const name of ["data.mdb", "lock.mdb"])
-    expect(statSync(join(directory, name))).toMatchObject({ uid, gid, mode });
+    expect(statSync(join(directory, name))).toMatchObject({ uid, gid, mode: 0o100600 });
 });
 
 test("a restored store keeps its indexes, which the output uses", async () => {

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { readdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { problemOf, unusableDirectory } from "../data-directory.ts";
+import { FILE_MODE, problemOf, unusableDirectory } from "../data-directory.ts";
 import type { OwnHome } from "../single-member-engine.ts";
 
 /**
@@ -37,7 +37,7 @@ export class HomeMark implements OwnHome {
   markAsCopy(): void {
     try {
       // The process may be about to exit.
-      writeFileSync(join(this.directory, "home-0-0"), "");
+      writeFileSync(join(this.directory, "home-0-0"), "", { mode: FILE_MODE });
     } catch (error) {
       throw unusableDirectory(this.directory, error);
     }
@@ -53,7 +53,7 @@ export class HomeMark implements OwnHome {
     try {
       const former = await this.#marks();
       await rm(path(DRAFT), { force: true });
-      await writeFile(path(DRAFT), "");
+      await writeFile(path(DRAFT), "", { mode: FILE_MODE });
       const [full, short] = await this.#namesFor(DRAFT);
       await rename(path(DRAFT), path(full));
       // Where Node cannot get the birth time, it returns the time of the last change, such as this rename.

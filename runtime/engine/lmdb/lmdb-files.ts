@@ -8,7 +8,15 @@ import { messageOf } from "../../protocol/shared/errors.ts";
 import { packageError } from "../../shell/optional-package.ts";
 import { PLACEHOLDER_FILE, STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
 import { EngineError } from "../consensus.ts";
-import { errorCodeOf, freeBytes, isShortage, problemOf, syncDirectory, unusableDirectory } from "../data-directory.ts";
+import {
+  errorCodeOf,
+  FILE_MODE,
+  freeBytes,
+  isShortage,
+  problemOf,
+  syncDirectory,
+  unusableDirectory,
+} from "../data-directory.ts";
 import { StoreWriteError } from "../log-store.ts";
 import { lmdbLimits } from "./limits.ts";
 import {
@@ -295,7 +303,10 @@ function assertDescriptors(directory: string, count: number): void {
 }
 
 function openRoot(directory: string, { open }: LmdbPackage): RootDatabase<Buffer, string> {
+  // The package's types lack this option.
+  const mode = { permissionsMode: FILE_MODE };
   return open<Buffer, string>({
+    ...mode,
     path: directory,
     // Otherwise a directory with a dot in its name would be taken for a file.
     noSubdir: false,

@@ -6,12 +6,14 @@ import { EngineError, type Entry } from "../consensus.ts";
 import { errorCodeOf, isShortage, prepareDataDirectory, unusableDirectory } from "../data-directory.ts";
 import { type DirectoryLock, lockDirectory } from "../directory-lock.ts";
 import { type StoredLog, StoreWriteError } from "../log-store.ts";
+import { makePrivate } from "../private-files.ts";
 import * as records from "../stored-records.ts";
 import { lmdbLimits } from "./limits.ts";
 import { corrupt, dataFile } from "./lmdb-data-file.ts";
 import { LmdbFiles, loadLmdb, type Space, type WritePurpose, withSystemName } from "./lmdb-files.ts";
 import { cannotWrite, commitErrorOf, LmdbWriter, supersededError } from "./lmdb-writer.ts";
 import { RestoreMark } from "./restore-mark.ts";
+import { isStoreFile } from "./store-files.ts";
 
 /**
  * A log in LMDB, except for its newest entries, which are in write-ahead files (`write-ahead-store.ts`). The methods are those of
@@ -86,6 +88,7 @@ export class LmdbStore {
       await rm(join(this.#directory, compactionFolder), { recursive: true, force: true }).catch(() => {});
       await this.#mark.dropBeginnings();
       this.#files = await LmdbFiles.open(this.#directory, lmdb);
+      await makePrivate(this.#directory, isStoreFile);
       this.#inspect(this.#files);
       if (!isRestore && this.#term === 0) await this.#mark.assertAbsent();
       if (this.#mustExist && this.#term === 0) throw this.#absent();

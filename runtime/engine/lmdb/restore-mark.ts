@@ -1,7 +1,7 @@
 import { rename, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { EngineError } from "../consensus.ts";
-import { errorCodeOf, prepareDataDirectory, syncDirectory, unusableDirectory } from "../data-directory.ts";
+import { errorCodeOf, FILE_MODE, prepareDataDirectory, syncDirectory, unusableDirectory } from "../data-directory.ts";
 import { dataFile } from "./lmdb-data-file.ts";
 import { lockFile } from "./lmdb-files.ts";
 
@@ -24,7 +24,7 @@ export class RestoreMark {
     const place = (await this.#sizeOf(".")) === undefined ? `${directory}.${MARK}` : directory;
     await prepareDataDirectory(place);
     await this.#using(async () => {
-      await writeFile(join(place, MARK), "");
+      await writeFile(join(place, MARK), "", { mode: FILE_MODE });
       await syncDirectory(place);
       if (place === directory) return;
       await rename(place, directory);
@@ -71,6 +71,10 @@ export class RestoreMark {
       throw unusableDirectory(this.#directory, error);
     });
   }
+}
+
+export function isRestoreMark(name: string): boolean {
+  return name === MARK;
 }
 
 const MARK = "restoring";

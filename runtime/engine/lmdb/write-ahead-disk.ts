@@ -1,8 +1,9 @@
 import { constants, fdatasyncSync, readSync, statSync, write, writeSync } from "node:fs";
 import { type FileHandle, open, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { errorCodeOf, syncDirectory } from "../data-directory.ts";
+import { errorCodeOf, FILE_MODE, syncDirectory } from "../data-directory.ts";
 import { FlushPolicy } from "./flush-policy.ts";
+import { writeAheadSuffix } from "./store-files.ts";
 import type { WriteAheadDisk, WriteAheadFile } from "./write-ahead-store.ts";
 
 /** The write-ahead files in a data directory. */
@@ -15,12 +16,12 @@ export class DirectoryDisk implements WriteAheadDisk {
   }
 
   pathOf(id: string): string {
-    return join(this.directory, `${id}${suffix}`);
+    return join(this.directory, `${id}${writeAheadSuffix}`);
   }
 
   async list(): Promise<readonly string[]> {
     return (await readdir(this.directory)).flatMap((name) =>
-      name.endsWith(suffix) ? name.slice(0, -suffix.length) : [],
+      name.endsWith(writeAheadSuffix) ? name.slice(0, -writeAheadSuffix.length) : [],
     );
   }
 
@@ -30,7 +31,7 @@ export class DirectoryDisk implements WriteAheadDisk {
 
   async create(id: string, content: Buffer): Promise<WriteAheadFile> {
     const path = this.pathOf(id);
-    const handle = await open(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL | flushingFlag);
+    const handle = await open(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL | flushingFlag, FILE_MODE);
     try {
       // The space is written, not only reserved. Otherwise the first write to each part would also flush the journal of the
       // file system.
@@ -162,6 +163,5 @@ function ignore(): void {}
 /** Every record is longer. These bytes include the file's mark and the entry's index. */
 const headBytes = 32;
 const fillBytes = 256 * 1024;
-const suffix = ".ahead";
 /** On Linux a write through such a descriptor is flushed when it returns. Elsewhere it takes a second call. */
 const flushingFlag = process.platform === "linux" ? constants.O_DSYNC : 0;

@@ -13,7 +13,10 @@ export function directoryPlace(directory: string): Place {
   const namesIn = (folder: string) => readdir(join(root, folder)).catch(ifMissing([]));
   return {
     name: root,
-    makeFolder: (folder) => makeDirectory(join(root, folder)),
+    async makeFolder(folder) {
+      await makeDirectory(root);
+      await makeDirectory(join(root, folder));
+    },
     async write(path, bytes) {
       const target = join(root, path);
       const draft = `${target}.new`;

@@ -53,7 +53,7 @@ export async function copyCheckpoint(
 
   // The directory exists already if a damaged copy of the same checkpoint is being repaired.
   const directory = join(stateDirectory, remote.ref.name);
-  await mkdir(directory, { recursive: true });
+  await mkdir(directory, { recursive: true, mode: 0o700 });
   for (const { name, digest } of files) {
     await rm(join(directory, name), { force: true });
     await link(join(pool, digest), join(directory, name));

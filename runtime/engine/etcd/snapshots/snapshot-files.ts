@@ -11,14 +11,17 @@ import {
   STATE_FOLDER,
 } from "../../../state/files/checkpoint-files.ts";
 import { checkpointOf } from "../../../state/files/with-rows.ts";
+import { EngineError } from "../../consensus.ts";
 import {
   errorCodeOf,
+  FILE_MODE,
   freeBytesOf,
   prepareDataDirectory,
   syncDirectory,
   unusableDirectory,
 } from "../../data-directory.ts";
 import { type DirectoryLock, lockDirectory } from "../../directory-lock.ts";
+import { makePrivate } from "../../private-files.ts";
 import { limits } from "../limits.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
 import { FETCHED_FOLDER } from "./checkpoint-copies.ts";
@@ -82,10 +85,11 @@ export class SnapshotFiles {
     await prepareDataDirectory(directory);
     const files = new SnapshotFiles(directory, await lockDirectory(directory), observer);
     try {
+      await makePrivate(directory, isSnapshotFile);
       await files.#loadAll();
     } catch (error) {
       await files.close();
-      throw unusableDirectory(directory, error);
+      throw error instanceof EngineError ? error : unusableDirectory(directory, error);
     }
     return files;
   }
@@ -512,7 +516,7 @@ export function isSnapshotFile(name: string): boolean {
 }
 
 async function withFile(path: string, flags: string, use: (handle: FileHandle) => Promise<void>): Promise<void> {
-  const handle = await open(path, flags);
+  const handle = await open(path, flags, FILE_MODE);
   try {
     await use(handle);
   } finally {

@@ -71,7 +71,7 @@ export class NoteWriter {
 
 function writeFile({ path, draft, bytes }: PreparedWrite & { readonly type: "file" }): void {
   try {
-    if (bytes !== undefined) writeFileSync(draft, bytes);
+    if (bytes !== undefined) writeFileSync(draft, bytes, { mode: 0o600 });
   } finally {
     // A full disk must not keep a note that was withdrawn.
     rmSync(path, { force: true });
