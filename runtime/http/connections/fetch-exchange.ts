@@ -1,3 +1,4 @@
+import { ByteQueue } from "../../wire/stream/byte-queue.ts";
 import { type Answered, type Incoming, isComplete, type Peer, pieceBytes, type Sending } from "../exchange.ts";
 import { Problem } from "../problem.ts";
 
@@ -46,17 +47,17 @@ async function bodyOf(request: Request, arrived: (byteLength: number) => void): 
       "another handler has read the body; the program must give the API a fresh request",
     );
   }
-  const pieces: Uint8Array[] = [];
+  const body = new ByteQueue();
   try {
     // A cancelled body makes some servers close the connection before the answer.
     for await (const piece of request.body?.values({ preventCancel: true }) ?? []) {
       arrived(piece.length);
-      pieces.push(piece);
+      body.collect(piece);
     }
   } catch (error) {
     throw error instanceof Problem ? error : new Problem(400, "ERR_BAD_REQUEST", "the body was cut short");
   }
-  return Buffer.concat(pieces);
+  return body.view();
 }
 
 /** Yields `first` and then the `events`, piece by piece as they are read. */

@@ -11,6 +11,7 @@ import {
   type ServerHttp2Stream,
 } from "node:http2";
 import type { Socket } from "node:net";
+import { joinWaitingChunks } from "../../wire/stream/small-chunks.ts";
 import { limits } from "../limits.ts";
 import { awaitsContinue } from "./continuation.ts";
 
@@ -42,6 +43,7 @@ export class Http2Connections {
     this.#server.on("stream", (stream: ServerHttp2Stream) => this.#admit(stream));
     const serve = (request: Http2ServerRequest, response: Http2ServerResponse): void => {
       if (request.stream.closed) return;
+      for (const body of [request.stream, request]) joinWaitingChunks(body);
       if (request.headers.expect !== undefined) awaitsContinue(response as unknown as ServerResponse);
       answer(request as unknown as IncomingMessage, response as unknown as ServerResponse);
     };

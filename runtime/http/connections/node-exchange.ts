@@ -2,6 +2,8 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:
 import type { ServerHttp2Stream } from "node:http2";
 import type { TLSSocket } from "node:tls";
 import { wasReset } from "../../access/exposure.ts";
+import { ByteQueue } from "../../wire/stream/byte-queue.ts";
+import { joinWaitingChunks } from "../../wire/stream/small-chunks.ts";
 import type { Incoming } from "../exchange.ts";
 import { Problem } from "../problem.ts";
 import { wholeUrl } from "../requests/routes.ts";
@@ -12,6 +14,9 @@ import { whenOver } from "./response-end.ts";
 /** A request of Node's server. It does not become a standard `Request` first, which would cost more than the command. */
 export function incomingOfNode(request: IncomingMessage, response: ServerResponse): Incoming {
   const { method = "", url = "", socket } = request;
+  const stream = http2StreamOf(response);
+  // The body waits until its caller is admitted, and that of a watch is never read.
+  joinWaitingChunks(stream ?? request);
   const headers = headersOf(request);
   // The host of a whole URL wins (RFC 9112, section 3.2.2).
   const host = wholeUrl.exec(url)?.[1] ?? headers.host ?? "";
@@ -23,7 +28,7 @@ export function incomingOfNode(request: IncomingMessage, response: ServerRespons
     wasReset: wasReset(socket),
     body(arrived) {
       askForBody(response);
-      return bodyOf(request, http2StreamOf(response), arrived);
+      return bodyOf(request, stream, arrived);
     },
     whenGone: (gone) => (socket.destroyed || response.headersSent ? gone() : whenOver(request, response, gone)),
   };
@@ -50,21 +55,21 @@ function bodyOf(
       return reject(new Problem(500, "ERR_INTERNAL", detail));
     }
     if (request.destroyed) return cutShort();
-    const pieces: Buffer[] = [];
+    const body = new ByteQueue();
     const take = (piece: Buffer): void => {
       try {
         arrived(piece.length);
-        pieces.push(piece);
+        body.collect(piece);
       } catch (error) {
         // The stream stays open and discards the rest, so that the caller can read the answer.
         request.off("data", take);
-        pieces.length = 0;
+        body.drop(body.length);
         reject(error);
       }
     };
     request.on("data", take).on("end", () => {
       if (stream?.closed) cutShort();
-      else resolve(pieces.length === 1 && pieces[0] ? pieces[0] : Buffer.concat(pieces));
+      else resolve(body.view());
     });
     request.on("close", () => request.readableEnded || cutShort());
   });

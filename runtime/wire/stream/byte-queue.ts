@@ -1,4 +1,7 @@
-/** Bytes that arrive in pieces and leave from the front. It never overwrites bytes, so views of them stay valid. */
+/**
+ * Bytes that arrive in pieces and leave from the front. Its memory follows the bytes, however small a peer makes the pieces. It
+ * never overwrites bytes, so views of them stay valid.
+ */
 export class ByteQueue {
   #store: Uint8Array = nothing;
   #start = 0;
@@ -14,11 +17,14 @@ export class ByteQueue {
     return this.#store.subarray(this.#start + from, this.#start + to);
   }
 
+  /** Adds a piece that will probably be used up at once. Call `shrink` if it is not. */
   append(piece: Uint8Array): void {
-    if (this.length === 0) {
-      this.#use(piece, piece.length, true);
-      return;
-    }
+    if (this.length === 0) this.#use(piece, piece.length, true);
+    else this.collect(piece);
+  }
+
+  /** Adds a copy of a piece, which may be a view of much more memory. */
+  collect(piece: Uint8Array): void {
     if (this.#end + piece.length > this.#store.length) this.#move(2 * this.length + piece.length);
     this.#store.set(piece, this.#end);
     this.#end += piece.length;

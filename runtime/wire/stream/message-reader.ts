@@ -1,4 +1,5 @@
 import type { ChunkSource } from "./message-stream.ts";
+import { joinWaitingChunks } from "./small-chunks.ts";
 import type { DecoderOptions, FamilyStream, StreamDecoder } from "./stream-decoder.ts";
 
 /**
@@ -136,6 +137,7 @@ function opened(source: ChunkSource): OpenSource {
     };
     return { next: () => reader.read(), close };
   }
+  joinWaitingChunks(source);
   const { iterator: nodeIterator, destroy } = source as NodeStream;
   // By default Node destroys a socket at the end of its input, although the program may still have to answer.
   const iterator =

@@ -1,4 +1,5 @@
 import { halfOpenIdleMs } from "./limits.ts";
+import { joinWaitingChunks } from "./small-chunks.ts";
 import type { StreamDecoder } from "./stream-decoder.ts";
 
 /** The members of Node's sockets that a reader needs. This module also loads in browsers, so it imports no types of Node. */
@@ -28,6 +29,7 @@ export async function* socketMessages<Message>(
 ): AsyncGenerator<Message, void, undefined> {
   // Node's own iterator leaves such a listener too. Without it, a peer's reset after the loop would crash the program.
   socket.on("error", () => {});
+  joinWaitingChunks(socket);
   let hasInputEnded = false;
   try {
     for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
