@@ -1,3 +1,4 @@
+import { ByteQueue } from "../../wire/stream/byte-queue.ts";
 import { limits } from "../limits.ts";
 import { parseSigningKeys, type SigningKey } from "./signing-keys.ts";
 
@@ -81,14 +82,13 @@ async function download(ask: Ask, stopped: AbortSignal): Promise<readonly Signin
     // A redirect could lead away from TLS.
     const { status, body } = await ask({ signal: ended.signal, redirect: "manual" });
     if (status !== 200 || body === null) throw new Error(`the answer has the status ${status}`);
-    const chunks: Uint8Array[] = [];
-    let length = 0;
+    const bytes = new ByteQueue();
     for await (const chunk of body) {
-      length += chunk.length;
-      if (length > limits.jwtKeysBytesMax) throw new Error(`the answer has more than ${limits.jwtKeysBytesMax} bytes`);
-      chunks.push(chunk);
+      bytes.collect(chunk);
+      if (bytes.length > limits.jwtKeysBytesMax)
+        throw new Error(`the answer has more than ${limits.jwtKeysBytesMax} bytes`);
     }
-    return parseSigningKeys(Buffer.concat(chunks), "the answer");
+    return parseSigningKeys(bytes.view(), "the answer");
   } catch (error) {
     throw new Error(reasonOf(error as Error));
   } finally {

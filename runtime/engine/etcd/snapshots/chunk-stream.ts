@@ -1,6 +1,7 @@
 import { decodeTransferMessage, encodeTransferMessage } from "../../../../generated/state/codec.ts";
 import type { ChunkHead } from "../../../../generated/state/messages.ts";
 import { WireError } from "../../../wire/index.ts";
+import { ByteQueue } from "../../../wire/stream/byte-queue.ts";
 import { DamagedSnapshotError, sha256 } from "./snapshot-errors.ts";
 
 /** Puts its length and digest before each chunk of a snapshot that is made while it is sent, and so has no manifest. */
@@ -26,15 +27,13 @@ export async function* unframedChunks(received: AsyncIterable<Uint8Array>): Asyn
 
 export class ChunkReader {
   readonly #headBytes = headOf(END).length;
-  #waiting: Uint8Array[] = [];
-  #waitingBytes = 0;
+  readonly #waiting = new ByteQueue();
   #head: ChunkHead | undefined;
 
   /** Yields the chunks that these bytes complete. */
   *read(bytes: Uint8Array): Generator<Uint8Array> {
-    this.#waiting.push(bytes);
-    this.#waitingBytes += bytes.length;
-    while (this.#waitingBytes >= (this.#head?.byteLength ?? this.#headBytes)) {
+    this.#waiting.append(bytes);
+    while (this.#waiting.length >= (this.#head?.byteLength ?? this.#headBytes)) {
       if (this.#head === undefined) {
         this.#head = decodeHead(this.#take(this.#headBytes));
         continue;
@@ -47,10 +46,9 @@ export class ChunkReader {
   }
 
   #take(length: number): Uint8Array {
-    const joined = this.#waiting.length === 1 ? (this.#waiting[0] as Uint8Array) : Buffer.concat(this.#waiting);
-    this.#waiting = [joined.subarray(length)];
-    this.#waitingBytes -= length;
-    return joined.subarray(0, length);
+    const bytes = this.#waiting.view(0, length);
+    this.#waiting.drop(length);
+    return bytes;
   }
 }
 

@@ -11,6 +11,7 @@ import {
   STATE_FOLDER,
 } from "../../../state/files/checkpoint-files.ts";
 import { checkpointOf } from "../../../state/files/with-rows.ts";
+import { ByteQueue } from "../../../wire/stream/byte-queue.ts";
 import { EngineError } from "../../consensus.ts";
 import {
   errorCodeOf,
@@ -610,21 +611,17 @@ async function appendParts(
   received: AsyncIterable<Uint8Array>,
   progressed: Progressed | undefined,
 ): Promise<void> {
-  let waiting: Uint8Array[] = [];
-  let waitingBytes = 0;
+  const waiting = new ByteQueue();
   let count = first;
   let doneBytes = lengthOf(parts.slice(0, first));
   for await (const bytes of received) {
-    waiting.push(bytes);
-    waitingBytes += bytes.length;
-    for (let part = parts[count]; part !== undefined && waitingBytes >= part.byteLength; part = parts[count]) {
-      const joined = Buffer.concat(waiting);
-      const whole = joined.subarray(0, part.byteLength);
+    waiting.append(bytes);
+    for (let part = parts[count]; part !== undefined && waiting.length >= part.byteLength; part = parts[count]) {
+      const whole = waiting.view(0, part.byteLength);
       if (!(await sha256InPool(whole)).equals(part.digest))
         throw new DamagedSnapshotError(`part ${count} has another digest`);
       await handle.writeFile(whole);
-      waiting = [joined.subarray(part.byteLength)];
-      waitingBytes -= part.byteLength;
+      waiting.drop(part.byteLength);
       count += 1;
       doneBytes += part.byteLength;
       progressed?.(doneBytes);

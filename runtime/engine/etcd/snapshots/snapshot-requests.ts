@@ -1,10 +1,12 @@
 /** The client of `SnapshotExchange`. */
+
 import { createHmac } from "node:crypto";
 import { type IncomingMessage, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { messageOf } from "../../../protocol/shared/errors.ts";
 import { type CheckpointRef, MANIFEST_FILE } from "../../../state/files/checkpoint-files.ts";
+import { ByteQueue } from "../../../wire/stream/byte-queue.ts";
 import { hostOf, portOf } from "../client/addresses.ts";
 import { limits } from "../limits.ts";
 import type { CopyPlace, SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
@@ -168,9 +170,9 @@ async function connected(socket: Socket, certificate: string | undefined): Promi
 }
 
 async function bodyOf(answer: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
-  const pieces: Uint8Array[] = [];
-  for await (const bytes of answer) pieces.push(bytes);
-  return Buffer.concat(pieces);
+  const body = new ByteQueue();
+  for await (const bytes of answer) body.collect(bytes);
+  return body.view();
 }
 
 /** The error for a name with several addresses has no message of its own. */
