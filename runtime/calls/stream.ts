@@ -4,8 +4,10 @@ import { withMethods } from "../shell/check-options.ts";
 import { deferred } from "../shell/deferred.ts";
 import { inMicrotask, nextTurn } from "../shell/next-turn.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
+import { UnfinishedFrame } from "../transport/unfinished-frames.ts";
 import { type DecoderOptions, type FrameEnd, frameOnLine, StreamDecoder } from "../wire/index.ts";
 import { takeFromReader } from "../wire/stream/message-reader.ts";
+import { joinWaitingChunks } from "../wire/stream/small-chunks.ts";
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
 import { requestsOfServer } from "./core/answer-frames.ts";
 import type { Calls, CallTypes, FamilyCodec, VersionedMessage } from "./core/flows.ts";
@@ -100,19 +102,23 @@ class StreamLink implements Link {
   readonly #events: LinkEvents;
   readonly #brokenFrame: (() => Uint8Array | undefined) | undefined;
   readonly #closed = deferred();
+  /** Only a server has it, because a client chooses its servers. */
+  readonly #unfinished: UnfinishedFrame | undefined;
   #isDecoding = true;
   /** A stream that flows before it has a listener loses its bytes. */
   #isListening = false;
   #isReading = true;
   #isEstablished: boolean;
 
-  /** `brokenFrame` gives the bytes with which `abort` ends a stream that it cannot reset. */
+  /** Only a server gives `brokenFrame`, for the bytes with which `abort` ends a stream that it cannot reset. */
   constructor(stream: ByteStream, decoder: Decoder, events: LinkEvents, brokenFrame?: () => Uint8Array | undefined) {
     withMethods("stream", stream, ["on", "write", "pause", "resume", "end", "destroy"]);
     takeOwnership(stream);
     this.#stream = stream;
     this.#events = events;
     this.#brokenFrame = brokenFrame;
+    this.#unfinished = brokenFrame && new UnfinishedFrame((reason) => this.#shed(reason));
+    joinWaitingChunks(stream);
     // Node would otherwise end this side as soon as the peer ends its own, before the last answers.
     stream.allowHalfOpen = true;
     stream.setNoDelay?.();
@@ -122,7 +128,10 @@ class StreamLink implements Link {
     if (!this.#isEstablished) this.#awaitConnection(stream as ByteStream & Socket);
     stream.on("drain", () => events.writable());
     stream.on("error", (error) => events.lost(error));
-    stream.on("close", () => this.#closed.resolve());
+    stream.on("close", () => {
+      this.#unfinished?.release();
+      this.#closed.resolve();
+    });
     const takeRest = takeFromReader(stream);
     if (takeRest === undefined) this.#listen(decoder);
     // A chunk may still be on its way to that reader.
@@ -218,12 +227,23 @@ class StreamLink implements Link {
   #deliver(read: () => Decoder): void {
     if (!this.#isDecoding) return;
     try {
-      for (const { decoded, frameBytes } of read()) this.#events.received(decoded, frameBytes);
+      const decoder = read();
+      for (const { decoded, frameBytes } of decoder) {
+        this.#unfinished?.release();
+        this.#events.received(decoded, frameBytes);
+      }
+      if (!this.#stream.destroyed) this.#unfinished?.hold(decoder.heldBytes);
     } catch (error) {
       // After a bad frame, the start of the next one in the stream is unknown.
       this.#isDecoding = false;
       this.#events.badFrame(error);
     }
+  }
+
+  #shed(reason: string): void {
+    this.#isDecoding = false;
+    this.abort();
+    this.#events.lost(new RangeError(reason));
   }
 }
 

@@ -11,6 +11,11 @@ export class TransportLimits {
    * and because clients choose their servers.
    */
   readonly answerFrameBytesMax: number = 64 * MiB;
+  /**
+   * Bytes of frames that have arrived in part, on all connections to the servers of a process. Beyond this limit the
+   * connections with the oldest of these frames are closed.
+   */
+  readonly unfinishedFramesBytesMax: number = 256 * MiB;
 
   /**
    * Bytes that may wait to be sent on one connection. Beyond this limit the peer reads too slowly and is dropped; it

@@ -1,6 +1,8 @@
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
+import { Fifo } from "../../protocol/collections/fifo.ts";
 import { atEndOfTurn, inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
+import { ByteQueue } from "../../wire/stream/byte-queue.ts";
 import { limits } from "../limits.ts";
 import { limits as socketLimits } from "../sockets/limits.ts";
 import { FrameProgress, Heartbeat, Receipts } from "../sockets/liveness.ts";
@@ -40,8 +42,8 @@ export class Peer {
   #isThrottled = false;
   /** Whether the owner has paused reading. */
   #isPaused = false;
-  /** Received frames that wait until other connections had their turn. */
-  #yielded: Uint8Array[] = [];
+  /** Received frames that wait until other connections had their turn; `undefined` if there are none. */
+  #yielded: FrameQueue | undefined;
   #isYielding = false;
   #turnStartedAt = 0;
   #turnMs = Number.POSITIVE_INFINITY;
@@ -143,7 +145,7 @@ export class Peer {
     return new Promise((resolve) => {
       this.#socket.once("close", resolve);
       this.#phase = "finishing";
-      this.#yielded = [];
+      this.#yielded = undefined;
       this.#socket.close(code, reason);
       // The client's answer to the close must be read.
       this.#socket.resume();
@@ -181,8 +183,10 @@ export class Peer {
     if (!isBinary) {
       this.#socket.close(serverCloseCodes.notBinary, "hawser's frames are binary");
       this.#handlers.broke?.("the peer sent a text, and frames are binary");
-    } else if (this.#isYielding) this.#yielded.push(frame);
-    else this.#deliver(frame);
+    } else if (this.#isYielding) {
+      this.#yielded ??= new FrameQueue();
+      this.#yielded.push(frame);
+    } else this.#deliver(frame);
   }
 
   #deliver(frame: Uint8Array): void {
@@ -217,11 +221,14 @@ export class Peer {
     if (this.#phase !== "open") return;
     this.#isYielding = false;
     this.#beginTurn();
-    const frames = this.#yielded;
-    let next = 0;
-    while (next < frames.length && !this.#isYielding && this.#phase === "open") this.#deliver(frames[next++]!);
-    this.#yielded = frames.slice(next);
+    while (this.#yielded !== undefined && !this.#isYielding && this.#phase === "open")
+      this.#deliver(this.#takeYielded(this.#yielded));
     this.#readOn();
+  }
+
+  #takeYielded(yielded: FrameQueue): Uint8Array {
+    if (yielded.size === 1) this.#yielded = undefined;
+    return yielded.shift();
   }
 
   #readOn(): void {
@@ -311,7 +318,8 @@ export class Peer {
 
   /** Frames that arrived before the end are still delivered. */
   #deliverYielded(): void {
-    for (const frame of this.#yielded.splice(0)) if (this.#phase === "open") this.#handlers.received(frame);
+    while (this.#yielded !== undefined && this.#phase === "open")
+      this.#handlers.received(this.#takeYielded(this.#yielded));
   }
 
   #closed(): void {
@@ -320,6 +328,27 @@ export class Peer {
     this.#phase = "over";
     if (wasOpen && this.#isPaused && this.#tcp.errored) this.#handlers.broke?.(this.#tcp.errored.message);
     if (wasOpen) this.#handlers.lost();
+  }
+}
+
+/** Keeps frames as bytes, because one read can hold ten thousand frames, whose objects would take twenty times as much. */
+class FrameQueue {
+  readonly #bytes = new ByteQueue();
+  readonly #lengths = new Fifo<number>();
+
+  get size(): number {
+    return this.#lengths.size;
+  }
+
+  push(frame: Uint8Array): void {
+    this.#bytes.collect(frame);
+    this.#lengths.push(frame.length);
+  }
+
+  shift(): Uint8Array {
+    const frame = this.#bytes.view(0, this.#lengths.shift());
+    this.#bytes.drop(frame.length);
+    return frame;
   }
 }
 

@@ -99,6 +99,11 @@ export class FrameReader {
     return this.#partialBytes > 0 || this.#bytesToPass > 0;
   }
 
+  /** Number of bytes that are kept of a frame whose rest has not arrived. */
+  get unfinishedBytes(): number {
+    return this.#partialBytes;
+  }
+
   /** Adds a received piece. Its bytes must not change afterwards. */
   push(piece: Buffer): void {
     const unread = this.#piece.byteLength - this.#offset;

@@ -97,6 +97,11 @@ export class Peer {
     return Math.min(this.#dueAt, this.#lifetimeEndsAt ?? this.#dueAt);
   }
 
+  /** Number of bytes that are kept of a frame whose rest has not arrived. */
+  get unfinishedBytes(): number {
+    return this.#reader.unfinishedBytes;
+  }
+
   /** Takes received bytes, which must not change afterwards. Then call `next` until it returns `undefined`. */
   receive(bytes: Buffer): void {
     this.#lifetimeEndsAt = undefined;

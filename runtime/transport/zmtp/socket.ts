@@ -6,6 +6,7 @@ import { limits as socketLimits } from "../sockets/limits.ts";
 import { ReadingTurns } from "../sockets/reading-turns.ts";
 import { takenBytes } from "../sockets/taken-bytes.ts";
 import type { LongFrame } from "../transport.ts";
+import { UnfinishedFrame } from "../unfinished-frames.ts";
 import { readBytesMax, writeDirectly } from "./direct-io.ts";
 import { limits as zmtpLimits } from "./limits.ts";
 import { Outbox, SendSlab } from "./outbox.ts";
@@ -53,6 +54,9 @@ export class ZmtpSocket {
   readonly #peer: Peer;
   readonly #alarm: Alarm;
   readonly #closed: Promise<void>;
+  /** Only a SERVER has it, because a client chooses its servers. */
+  readonly #unfinished: UnfinishedFrame | undefined;
+  #isWithinFrame = false;
   #phase: "open" | "finishing" | "over" = "open";
   #isReady = false;
   #isFlushDue = false;
@@ -78,6 +82,7 @@ export class ZmtpSocket {
     this.#settings = settings;
     this.#handlers = handlers;
     this.#outbox = new Outbox(settings.queueBytesMax);
+    if (settings.socketType === "SERVER") this.#unfinished = new UnfinishedFrame((reason) => this.#break(reason));
     this.#alarm = new Alarm((asOf) => this.#attempt(() => this.#deadline(asOf)));
     this.#closed = new Promise((resolve) => {
       socket.once("close", () => {
@@ -217,6 +222,7 @@ export class ZmtpSocket {
     this.#phase = "over";
     this.#alarm.clear();
     this.#outbox.discard();
+    this.#unfinished?.release();
     this.#peer.wipe();
     this.#socket.destroy();
   }
@@ -244,6 +250,7 @@ export class ZmtpSocket {
     for (let count = 1; !isLate; count++) {
       const message = this.#peer.next(startedAt);
       if (message === undefined) break;
+      if (this.#isWithinFrame) this.#unfinished?.release();
       if (message === null) this.#setAlarm();
       else if (this.#phase === "open") this.#handlers.received(message);
       if (this.#phase === "over") return;
@@ -253,6 +260,9 @@ export class ZmtpSocket {
     if (this.#isFlushDue && !this.#isBurstDue) this.#flush();
     if (isLate || (hasMore && !turns.mayReadOn(startedAt))) this.#yield();
     else if (this.#isYielding) this.#goOnReading();
+    const { unfinishedBytes } = this.#peer;
+    this.#isWithinFrame = unfinishedBytes > 0;
+    if (this.#isWithinFrame && !this.#socket.destroyed) this.#unfinished?.hold(unfinishedBytes);
   }
 
   /** Gives other connections their turn. */

@@ -52,6 +52,14 @@ export class FrameCutter {
   }
 
   /**
+   * Number of bytes that are kept of an unfinished frame, after `read` has returned `undefined`.
+   * @internal
+   */
+  get heldBytes(): number {
+    return this.#line?.heldBytes ?? this.#collectedSize;
+  }
+
+  /**
    * Switches to this family for the next frame. The family must use the same line.
    * @internal
    */

@@ -19,6 +19,8 @@ export interface StreamFamily<Message> {
 
 /** Reads messages, and reports all other bytes in place of an error. */
 export interface SkippingReader {
+  /** Like `FrameCutter.heldBytes`. */
+  readonly heldBytes: number;
   push(chunk: Uint8Array): void;
   read<Message>(family: StreamFamily<Message>, end: End): Message | undefined;
   rest(): Uint8Array;
@@ -48,6 +50,10 @@ export class SearchingReader implements SkippingReader {
       },
       searchLimits,
     );
+  }
+
+  get heldBytes(): number {
+    return this.#walk.bytes.length;
   }
 
   push(chunk: Uint8Array): void {
@@ -97,6 +103,10 @@ export class SkippingLineReader implements SkippingReader {
     this.#cutter = new LineCutter(line, 0);
     this.#onSkip = onSkip;
     this.#options = options;
+  }
+
+  get heldBytes(): number {
+    return this.#cutter.heldBytes;
   }
 
   push(chunk: Uint8Array): void {

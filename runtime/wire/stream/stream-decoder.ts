@@ -48,6 +48,14 @@ export class StreamDecoder<Message> implements Iterable<Message> {
   }
 
   /**
+   * Like `FrameCutter.heldBytes`.
+   * @internal
+   */
+  get heldBytes(): number {
+    return this.#frames.heldBytes;
+  }
+
+  /**
    * Adds the next bytes of the stream. They must not change until reading returns `undefined`, nor while messages are
    * in use, because payloads are views of them.
    */
