@@ -1,10 +1,11 @@
-import { createServer, type Server as HttpServer, type ServerOptions } from "node:http";
+import type { Server as HttpServer, ServerOptions } from "node:http";
 import type { AddressInfo } from "node:net";
 import { isLoopback } from "../access/local.ts";
 import { formatHttpAddress, resolveHttpAddress } from "../network/http-address.ts";
+import { createHttpServer } from "../network/http-server.ts";
 import { listenOn } from "../network/listen.ts";
 import { listenError } from "../network/listen-error.ts";
-import { resetIfUnfinished } from "../network/unfinished-answers.ts";
+import { sendWholeToHttp10 } from "../network/whole-answer.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
 import { AdminAnswers } from "./admin-answers.ts";
 import { ForwardedRequests } from "./forwarded-requests.ts";
@@ -64,8 +65,8 @@ export class AdminEndpoint implements AsyncDisposable {
       isLocal,
       forwarded: new ForwardedRequests(options.localOnly, options.logger),
     });
-    this.#http = createServer(httpOptions(), (request, response) => {
-      resetIfUnfinished(response);
+    this.#http = createHttpServer(httpOptions(), false).on("request", (request, response) => {
+      sendWholeToHttp10(response);
       void handler.handle(request, response);
     });
     this.#http.maxConnections = limits.adminConnectionsMax;

@@ -32,16 +32,10 @@ export class HttpLimits {
   /** @internal Bytes that each unsent answer counts beyond its length, so that the objects of short ones cannot fill the heap. */
   readonly httpAnswerOverheadBytes: number = 16 * KiB;
   /**
-   * @internal Replaces `httpAnswerOverheadBytes` for an answer that waits behind others on its connection. No other
-   * limit bounds the pipelined requests of all connections, and each keeps Node's objects in the heap. One caller can then have
-   * about 5,400, which is more than `httpCallerRequestsMax`, so a caller that reads is not cut off.
+   * Number of requests that may wait behind another on one connection of a program's own server. A further one closes the
+   * connection. hawser's own listeners read one request at a time, and need no such limit.
    */
-  readonly httpQueuedAnswerOverheadBytes: number = 48 * KiB;
-  /**
-   * @internal Number of requests behind the first one at which a connection of HTTP/1.1 is no longer read. Node still
-   * parses the rest of the 64 KiB that it has read.
-   */
-  readonly httpPipelinedRequestsMax: number = 1_000;
+  readonly httpPipelinedRequestsMax: number = 16;
   /**
    * @internal How long a connection or stream may accept no part of an answer before it is closed. Linux accepts more
    * only when a third of its send buffer has drained, which can be 1.4 MB. A caller that reads 3 KiB a second needs

@@ -1,4 +1,3 @@
-import { once } from "node:events";
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { get } from "node:http";
 import { connect } from "node:net";
@@ -144,9 +143,9 @@ describe("hawser backup", () => {
     const response = await fetch(`${served.admin.address}/api/backup`, { headers: asOperator });
     await expect(response.arrayBuffer()).rejects.toThrow("terminated");
     // nginx asks in HTTP/1.0, where an ordinary close would end the body.
-    const socket = connect(Number(new URL(served.admin.address).port), "127.0.0.1").resume();
+    const socket = connect(Number(new URL(served.admin.address).port), "127.0.0.1");
     socket.write(`GET /api/backup HTTP/1.0\r\nAuthorization: ${asOperator.authorization}\r\n\r\n`);
-    await expect(once(socket, "close")).rejects.toMatchObject({ code: "ECONNRESET" });
+    expect(await socket.toArray()).toEqual([]);
   });
 
   test("fails if the server stops meanwhile", async () => {

@@ -8,7 +8,6 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { connect as connectWithTls } from "node:tls";
 import { describe, expect, onTestFinished, type TestContext, test } from "vitest";
 import { Certificates } from "../support/certificates.ts";
 import { nginxPath, nginxProblem, startNginx } from "../support/nginx.ts";
@@ -22,29 +21,34 @@ const site = /```nginx\n([^`]*)```/.exec(manual)?.[1] ?? "";
 /** The manual of 0.4.0 left nginx at its default. */
 const siteWithHttp10 = site.replace("proxy_http_version 1.1;", "");
 const withoutTls = (text: string) => text.replace(" ssl http2;", ";");
+const askingWithTls = (text: string) => text.replaceAll("pass http:", "pass https:");
 
 interface Way {
   readonly version: "--http1.0" | "--http1.1" | "--http2";
   readonly hasTls?: boolean;
   readonly site?: string;
+  /** The server is asked in HTTP/1.0, so it sends nothing of an answer without a length before its end. */
+  readonly isHeld?: boolean;
 }
 
-/**
- * Two ways are missing, because nginx hides the failure there whatever the server does: it ends an answer to a client of HTTP/1.0
- * by an ordinary close, and it takes a reset for the end if it asks in HTTP/1.0 with TLS.
- */
 const WAYS: Readonly<Record<string, Way>> = {
-  "HTTP/1.0": { version: "--http1.0" },
+  "HTTP/1.0": { version: "--http1.0", isHeld: true },
   "HTTP/1.1": { version: "--http1.1" },
-  "HTTP/1.0 with TLS": { version: "--http1.0", hasTls: true },
+  "HTTP/1.0 with TLS": { version: "--http1.0", hasTls: true, isHeld: true },
   "HTTP/1.1 with TLS": { version: "--http1.1", hasTls: true },
   "HTTP/2": { version: "--http2", hasTls: true },
   "nginx, HTTP/1.1": { version: "--http1.1", site },
   "nginx, HTTP/2": { version: "--http2", site },
   "nginx without TLS": { version: "--http1.1", site: withoutTls(site) },
-  "nginx that asks in HTTP/1.0, HTTP/1.1": { version: "--http1.1", site: siteWithHttp10 },
-  "nginx that asks in HTTP/1.0, HTTP/2": { version: "--http2", site: siteWithHttp10 },
-  "nginx that asks with TLS": { version: "--http2", hasTls: true, site: site.replaceAll("pass http:", "pass https:") },
+  "nginx that asks in HTTP/1.0, HTTP/1.1": { version: "--http1.1", site: siteWithHttp10, isHeld: true },
+  "nginx that asks in HTTP/1.0, HTTP/2": { version: "--http2", site: siteWithHttp10, isHeld: true },
+  "nginx that asks with TLS": { version: "--http2", hasTls: true, site: askingWithTls(site) },
+  "nginx that asks in HTTP/1.0 with TLS": {
+    version: "--http1.1",
+    hasTls: true,
+    site: askingWithTls(siteWithHttp10),
+    isHeld: true,
+  },
 };
 
 async function serve(way: Way, { skip }: TestContext, options: StageOptions) {
@@ -68,19 +72,31 @@ async function serve(way: Way, { skip }: TestContext, options: StageOptions) {
       child.stdout?.once("data", onOutput);
     });
   await eventually(async () => expect((await curl("/hawser/healthz")).isComplete).toBe(true));
-  return { ...stage, curl };
+  /** Calls `act` when the row has arrived, or has been read by the server that holds it back. */
+  const interrupted = (path: string, rows: Rows, act: () => void) => {
+    if (way.isHeld) rows.onRead = act;
+    // nginx answers 502 if it has got nothing.
+    return curl(path, ["--fail"], way.isHeld ? undefined : act);
+  };
+  return { ...stage, curl, interrupted, broken: { isComplete: false, text: way.isHeld ? "" : ROW } };
 }
 
 /** Sends `ROW`, and ends or fails when the test says so. */
 class Rows {
   #controller!: ReadableStreamDefaultController<Uint8Array>;
+  onRead = (): void => {};
   readonly stream = () =>
-    new ReadableStream<Uint8Array>({
-      start: (controller) => {
-        this.#controller = controller;
-        controller.enqueue(Buffer.from(ROW));
+    new ReadableStream<Uint8Array>(
+      {
+        start: (controller) => {
+          this.#controller = controller;
+          controller.enqueue(Buffer.from(ROW));
+        },
+        // The server writes the row in this turn.
+        pull: () => void setImmediate(this.onRead),
       },
-    });
+      { highWaterMark: 0 },
+    );
   readonly end = () => this.#controller.close();
   readonly fail = () => this.#controller.error(new Error("broken"));
 }
@@ -100,7 +116,7 @@ async function otherServer(answer: Parameters<typeof createServer>[1]): Promise<
 describe.each(Object.entries(WAYS))("%s", (_, way) => {
   test("only a stream that has ended is a complete answer", async (context) => {
     const rows = new Rows();
-    const { curl } = await serve(way, context, {
+    const { interrupted, broken } = await serve(way, context, {
       routes: {
         "/route": () => new Response(rows.stream(), { headers: UNBUFFERED }),
         "/coded": () => new Response(rows.stream(), { headers: { ...UNBUFFERED, "transfer-encoding": "identity" } }),
@@ -108,8 +124,8 @@ describe.each(Object.entries(WAYS))("%s", (_, way) => {
       onRequest: (_, response) => pipeline(Readable.from(rows.stream()), response.writeHead(200, UNBUFFERED)),
     });
     for (const path of ["/route", "/coded", "/on-request"]) {
-      expect(await curl(path, [], rows.end), path).toEqual({ isComplete: true, text: ROW });
-      expect(await curl(path, [], rows.fail), path).toEqual({ isComplete: false, text: ROW });
+      expect(await interrupted(path, rows, rows.end), path).toEqual({ isComplete: true, text: ROW });
+      expect(await interrupted(path, rows, rows.fail), path).toEqual(broken);
     }
   });
 
@@ -137,9 +153,10 @@ describe.each(Object.entries(WAYS))("%s", (_, way) => {
 
   test("a stop breaks an answer off visibly", async (context) => {
     useLimits({ httpStopTimeoutMs: 20 });
-    const routes = { "/": () => new Response(new Rows().stream(), { headers: UNBUFFERED }) };
-    const { curl, stop } = await serve(way, context, { routes });
-    expect(await curl("/", [], stop)).toEqual({ isComplete: false, text: ROW });
+    const rows = new Rows();
+    const routes = { "/": () => new Response(rows.stream(), { headers: UNBUFFERED }) };
+    const { interrupted, broken, stop } = await serve(way, context, { routes });
+    expect(await interrupted("/", rows, stop)).toEqual(broken);
   });
 
   test("a route can call as its caller", async (context) => {
@@ -180,19 +197,18 @@ describe.each(Object.entries(WAYS))("%s", (_, way) => {
   });
 });
 
-// Unlike curl, Node's client ignores that `close_notify` is missing.
-test("a caller of HTTP/1.0 with TLS gets a reset", async (context) => {
-  const rows = new Rows();
-  const routes = { "/": () => new Response(rows.stream()) };
-  const { url } = await serve({ version: "--http1.0", hasTls: true }, context, { routes });
-  const socket = connectWithTls({ port: Number(new URL(url).port), host: "127.0.0.1", rejectUnauthorized: false });
-  socket.once("data", rows.fail).write("GET / HTTP/1.0\r\n\r\n");
-  await expect(once(socket, "close")).rejects.toMatchObject({ code: "ECONNRESET" });
+// nginx would end a broken answer to such a client by an ordinary close.
+test("the nginx of the manual refuses a client of HTTP/1.0", async (context) => {
+  const routes = { "/": () => new Response(ROW) };
+  const { curl } = await serve({ version: "--http1.1", site }, context, { routes });
+  expect((await curl("/", ["--include", "--http1.0"])).text).toMatch(/^HTTP\/1\.1 505 /);
 });
 
-test("a caller of HTTP/1.0 that closes its own side gets a reset, and not the end of the answer", async () => {
-  const { url } = await start({ routes: { "/": () => new Response(new Rows().stream()) } });
+test("a caller of HTTP/1.0 that closes its own side gets no part of the answer", async () => {
+  const rows = new Rows();
+  const { url } = await start({ routes: { "/": () => new Response(rows.stream()) } });
   const socket = connect(Number(new URL(url).port), "127.0.0.1");
-  socket.once("data", () => socket.end()).write("GET / HTTP/1.0\r\n\r\n");
-  await expect(once(socket, "close")).rejects.toMatchObject({ code: "ECONNRESET" });
+  rows.onRead = () => socket.end();
+  socket.write("GET / HTTP/1.0\r\n\r\n");
+  expect(await socket.toArray()).toEqual([]);
 });

@@ -20,8 +20,12 @@ const head = (line: string, ...headers: readonly string[]) =>
 
 test("watches and polls that wait behind another answer end with their connection", async () => {
   useLimits({ httpCallerWatchesMax: 2, httpCallerRequestsMax: 1, httpPollMs: 300_000 });
-  const { url } = await startBank();
-  const { socket, text } = open(url);
+  const { url, http } = await startBank();
+  // Only a program's own server begins a request before the previous one is answered.
+  const own = createServer((request, response) => void http.handle(request, response)).listen(0, "127.0.0.1");
+  onTestFinished(() => own.close().closeAllConnections());
+  await once(own, "listening");
+  const { socket, text } = open(`http://127.0.0.1:${(own.address() as AddressInfo).port}`);
   socket.write(head("GET /watch/GetMine").repeat(2) + head("POST /work/Letter"));
   await expect.poll(text).toContain("data:");
   socket.destroy();
@@ -37,7 +41,7 @@ test("a stop does not wait for the answers of a connection that has ended", asyn
   await listener.listen(() => {});
   const { socket } = open(listener.address);
   socket.write(head("GET /").repeat(20));
-  await expect.poll(() => count).toBe(20);
+  await expect.poll(() => count).toBe(1);
   socket.destroy();
   await listener.stop();
 });

@@ -1,58 +1,104 @@
-import { connect } from "node:net";
-import { setTimeout as delay } from "node:timers/promises";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { type AddressInfo, connect, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { HttpListener } from "../../runtime/http/connections/listener.ts";
 import { limits } from "../../runtime/http/limits.ts";
+import { until } from "../support/until.ts";
+import { startBank } from "./stage.ts";
 
-const GET = "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n";
-const LAST = "GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+const head = (line: string, ...headers: readonly string[]) =>
+  [`${line} HTTP/1.1`, "Host: localhost", ...headers, "\r\n"].join("\r\n");
+const GET = head("GET /");
+const LAST = head("GET /last", "Connection: close");
+const OFFER = ["Connection: Upgrade", "Upgrade: h2c"];
 
-/** A listener that returns each body, but answers nothing until `release` is called. */
-async function heldListener() {
-  const state = { requestCount: 0, release() {} };
-  const released = new Promise<void>((resolve) => (state.release = resolve));
-  const listener = new HttpListener({ address: "http://127.0.0.1:0" }, async (request, response) => {
-    state.requestCount += 1;
-    await released;
-    response.end(Buffer.concat(await request.toArray()));
-  });
-  await listener.listen(() => {});
-  const socket = connect(Number(new URL(listener.address).port), "127.0.0.1").setEncoding("latin1");
-  onTestFinished(async () => {
-    socket.destroy();
-    await listener.stop();
-  });
-  return { state, listener, socket };
+function open(port: number): Socket {
+  const socket = connect(port, "127.0.0.1").setEncoding("latin1");
+  onTestFinished(() => void socket.destroy());
+  return socket;
 }
 
-test("a connection is not read while too many of its requests wait, and all are answered afterwards", async () => {
+/** A listener that returns each path and body, but answers nothing until `release` is called. */
+async function heldListener() {
+  const state = { openCount: 0, openCountMax: 0, socket: undefined as Socket | undefined, release() {} };
+  const released = new Promise<void>((resolve) => (state.release = resolve));
+  const listener = new HttpListener({ address: "http://127.0.0.1:0" }, async (request, response) => {
+    state.socket = request.socket;
+    state.openCount += 1;
+    state.openCountMax = Math.max(state.openCountMax, state.openCount);
+    response.once("close", () => (state.openCount -= 1));
+    await released;
+    response.end(`<${request.url} ${Buffer.concat(await request.toArray())}>`);
+  });
+  await listener.listen(() => {});
+  onTestFinished(() => listener.stop());
+  return { state, listener, socket: open(Number(new URL(listener.address).port)) };
+}
+
+const answersOf = async (socket: Socket) => (await socket.toArray()).join("").match(/<.*?>/g);
+
+test("a connection holds one request at a time, is not read far ahead, and gets all answers", async () => {
   const { state, socket } = await heldListener();
   socket.write(GET.repeat(9_999) + LAST);
-  await expect.poll(() => state.requestCount).toBeGreaterThan(limits.httpPipelinedRequestsMax);
-  await delay(100);
-  expect(state.requestCount).toBeLessThan(limits.httpPipelinedRequestsMax + 65_536 / GET.length + 2);
+  await until(() => state.socket?.isPaused() === true);
+  expect(state.socket?.bytesRead).toBeLessThan(256 * 1024);
   state.release();
-  expect((await socket.toArray()).join("").match(/HTTP\/1\.1 200 /g)).toHaveLength(10_000);
+  expect(await answersOf(socket)).toHaveLength(10_000);
+  expect(state.openCountMax).toBe(1);
 });
 
-test("a request that offers an upgrade behind a full queue keeps its body", async () => {
+test("a caller that leaves is noticed although more of its requests wait", async () => {
+  const { state, socket } = await heldListener();
+  socket.write(GET.repeat(20));
+  await until(() => state.openCount > 0);
+  socket.destroy();
+  await until(() => state.openCount === 0);
+  expect(state.openCountMax).toBe(1);
+});
+
+test("an offer of an upgrade keeps its body, its connection, and the requests behind it", async () => {
   const { state, listener, socket } = await heldListener();
   listener.upgradeAt("/socket", () => {});
-  const offer =
-    "POST / HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: h2c\r\nContent-Length: 4\r\n\r\n";
-  socket.write(GET.repeat(limits.httpPipelinedRequestsMax + 1) + offer);
-  await expect.poll(() => state.requestCount).toBeGreaterThan(limits.httpPipelinedRequestsMax);
-  socket.write(`body${LAST}`);
-  state.release();
-  expect((await socket.toArray()).join("")).toContain("\r\n\r\nbody");
-});
-
-test("an offer of an upgrade ends its connection, so a request behind it gets no other request's answer", async () => {
-  const { state, socket } = await heldListener();
-  socket.write(`GET / HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n${GET}`);
-  await expect.poll(() => state.requestCount).toBeGreaterThan(0);
+  const withBody = (path: string) => `${head(`POST ${path}`, ...OFFER, "Content-Length: 4")}body`;
+  socket.write(head("GET /a", ...OFFER) + withBody("/b") + withBody("/socket") + head("GET /c"));
+  await until(() => state.openCount > 0);
   socket.write(LAST);
   state.release();
-  const answers = (await socket.toArray()).join("").split("HTTP/1.1 ").slice(1);
-  expect(answers).toEqual([expect.stringContaining("Connection: close")]);
+  expect(await answersOf(socket)).toEqual(["</a >", "</b body>", "</socket body>", "</c >", "</last >"]);
+});
+
+test("an upgrade waits for the earlier answers, and gets every byte behind it", async () => {
+  const { state, listener, socket } = await heldListener();
+  listener.upgradeAt("/socket", (_, upgraded, first) => {
+    upgraded.write(first);
+    upgraded.pipe(upgraded);
+  });
+  const rest = `<${"x".repeat(200_000)}>`;
+  socket.write(GET + head("GET /socket", "Connection: Upgrade", "Upgrade: websocket") + rest);
+  await until(() => state.socket?.isPaused() === true);
+  state.release();
+  socket.once("data", () => socket.end());
+  expect(await answersOf(socket)).toEqual(["</ >", rest]);
+});
+
+test("a program's own server answers a short pipeline, and closes a connection with a longer one", async () => {
+  const { http } = await startBank();
+  let requestCount = 0;
+  const own = createServer((request, response) => {
+    requestCount += 1;
+    void http.handle(request, response);
+  }).listen(0, "127.0.0.1");
+  onTestFinished(() => own.close().closeAllConnections());
+  await once(own, "listening");
+  const { port } = own.address() as AddressInfo;
+  const short = open(port);
+  short.write(GET.repeat(limits.httpPipelinedRequestsMax) + LAST);
+  expect((await short.toArray()).join("").match(/HTTP\/1\.1 404 /g)).toHaveLength(limits.httpPipelinedRequestsMax + 1);
+
+  requestCount = 0;
+  const long = open(port).on("error", () => {});
+  long.resume().write(GET.repeat(999) + LAST);
+  await until(() => long.closed);
+  expect(requestCount).toBe(limits.httpPipelinedRequestsMax + 2);
 });

@@ -153,8 +153,7 @@ export class HeldAnswer implements Sending {
 
   begin(byteLength: number, outlet: Outlet): boolean {
     const all = this.#all;
-    const isQueued = outlet.isBehindOthers?.() === true;
-    const counted = byteLength + (isQueued ? limits.httpQueuedAnswerOverheadBytes : limits.httpAnswerOverheadBytes);
+    const counted = byteLength + limits.httpAnswerOverheadBytes;
     const fits = all.mayExceed(this.account);
     this.#replace(byteLength, fits ? counted : 0);
     const cutOff = (limit: string): void => {

@@ -1,5 +1,5 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { createServer as createTlsServer, Server as TlsServer } from "node:https";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import { Server as TlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
@@ -7,11 +7,12 @@ import type { SecureContextOptions, TLSSocket } from "node:tls";
 import type { Reach } from "../../access/exposure.ts";
 import { isLoopback } from "../../access/local.ts";
 import { formatHttpAddress, resolveHttpAddress } from "../../network/http-address.ts";
+import { createHttpServer } from "../../network/http-server.ts";
 import { listenOn } from "../../network/listen.ts";
 import { listenError } from "../../network/listen-error.ts";
 import { requestPath } from "../../network/request-path.ts";
 import { parseTcpAddress, type TcpAddress } from "../../network/tcp-address.ts";
-import { resetIfUnfinished } from "../../network/unfinished-answers.ts";
+import { sendWholeToHttp10 } from "../../network/whole-answer.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { checkKeyFits } from "../../security/tls-pair.ts";
 import { warn } from "../../shell/call-safely.ts";
@@ -22,7 +23,6 @@ import { limits } from "../limits.ts";
 import { askForBody, awaitsContinue } from "./continuation.ts";
 import { relayAsHttp1 } from "./http1-relay.ts";
 import { Http2Connections, http2StreamOf } from "./http2-connections.ts";
-import { Pipelining } from "./pipelining.ts";
 import { whenOver } from "./response-end.ts";
 
 /** Where an HTTP server listens. */
@@ -44,11 +44,10 @@ export class HttpListener {
   readonly #http2: Http2Connections | undefined;
   readonly #place: TcpAddress;
   /**
-   * The answer to the last request of each connection of HTTP/1.1, which ends after all earlier ones. A set of all open answers
-   * would be rebuilt again and again, and its old tables would keep every request until a full garbage collection.
+   * The answer to the last request of each connection of HTTP/1.1. A set of all open answers would be rebuilt again and again,
+   * and its old tables would keep every request until a full garbage collection.
    */
   readonly #newest = new Map<Duplex, ServerResponse>();
-  readonly #pipelining = new Pipelining();
   #address: string;
   #webSocketPath: string | undefined;
   #isShedding = false;
@@ -68,12 +67,13 @@ export class HttpListener {
     };
     const handshakeTimeout = limits.httpReceiveTimeoutMs;
     this.#http = tls
-      ? usable(() => createTlsServer({ ALPNProtocols: ["h2", "http/1.1"], ...tls, ...settings, handshakeTimeout }))
-      : createServer(settings);
+      ? usable(() =>
+          createHttpServer({ ALPNProtocols: ["h2", "http/1.1"], ...tls, ...settings, handshakeTimeout }, true),
+        )
+      : createHttpServer(settings, false);
     this.#http.maxConnections = transportLimits.connectionsMax;
     this.#http.on("request", (request, response) => {
       this.#note(request, response);
-      resetIfUnfinished(response);
       void serve(answer, request, response, failed);
     });
     this.#http.on("checkContinue", (request, response) => {
@@ -112,18 +112,7 @@ export class HttpListener {
   /** Passes requests for a WebSocket at this path on. */
   upgradeAt(path: string, upgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void): void {
     this.#webSocketPath = path;
-    this.#http.on("upgrade", (request, socket, head) => {
-      this.#pipelining.release(socket);
-      const proceed = (): void => {
-        if (!socket.destroyed) upgrade(request, socket, head);
-      };
-      const earlier = this.#newest.get(socket);
-      if (earlier === undefined || earlier.closed) return proceed();
-      // Node releases the connection at once and removes its error handler, even if earlier requests wait for their
-      // answers.
-      socket.on("error", () => {});
-      earlier.once("close", proceed);
-    });
+    this.#http.on("upgrade", upgrade);
   }
 
   /**
@@ -133,8 +122,11 @@ export class HttpListener {
   overHttp1(handler: Answer, request: IncomingMessage, response: ServerResponse): unknown {
     const stream = http2StreamOf(response);
     askForBody(response);
-    if (stream === undefined) return handler(request, response);
-    return relayAsHttp1(request, response, stream, (socket) => this.#http.emit("secureConnection", socket));
+    if (stream !== undefined)
+      return relayAsHttp1(request, response, stream, (socket) => this.#http.emit("secureConnection", socket));
+    // The API needs none of this: its answers have a length, apart from watches, which are never complete.
+    sendWholeToHttp10(response);
+    return handler(request, response);
   }
 
   /** New connections get this certificate. Throws `InvalidArgumentError`, and then changes nothing. */
@@ -169,13 +161,11 @@ export class HttpListener {
     }
   }
 
-  #note({ socket, headers }: IncomingMessage, response: ServerResponse): void {
-    // Node drops what it has read behind an offer of an upgrade, so later answers could go to the wrong requests.
-    if (this.#isShedding || headers.upgrade !== undefined) response.shouldKeepAlive = false;
+  #note({ socket }: IncomingMessage, response: ServerResponse): void {
+    if (this.#isShedding) response.shouldKeepAlive = false;
     if (socket.destroyed) return;
     if (!this.#newest.has(socket)) socket.once("close", () => this.#newest.delete(socket));
     this.#newest.set(socket, response);
-    if (response.socket === null) this.#pipelining.queued(socket, response);
   }
 }
 

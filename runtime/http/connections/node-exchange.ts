@@ -9,12 +9,14 @@ import { Problem } from "../problem.ts";
 import { wholeUrl } from "../requests/routes.ts";
 import { askForBody } from "./continuation.ts";
 import { http2StreamOf } from "./http2-connections.ts";
+import { limitPipelining } from "./pipelining.ts";
 import { whenOver } from "./response-end.ts";
 
 /** A request of Node's server. It does not become a standard `Request` first, which would cost more than the command. */
 export function incomingOfNode(request: IncomingMessage, response: ServerResponse): Incoming {
   const { method = "", url = "", socket } = request;
   const stream = http2StreamOf(response);
+  limitPipelining(request, response);
   // The body waits until its caller is admitted, and that of a watch is never read.
   joinWaitingChunks(stream ?? request);
   const headers = headersOf(request);

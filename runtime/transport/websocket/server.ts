@@ -3,13 +3,14 @@
  * programs.
  */
 
-import { createServer, type IncomingMessage, type Server } from "node:http";
-import { createServer as createTlsServer, type ServerOptions as TlsOptions } from "node:https";
+import type { IncomingMessage, Server } from "node:http";
+import type { ServerOptions as TlsOptions } from "node:https";
 import type { Duplex } from "node:stream";
 import { Server as TlsServer } from "node:tls";
 import { checkAdmissionRules } from "../../access/admission.ts";
 import type { NameOption } from "../../access/exposure.ts";
 import type { FindUser, Visitor, WebSocketUser } from "../../access/visitor.ts";
+import { createHttpServer } from "../../network/http-server.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { checkKeyFits } from "../../security/tls-pair.ts";
@@ -91,7 +92,7 @@ export function webSocketServer(options: WebSocketServerOptions = {}): WebSocket
     },
     async listen(address, handlers) {
       if (routed !== undefined) return routed.listen(address, handlers);
-      const http = server ?? (tls === undefined ? createServer() : createTlsServer(tls));
+      const http = server ?? createHttpServer(tls ?? {}, tls !== undefined);
       return listenOnHttp(address, { http, isOwn: server === undefined, isEncrypted }, settings, handlers);
     },
     handleUpgrade(request, _socket, head) {

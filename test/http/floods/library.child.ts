@@ -1,6 +1,7 @@
 /**
  * Serves the library over every transport: `library.child.ts SETTINGS_AS_JSON`. It prints its addresses and its warnings, and stops
- * when its input ends. Its own server has the API by `fetch`, and the routes `/metrics` and `/peak`.
+ * when its input ends. One of its own servers has the API by `handle`. The other has it by `fetch`, and the routes `/metrics`
+ * and `/peak`.
  */
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -27,6 +28,7 @@ const server = await startServer({
   alsoAt: [
     { address: "ws://127.0.0.1:0/hawser", transport: webSocketServer({ user }) },
     { address: "tcp://127.0.0.1:0", transport: zeromq },
+    { address: "wss://127.0.0.1:0/hawser", transport: webSocketServer({ user, tls: settings.tls }) },
   ],
   engine: memoryEngine(),
   stateMachine: librarian(),
@@ -44,13 +46,15 @@ const own = createServer({ keepAliveTimeout: 600_000 }, async (request, response
   response.writeHead(answer.status, Object.fromEntries(answer.headers));
   await pipeline(answer.body ?? [], response).catch(() => request.socket.destroy());
 }).listen(0, "127.0.0.1");
-await once(own, "listening");
-const [zmtp, webSocket, libzmq] = server.addresses;
+const handling = createServer((request, response) => void api.handle(request, response)).listen(0, "127.0.0.1");
+await Promise.all([once(own, "listening"), once(handling, "listening")]);
+const [zmtp, webSocket, libzmq, webSocketWithTls] = server.addresses;
 const addresses = {
   http1: await api.listen({ address: "http://127.0.0.1:0" }),
   http2: await api.listen({ address: "https://127.0.0.1:0", tls: settings.tls }),
   fetch: `http://127.0.0.1:${(own.address() as AddressInfo).port}`,
-  ...{ zmtp, webSocket, zeromq: libzmq },
+  handle: `http://127.0.0.1:${(handling.address() as AddressInfo).port}`,
+  ...{ zmtp, webSocket, webSocketWithTls, zeromq: libzmq },
 };
 console.log(`addresses ${JSON.stringify(addresses)}`);
 await once(process.stdin.resume(), "end");

@@ -1,52 +1,12 @@
 import { connect as connectTcp } from "node:net";
 import { connect } from "hawser/client";
-import type { limits } from "hawser/server";
 import { webSocket } from "hawser/transport/websocket";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { Child } from "../../support/child-process.ts";
 import { TcpProxy } from "../../support/proxy.ts";
-import { Http2Caller, newTls } from "../http2-stage.ts";
+import { Http2Caller } from "../http2-stage.ts";
 import { as, outcomes, post } from "../stage.ts";
 import { library } from "./library.ts";
-
-/** The addresses of a server, and the authority of its certificate. */
-type Places = Record<"http1" | "http2" | "fetch" | "zmtp" | "webSocket" | "zeromq" | "ca", string>;
-const LENGTH = 841_000;
-const BODY = JSON.stringify({ length: LENGTH });
-const times = <Item>(count: number, make: () => Item): Item[] => Array.from({ length: count }, make);
-const portOf = (address: string) => Number(new URL(address).port);
-
-/** Starts a server with a heap of 128 MiB. The user eve floods it, and ann must still be served. */
-async function startLibrary(changed: Partial<Record<keyof typeof limits, number>> = {}) {
-  const { ca, cert, key } = newTls();
-  const settings = { limits: changed, tls: { cert: `${cert}`, key: `${key}` } };
-  const shell = 'NODE_OPTIONS=--max-old-space-size=128 exec "$@"';
-  const child = new Child("http/floods/library.child.ts", [JSON.stringify(settings)], shell);
-  onTestFinished(async () => {
-    await child.kill();
-    expect(/FATAL ERROR.*/.exec(child.errors)?.[0]).toBeUndefined();
-  });
-  const at: Places = { ...JSON.parse((await child.said("addresses ")).slice("addresses ".length)), ca };
-  const ask = async (path: string) => (await fetch(`${at.fetch}${path}`)).text();
-  const idleMiB = Number(await ask("/peak"));
-  const metric = async (pattern: string) =>
-    Number(new RegExp(`^hawser_server_${pattern}.* (\\S+)$`, "m").exec(await ask("/metrics"))?.[1] ?? Number.NaN);
-
-  async function expectSurvival(grownMiBMax: number): Promise<void> {
-    const { body } = await post(`${at.http1}/queries/Read`, BODY, as("ann"));
-    expect(body?.["text"]).toHaveLength(LENGTH);
-    expect(Number(await ask("/peak")) - idleMiB).toBeLessThan(grownMiBMax);
-  }
-
-  async function expectLimited(limit: string, grownMiBMax = 600): Promise<void> {
-    const isLogged = () => child.lines.some((line) => line.startsWith("warning") && line.includes(`"${limit}"`));
-    await expect.poll(() => isLogged() || child.process.signalCode !== null).toBe(true);
-    expect(await metric(`shares_refused_total\\{.*limit="${limit}"`)).toBeGreaterThan(0);
-    await expectSurvival(grownMiBMax);
-  }
-
-  return { at, metric, expectSurvival, expectLimited };
-}
+import { BODY, LENGTH, type Places, portOf, startLibrary, times } from "./library-process.ts";
 
 /** Writes requests on a connection of HTTP/1.1, and reads nothing. */
 function sendUnread(url: string, line: string, count: number, body = ""): void {
@@ -66,9 +26,11 @@ function sendUnreadByHttp2({ http2, ca }: Places, method: string, path: string, 
 describe("a caller that does not read is limited, and others are served", () => {
   const WATCH = `/watch/Read?length=${LENGTH}`;
   test.each<[string, (at: Places) => unknown]>([
-    ["pipelined queries", (at) => times(20, () => sendUnread(at.http1, "POST /queries/Read", 40, BODY))],
-    ["pipelined commands", (at) => times(20, () => sendUnread(at.http1, "POST /commands/Print", 40, BODY))],
-    ["pipelined watches", (at) => times(20, () => sendUnread(at.http1, `GET ${WATCH}`, 40))],
+    // A connection holds one answer at a time, and only after the kernel's buffers are full.
+    ["pipelined queries", (at) => times(120, () => sendUnread(at.http1, "POST /queries/Read", 40, BODY))],
+    ["pipelined commands", (at) => times(120, () => sendUnread(at.http1, "POST /commands/Print", 40, BODY))],
+    ["pipelined queries by handle", (at) => times(50, () => sendUnread(at.handle, "POST /queries/Read", 16, BODY))],
+    ["pipelined watches by handle", (at) => times(50, () => sendUnread(at.handle, `GET ${WATCH}`, 16))],
     ["queries over HTTP/2", (at) => sendUnreadByHttp2(at, "POST", "/queries/Read", 800)],
     ["watches over HTTP/2", (at) => sendUnreadByHttp2(at, "GET", WATCH, 800)],
     ["queries by fetch", (at) => times(20, () => sendUnread(at.fetch, "POST /queries/Read", 40, BODY))],
@@ -78,16 +40,6 @@ describe("a caller that does not read is limited, and others are served", () => 
     flood(at);
     await expectLimited("httpAnswersBytesMax", 1_000);
     expect(await metric("http_unsent_bytes")).toSatisfy((bytes) => bytes > 32 * 2 ** 20 && bytes < 260 * 2 ** 20);
-  });
-
-  test("short refusals that wait behind a watch", async () => {
-    const { at, expectLimited } = await startLibrary();
-    const watch = "GET /watch/Read?length=1 HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer token-of-eve\r\n\r\n";
-    for (const socket of times(30, () => connectTcp(portOf(at.http1), "127.0.0.1").on("error", () => {}))) {
-      onTestFinished(() => void socket.destroy());
-      socket.write(watch + "GET /none HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(1_000));
-    }
-    await expectLimited("httpAnswersBytesMax");
   });
 
   test("a caller that pipelines as many commands, and reads, gets every answer", async () => {

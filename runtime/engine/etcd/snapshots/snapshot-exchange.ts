@@ -1,10 +1,10 @@
 import { randomBytes, timingSafeEqual, X509Certificate } from "node:crypto";
 import { open, readFile } from "node:fs/promises";
-import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
-import { createServer as createTlsServer } from "node:https";
+import type { IncomingMessage, RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { createHttpServer } from "../../../network/http-server.ts";
 import { wrongOption } from "../../../protocol/shared/option-errors.ts";
 import { withRows } from "../../../state/files/with-rows.ts";
 import { errorCodeOf } from "../../data-directory.ts";
@@ -62,8 +62,7 @@ export class SnapshotExchange {
       });
     };
     const handshakeTimeout = limits.etcdFetchSilenceMaxMs;
-    const server =
-      identity === undefined ? createServer(answer) : createTlsServer({ ...identity, handshakeTimeout }, answer);
+    const server = createHttpServer({ ...identity, handshakeTimeout }, identity !== undefined).on("request", answer);
     server.setTimeout(limits.etcdFetchSilenceMaxMs);
     // Node's own list of connections lacks those that are still in the handshake of TLS, which would delay `close`.
     const sockets = new Set<Socket>();
