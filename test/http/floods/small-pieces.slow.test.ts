@@ -28,6 +28,7 @@ function said(socket: Socket, text: string): Promise<unknown> {
   });
 }
 
+// Node may join the chunks of one read. `../small-chunks.test.ts` gives each a read of its own.
 describe("a body in chunks of one byte", () => {
   test.each([...WAYS, "fetch"] as const)("is read over %s", async (way) => {
     const { at, expectSurvival } = await startLibrary();
@@ -42,9 +43,9 @@ describe("a body in chunks of one byte", () => {
     const { at, expectSurvival } = await startLibrary();
     const watch = `GET /watch/Read?length=1 HTTP/1.1\r\n${EVE}\r\nTransfer-Encoding: chunked\r\n\r\n`;
     const sockets = times(40, () => open(urlOf(at, way)));
-    // The server reads all chunks before it finds the wrong one.
     for (const socket of sockets) socket.write(watch + "1\r\n \r\n".repeat(60_000));
     await Promise.all(sockets.map((socket) => said(socket, "data:")));
+    // The server reads all chunks before it finds the wrong one.
     await Promise.all(sockets.map((socket) => closed(socket.end("wrong"))));
     await expectSurvival(300);
   });
