@@ -46,9 +46,9 @@ export class ChunkReader {
   }
 
   #take(length: number): Uint8Array {
-    const bytes = this.#waiting.view(0, length);
+    const { buffer, byteOffset } = this.#waiting.view();
     this.#waiting.drop(length);
-    return bytes;
+    return Buffer.from(buffer, byteOffset, length);
   }
 }
 
