@@ -12,7 +12,7 @@ import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { sizeOf, timeOf } from "../describe.ts";
 import { withProgress } from "../progress.ts";
-import { secretOfServer } from "../store/store-options.ts";
+import { isInsecure, secretOfServer } from "../store/store-options.ts";
 import { listArchive } from "./list-archive.ts";
 import { ONLY_FILES_CHECKED, verifyArchive } from "./verify-archive.ts";
 
@@ -34,7 +34,7 @@ export async function restoreArchive(
   const wanted = wantedBy(choices);
   // The key is read as the server reads it, so that the same variable or file gives the same key.
   const key = secretOfServer("backupKey");
-  const archive = new Archive(source, key, (problem) => output.printError(`trying again: ${problem}`));
+  const archive = new Archive(source, key, (problem) => output.printError(`trying again: ${problem}`), isInsecure());
   const withBytesRead = <Result>(work: () => Promise<Result>) =>
     withProgress(output, () => `read ${sizeOf(archive.readBytes)}`, work);
   try {

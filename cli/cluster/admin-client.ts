@@ -5,7 +5,7 @@ import type { LeaderAnswer } from "../../runtime/admin/answers.ts";
 import { CommandError, usageError } from "../command.ts";
 import { describeStore } from "../describe.ts";
 import { escaped } from "../store/log-lines.ts";
-import { secretIn, secretOfServer } from "../store/store-options.ts";
+import { refuseClearText, secretIn, secretOfServer } from "../store/store-options.ts";
 
 /** The options of the commands that ask a service's admin endpoints, for `parseOptions`. */
 export const operatorOptions = { "token-file": { type: "string" }, timeout: { type: "string" } } as const;
@@ -186,6 +186,7 @@ export async function getJson(asking: Asking, path: string): Promise<Readonly<Re
 /** Redirects are not followed, because they would take the token along. */
 async function ask(asking: Asking, method: string, path: string, sent?: string): Promise<AsyncIterable<Uint8Array>> {
   const { endpoint, token, timeoutMs: timeout, signal } = asking;
+  if (token !== undefined) refuseClearText(endpoint, "the token");
   const send = endpoint.protocol === "https:" ? requestHttps : requestHttp;
   const headers = token === undefined ? {} : { Authorization: `Bearer ${token}` };
   const request = send(new URL(path, endpoint), { method, headers, timeout, agent: false, ...(signal && { signal }) });

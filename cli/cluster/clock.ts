@@ -22,7 +22,7 @@ Exit codes: 0 the time follows the clock; 1 they differ; 2 the leader refuses or
 The command is safe to repeat.
 
 Example:
-  hawser clock http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001 --set`,
+  hawser clock https://10.0.0.1:7001 https://10.0.0.2:7001 https://10.0.0.3:7001 --set`,
 
   async run(args, output) {
     const own = { set: { type: "boolean" }, force: { type: "boolean" } } as const;

@@ -19,7 +19,7 @@ ${operatorUsage}
 Exit codes: 0 done; 2 the leader refuses or does not answer. The command is safe to repeat.
 
 Example:
-  hawser leader http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001 --to b`,
+  hawser leader https://10.0.0.1:7001 https://10.0.0.2:7001 https://10.0.0.3:7001 --to b`,
 
   async run(args, output) {
     const own = { to: { type: "string" }, from: { type: "string" } } as const;

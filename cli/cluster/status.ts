@@ -25,7 +25,7 @@ Options:
 Exit codes: 0 there are at most warnings; 1 there is a problem; 2 no endpoint has given its status.
 
 Example:
-  hawser status http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001`,
+  hawser status https://10.0.0.1:7001 https://10.0.0.2:7001 https://10.0.0.3:7001`,
 
   async run(args, output) {
     const { values, positionals } = parseOptions("status", args, {

@@ -28,7 +28,7 @@ Exit codes: 0 the change is complete, or its dry run has passed; 2 it has failed
 The command is safe to repeat.
 
 Example:
-  hawser upgrade http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001`,
+  hawser upgrade https://10.0.0.1:7001 https://10.0.0.2:7001 https://10.0.0.3:7001`,
 
   async run(args, output) {
     const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;

@@ -1,6 +1,10 @@
 import { readFileSync } from "node:fs";
 import type { EtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
+import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
 import { secretOf } from "../../runtime/run/settings.ts";
+import { booleanOf, cleaned } from "../../runtime/run/variables.ts";
+import { readSecretFile } from "../../runtime/security/secret-file.ts";
+import { leavesMachineInClearText } from "../../runtime/shell/clear-text.ts";
 import { CommandError } from "../command.ts";
 import { asCommandError } from "../describe.ts";
 
@@ -32,7 +36,7 @@ export type SelectedStore =
   | { readonly kind: "directory"; readonly directory: string }
   | {
       readonly kind: "etcd";
-      readonly options: Pick<EtcdEngineOptions, "endpoints" | "prefix" | "tls" | "username" | "password">;
+      readonly options: Pick<EtcdEngineOptions, "endpoints" | "prefix" | "tls" | "insecure" | "username" | "password">;
     };
 
 /** The store that the options select, if any. Throws a CommandError if they contradict each other. */
@@ -46,10 +50,27 @@ export function selectedStore(values: StoreValues): SelectedStore | undefined {
   }
   if (data !== undefined) throw new CommandError("give either --data or --etcd, not both");
   const endpoints = etcd.flatMap((list) => list.split(",")).map((endpoint) => endpoint.trim());
-  const [ca, cert, key] = (["cacert", "cert", "key"] as const).map((name) => fileOf(name, values[name]));
+  for (const endpoint of endpoints) if (URL.canParse(endpoint)) refuseClearText(new URL(endpoint), "the log");
+  const [ca, cert] = (["cacert", "cert"] as const).map((name) => fileOf(name, values[name]));
+  const key = fileOf("key", values.key, true);
   const hasTls = ca !== undefined || cert !== undefined || key !== undefined;
   const tls = hasTls ? { ca, cert, key } : undefined;
-  return { kind: "etcd", options: { endpoints, prefix, tls, username, password: passwordOf(values) } };
+  return {
+    kind: "etcd",
+    options: { endpoints, prefix, tls, insecure: isInsecure(), username, password: passwordOf(values) },
+  };
+}
+
+/** Whether the server's variable allows links to other machines without TLS. */
+export function isInsecure(): boolean {
+  return booleanOf(cleaned(process.env["INSECURE"] ?? "")) === true;
+}
+
+/** Throws a CommandError if `what` would reach another machine without TLS. */
+export function refuseClearText(url: URL, what: string): void {
+  if (!leavesMachineInClearText(url) || isInsecure()) return;
+  const cure = "use https:// or a tunnel to this machine, or set INSECURE=1";
+  throw new CommandError(`${url.origin} is another machine, so ${what} would travel in clear text: ${cure}`);
 }
 
 function passwordOf({ user, "password-file": path }: StoreValues): string | undefined {
@@ -65,14 +86,16 @@ function passwordOf({ user, "password-file": path }: StoreValues): string | unde
 
 /** The text of a file with one secret, without the byte order mark and the line break that editors add. */
 export function secretIn(option: string, path: string | undefined): string | undefined {
-  return fileOf(option, path)?.replace(/^\uFEFF|\r?\n$/g, "");
+  return fileOf(option, path, true)?.replace(/^\uFEFF|\r?\n$/g, "");
 }
 
 /** The text of the file that an option names. Throws a CommandError. */
-export function fileOf(option: string, path: string | undefined): string | undefined {
+export function fileOf(option: string, path: string | undefined, isSecret = false): string | undefined {
+  if (path === undefined) return undefined;
   try {
-    return path === undefined ? undefined : readFileSync(path, "utf8");
+    return (isSecret ? readSecretFile(path, `the file of --${option}`) : readFileSync(path)).toString();
   } catch (error) {
+    if (error instanceof InvalidArgumentError) throw asCommandError(error);
     // The path is not shown, because it may be the secret itself.
     const code = error instanceof Error && "code" in error ? String(error.code) : "unknown error";
     throw new CommandError(`the file of --${option} cannot be read (${code})`, { cause: error });

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import type { EngineCluster } from "hawser/testing";
 import { type Message, type Network, Raft } from "./raft.ts";
 import { RaftEngine } from "./raft-engine.ts";
@@ -6,6 +7,7 @@ import { RaftStorage } from "./raft-storage.ts";
 /** The storage and the network of Raft members that share one process. */
 export class LocalCluster implements EngineCluster {
   readonly #memberIds: readonly string[];
+  readonly #secret = randomUUID();
   readonly #storages = new Map<string, RaftStorage>();
   readonly #receivers = new Map<string, (message: Message) => void>();
   readonly #blocked = new Map<string, string>();
@@ -25,7 +27,7 @@ export class LocalCluster implements EngineCluster {
         setImmediate(() => this.#receivers.get(to)?.(message));
       },
     };
-    return new RaftEngine(new Raft(memberId, this.#memberIds, storage, network));
+    return new RaftEngine(new Raft(memberId, this.#memberIds, storage, network), this.#secret);
   }
 
   block(memberId: string, direction: "incoming" | "outgoing" | "both" | "none"): void {

@@ -19,6 +19,7 @@ export class RaftEngine implements ConsensusEngine {
   };
   leadership: Leadership = { role: "follower" };
   readonly #raft: Raft;
+  readonly #secret: string;
   /** Each of these runs after every change, and settles a promise when its time has come. */
   readonly #waiters = new Set<() => void>();
   #application: Application | undefined;
@@ -26,8 +27,13 @@ export class RaftEngine implements ConsensusEngine {
   #delivery: Promise<void> = Promise.resolve();
   #isStopped = false;
 
-  constructor(raft: Raft) {
+  constructor(raft: Raft, secret: string) {
     this.#raft = raft;
+    this.#secret = secret;
+  }
+
+  secret(): string {
+    return this.#secret;
   }
 
   get committedIndex(): number {

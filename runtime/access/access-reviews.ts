@@ -4,7 +4,6 @@ import { nextTurn } from "../shell/next-turn.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import type { Proof } from "./admission.ts";
 import type { Ending, Finding, Gate, IdentifiedClient } from "./gate.ts";
-import type { FindUser } from "./visitor.ts";
 
 /** Something that stays open after its access check: a connection, a watch over HTTP, or a poll. */
 export interface Reviewable {
@@ -13,6 +12,8 @@ export interface Reviewable {
   readonly proof: Proof | undefined;
   /** The job types that it runs; `undefined` until a connection has had a handshake. */
   work: readonly string[] | undefined;
+  /** Asks the application's `authorize` again, and resolves with the reason if it refuses. Never rejects. */
+  readonly objection?: (() => Promise<string | undefined>) | undefined;
   end(ending: Ending): void;
 }
 
@@ -54,7 +55,6 @@ export class AccessReviews {
   /** The stays whose rules have hit a table that a migration has locked. */
   readonly #migrating = new Set<Reviewable>();
   readonly #reads = new RuleReads<Reviewable>();
-  readonly #repeatable = new Set<FindUser | undefined>();
   #stopTimer: (() => void) | undefined;
   #isStopped = false;
   #reviewCount = 0;
@@ -70,19 +70,11 @@ export class AccessReviews {
     return this.#reviewCount;
   }
 
-  /**
-   * Registers a function that finds the users of the HTTP API. HTTP callers send the same token with every request, so this
-   * function's tokens cannot be single-use.
-   */
-  addRepeatable(user: FindUser | undefined): void {
-    this.#repeatable.add(user);
-  }
-
   /** Checks a stay again and again, until it is ended or has left. */
   keep(stay: Reviewable): void {
     if (this.#isStopped) return;
     this.#all.add(stay);
-    if (!this.#gate.hasRules && !this.#rechecks(stay.proof)) return;
+    if (!this.#gate.hasRules && !isAskedAgain(stay)) return;
     this.#due.set(stay, this.#clock.now() + this.#limits.callerReviewMs);
     this.#stopTimer ??= this.#clock.after(this.#limits.callerReviewMs, this.#checkDue);
     if (stay.work !== undefined) this.judge(stay);
@@ -102,9 +94,7 @@ export class AccessReviews {
     const ending = this.#reads.note(stay, (reader) => this.#gate.ending(stay.identified, stay.work, found, reader));
     if (ending === "migrating") this.#migrating.add(stay);
     else this.#migrating.delete(stay);
-    if (ending === undefined || ending === "migrating") return;
-    this.leave(stay);
-    stay.end(ending);
+    if (ending !== undefined && ending !== "migrating") this.#end(stay, ending);
   }
 
   /** Call this after each entry. `changes`: `undefined` if the version or the whole state has changed. */
@@ -118,15 +108,19 @@ export class AccessReviews {
     }
   }
 
+  /** Asks the gate about every stay, without checking tokens. */
+  judgeAll(): void {
+    for (const stay of [...this.#all]) this.judge(stay);
+  }
+
   /** Checks every stay now. Resolves when all have their verdict, except those whose tokens take longer than a period. */
   async review(): Promise<void> {
     this.#reviewCount += 1;
     const checks: Promise<void>[] = [];
     for (const [position, stay] of [...this.#all].entries()) {
       if (position % this.#limits.callersReviewedAtOnce === 0 && position > 0) await nextTurn();
-      const { proof } = stay;
-      if (!this.#rechecks(proof)) this.judge(stay);
-      else if (this.#all.has(stay)) checks.push(this.#ask(stay, proof));
+      if (!isAskedAgain(stay)) this.judge(stay);
+      else if (this.#all.has(stay)) checks.push(this.#ask(stay));
     }
     await withTimeout(Promise.all(checks), this.#limits.callerReviewMs);
   }
@@ -135,15 +129,6 @@ export class AccessReviews {
     this.#isStopped = true;
     this.#stopTimer?.();
     for (const stay of this.#all) this.leave(stay);
-  }
-
-  /**
-   * Whether the token is checked again. Earlier releases checked a connection's token only once, so programs without rules
-   * may have single-use tokens.
-   */
-  #rechecks(proof: Proof | undefined): proof is Proof {
-    if (proof === undefined) return false;
-    return proof.recheck ?? (this.#gate.hasRules || this.#repeatable.has(proof.source));
   }
 
   readonly #checkDue = (): void => {
@@ -157,8 +142,8 @@ export class AccessReviews {
       this.#due.set(stay, now + callerReviewMs);
       const askedAt = this.#asking.get(stay);
       const isWaiting = askedAt !== undefined && now - askedAt < PERIODS_FOR_AN_ANSWER * callerReviewMs;
-      if (isWaiting || !this.#rechecks(stay.proof)) this.judge(stay);
-      else void this.#ask(stay, stay.proof);
+      if (isWaiting || !isAskedAgain(stay)) this.judge(stay);
+      else void this.#ask(stay);
     }
     const [nextAt] = this.#due.values();
     // Stays that are due at nearly the same time share one timer.
@@ -166,12 +151,34 @@ export class AccessReviews {
     this.#stopTimer = nextAt === undefined ? undefined : this.#clock.after(pauseMs, this.#checkDue);
   };
 
-  async #ask(stay: Reviewable, proof: Proof): Promise<void> {
-    this.#asking.set(stay, this.#clock.now());
-    const found = await proof.again();
-    this.#asking.delete(stay);
-    this.judge(stay, found);
+  /** The token and `authorize` are asked side by side, so that one which hangs does not delay the other's verdict. */
+  async #ask(stay: Reviewable): Promise<void> {
+    const { proof } = stay;
+    const objected = stay.objection?.().then((reason) => {
+      if (reason !== undefined) this.#end(stay, { type: "forbidden", reason });
+    });
+    if (isRepeatable(proof)) {
+      this.#asking.set(stay, this.#clock.now());
+      const found = await proof.again();
+      this.#asking.delete(stay);
+      this.judge(stay, found);
+    } else this.judge(stay);
+    await objected;
   }
+
+  #end(stay: Reviewable, ending: Ending): void {
+    if (!this.#all.has(stay)) return;
+    this.leave(stay);
+    stay.end(ending);
+  }
+}
+
+function isAskedAgain({ proof, objection }: Reviewable): boolean {
+  return isRepeatable(proof) || objection !== undefined;
+}
+
+function isRepeatable(proof: Proof | undefined): proof is Proof {
+  return proof !== undefined && proof.recheck !== false;
 }
 
 /** If the check of a token hangs, it is repeated only after this many periods. */

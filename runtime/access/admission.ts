@@ -89,8 +89,6 @@ export function hasEnded(user: WebSocketUser | undefined): boolean {
 
 /** What a transport has learned from a token. It is kept apart from `ClientIdentity`, which reports and logs show. */
 export interface Proof extends Pick<WebSocketUser, "claims" | "recheck"> {
-  /** The function that has found the user. */
-  readonly source: FindUser | undefined;
   /** Checks the token again. Never rejects. */
   again(): Promise<Finding>;
 }
@@ -103,7 +101,7 @@ export const proofs: WeakMap<ClientIdentity, Proof> = new WeakMap();
 
 export function proofOf(visitor: Visitor, user: WebSocketUser | undefined, rules: AdmissionRules): Proof {
   const again = async () => (await identify(visitor, rules)) ?? { name: undefined };
-  return { claims: user?.claims, recheck: user?.recheck, source: rules.user, again };
+  return { claims: user?.claims, recheck: user?.recheck, again };
 }
 
 /** Calls `ended` when a token expires. Returns a function that stops the wait. */

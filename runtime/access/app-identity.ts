@@ -3,7 +3,7 @@
  * states their claims in the first frame. From then on the leader treats the connection like that of any client with a token.
  */
 import { decodeAppLinkMessage, encodeAppLinkMessage } from "../../generated/app-link/codec.ts";
-import type { Introduction } from "../../generated/app-link/messages.ts";
+import type { AppLinkMessage, Introduction } from "../../generated/app-link/messages.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { guardOf } from "../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
@@ -28,8 +28,8 @@ export function encodeIntroduction(stateMachine: StateMachine, stated: unknown):
   return encodeAppLinkMessage({ type: "Introduction", claims }, 1);
 }
 
-/** Returns `undefined` for any other frame. */
-export function decodeIntroduction(frame: Uint8Array): Introduction | undefined {
+/** Decodes a frame that only members send. Returns `undefined` for any other frame. */
+export function decodeMemberFrame(frame: Uint8Array): AppLinkMessage | undefined {
   return unlessUnreadable(() => decodeAppLinkMessage(frame).message);
 }
 
@@ -41,7 +41,7 @@ export function appIdentity(stateMachine: StateMachine, introduction: Introducti
   for (const text of introduction.claims) {
     const claims = unlessUnreadable(() => guard.decode?.(text));
     if (claims === undefined) continue;
-    proofs.set(client, { claims, source: undefined, again: async () => ({ name: undefined, claims }) });
+    proofs.set(client, { claims, again: async () => ({ name: undefined, claims }) });
     return client;
   }
   return undefined;

@@ -9,6 +9,10 @@ import type { Ending, Gate } from "./gate.ts";
 export interface ConnectionHolder {
   /** Closes a connection, and reports nothing more of it. */
   drop(connectionId: ConnectionId): void;
+  /** Asks `authorize` whether the session of a connection may continue. Absent if the server has no such option. */
+  readonly objection?:
+    | ((connectionId: ConnectionId, client: ClientIdentity) => Promise<string | undefined>)
+    | undefined;
   step(event: ServerEvent & { readonly type: "dismissed" | "connectionLost" }): void;
 }
 
@@ -31,17 +35,17 @@ export class GatedConnections {
   /** Returns the caller context and the account of the connection, if the service has rules. */
   connected(connectionId: ConnectionId, client: ClientIdentity): DerivedIdentity | undefined {
     const proof = proofs.get(client);
-    const { hasRules } = this.#gate;
-    if (!hasRules && proof === undefined) return undefined;
+    const { objection } = this.#holder;
     const stay: Reviewable = {
       identified: this.#gate.enter(client, proof?.claims),
       proof,
       work: undefined,
+      objection: objection && (() => objection(connectionId, client)),
       end: (ending) => this.#shutOut(connectionId, ending),
     };
     this.#open.set(connectionId, stay);
     this.#accessReviews.keep(stay);
-    return hasRules ? stay.identified : undefined;
+    return this.#gate.hasRules ? stay.identified : undefined;
   }
 
   /** Call this when a connection has ended, or has turned out to be a gateway's. */

@@ -89,6 +89,8 @@ export function exposureProblem(
   if (peer.address === undefined && given.user === undefined && !given.insecure) {
     return "the API has no users and does not know who calls: the program must give it the caller's address, or the option user";
   }
+  if (!given.insecure && reachedProxyInClearText(headers, given.proxies))
+    return "the request has reached the proxy without TLS, as its header X-Forwarded-Proto or Forwarded says: use https://";
   const isLocal = !isForwarded(headers) && areLocal(peer.address ?? "::1", headers.host);
   const missing = missingProtection({ isLocal, isEncrypted: peer.isEncrypted === true }, given);
   return (
@@ -110,6 +112,18 @@ export function strayProblem(socketAddress: string | undefined, serverAddress: s
 export function isForwarded(headers: IncomingHttpHeaders): boolean {
   const named = headers["x-forwarded-for"] ?? headers["x-forwarded-host"] ?? headers["x-forwarded-proto"];
   return (named ?? headers.forwarded ?? headers["via"] ?? headers["x-real-ip"]) !== undefined;
+}
+
+/** The settings can only claim that a proxy does TLS. Its headers show whether it did. */
+function reachedProxyInClearText(headers: IncomingHttpHeaders, proxies: number): boolean {
+  if (proxies === 0) return false;
+  // With fewer entries than proxies, the first one may describe the hop between two proxies.
+  const firstHop = (header: unknown) => {
+    const entries = `${header ?? ""}`.split(",");
+    return entries.length < proxies ? "" : (entries[0] ?? "");
+  };
+  const isPlain = /^(http|ws)\s*$/i.test(firstHop(headers["x-forwarded-proto"]));
+  return isPlain || /\bproto="?http\b/i.test(firstHop(headers.forwarded));
 }
 
 /** Most requests have the address and the host of the one before, so the last answer is cached. */

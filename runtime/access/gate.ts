@@ -18,8 +18,10 @@ export interface GateParts {
   readonly claims: ((client: ClientIdentity) => unknown) | undefined;
   /** The server's option of this name. */
   readonly workers: readonly string[] | undefined;
-  /** Whether the server has the option `authorize`. */
-  readonly hasAuthorize: boolean;
+  /** Whether a listener has users or a list of keys. Default: false. */
+  readonly knowsCallers?: boolean;
+  /** The server's option of this name. */
+  readonly admitAnonymous?: boolean;
   /** The active version of the state machine. */
   version(): number;
   /** Whether the tables and the version are unusable at present, as during a load. Default: never. */
@@ -73,11 +75,18 @@ export class Gate {
   readonly #jobTypes: Set<string>;
   /** The only users whose connections may take jobs; `undefined` if all may. */
   #workers: readonly string[] | undefined;
+  #knowsCallers: boolean;
 
   constructor(parts: GateParts) {
     this.#parts = parts;
     this.#jobTypes = new Set(parts.jobTypes);
     this.#workers = parts.workers;
+    this.#knowsCallers = parts.knowsCallers === true;
+  }
+
+  /** Whether callers need neither a key nor a token at a listener that asks for none. */
+  get admitsAnonymous(): boolean {
+    return !this.#knowsCallers || this.#parts.admitAnonymous === true;
   }
 
   /** Whether the service has rules for its callers. */
@@ -96,19 +105,20 @@ export class Gate {
 
   /** Whether `refusal` can refuse a handshake. */
   get decides(): boolean {
-    return this.hasRules || (this.#workers !== undefined && this.#jobTypes.size > 0);
+    return this.hasRules || !this.admitsAnonymous || (this.#workers !== undefined && this.#jobTypes.size > 0);
   }
 
   /**
    * Registers an HTTP API, and returns the users who may take jobs through it. Only the users in `named` may take
-   * these jobs over connections too, unless the server has `workers` or `authorize`.
+   * these jobs over connections too, unless the server has `workers`.
    */
-  addApi(jobTypes: readonly string[], named: readonly string[]): readonly string[] {
-    const { workers, hasAuthorize } = this.#parts;
+  addApi(jobTypes: readonly string[], named: readonly string[], hasUsers: boolean): readonly string[] {
+    const { workers } = this.#parts;
+    this.#knowsCallers ||= hasUsers;
     for (const kind of jobTypes) this.#jobTypes.add(kind);
     if (named.length === 0) return workers ?? [];
     if (workers !== undefined) return named.filter((name) => workers.includes(name));
-    if (!hasAuthorize) this.#workers = [...(this.#workers ?? []), ...named];
+    this.#workers = [...(this.#workers ?? []), ...named];
     return named;
   }
 
@@ -157,6 +167,7 @@ export class Gate {
     capabilities: readonly string[],
     workers: readonly string[] | undefined = this.#workers,
   ): Denial | undefined {
+    if (this.#isUnknown(identified.client)) return UNKNOWN_CALLER;
     if (this.hasRules)
       return this.#parts.lacksState?.()
         ? WITHOUT_STATE
@@ -185,6 +196,7 @@ export class Gate {
     if (found !== undefined && "cause" in found && found.cause !== "undecided")
       return { type: found.cause === "ended" ? "outdated" : "unproven" };
     if (user !== undefined && user.name !== identified.client.user) return { type: "unproven" };
+    if (this.#isUnknown(identified.client)) return UNKNOWN_CALLER;
     if (!this.hasRules || this.#parts.lacksState?.()) return undefined;
     const fresh = this.enter(identified.client, user === undefined ? identified.proven : user.claims);
     if (isOtherTenant(identified.tenant, fresh.tenant)) return { type: "unproven" };
@@ -203,6 +215,10 @@ export class Gate {
     if (denial !== undefined && (!hasChanged || isSame())) return "migrating";
     if (!hasChanged) return undefined;
     return isOfVersion ? { type: "outdated", isOfVersion } : { type: "outdated" };
+  }
+
+  #isUnknown(client: ClientIdentity): boolean {
+    return !this.admitsAnonymous && ownerOf(client) === undefined && !client.isMember && !vouchedFor.has(client);
   }
 
   #callerTextOf(guard: Guard, owner: string | undefined, claims: unknown, version: number): string | Denial {
@@ -230,4 +246,11 @@ export class Gate {
   }
 }
 
+/** The clients that a transport has authenticated without naming them, as `zeromq` and the transport in memory do. */
+export const vouchedFor: WeakSet<ClientIdentity> = new WeakSet();
+
+const UNKNOWN_CALLER = {
+  type: "forbidden",
+  reason: "the service has users or listed keys, so a caller needs a token or a key, unless ADMIT_ANONYMOUS is set",
+} as const;
 const WITHOUT_STATE: Denial = { type: "undecided", error: new Error("the state is not loaded"), lacksState: true };

@@ -26,8 +26,7 @@ export interface WebSocketUser {
   readonly claims?: unknown;
   /**
    * Whether the server checks this token again every few seconds while a connection, watch or poll stays open. Give
-   * false for a single-use token. Default: true if the schema has `caller`, or if the same function serves the HTTP
-   * API.
+   * false for a single-use token. Default: true.
    */
   readonly recheck?: boolean | undefined;
 }

@@ -74,7 +74,8 @@ export class AdminAnswers {
   }
 
   #memberStatus(): MemberStatus {
-    const { leadership, committedIndex = null, ...status } = this.#server.status();
+    // Only operators get `logId`, because the secret of the members can be computed from it.
+    const { leadership, committedIndex = null, logId, ...status } = this.#server.status();
     const { role } = leadership;
     return {
       ...status,

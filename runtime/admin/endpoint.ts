@@ -1,4 +1,5 @@
-import type { Server as HttpServer, ServerOptions } from "node:http";
+import type { Server as HttpServer } from "node:http";
+import type { ServerOptions } from "node:https";
 import type { AddressInfo } from "node:net";
 import { isLoopback } from "../access/local.ts";
 import { formatHttpAddress, resolveHttpAddress } from "../network/http-address.ts";
@@ -8,7 +9,6 @@ import { listenError } from "../network/listen-error.ts";
 import { sendWholeToHttp10 } from "../network/whole-answer.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
 import { AdminAnswers } from "./admin-answers.ts";
-import { ForwardedRequests } from "./forwarded-requests.ts";
 import { limits } from "./limits.ts";
 import { operatorRoutes } from "./operations.ts";
 import { type AdminOptions, type CheckedAdminOptions, checkAdminOptions, checkReach } from "./options.ts";
@@ -27,7 +27,7 @@ import { stateRoutes } from "./state-routes.ts";
  *
  * The endpoint is not an option of `startServer`, so that servers without one load neither an HTTP server nor the page.
  *
- * Rejects with `InvalidArgumentError` for a wrong option. An address that other machines can reach also needs a token.
+ * Rejects with `InvalidArgumentError` for a wrong option. An address that other machines can reach also needs a token and TLS.
  * Rejects with `ListenError` if the endpoint cannot listen at its address.
  */
 export async function startAdminEndpoint(options: AdminOptions): Promise<AdminEndpoint> {
@@ -52,7 +52,7 @@ export class AdminEndpoint implements AsyncDisposable {
 
   /** Use `startAdminEndpoint` instead of this constructor. */
   constructor(options: CheckedAdminOptions, isLocal: boolean) {
-    const { server, token, operatorToken, telemetry, probes } = options;
+    const { server, token, operatorToken, telemetry, probes, tls } = options;
     this.#options = options;
     this.#address = options.address;
     this.#answers = new AdminAnswers(server, telemetry);
@@ -63,12 +63,15 @@ export class AdminEndpoint implements AsyncDisposable {
       operatorRoutes: { ...operatorRoutes(server), ...stateRoutes(server) },
       operatorToken,
       isLocal,
-      forwarded: new ForwardedRequests(options.localOnly, options.logger),
+      admitsAnonymous: () => server.admitsAnonymous,
     });
-    this.#http = createHttpServer(httpOptions(), false).on("request", (request, response) => {
-      sendWholeToHttp10(response);
-      void handler.handle(request, response);
-    });
+    this.#http = createHttpServer({ ...tls, ...httpOptions() }, tls !== undefined).on(
+      "request",
+      (request, response) => {
+        sendWholeToHttp10(response);
+        void handler.handle(request, response);
+      },
+    );
     this.#http.maxConnections = limits.adminConnectionsMax;
     // A failed accept, as for lack of file descriptors, costs one request. It must not crash the server that clients
     // use.
@@ -84,7 +87,7 @@ export class AdminEndpoint implements AsyncDisposable {
   async start(host: string, port: number): Promise<void> {
     await listenOn(this.#http, { host, port }, this.#options.address);
     const bound = this.#http.address() as AddressInfo;
-    this.#address = formatHttpAddress({ host: bound.address, port: bound.port });
+    this.#address = formatHttpAddress({ host: bound.address, port: bound.port }, this.#options.tls !== undefined);
     this.#answers.takeSample();
     this.#sampling = setInterval(() => this.#answers.takeSample(), limits.adminSampleIntervalMs).unref();
     const stop = () => void this.stop();
@@ -115,6 +118,7 @@ export class AdminEndpoint implements AsyncDisposable {
 function httpOptions(): ServerOptions {
   return {
     maxHeaderSize: limits.adminHeaderBytesMax,
+    handshakeTimeout: limits.adminRequestTimeoutMs,
     headersTimeout: limits.adminRequestTimeoutMs,
     requestTimeout: limits.adminRequestTimeoutMs,
     keepAliveTimeout: limits.adminKeepAliveMs,

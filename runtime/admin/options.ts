@@ -1,10 +1,11 @@
+import type { SecureContextOptions } from "node:tls";
 import { isLoopback } from "../access/local.ts";
 import { parseHttpAddress } from "../network/http-address.ts";
 import type { TcpAddress } from "../network/tcp-address.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { checkKeyFits } from "../security/tls-pair.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, flag, text, withMethods } from "../shell/check-options.ts";
-import type { Logger } from "../telemetry/logging.ts";
 import type { PrometheusTelemetry } from "../telemetry/prometheus.ts";
 import { Probes } from "./probes.ts";
 import { Token } from "./token.ts";
@@ -18,22 +19,19 @@ export interface AdminOptions {
   readonly server: Server;
   /**
    * The address at which to listen: `http://127.0.0.1:7001`. Port 0 selects a free port. An address that other machines
-   * can reach needs a token. Default: `http://127.0.0.1:0`.
+   * can reach needs `token` and `tls`. Default: `http://127.0.0.1:0`.
    */
   readonly address?: string | undefined;
   /**
    * The token that every request must contain, except those for `/healthz`, `/readyz` and the empty page. It has at
    * least 16 characters; read it from the environment or a file. Requests send it as `Authorization: Bearer …`.
-   * Default: none, so every process of this machine can use the endpoint.
+   * Default: none. The processes of this machine can then use the endpoint, unless the service has users or listed keys.
    */
   readonly token?: string | undefined;
-  /**
-   * Whether an endpoint without `token` answers 403 to a request for data that a proxy has forwarded. Default: false, so it answers
-   * the request, and warns once.
-   */
-  readonly localOnly?: boolean | undefined;
-  /** Receives the warning that `localOnly` describes. Default: none, and the warning is emitted as a process warning. */
-  readonly logger?: Logger | undefined;
+  /** The certificate and key for an `https://` address, as options of `https.createServer`. */
+  readonly tls?: SecureContextOptions | undefined;
+  /** Lets other machines send the tokens without TLS. Default: false. */
+  readonly insecure?: boolean | undefined;
   /**
    * The token that allows taking backups, which hold all data, and upgrading or retiring the service. It has the same
    * form as `token`. Use a different value, because dashboards and Prometheus know `token`. Default: none, so nobody
@@ -57,10 +55,8 @@ export interface CheckedAdminOptions {
   readonly token: Token | undefined;
   readonly operatorToken: Token | undefined;
   readonly telemetry: PrometheusTelemetry | undefined;
-  /** @internal */
-  readonly localOnly: boolean;
-  /** @internal */
-  readonly logger: Logger | undefined;
+  readonly tls: SecureContextOptions | undefined;
+  readonly insecure: boolean;
   /** @internal */
   readonly probes: Probes;
 }
@@ -68,29 +64,33 @@ export interface CheckedAdminOptions {
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
 export function checkAdminOptions(options: AdminOptions): CheckedAdminOptions {
   checkKeys(options, options?.probes ? [...KEYS, "probes"] : KEYS, "the options of startAdminEndpoint");
-  const { server, operatorToken, telemetry, logger, probes = new Probes(server) } = options;
+  const { server, operatorToken, telemetry, tls, probes = new Probes(server) } = options;
   withMethods("server", server, ["status", "eachSession", "stop"]);
   if (telemetry !== undefined) withMethods("telemetry", telemetry, ["text", "figures"]);
-  if (logger !== undefined) withMethods("logger", logger, ["warn"]);
+  checkKeyFits(tls);
   const address = text("address", options.address ?? "http://127.0.0.1:0");
   return {
     server,
     address,
-    tcpAddress: parseHttpAddress(address),
+    tcpAddress: parseHttpAddress(address, tls !== undefined),
     token: options.token === undefined ? undefined : new Token(options.token),
     operatorToken: operatorToken === undefined ? undefined : new Token(operatorToken, "operatorToken"),
     telemetry,
-    localOnly: flag("localOnly", options.localOnly),
-    logger,
+    tls,
+    insecure: flag("insecure", options.insecure),
     probes,
   };
 }
 
-/** Throws `InvalidArgumentError` if other machines could use the endpoint without a token. `host`: an IP address. */
-export function checkReach({ address, token }: CheckedAdminOptions, host: string): void {
-  if (token !== undefined || isLoopback(host)) return;
+/** Throws `InvalidArgumentError` if other machines could call without a token, or send one in clear text. `host`: an IP address. */
+export function checkReach({ address, token, tls, insecure }: CheckedAdminOptions, host: string): void {
+  if (isLoopback(host) || (token !== undefined && (tls !== undefined || insecure))) return;
   throw wrongOption("address", (name, the) => {
-    return `${name} ${address} can be reached from other machines, and there is no token: set ${the("token")}, or listen at http://127.0.0.1:PORT`;
+    const problem =
+      token === undefined
+        ? `there is no token: set ${the("token")}`
+        : `its tokens would travel in clear text: write https:// and give a certificate by ${the("tls")}, or set ${the("insecure")}`;
+    return `${name} ${address} can be reached from other machines, and ${problem}, or listen at http://127.0.0.1:PORT`;
   });
 }
 
@@ -98,8 +98,8 @@ const KEYS: readonly (keyof AdminOptions)[] = [
   "server",
   "address",
   "token",
-  "localOnly",
-  "logger",
+  "tls",
+  "insecure",
   "operatorToken",
   "telemetry",
 ];

@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { isForwarded } from "../access/exposure.ts";
 import { namesThisMachine } from "../access/local.ts";
 import { messageOf } from "../protocol/shared/errors.ts";
 import type { AdminAnswers } from "./admin-answers.ts";
-import type { ForwardedRequests } from "./forwarded-requests.ts";
 import { type Answer, json, POLICY, refusal, send } from "./http-answer.ts";
 import { limits } from "./limits.ts";
 import type { OperatorRoute } from "./operations.ts";
@@ -20,7 +20,8 @@ export interface RequestHandlerOptions {
   readonly operatorToken: Token | undefined;
   /** Whether only this machine can send requests. */
   readonly isLocal: boolean;
-  readonly forwarded: ForwardedRequests;
+  /** Whether the service admits callers without a key or a token. */
+  readonly admitsAnonymous: () => boolean;
 }
 
 /** Refuses invalid requests and answers all others. */
@@ -31,7 +32,7 @@ export class RequestHandler {
   readonly #operatorRoutes: ReadonlyMap<string, OperatorRoute>;
   readonly #operatorToken: Token | undefined;
   readonly #isLocal: boolean;
-  readonly #forwarded: ForwardedRequests;
+  readonly #admitsAnonymous: () => boolean;
   /** The routes by path. */
   readonly #routes: Readonly<Record<string, Route>> = {
     "/": { isOpen: true, answer: () => page() },
@@ -42,14 +43,22 @@ export class RequestHandler {
     "/api/sessions": { isOpen: false, answer: (parameters, isWanted) => this.#sessions(parameters, isWanted) },
   };
 
-  constructor({ answers, probes, token, operatorRoutes, operatorToken, isLocal, forwarded }: RequestHandlerOptions) {
+  constructor({
+    answers,
+    probes,
+    token,
+    operatorRoutes,
+    operatorToken,
+    isLocal,
+    admitsAnonymous,
+  }: RequestHandlerOptions) {
     this.#answers = answers;
     this.#probes = probes;
     this.#token = token;
     this.#operatorRoutes = new Map(Object.entries(operatorRoutes));
     this.#operatorToken = operatorToken;
     this.#isLocal = isLocal;
-    this.#forwarded = forwarded;
+    this.#admitsAnonymous = admitsAnonymous;
   }
 
   /** Answers a request, or ends it after a time limit. Never rejects. */
@@ -85,10 +94,17 @@ export class RequestHandler {
     const isOperator = path === "/api/status" && this.#operatorToken?.isIn(headers.authorization) === true;
     if (!route.isOpen && !isOperator) {
       if (this.#token?.isIn(headers.authorization) === false) return unauthorized("token", request);
-      const refused = this.#token === undefined ? this.#forwarded.judge(request) : undefined;
-      if (refused !== undefined) return refused;
+      const need = this.#token === undefined ? this.#needOfToken(request) : undefined;
+      if (need !== undefined) return refusal(403, `${need}, and the endpoint has no token: ${SET_TOKEN}`);
     }
     return route.answer(parameters, () => !response.destroyed);
+  }
+
+  /** Why an endpoint without a token must not show its data to the sender of a request; `undefined` if it may. */
+  #needOfToken({ headers, httpVersion }: IncomingMessage): string | undefined {
+    if (!this.#admitsAnonymous()) return "the service has users or listed keys";
+    // nginx adds no headers by default, but it forwards in HTTP/1.0.
+    return isForwarded(headers) || httpVersion === "1.0" ? "the request comes through a proxy" : undefined;
   }
 
   /** The problem with a request for this route, or for one that only reads; `undefined` if there is none. */
@@ -170,6 +186,7 @@ function unauthorized(name: "token" | "operator's token", { headers }: IncomingM
   };
 }
 
+const SET_TOKEN = "set HAWSER_ADMIN_TOKEN, or the option token of startAdminEndpoint";
 const CLOSED = "the paths for operators are disabled, because the server has no operatorToken";
 const READING: readonly string[] = ["GET", "HEAD"];
 const METHODS: Readonly<Record<string, string>> = { Allow: "GET, HEAD" };

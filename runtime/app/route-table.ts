@@ -5,7 +5,10 @@ import { describe } from "../shell/check-options.ts";
 
 /** One entry of the option `routes`. */
 export interface Route {
+  /** The key in the option, without the word for `access`. */
   readonly pattern: string;
+  /** Who may call. `undefined` counts as `users`, but only a service without users accepts such a route. */
+  readonly access: "public" | "users" | undefined;
   /** `undefined` if the route takes every method. */
   readonly method: string | undefined;
   /** The path without a final `*`. */
@@ -25,12 +28,22 @@ export class RouteTable {
     const isTable =
       typeof routes === "object" && routes !== null && !(Symbol.iterator in routes) && !("fetch" in routes);
     if (!isTable)
-      throw wrongOption("routes", `is ${describe(routes)}, it must have functions by path: { "/*": app.fetch }`);
+      throw wrongOption("routes", `is ${describe(routes)}, it must have functions by path: { "public /*": app.fetch }`);
     this.all = Object.entries(routes)
-      .map(([pattern, handler]) => routeOf(pattern, handler))
+      .map(([key, handler]) => routeOf(key, handler))
       .sort(
         (a, b) => Number(a.isPrefix) - Number(b.isPrefix) || b.path.length - a.path.length || breadth(a) - breadth(b),
       );
+    const repeated = this.all.find(({ pattern }, at) => this.all.findIndex((other) => other.pattern === pattern) < at);
+    if (repeated !== undefined) throw wrongOption("routes", `has "${repeated.pattern}" twice: keep one of them`);
+  }
+
+  /** Throws `InvalidArgumentError` unless each route says who may call it. A default could open a route, or silence a webhook. */
+  requireAccess(): void {
+    const pattern = this.all.find(({ access }) => access === undefined)?.pattern;
+    if (pattern === undefined) return;
+    const forms = `"users ${pattern}" if the HTTP API must admit the caller, or "public ${pattern}" for everybody, such as a webhook's sender`;
+    throw wrongOption("routes", `has "${pattern}", which does not say who may call it: write ${forms}`);
   }
 
   find(method: string, target: string): Route | undefined {
@@ -50,11 +63,14 @@ export class RouteTable {
   }
 }
 
-function routeOf(pattern: string, handler: unknown): Route {
+function routeOf(key: string, handler: unknown): Route {
+  const access = (["public", "users"] as const).find((word) => key.startsWith(`${word} `));
+  const pattern = access === undefined ? key : key.slice(access.length + 1);
   const [, method, path, star] = /^(?:(\S+) )?(\/[^\s*?#{}]*)((?<=\/)\*)?$/.exec(pattern) ?? [];
   if (path === undefined || path.includes("/:") || (method !== undefined && !REQUEST_METHODS.includes(method))) {
-    const forms = '"/path", "POST /path" or "/prefix/*". For parameters, give a prefix to a router such as Hono';
-    throw wrongOption("routes", `has ${describe(pattern)}, a route is written like ${forms}`);
+    const forms =
+      '"public /path", "users POST /path" or "users /prefix/*". For parameters, give a prefix to a router such as Hono';
+    throw wrongOption("routes", `has ${describe(key)}, a route is written like ${forms}`);
   }
   if (path !== normalPath(path))
     throw wrongOption("routes", `has ${describe(pattern)}, write its path as URLs do: ${normalPath(path)}`);
@@ -66,7 +82,7 @@ function routeOf(pattern: string, handler: unknown): Route {
     if (response?.[Symbol.toStringTag] === "Response") return response;
     throw new TypeError(`the route ${pattern} has returned a value of type ${typeof response}, not a Response`);
   };
-  return { pattern, method, path, isPrefix: star !== undefined, answer };
+  return { pattern, access, method, path, isPrefix: star !== undefined, answer };
 }
 
 /** Resolves `..` as the URL of a `Request` does, so that a route never sees a path outside its pattern. */

@@ -18,7 +18,7 @@ export type ServiceUrl = string | readonly string[];
 /** The options of `connect` in hawser/client, and a token. `renewSession` and `consistentWatches` are true by default. */
 export type ServiceClientOptions<Codec extends ClientCodec> = Omit<ConnectOptions<Codec>, "members" | "codec"> &
   WorkerOptions<Codec> &
-  Pick<WebSocketOptions, "token">;
+  Pick<WebSocketOptions, "token" | "insecure">;
 
 /** The members of a generated client besides its calls. They begin with `$`, so that no call's name can collide with them. */
 export interface ServiceClient<Codec extends ClientCodec> extends AsyncDisposable {
@@ -39,7 +39,7 @@ export async function connectService<Codec extends ClientCodec>(
     /** Passed only for a service with paged queries, so that the browser bundles of other services leave it out. */
     readonly subscribePages?: typeof subscribePages;
   },
-  { token, ...options }: ServiceClientOptions<Codec> = {},
+  { token, insecure, ...options }: ServiceClientOptions<Codec> = {},
 ): Promise<ServiceClient<Codec>> {
   const addresses = [url].flat().map(addressOf);
   const isWeb = addresses.some((address) => address.startsWith("ws"));
@@ -49,7 +49,7 @@ export async function connectService<Codec extends ClientCodec>(
   const client = await connect<Codec>({
     renewSession: true,
     consistentWatches: true,
-    ...(isWeb && { transport: webSocket({ token }) }),
+    ...(isWeb && { transport: webSocket({ token, insecure }) }),
     ...options,
     members: Object.fromEntries(addresses.map((address, at) => [`url-${at + 1}`, address])),
     codec: calls.codec,

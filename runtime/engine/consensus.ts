@@ -110,6 +110,11 @@ export interface ConsensusEngine {
    * of a restored copy. `undefined` until it is known.
    */
   readonly logId?: string | undefined;
+  /**
+   * A text that only the members of this cluster know, and that a copy of the cluster does not share. `undefined` until it is
+   * known. Members prove it to each other, because they act for any user. Without this method they prove only their keys.
+   */
+  secret?(): string | undefined;
   /** @internal For how long the members wait for a silent leader. */
   readonly electionTimeoutMs?: number | undefined;
   /** @internal Whether no other member can share this log, even if the option `members` names other servers. */

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { assertProtected } from "../access/exposure.ts";
 import { checkKeys, text } from "../shell/check-options.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
-import type { CallAsSender } from "./calls/route-calls.ts";
+import type { AdmittedSender } from "./calls/route-calls.ts";
 import { exchangeByFetch } from "./connections/fetch-exchange.ts";
 import { HttpListener, type ListenOptions } from "./connections/listener.ts";
 import { incomingOfNode } from "./connections/node-exchange.ts";
@@ -39,7 +39,7 @@ export class HttpApi implements AsyncDisposable {
   /** Use `httpApi` instead of this constructor. */
   constructor(options: CheckedHttpApiOptions) {
     this.#options = options;
-    this.#responder = new Responder(options, options.server.openGateway());
+    this.#responder = new Responder(options, options.server.openGateway(options.user !== undefined));
     const stop = () => void this.stop();
     options.server.stopped.then(stop, stop);
   }
@@ -64,7 +64,7 @@ export class HttpApi implements AsyncDisposable {
   readonly owns = (path: string): boolean => this.#responder.routes.owns(path);
 
   /** @internal Checks the sender of a request for one of the program's routes. Rejects with a `Problem`. */
-  admitSender(incoming: Incoming, request: ObservedRequest): Promise<CallAsSender> {
+  admitSender(incoming: Incoming, request: ObservedRequest): Promise<AdmittedSender> {
     return this.#responder.admitSender(incoming, request);
   }
 

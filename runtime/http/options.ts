@@ -23,7 +23,7 @@ export interface HttpApiOptions {
   readonly user?: FindUser | undefined;
   /**
    * For a schema without `caller`: the users who may take jobs and report on them. The list applies to WebSocket too,
-   * unless the server has `workers` or `authorize`. Default: the server's `workers`, or nobody; every caller if there
+   * unless the server has `workers`. Default: the server's `workers`, or nobody; every caller if there
    * are no users.
    */
   readonly workers?: readonly string[] | undefined;

@@ -1,22 +1,22 @@
 import { isIPv6 } from "node:net";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { parseTcpAddress, resolveHost, type TcpAddress } from "./tcp-address.ts";
 
-/** Parses `http://HOST:PORT`, with the rules of the transports' addresses. Throws `InvalidArgumentError`. */
-export function parseHttpAddress(address: string): TcpAddress {
-  const [, hostAndPort] = /^http:\/\/([^/]+)\/?$/.exec(address) ?? [];
-  if (hostAndPort !== undefined) {
-    try {
-      return parseTcpAddress(`tcp://${hostAndPort}`, "listen");
-    } catch (error) {
-      if (!(error instanceof InvalidArgumentError)) throw error;
-    }
+/** Parses the address of a listener: `http://HOST:PORT`, or with `hasTls` `https://HOST:PORT`. Throws `InvalidArgumentError`. */
+export function parseHttpAddress(address: string, hasTls: boolean): TcpAddress {
+  const [, scheme, hostAndPort] = /^(https?):\/\/([^/]+)\/?$/.exec(address) ?? [];
+  if (scheme !== undefined && (scheme === "https") !== hasTls) {
+    throw wrongOption("address", (name, the) => {
+      const cure = hasTls ? `write https://, or leave ${the("tls")} out` : `give a certificate by ${the("tls")}`;
+      return `${name} is "${address}": ${cure}`;
+    });
   }
-  throw wrongOption(
-    "address",
-    `"${address}" cannot be used: write it like http://127.0.0.1:7001 or http://[::1]:7001; port 0 selects a free port`,
-  );
+  try {
+    return parseTcpAddress(`tcp://${hostAndPort ?? ""}`, "listen");
+  } catch (cause) {
+    const rule = "it must be written like http://127.0.0.1:8080 or https://0.0.0.0:443";
+    throw wrongOption("address", `is "${address}", ${rule}`, { cause });
+  }
 }
 
 /**
@@ -26,7 +26,7 @@ export async function resolveHttpAddress({ host, port }: TcpAddress): Promise<Tc
   return { host: await resolveHost(host), port };
 }
 
-/** Formats `http://HOST:PORT`. */
-export function formatHttpAddress({ host, port }: TcpAddress): string {
-  return isIPv6(host) ? `http://[${host}]:${port}` : `http://${host}:${port}`;
+/** The reverse of `parseHttpAddress`. */
+export function formatHttpAddress({ host, port }: TcpAddress, hasTls: boolean): string {
+  return `${hasTls ? "https" : "http"}://${isIPv6(host) ? `[${host}]` : host}:${port}`;
 }

@@ -5,9 +5,10 @@ import { EngineError } from "../engine/consensus.ts";
 import { hasData, openDirectorySource } from "../engine/inspection/index.ts";
 import type { MachineVersions } from "../protocol/replicated/machine-versions.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { Archive } from "../server/archive/archive.ts";
+import type { Archive } from "../server/archive/archive.ts";
 import { type ArchiveView, chosenEntry } from "../server/archive/history/ownership.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
+import { archiveToRead } from "../server/archive/options.ts";
 import { refusedRestore, takeOverCode } from "../server/archive/owner-refusals.ts";
 import { readEnds, readView } from "../server/archive/read-tree.ts";
 import { restoreState } from "../server/archive/restore-run.ts";
@@ -39,7 +40,7 @@ export async function autoRestore(
   // store.
   if (await target.hasData().catch((error) => mustExist(settings) || Promise.reject(error))) return;
   const say = (text: string) => log.info({ event: "restoring" }, text);
-  const archive = new Archive(backup.to, backup.key, (problem) => say(`Trying again: ${problem}`));
+  const archive = archiveToRead(backup, say);
   signal.addEventListener("abort", () => archive.close());
   try {
     const view = await readView(archive);

@@ -5,7 +5,8 @@ import type { Recorder, Telemetry } from "../telemetry/telemetry.ts";
 import { limits } from "./limits.ts";
 import type { Settings } from "./settings.ts";
 
-type Use = "http" | "etcd" | "snapshots";
+type Use = CheckedUse | "snapshots";
+type CheckedUse = "http" | "admin" | "etcd";
 
 type Pem = Pick<TlsPair, "cert" | "key">;
 
@@ -13,7 +14,7 @@ type Pem = Pick<TlsPair, "cert" | "key">;
 export class Certificates {
   readonly #settings: Settings;
   readonly #logger: Logger;
-  readonly #inUse = new Map<"http" | "etcd", TlsPair>();
+  readonly #inUse = new Map<CheckedUse, TlsPair>();
   #recorder: Recorder | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -32,7 +33,7 @@ export class Certificates {
     settings.require(keyName, [certName]);
     settings.require(certName, [keyName]);
     if (settings.text(certName) === undefined) return undefined;
-    const pair = parseTlsPair(settings.namedFile(certName), settings.namedFile(keyName));
+    const pair = parseTlsPair(settings.namedFile(certName), settings.secretFile(keyName));
     const pem = { cert: pair.cert, key: pair.key };
     // Members authenticate each other's snapshots through etcd, so the dates of that certificate do not matter.
     if (use === "snapshots") return pem;
@@ -79,13 +80,13 @@ export class Certificates {
     this.#recorder?.detach();
   }
 
-  #checkValid(use: "http" | "etcd", { fromUnixMs, untilUnixMs, mayServe }: TlsPair): void {
+  #checkValid(use: CheckedUse, { fromUnixMs, untilUnixMs, mayServe }: TlsPair): void {
     const settings = this.#settings;
     const now = Date.now();
     // Proxies often do not check the certificates of the servers behind them.
-    const mayBeUnchecked = settings.isOn("insecure") || (use === "http" && settings.number("httpProxies"));
+    const mayBeUnchecked = use === "http" && settings.number("httpProxies");
     const subject = `the certificate of ${settings.nameOf(`${use}Cert`)}`;
-    if (use === "http" && !mayServe && !mayBeUnchecked)
+    if (use !== "etcd" && !mayServe && !mayBeUnchecked)
       throw new InvalidArgumentError(`${subject} is not for servers: its extendedKeyUsage lacks serverAuth`);
     const replacesValid = (this.#inUse.get(use)?.untilUnixMs ?? 0) > now;
     if (mayBeUnchecked && !(replacesValid && now > untilUnixMs)) return;

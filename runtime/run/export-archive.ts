@@ -2,7 +2,7 @@
 import { open, rm } from "node:fs/promises";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { Archive } from "../server/archive/archive.ts";
+import { archiveToRead } from "../server/archive/options.ts";
 import { withIntactFiles } from "../server/archive/restore-run.ts";
 import { type StateChoice, wantedBy } from "../server/archive/wanted-state.ts";
 import type { Server } from "../server/server.ts";
@@ -21,7 +21,7 @@ export async function exportArchive(
   const wanted = wantedBy(choice);
   const { continuousBackup: backup } = optionsFrom(settings, program);
   if (backup === undefined) throw new InvalidArgumentError("--export-archive needs BACKUP_TO or --backup-to");
-  const archive = new Archive(backup.to, backup.key, (problem) => print(`Trying again: ${problem}`));
+  const archive = archiveToRead(backup, print);
   try {
     const index = await withIntactFiles(archive, wanted, print, (plan) =>
       withServerOn(plan, { program, settings, archive }, (server) => writeBackup(server, program, path)),

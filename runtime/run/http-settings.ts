@@ -17,8 +17,8 @@ export function httpAddressOf(settings: Settings): { readonly address: string; r
   if (port > 65_535) throw settings.wrong("httpPort", "it must be at most 65535");
   if (ownPort === undefined) return { address: `${address.replace(/\/$/, "")}:${port}`, by: "httpAddress" };
   const hasTls = settings.text("httpCert") !== undefined;
-  // A platform connects from outside, but `PORT=3000` on a laptop must not open the service to the network.
-  const expectsOthers = hasTls || settings.isOn("insecure") || (settings.number("httpProxies") ?? 0) > 0;
+  // Not with a proxy alone: it may run on this machine, and others could then bypass its TLS and forge its headers.
+  const expectsOthers = hasTls || settings.isOn("insecure");
   return {
     address: `${hasTls ? "https" : "http"}://${expectsOthers ? "0.0.0.0" : "127.0.0.1"}:${port}`,
     by: "httpPort",

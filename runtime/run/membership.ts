@@ -105,7 +105,7 @@ async function engineOnEtcd(
 export function etcdOptionsOf(
   settings: Settings,
   certificates: Certificates,
-): Pick<EtcdEngineOptions, "endpoints" | "prefix" | "tls" | "username" | "password"> {
+): Pick<EtcdEngineOptions, "endpoints" | "prefix" | "tls" | "insecure" | "username" | "password"> {
   settings.require("etcdPassword", ["etcdUser"]);
   const tls = { ...certificates.read("etcd"), ca: certificates.authorities() };
   const username = settings.text("etcdUser");
@@ -113,6 +113,7 @@ export function etcdOptionsOf(
     endpoints: settings.list("etcd") ?? [],
     prefix: settings.text("etcdPrefix"),
     tls: Object.values(tls).some((file) => file !== undefined) ? tls : undefined,
+    insecure: settings.isOn("insecure"),
     username,
     password: username && settings.text("etcdPassword"),
   };

@@ -38,8 +38,8 @@ function applies(name: SettingName, settings: Settings, program: ProgramOptions)
   if (CLUSTER_SETTINGS.includes(name)) return settings.text("etcd") !== undefined || program.engine !== undefined;
   if (name === "data") return settings.text("etcd") === undefined;
   if (name === "backupKey" || name === "backupKeepDays") return settings.text("backupTo") !== undefined;
-  if (name === "adminToken" || name === "adminLocalOnly" || name === "operatorToken")
-    return !settings.isOff("adminAddress");
+  if (name === "adminCert" || name === "adminKey") return /^https:/.test(settings.text("adminAddress") ?? "");
+  if (name === "adminToken" || name === "operatorToken") return !settings.isOff("adminAddress");
   if ((name === "httpUsers" || name.startsWith("httpJwt")) && program.user !== undefined) return false;
   return !name.startsWith("http") || (servesHttp(program) && !settings.isOff("httpAddress"));
 }

@@ -13,6 +13,8 @@ export interface Endpoints {
   readonly settings: Settings;
   /** Whether the server runs under `hawser dev`. */
   readonly isDev?: boolean;
+  /** Whether an endpoint that asks for no key or token admits callers. */
+  readonly admitsAnonymous: boolean;
   /** The place of `ADDRESS`, then those of the program's option `alsoAt`, then the one for WebSocket. */
   readonly addresses: readonly string[];
   readonly http: { readonly address: string; readonly hasUsers: boolean; readonly hasProxy: boolean } | undefined;
@@ -33,12 +35,9 @@ export function logEndpoints(endpoints: Endpoints, member: string, logger: Logge
       needs === undefined
         ? `needs no credentials: ${can}`
         : `needs ${needs}${open === undefined ? "" : `; without that ${can}`}`;
-    // A local endpoint is a risk too if it bypasses the authentication that another endpoint requires.
-    const isBypass = door !== "admin" && asksForProof;
     // A proxy that adds no header looks like a local program, and its clients would get a role.
     const givesRole = door !== "clients" && open?.startsWith(WITH_CLAIMS) === true && !endpoints.isDev;
-    const isRisk =
-      needs === undefined && open !== OWN_ROUTES && open !== NOTHING && (!isLocal || isBypass || givesRole);
+    const isRisk = needs === undefined && open !== OWN_ROUTES && open !== NOTHING && (!isLocal || givesRole);
     const ending = exposure ?? (isRisk && isLocal && givesRole ? UNNOTICED_PROXY : "");
     logger[isRisk || exposure !== undefined ? "warn" : "info"](
       { member, event: "door", door },
@@ -75,13 +74,10 @@ interface Endpoint {
 }
 
 function clientEndpoints(endpoints: Endpoints): readonly Endpoint[] {
-  const { program, settings, addresses, http } = endpoints;
+  const { program, settings, addresses } = endpoints;
   const hasKeys = settings.text("curveKeys") !== undefined;
-  const isDecided = settings.text("curveClients") === undefined && program.authorize !== undefined;
-  const isCluster = (settings.list("members") ?? []).length > 1;
+  const key = settings.text("curveClients") === "any" ? "a key of any client" : "a listed key";
   const transports = [program.transport, ...(program.alsoAt ?? []).map(({ transport }) => transport)];
-  // Members without keys cannot tell a client from the gateway of another member. They use only `ADDRESS`.
-  const trustsAll = isCluster && !hasKeys && ((http !== undefined && program.api !== undefined) || hasApp(program));
   return transports.map((transport, index): Endpoint => {
     const place = { door: "clients", address: addresses[index] ?? "" } as const;
     if (typeof transport === "object" && transport.authenticatesClients)
@@ -89,11 +85,9 @@ function clientEndpoints(endpoints: Endpoints): readonly Endpoint[] {
     // Such a transport does not tell whether it checks tokens, because a token in clear text proves nothing.
     if (typeof transport === "object" && exposureAt(place.address) !== undefined)
       return { ...place, needs: `what the transport ${transport.name} asks for, if anything`, exposure: IN_CLEAR_TEXT };
-    if (typeof transport !== "object" && hasKeys)
-      return { ...place, needs: isDecided ? "a key that authorize admits" : "a listed key" };
     return {
       ...place,
-      open: trustsAll && index === 0 ? "act for any user, because the members have no keys" : callsOf(endpoints),
+      ...(typeof transport !== "object" && hasKeys ? { needs: key } : withoutCredentials(endpoints, "a key")),
     };
   });
 }
@@ -103,7 +97,9 @@ function webEndpoints(endpoints: Endpoints): readonly Endpoint[] {
   if (http === undefined) return [];
   const { address, hasUsers, hasProxy } = http;
   const token = program.user === undefined ? "a token" : "what the program's function user asks for";
-  const guarded = hasUsers ? { needs: token, exposure: exposureAt(address, hasProxy) } : { open: callsOf(endpoints) };
+  const guarded = hasUsers
+    ? { needs: token, exposure: exposureAt(address, hasProxy) }
+    : withoutCredentials(endpoints, "a token");
   const ownRoutes = (program.onRequest ?? program.routes) === undefined ? {} : { open: OWN_ROUTES };
   const webSocket: Endpoint = { door: "webSocket", address: addresses.at(-1) ?? "", hasProxy, ...guarded };
   return [
@@ -117,12 +113,14 @@ function webEndpoints(endpoints: Endpoints): readonly Endpoint[] {
   ];
 }
 
-function adminEndpoints({ adminAddress, settings }: Endpoints): readonly Endpoint[] {
+function adminEndpoints({ adminAddress, settings, admitsAnonymous }: Endpoints): readonly Endpoint[] {
   if (adminAddress === undefined) return [];
   const guarded =
     settings.text("adminToken") !== undefined
       ? { needs: "the admin token", open: "ask the probes", exposure: exposureAt(adminAddress) }
-      : { open: "read the status, the sessions and the metrics" };
+      : admitsAnonymous
+        ? { open: "read the status, the sessions and the metrics" }
+        : { needs: "the admin token, which is not set", open: "ask the probes" };
   return [{ door: "admin", address: adminAddress, ...guarded }];
 }
 
@@ -134,6 +132,13 @@ function exposureAt(address: string, hasProxy = false): string | undefined {
 
 function isLocalAddress(address: string): boolean {
   return isOnLoopback(address) || namesThisMachine(address.split("/")[2]);
+}
+
+/** Describes an endpoint for which the settings give no keys or users. */
+function withoutCredentials(endpoints: Endpoints, credential: string): Pick<Endpoint, "needs" | "open"> {
+  return endpoints.admitsAnonymous
+    ? { open: callsOf(endpoints) }
+    : { needs: `${credential}, but accepts none, so it admits no caller` };
 }
 
 /** What a caller without credentials can do at an endpoint that admits it. */
@@ -159,4 +164,4 @@ const IN_CLEAR_TEXT = ". Other machines can reach this port without TLS, so toke
 const UNNOTICED_PROXY = ". So can everybody who reaches a proxy that adds no header such as X-Forwarded-For";
 const WITH_CLAIMS = "call with the claims";
 const NOTHING = "connect, but the service admits no caller without claims";
-const OWN_ROUTES = "call the program's own routes";
+const OWN_ROUTES = "call the program's public routes";

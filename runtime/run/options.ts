@@ -19,6 +19,7 @@ export type OptionsFromSettings =
   | "engine"
   | "members"
   | "curve"
+  | "admitAnonymous"
   | "insecure"
   | "continuousBackup"
   | "logFormatMax"
@@ -123,6 +124,7 @@ const FROM_SETTINGS: readonly OptionsFromSettings[] = [
   "address",
   "members",
   "curve",
+  "admitAnonymous",
   "insecure",
   "continuousBackup",
   "logFormatMax",

@@ -3,15 +3,14 @@
  * A first replay finds how far this code gives the recorded outcomes. A second one ends at the last change of the leader up
  * to there, and its state is uploaded. A restore then begins after the entries that need this code.
  */
-
 import { EngineError } from "../engine/consensus.ts";
 import { FOR_ROLLBACK } from "../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { Archive } from "../server/archive/archive.ts";
 import { refuseMissingKey } from "../server/archive/encryption-check.ts";
 import type { RestorePlan } from "../server/archive/history/restore-plan.ts";
 import { REPAIR_ATTEMPT, type SnapshotFile, snapshotPath } from "../server/archive/names.ts";
+import { archiveToRead } from "../server/archive/options.ts";
 import { readView } from "../server/archive/read-tree.ts";
 import { withIntactFiles } from "../server/archive/restore-run.ts";
 import { uploadParts } from "../server/archive/snapshot-upload.ts";
@@ -38,7 +37,7 @@ export async function repairArchive(
 ): Promise<string | undefined> {
   const { continuousBackup: backup } = optionsFrom(settings, program);
   if (backup === undefined) throw new InvalidArgumentError("--repair-archive needs BACKUP_TO or --backup-to");
-  const archive = new Archive(backup.to, backup.key, (problem) => print(`Trying again: ${problem}`));
+  const archive = archiveToRead(backup, print);
   try {
     await refuseMissingKey(archive, (await readView(archive)).tree);
     const repairWith = (stateMachine: StateMachine) =>

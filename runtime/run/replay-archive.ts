@@ -8,8 +8,8 @@ import { lmdbEngine } from "../engine/lmdb/index.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { Archive } from "../server/archive/archive.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
+import { archiveToRead } from "../server/archive/options.ts";
 import { type RestoredState, restoreState } from "../server/archive/restore-run.ts";
 import { createServer, type Server } from "../server/server.ts";
 import { heapLimitBytes } from "../shell/heap-gauge.ts";
@@ -54,11 +54,11 @@ export async function replayArchive(
 
 async function restoreInto(
   directory: string,
-  { to, key }: ContinuousBackupOptions,
+  backup: ContinuousBackupOptions,
   stateMachine: StateMachine,
   print: (line: string) => void,
 ): Promise<RestoredState> {
-  const archive = new Archive(to, key, (problem) => print(`Trying again: ${problem}`));
+  const archive = archiveToRead(backup, print);
   const versions = versionsOf(stateMachine);
   const target = { engine: async () => lmdbEngine({ directory }), hasData: async () => false, versions };
   try {

@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { withOptionNames } from "../protocol/shared/option-errors.ts";
 import { keyFileText } from "../security/key-file-text.ts";
+import { readSecretFile } from "../security/secret-file.ts";
 import type { StateChoice } from "../server/archive/wanted-state.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { REMOVED_SETTINGS } from "../shell/removed-settings.ts";
@@ -168,6 +169,11 @@ export class Settings {
     return [readFile(this.text(name) ?? "", this.nameOf(name)), `the file of ${this.nameOf(name)}`];
   }
 
+  /** Like `namedFile`, but refuses a file that other users can read. */
+  secretFile(name: SettingName): [bytes: Uint8Array, fileName: string] {
+    return [readFile(this.text(name) ?? "", this.nameOf(name), true), `the file of ${this.nameOf(name)}`];
+  }
+
   /** Throws if one of `names` is given without `needed`. */
   require(needed: SettingName, names: readonly SettingName[]): void {
     const stray = this.text(needed) === undefined ? names.find((name) => this.has(name)) : undefined;
@@ -280,13 +286,14 @@ function variableOf(name: SettingName, variables: ReadonlyMap<string, string>): 
     throw new InvalidArgumentError(`${variable} cannot be used: ${problem}. The file of ${by} can have any secret`);
   if (path === "") return text === "" ? undefined : { text, by: variable };
   if (text !== "") throw new InvalidArgumentError(`${variable} and ${by} are both set: leave one of them out`);
-  return { text: keyFileText(readFile(path, by)).replace(/\r?\n$/, ""), by };
+  return { text: keyFileText(readFile(path, by, true)).replace(/\r?\n$/, ""), by };
 }
 
-function readFile(path: string, by: string): Buffer {
+function readFile(path: string, by: string, isSecret = false): Buffer {
   try {
-    return readFileSync(path);
+    return isSecret ? readSecretFile(path, `the file of ${by}`) : readFileSync(path);
   } catch (cause) {
+    if (cause instanceof InvalidArgumentError) throw cause;
     // The path is not shown, because it may be the secret itself.
     const { code } = cause as NodeJS.ErrnoException;
     throw new InvalidArgumentError(`the file of ${by} cannot be read (${code})`, { cause });
@@ -297,6 +304,7 @@ const TASKS = ["roll-back", "replay-archive", "repair-archive", "export-archive"
 const OPTIONS: OptionNames = {
   acceptDealers: "acceptDealers",
   address: "address",
+  admitAnonymous: "admitAnonymous",
   "continuousBackup.to": "backupTo",
   "continuousBackup.owner": "backupOwner",
   "continuousBackup.key": "backupKey",

@@ -94,7 +94,6 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     const membership = await chooseMembership(options, settings, credentials);
     const web = await WebFront.listen(isDev ? options : { ...options, devUser: undefined }, settings, credentials, log);
     const own = serverOptionsIn(options);
-    const devClaims = isDev ? options.devClaims : undefined;
     if (!isDev) guardUnreleased(options, log);
     if (isDev) migratorOf(options.stateMachine)?.callVersions.announceLayouts();
     let server: Server;
@@ -107,8 +106,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
         ...membership,
         alsoAt: [...(own.alsoAt ?? []), ...(web?.places ?? [])],
         workers: own.workers ?? web?.workers,
-        claims: withDevClaims(credentials.claims(options), devClaims, credentials.claimsType),
-        curve: credentials.curve(own.authorize !== undefined),
+        ...accessOf(options, settings, credentials, isDev),
         ...optionsFrom(settings, options),
         telemetry: telemetries,
         logger,
@@ -116,7 +114,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
       app = appOf(options, server, settings, log);
       probes = web?.serve(server, app, requestLoggerOf(settings, options)) ?? new Probes(server);
       server.certificateWarnings = () => credentials.certificates.ending().map(({ text }) => text);
-      admin = await startAdmin({ server, telemetry, probes, logger: log }, settings);
+      admin = await startAdmin({ server, telemetry, probes }, settings, credentials);
       credentials.certificates.watch(membership.memberId, checkObservation({ telemetry: telemetries }, {}).telemetry);
     } catch (error) {
       credentials.stop();
@@ -150,7 +148,11 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
       await settings.naming(() => server.start());
       await checkSnapshots(server, settings, log);
       const listeners = { addresses: server.addresses, http: web?.endpoint, adminAddress };
-      logEndpoints({ program: options, settings, isDev, ...listeners }, member, log);
+      logEndpoints(
+        { program: options, settings, isDev, admitsAnonymous: server.admitsAnonymous, ...listeners },
+        member,
+        log,
+      );
       app?.start();
       const addresses = { address: server.address, httpAddress: web?.address, adminAddress };
       log.info({ member, event: "serving", ...addresses }, "the server serves");
@@ -171,6 +173,21 @@ export function guardUnreleased({ stateMachine }: ProgramOptions, log: Logger): 
 export function tableLoaderOf(settings: Settings, program: ProgramOptions): LoadTables | undefined {
   const isOnDisk = optionsFrom(settings, program).stateStorage === "disk";
   return isOnDisk ? tableStorageOf(program.stateMachine)?.loadTables : undefined;
+}
+
+/** The options of the server that say who may connect. */
+function accessOf(
+  program: ProgramOptions,
+  settings: Settings,
+  credentials: Credentials,
+  isDev: boolean,
+): Pick<ServerOptions, "claims" | "curve" | "admitAnonymous"> {
+  const { devClaims, devUser } = isDev ? program : {};
+  return {
+    claims: withDevClaims(credentials.claims(program), devClaims, credentials.claimsType),
+    curve: credentials.curve(),
+    admitAnonymous: settings.isOn("admitAnonymous") === true || (devClaims ?? devUser) !== undefined,
+  };
 }
 
 function appOf(options: ProgramOptions, server: Server, settings: Settings, logger: Logger): App | undefined {
@@ -280,6 +297,7 @@ function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undef
   return {
     to,
     key: settings.text("backupKey"),
+    insecure: settings.isOn("insecure"),
     owner: settings.text("backupOwner"),
     takeOver: settings.text("backupTakeOver"),
     keepDays: settings.number("backupKeepDays"),
@@ -289,13 +307,22 @@ function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undef
 }
 
 /** The endpoint starts before the server, so that probes are answered while the state loads. */
-async function startAdmin(options: AdminOptions, settings: Settings): Promise<AdminEndpoint | undefined> {
+async function startAdmin(
+  options: AdminOptions,
+  settings: Settings,
+  { certificates }: Credentials,
+): Promise<AdminEndpoint | undefined> {
   const address = settings.text("adminAddress");
   if (settings.isOff("adminAddress")) return undefined;
   const tokens = { token: settings.text("adminToken"), operatorToken: settings.text("operatorToken") };
-  const localOnly = settings.isOn("adminLocalOnly");
-  const names = { address: "adminAddress", token: "adminToken", operatorToken: "operatorToken" } as const;
-  return settings.naming(() => startAdminEndpoint({ ...options, address, localOnly, ...tokens }), names);
+  const protection = { ...tokens, tls: certificates.read("admin"), insecure: settings.isOn("insecure") };
+  const names = {
+    address: "adminAddress",
+    token: "adminToken",
+    operatorToken: "operatorToken",
+    tls: "adminCert",
+  } as const;
+  return settings.naming(() => startAdminEndpoint({ ...options, address, ...protection }), names);
 }
 
 /** An error of the stop must not hide the reason why the start has failed. */

@@ -11,7 +11,7 @@ import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { visibleText } from "../protocol/shared/visible-text.ts";
-import { Archive } from "../server/archive/archive.ts";
+import { archiveToRead } from "../server/archive/options.ts";
 import { snapshotBytes } from "../server/archive/restore-archive.ts";
 import { withIntactFiles } from "../server/archive/restore-run.ts";
 import type { BackupBytes, BackupInfo } from "../server/backup/backup-file.ts";
@@ -74,7 +74,10 @@ async function copyState(source: string, directory: string, settings: Settings, 
   const fill = (bytes: BackupBytes) => fillFromBackup(lmdbEngine({ directory }), bytes, "trial");
   print(`Copying ${source} into the temporary directory ${directory}.`);
   if (!(await isArchive(source))) return { ...(await fill(createReadStream(source))), laterCount: 0 };
-  const archive = new Archive(source, settings.text("backupKey"), (problem) => print(`Trying again: ${problem}`));
+  const archive = archiveToRead(
+    { to: source, key: settings.text("backupKey"), insecure: settings.isOn("insecure") },
+    print,
+  );
   try {
     // The advice of a restore is about the entries, which are not read.
     const state = await withIntactFiles(archive, {}, ignore, async (plan) => {

@@ -89,8 +89,6 @@ const KNOWN: ReadonlySet<string> = new Set(
 );
 const STEMS: ReadonlyMap<string, SettingName> = new Map<string, SettingName>([
   ...settingNames.map((name) => [stemOf(settingOf(name).variable), name] as const),
-  ["ADMINLOCAL", "adminLocalOnly"],
-  ["ADMINLOCALHOSTONLY", "adminLocalOnly"],
   ["BACKUP", "backupTo"],
   ["HTTPJWTREQUIREDCLAIMS", "httpJwtRequire"],
   ["HTTPJWTREQUIREMENTS", "httpJwtRequire"],
@@ -99,7 +97,7 @@ const STEMS: ReadonlyMap<string, SettingName> = new Map<string, SettingName>([
   ["IDEMPOTENCYTTL", "idempotencyKeptMs"],
 ]);
 /** A server that misses one of these settings admits more callers. */
-export const RESTRICTIONS: readonly SettingName[] = ["adminLocalOnly", "httpJwtRequire", "httpJwtProviders"];
+export const RESTRICTIONS: readonly SettingName[] = ["httpJwtRequire", "httpJwtProviders"];
 /** These belong to an etcd on the same machine, and to Kubernetes if it has a service with the name hawser. */
 const OF_OTHERS = /^(ETCD_(NAME|ID|DIR|PATH)|HAWSER_PORT)$/;
 /** Shorter names are one typo away from other words: DATA from DATE. */

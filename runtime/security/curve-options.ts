@@ -35,16 +35,20 @@ export interface CurveSettings {
   readonly otherKeys?: KeyPair;
   readonly serverKey: string | ReadonlyMap<string, string> | undefined;
   readonly clientKeys: ReadonlySet<string> | "any" | undefined;
+  /** Whether a server lists its clients. With an empty array only its members have keys, while a set can get keys later. */
+  readonly listsClients: boolean;
 }
 
 /** Throws `InvalidArgumentError` for the first wrong option. The message never contains the text of a key. */
 export function checkCurveOptions(options: CurveOptions): CurveSettings {
   checkKeys(options, ["keys", "serverKey", "clientKeys", "otherKeys"], "curve");
+  const { clientKeys } = options;
   return {
     keys: checkedKeys("curve.keys", options.keys),
     ...(options.otherKeys !== undefined && { otherKeys: checkedKeys("curve.otherKeys", options.otherKeys) }),
     serverKey: checkedServerKey(options.serverKey),
-    clientKeys: checkedClientKeys(options.clientKeys),
+    clientKeys: checkedClientKeys(clientKeys),
+    listsClients: Array.isArray(clientKeys) ? clientKeys.length > 0 : clientKeys instanceof Set,
   };
 }
 

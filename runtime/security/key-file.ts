@@ -6,6 +6,7 @@ import { KeyFileError } from "./key-file-error.ts";
 import { keyFileText } from "./key-file-text.ts";
 import { type KeyPair, keyBytes, keyPairOf } from "./key-pair.ts";
 import { mayHoldSecret } from "./possible-secret.ts";
+import { isExposed, modeOf } from "./secret-file.ts";
 
 /**
  * Reads the key pair in a file such as NAME.key, which `hawser keygen` writes: a ZeroMQ certificate with both keys.
@@ -60,14 +61,6 @@ export function publicKeyFiles(path: string): readonly string[] {
   }
 }
 
-/** Whether other users can read or change a file with a secret key. `userId`: the user of this process. */
-export function isExposed({ mode, uid }: Pick<Stats, "mode" | "uid">, userId: number | undefined): boolean {
-  // Windows has no such users and modes. A file there is as private as its folder.
-  if (userId === undefined) return false;
-  const isRootsForGroup = uid === 0 && userId !== 0;
-  return (mode & (isRootsForGroup ? beyondGroupReading : othersMode)) !== 0;
-}
-
 interface ReadCertificate {
   readonly certificate: CertificateKeys;
   readonly stats: Stats;
@@ -114,11 +107,10 @@ function certificateForm(name: string): string {
   return `below the line "curve" it must have a line ${name} = "KEY", as hawser keygen writes it`;
 }
 
-function exposed(path: string, { mode }: Stats): KeyFileError {
-  const shown = (mode & 0o777).toString(8).padStart(4, "0");
+function exposed(path: string, stats: Stats): KeyFileError {
   return new KeyFileError(
     "ERR_KEY_FILE_EXPOSED",
-    `key file ${path} has the mode ${shown}, others than its owner can read or change it: chmod 600 ${path}, or ${environmentInstead}`,
+    `key file ${path} has the mode ${modeOf(stats)}, others than its owner can read or change it: chmod 600 ${path}, or ${environmentInstead}`,
   );
 }
 
@@ -148,9 +140,5 @@ const cures: ReadonlyMap<string, string> = new Map([
 
 const environmentInstead =
   "give the secret key by the environment variable HAWSER_SECRET_KEY (in a program keyPairFromEnvironment)";
-/** All permissions of the group and of others. */
-const othersMode = 0o077;
-/** The same without the group's permission to read. */
-const beyondGroupReading = 0o037;
 /** A certificate with much metadata has only a few hundred bytes. */
 const fileBytesMax = 64 * 1024;

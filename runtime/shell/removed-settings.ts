@@ -22,6 +22,11 @@ export const REMOVED_SETTINGS: readonly RemovedSetting[] = [
     options: ["reuseSnapshot", "backupReuseSnapshot"],
     advice: "leave it out. A clean stop uploads a snapshot, and the next start reuses that one",
   },
+  {
+    flag: "--admin-local-only",
+    options: ["localOnly", "adminLocalOnly"],
+    advice: "leave it out. Without a token, the admin endpoint always refuses requests that a proxy has forwarded",
+  },
   { options: ["work"], advice: "write jobs" },
   { options: ["workConcurrency"], advice: "write jobConcurrency" },
 ];

@@ -33,7 +33,7 @@ export const httpMetrics = {
     kind: "gauge",
     unit: "s",
     description: "Time until the certificate of HTTP_CERT or ETCD_CERT expires.",
-    attributes: { use: ["http", "etcd"] },
+    attributes: { use: ["http", "admin", "etcd"] },
   },
   "hawser.server.http.unsent": {
     kind: "updowncounter",

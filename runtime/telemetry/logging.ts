@@ -196,6 +196,12 @@ type Lines<Event extends { readonly type: string }> = {
 const serverLines: Lines<ServerReport> = {
   leading: { level: "info", message: "this member leads", fields: ({ term }) => ({ term }) },
   following: { level: "info", message: "this member follows", fields: ({ leader }) => ({ leader }) },
+  addressTaken: {
+    level: "error",
+    message:
+      "another server answers at this member's address in members, so clients are told no addresses: give a copy of a cluster its own",
+    fields: ({ address }) => ({ address }),
+  },
   ledByStranger: {
     level: "error",
     message:
@@ -258,12 +264,10 @@ const serverLines: Lines<ServerReport> = {
   },
   insecure: {
     level: "warn",
-    message: ({ trustsClaims, address }) =>
-      trustsClaims
-        ? "the members have no keys, so whoever reaches the address can act for any user with any claims: give the members keys"
-        : address.startsWith("ws:")
-          ? "the server listens without TLS at an address that other machines can reach, so calls and tokens arrive in clear text"
-          : "the server listens at an address that other machines can reach, and its transport admits every client",
+    message: ({ address }) =>
+      address.startsWith("ws:")
+        ? "the server listens without TLS at an address that other machines can reach, so calls and tokens arrive in clear text"
+        : "the server listens at an address that other machines can reach, and its transport admits every client",
     fields: ({ address }) => ({ address }),
   },
   connectionRefused: {
@@ -330,10 +334,6 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ from, to }) => ({ from, to }),
   },
   jsonVersionGuessed: { level: "warn", message: ({ problem }) => problem },
-  tokenInClearText: {
-    level: "warn",
-    message: "a token has arrived from another machine without TLS, so anybody on the way can use it",
-  },
   attemptFailed: {
     level: ({ isLast }) => (isLast ? "error" : "warn"),
     message: ({ isKept }) =>

@@ -15,7 +15,7 @@ import type { TestAttempt } from "./test-work.ts";
 export interface TestApp {
   /**
    * Calls the route of a path such as `/hooks/pay`. Rejects with the error that the route throws. `caller` stands for the token
-   * that `asCaller` checks on a server, and a refusal of that caller gives the HTTP API's status.
+   * that a server checks, and a refusal of that caller gives the HTTP API's status.
    */
   fetch(
     input: string | Request,
@@ -36,7 +36,7 @@ export interface TestApp {
  * @example
  * ```ts
  * const machine = await testService(warehouse);
- * const app = await testApp(machine, { routes: { "GET /hello": () => new Response("hello") } });
+ * const app = await testApp(machine, { routes: { "public GET /hello": () => new Response("hello") } });
  * console.log((await app.fetch("/hello")).status);
  * ```
  */
@@ -55,8 +55,14 @@ export async function testApp(machine: Omit<TestMachine, "session">, options: Ap
       const { pathname } = new URL(request.url);
       const route = routes.find(request.method, pathname);
       if (route === undefined) return routes.miss(pathname);
-      offerCaller(request, calls, () => admitSender(machine, calls.codec, sender));
-      return route.answer(request, { client, address: "127.0.0.1" }).catch(answerRefusal);
+      const admit = () => admitSender(machine, calls.codec, sender);
+      try {
+        const admitted = route.access === "public" ? undefined : await admit();
+        offerCaller(request, calls, async () => admitted ?? admit());
+        return await route.answer(request, { client, address: "127.0.0.1" });
+      } catch (error) {
+        return answerRefusal(error);
+      }
     },
     async runJobs() {
       let count = 0;

@@ -21,7 +21,6 @@ export class TestCaller {
       jobTypes: jobTypes(stateMachine),
       claims: undefined,
       workers: undefined,
-      hasAuthorize: false,
       version: () => activeVersionOf(replicated, versions),
     });
     this.#hasClaims = claims !== undefined;

@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { connect } from "hawser/client";
 import { type ConsensusEngine, limits, type ServerOptions } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
@@ -10,6 +9,7 @@ import { freePort } from "../support/child-server.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { operator, operatorToken, order } from "../support/operator-stage.ts";
 import { administer, base64, describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
+import { writeSecret } from "../support/secret-file.ts";
 
 const start = (memberId: string, engine: ConsensusEngine, more: Partial<ServerOptions> = {}) =>
   serve({ operatorToken }, { memberId, engine, stateMachine: desk({ version: 1 }), ...more });
@@ -21,7 +21,7 @@ describeWithEtcd("a restore into etcd", () => {
     const { at, backup, restore } = operator();
     const prefix = newPrefix();
     await enableUsers(endpoints[0] as string, prefix);
-    writeFileSync(at("password"), "secret\n");
+    writeSecret(at("password"), "secret\n");
     const inEtcd = [
       "--etcd",
       endpoints.join(),

@@ -1,5 +1,4 @@
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { connect } from "hawser/client";
@@ -14,6 +13,7 @@ import { freePort } from "../support/child-server.ts";
 import { build, clubOf, mail, runner, schemaOf } from "../support/club.ts";
 import { Notebook } from "../support/notebook.ts";
 import { operator, operatorToken } from "../support/operator-stage.ts";
+import { writeSecret } from "../support/secret-file.ts";
 
 async function startClub(options = {}) {
   const built = await build(schemaOf(1));
@@ -59,9 +59,9 @@ test("either token gives the status, and the operator's opens nothing else of th
   const { url, admin } = await startClub();
   const headers = { authorization: `Bearer ${operatorToken}` };
   expect(await ask(admin, "/api/sessions", { headers })).toMatchObject({ status: 401 });
-  writeFileSync(at("token"), token);
+  writeSecret(at("token"), token);
   expect(await status(url)).toMatchObject({ code: 0 });
-  writeFileSync(at("token"), "wrong");
+  writeSecret(at("token"), "wrong");
   expect(await status(url)).toMatchObject({ code: 2, printed: expect.stringContaining("this is not the token") });
 });
 

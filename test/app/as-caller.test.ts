@@ -11,16 +11,16 @@ import { type StageOptions, start } from "./stage.ts";
 
 /** Each route does what the API does at the same path without `/own`. */
 const routes: NonNullable<AppOptions["routes"]> = {
-  async "/own/commands/Send"(request) {
+  async "users /own/commands/Send"(request) {
     const caller = await asCaller(request);
     const { text = "a" } = request.method === "POST" ? ((await request.json()) as { text?: string }) : {};
     return Response.json(
       await caller.send({ text }, { idempotencyKey: request.headers.get("idempotency-key") ?? undefined }),
     );
   },
-  "/own/commands/Ban": async (request) =>
+  "users /own/commands/Ban": async (request) =>
     Response.json(await (await asCaller(request)).ban({ owner: "x", isOn: true })),
-  "/own/queries/Read": async (request) => Response.json(await (await asCaller(request)).read({ text: "a" })),
+  "users /own/queries/Read": async (request) => Response.json(await (await asCaller(request)).read({ text: "a" })),
 };
 
 const user: FindUser = ({ token, headers }) => {
@@ -65,7 +65,9 @@ test.each<[string, number, Readonly<Record<string, string>>, string?]>([
   await (await connect("ann")).ban({ owner: "user eve", isOn: true }, { idempotencyKey: "used" });
   const ofApi = await call(path, headers);
   expect(ofApi.status).toBe(status);
-  expect(await call(`/own${path}`, headers)).toEqual({ ...ofApi, body: { ...ofApi.body, outcome: "unknown" } });
+  // The route runs only for a caller that the API admits, and may then have done more than this call.
+  const outcome = status === 422 || path.endsWith("Ban") ? "unknown" : "not-applied";
+  expect(await call(`/own${path}`, headers)).toEqual({ ...ofApi, body: { ...ofApi.body, outcome } });
   expect(logged("requestFailed")).toEqual([]);
 });
 
@@ -120,7 +122,7 @@ test.each([
   const { call } = await begin({
     user: ({ token }) => (tokens.has(token) ? { name: token, claims: { role: "User" }, recheck } : undefined),
     routes: {
-      async "/"(request) {
+      async "public /"(request) {
         await (await asCaller(request)).send({ text: "first" }, { idempotencyKey: "größe 1" });
         tokens.clear();
         return Response.json(await (await asCaller(request)).send({ text: "second" }));
@@ -133,7 +135,7 @@ test.each([
 test("a route can catch a refusal as the error of a client", async () => {
   const { call } = await begin({
     routes: {
-      async "/"(request) {
+      async "public /"(request) {
         const error = await (await asCaller(request)).ban({ owner: "", isOn: true }).catch((thrown) => thrown);
         return Response.json(isRequestError(error) && [error.code, error.outcome]);
       },
@@ -150,7 +152,7 @@ test.each<[string, string, (request: Request) => Promise<unknown>]>([
 ])("%s that the route has not awaited is logged, and is no unhandled rejection", async (_, token, use) => {
   const { call, logged } = await begin({
     routes: {
-      "/"(request) {
+      "public /"(request) {
         void use(request);
         return Response.json({});
       },
@@ -174,7 +176,9 @@ test("calls that wait for their turn succeed after the route's answer has begun"
     const answers = await Promise.all(Array.from({ length: 300 }, () => caller.read({ text: "a" })));
     yield Buffer.from(`${answers.length}`);
   }
-  const { url } = await begin({ routes: { "/": (request) => new Response(ReadableStream.from(report(request))) } });
+  const { url } = await begin({
+    routes: { "public /": (request) => new Response(ReadableStream.from(report(request))) },
+  });
   expect(await (await fetch(url, { headers: as("ann") })).text()).toBe("rows: 300");
 });
 
@@ -199,7 +203,7 @@ test.each<[string, (request: Request) => Promise<unknown>, StageOptions?]>([
 ])("a wrong use is the route's bug: %s", async (problem, use, options) => {
   const { call, logged } = await begin({
     ...options,
-    routes: { "/": async (request) => Response.json(await use(request)) },
+    routes: { "public /": async (request) => Response.json(await use(request)) },
   });
   expect((await call("/", as("ann"))).status).toBe(500);
   const error = { code: "ERR_INVALID_ARGUMENT", message: expect.stringContaining(problem) };

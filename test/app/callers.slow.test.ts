@@ -19,8 +19,8 @@ test("a route calls with the stated claims, and a user called app shares no idem
 test("the rules judge the app's calls, and it cannot act for others as a gateway can", async () => {
   const { url, logged, connect } = await start({
     routes: {
-      "/ban": async (_, { client }) => Response.json(await client.ban({ owner: "x", isOn: true })),
-      "/other": async (_, { client }) =>
+      "public /ban": async (_, { client }) => Response.json(await client.ban({ owner: "x", isOn: true })),
+      "public /other": async (_, { client }) =>
         Response.json(await client.send({ text: "a" }, { caller: "user ann", timeoutMs: 100 })),
     },
   });
@@ -33,7 +33,7 @@ test("the rules judge the app's calls, and it cannot act for others as a gateway
 test("authorize is asked about the app, and its rates apply", async () => {
   const asked: AuthorizationRequest[] = [];
   const { url } = await start({
-    routes: { "/": async (_, { client }) => Response.json(await client.send({ text: "a" })) },
+    routes: { "public /": async (_, { client }) => Response.json(await client.send({ text: "a" })) },
     authorize(request) {
       asked.push(request);
       return { allow: true, limits: { requestsPerSecond: 0.001, burstSeconds: 500 } };

@@ -115,8 +115,8 @@ function appOf({ service, api }: Build, runAs: object | undefined, pings: unknow
     runAs,
     jobs: { Ping: (job: unknown) => void pings.push(job) },
     routes: {
-      "/": async (_: Request, { client }: Untyped) => new Response((await client.who()).claims),
-      async "/caller"(request: Request) {
+      "public /": async (_: Request, { client }: Untyped) => new Response((await client.who()).claims),
+      async "public /caller"(request: Request) {
         const caller: Untyped = await asCaller(request);
         return Response.json([(await caller.who()).claims, (await caller.whoAsks()).claims]);
       },
@@ -169,7 +169,7 @@ test("before a manual upgrade, a query as the caller has the new fields that `cl
     return Response.json([(await client.whoAsks()).note, (await caller.whoAsks()).note]);
   };
   const options = appOf(await project.build(), { role: "System" }, [], { note: "new" });
-  const { url, server } = await start({ ...options, ...stored, routes: { "/": bothAsk } });
+  const { url, server } = await start({ ...options, ...stored, routes: { "public /": bothAsk } });
   expect(await textAt(url, { headers: { authorization: "Bearer ann" } })).toBe('["new","new"]');
   expect(server.status().version).toBe(1);
 });

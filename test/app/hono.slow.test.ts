@@ -46,7 +46,7 @@ test("a Hono app gets the client as a binding, and streams a watch over HTTP/2",
   const authority = new Certificates();
   const { certFile: httpCert, keyFile: httpKey } = authority.sign("server");
   const settings = { httpAddress: "https://127.0.0.1:0", httpCert, httpKey };
-  const { url, logged } = await start({ settings, routes: { "/shop/*": shop.fetch } });
+  const { url, logged } = await start({ settings, routes: { "public /shop/*": shop.fetch } });
   const session = connect(url, { ca: pemOf(authority.ca.certFile) });
   onTestFinished(() => session.destroy());
 

@@ -261,8 +261,8 @@ class HeldApp {
       },
     },
     routes: {
-      "/route/*": async (request: Request, { client }: Untyped) => Response.json(await callAt(request, client)),
-      "/caller/*": async (request: Request) => Response.json(await callAt(request, await asCaller(request))),
+      "public /route/*": async (request: Request, { client }: Untyped) => Response.json(await callAt(request, client)),
+      "public /caller/*": async (request: Request) => Response.json(await callAt(request, await asCaller(request))),
     },
   };
 }

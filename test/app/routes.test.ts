@@ -14,7 +14,9 @@ const says = (text: string) => () => new Response(text);
 
 test("the most specific route answers, and hawser keeps its own paths", async () => {
   const patterns = ["/*", "/shop/*", "/shop/cart", "GET /shop/cart", "POST /shop/old/*"];
-  const { url } = await start({ routes: Object.fromEntries(patterns.map((pattern) => [pattern, says(pattern)])) });
+  const { url } = await start({
+    routes: Object.fromEntries(patterns.map((pattern) => [`public ${pattern}`, says(pattern)])),
+  });
   const paths = ["/", "/shopping", "/shop", "/shop/old/1", "/shop/c%61rt?x"];
   const answers = await Promise.all(paths.map((path) => textAt(url + path)));
   expect(answers).toEqual(["/*", "/*", "/shop/*", "/shop/*", "GET /shop/cart"]);
@@ -33,7 +35,7 @@ test("the most specific route answers, and hawser keeps its own paths", async ()
 });
 
 test("other requests go to onRequest, or get 404 and 405", async () => {
-  const routes = { "GET /a": says("a") };
+  const routes = { "public GET /a": says("a") };
   const { url } = await start({ routes, api: undefined, webSocket: false });
   const refused = await fetch(`${url}/a`, { method: "POST" });
   expect([refused.status, refused.headers.get("allow"), (await fetch(`${url}/b`)).status]).toEqual([
@@ -46,16 +48,16 @@ test("other requests go to onRequest, or get 404 and 405", async () => {
 });
 
 test.each<[StageOptions, string]>([
-  [{ routes: { "/work/*": says("") } }, "a path of the HTTP API"],
-  [{ routes: { "GET /api/openapi.json": says("") }, basePath: "/api" }, "a path of the HTTP API"],
-  [{ routes: { "/healthz": says("") } }, "hawser's own paths"],
-  [{ routes: { "/hawser": says("") } }, "hawser's own paths"],
-  [{ routes: { "/*": says("") }, onRequest() {} }, "onRequest would get no request"],
-  [{ routes: { "/users/:id": says("") } }, "For parameters"],
-  [{ routes: { "post /a": says("") } }, '"POST /path"'],
-  [{ routes: { "/ü": says("") } }, "/%C3%BC"],
+  [{ routes: { "public /work/*": says("") } }, "a path of the HTTP API"],
+  [{ routes: { "public GET /api/openapi.json": says("") }, basePath: "/api" }, "a path of the HTTP API"],
+  [{ routes: { "public /healthz": says("") } }, "hawser's own paths"],
+  [{ routes: { "public /hawser": says("") } }, "hawser's own paths"],
+  [{ routes: { "public /*": says("") }, onRequest() {} }, "onRequest would get no request"],
+  [{ routes: { "public /users/:id": says("") } }, "For parameters"],
+  [{ routes: { "post /a": says("") } }, '"users POST /path"'],
+  [{ routes: { "public /ü": says("") } }, "/%C3%BC"],
   [{ routes: says("") as never }, "functions by path"],
-  [{ routes: { "/a": {} as never } }, "must be a function"],
+  [{ routes: { "public /a": {} as never } }, "must be a function"],
   [{ routes: {}, runAs: undefined }, "need claims"],
   // @ts-expect-error: the role does not exist.
   [{ routes: {}, runAs: { role: "Root" } }, "does not fit"],
@@ -71,7 +73,7 @@ test.each<[StageOptions, string]>([
 test("any pattern is refused or matches its own path, and no target leaves a prefix", async () => {
   const pieces = fc.constantFrom("/", "/", "/a", "..", ".", "%2e", "%2F", "%", "*", "\\", "?", "#", "ü", " ", ":");
   const paths = fc.array(pieces, { maxLength: 6 }).map((all) => `/${all.join("")}`);
-  const prefixed = new RouteTable({ "/a/*": says("") });
+  const prefixed = new RouteTable({ "public /a/*": says("") });
   await fc.assert(
     fc.property(paths, (path) => {
       const isWithin = `${new URL(`http://host/a${path}`).pathname}/`.startsWith("/a/");
@@ -89,7 +91,7 @@ test("a route gets the exact bytes, the public URL and the sender, and sets seve
   const { url } = await start({
     settings: { httpProxies: 1 },
     routes: {
-      async "/echo"(request, { address }) {
+      async "public /echo"(request, { address }) {
         const headers = new Headers({ "x-seen": `${request.url} ${address}` });
         for (const cookie of ["a=1; Expires=Wed, 01 Jan 2031 00:00:00 GMT", "b=2"])
           headers.append("set-cookie", cookie);
@@ -114,7 +116,7 @@ test("a route gets the exact bytes, the public URL and the sender, and sets seve
 test("bodies have limits, alone and together, and no route sees one that exceeds them", async () => {
   useLimits({ httpBodyBytesMax: 100, httpCallerBodiesBytesMax: 150 });
   const barrier = new Barrier();
-  const { url } = await start({ routes: { "/": (request) => barrier.wait(request, new Response()) } });
+  const { url } = await start({ routes: { "public /": (request) => barrier.wait(request, new Response()) } });
   const send = async (body: string | ReadableStream) =>
     (await fetch(url, { method: "POST", body, duplex: "half" })).status;
   expect([await send("x".repeat(101)), await send(new Blob(["x".repeat(101)]).stream())]).toEqual([413, 413]);
@@ -132,7 +134,7 @@ test("an answer is streamed, and a caller that leaves cancels it and fires the s
   const endless = () =>
     new Response(new ReadableStream({ start: (stream) => stream.enqueue(Uint8Array.of(7)), cancel }));
   const { url, logged } = await start({
-    routes: { "GET /now": endless, "/late": (request) => barrier.wait(request, endless()) },
+    routes: { "public GET /now": endless, "public /late": (request) => barrier.wait(request, endless()) },
   });
   const leave = new AbortController();
   const { signal } = leave;
@@ -157,7 +159,7 @@ test.each<[string, string, (body: ReadableStream) => Response]>([
     signal.addEventListener("abort", () => events.push("abort"));
     return answerWith(new ReadableStream({ cancel: () => void events.push("cancel") }));
   };
-  const answer = await fetch((await start({ routes: { "/": route } })).url, { method });
+  const answer = await fetch((await start({ routes: { "public /": route } })).url, { method });
   expect([`${answer.status} ${answer.statusText}`, events[0]]).toEqual([status, "abort"]);
 });
 
@@ -165,9 +167,11 @@ test("a route can pass on the answer of another server, which keeps a coding tha
   const coded = (body: Uint8Array, coding: string) => () =>
     new Response(body, { headers: { "content-encoding": coding, "content-length": `${body.length}` } });
   const other = await start({
-    routes: { "/known": coded(gzipSync("far"), "gzip"), "/rare": coded(Uint8Array.of(1), "compress") },
+    routes: { "public /known": coded(gzipSync("far"), "gzip"), "public /rare": coded(Uint8Array.of(1), "compress") },
   });
-  const { url } = await start({ routes: { "/*": (request) => fetch(other.url + new URL(request.url).pathname) } });
+  const { url } = await start({
+    routes: { "public /*": (request) => fetch(other.url + new URL(request.url).pathname) },
+  });
   expect(await textAt(`${url}/known`)).toBe("far");
   const headersAt = async (path: string, method: string) => {
     const { headers } = await fetch(url + path, { method });
@@ -180,15 +184,17 @@ test("a route can pass on the answer of another server, which keeps a coding tha
 });
 
 test("a route can answer a GET with the head that it has fetched", async () => {
-  const other = await start({ routes: { "/": () => new Response("far", { headers: { "content-length": "3" } }) } });
-  const { url } = await start({ routes: { "/": () => fetch(other.url, { method: "HEAD" }) } });
+  const other = await start({
+    routes: { "public /": () => new Response("far", { headers: { "content-length": "3" } }) },
+  });
+  const { url } = await start({ routes: { "public /": () => fetch(other.url, { method: "HEAD" }) } });
   expect(await textAt(url)).toBe("");
   expect((await fetch(url, { method: "HEAD" })).headers.get("content-length")).toBe("3");
 });
 
 test("the log says why a route's fetch has failed", async () => {
   const port = await freePort();
-  const { url, logged } = await start({ routes: { "/": () => fetch(`http://127.0.0.1:${port}`) } });
+  const { url, logged } = await start({ routes: { "public /": () => fetch(`http://127.0.0.1:${port}`) } });
   expect((await fetch(url)).status).toBe(500);
   const cause = { code: "ECONNREFUSED", message: `connect ECONNREFUSED 127.0.0.1:${port}` };
   expect(logged("requestFailed")).toMatchObject([{ error: { message: "fetch failed", cause } }]);
@@ -196,8 +202,11 @@ test("the log says why a route's fetch has failed", async () => {
 
 test("requests are counted and logged by their route's pattern", async () => {
   const { url, adminAddress, logged } = await start({
-    settings: { httpLog: true, adminAddress: "http://127.0.0.1:0" },
-    routes: { "/hooks/*": () => new Response(null, { status: 403 }), "/throws": () => Promise.reject(new Error()) },
+    settings: { httpLog: true, adminAddress: "http://127.0.0.1:0", admitAnonymous: true },
+    routes: {
+      "public /hooks/*": () => new Response(null, { status: 403 }),
+      "public /throws": () => Promise.reject(new Error()),
+    },
   });
   for (const path of ["/hooks/private", "/throws"]) await textAt(url + path);
   expect(logged("request")).toMatchObject([
@@ -214,12 +223,12 @@ test("a route that fails or hangs costs only its own request, and only the log h
   const barrier = new Barrier();
   const { url, logged } = await start({
     routes: {
-      "/throws": () => Promise.reject(new Error("private")),
-      "/nothing": () => undefined as never,
-      "/error": () => Response.error(),
-      "/hangs": (request) => barrier.wait(request, new Response()),
-      "/breaks": () => new Response(new ReadableStream({ pull: (stream) => stream.error(new Error("broken")) })),
-      "/short": () => new Response("a", { headers: { "content-length": "5" } }),
+      "public /throws": () => Promise.reject(new Error("private")),
+      "public /nothing": () => undefined as never,
+      "public /error": () => Response.error(),
+      "public /hangs": (request) => barrier.wait(request, new Response()),
+      "public /breaks": () => new Response(new ReadableStream({ pull: (stream) => stream.error(new Error("broken")) })),
+      "public /short": () => new Response("a", { headers: { "content-length": "5" } }),
     },
   });
   for (const [path, status] of Object.entries({ throws: 500, nothing: 500, error: 500, hangs: 504 })) {

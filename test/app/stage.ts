@@ -51,12 +51,12 @@ export async function start(options: StageOptions): Promise<Stage> {
 
 /** `/send?TEXT` sends a letter once, and answers with its id and its sender. */
 export const routes: NonNullable<AppOptions["routes"]> = {
-  async "/send"(request, { client }) {
+  async "public /send"(request, { client }) {
     const text = new URL(request.url).search.slice(1);
     const { id } = await client.send({ text }, { idempotencyKey: text });
     return Response.json({ id, by: (await client.read({ text })).by });
   },
-  async "/receipt"(request, { client }) {
+  async "public /receipt"(request, { client }) {
     return new Response(await receiptOf(client, new URL(request.url).search.slice(1)));
   },
 };

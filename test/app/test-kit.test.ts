@@ -33,7 +33,7 @@ test("the rules apply, and the test gets their errors", async () => {
   const asUser = await begin({ runAs: { role: "User" }, jobs: { Deliver: () => ({ receipt: "" }) } });
   await expect(asUser.app.runJobs()).rejects.toMatchObject({ code: "ERR_FORBIDDEN" });
   const { app } = await begin({
-    routes: { "/": async (_, { client }) => Response.json(await client.ban({ owner: "", isOn: true })) },
+    routes: { "public /": async (_, { client }) => Response.json(await client.ban({ owner: "", isOn: true })) },
   });
   await expect(app.fetch("/")).rejects.toMatchObject({ code: "ERR_FORBIDDEN" });
 });

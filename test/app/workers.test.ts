@@ -84,7 +84,7 @@ async function stopWhileBusy(shutdownDrainMs: number) {
     jobs: { Deliver: (_, attempt) => barrier.wait(attempt, { receipt: "first server" }) },
     routes: {
       ...routes,
-      "/slow": async (request, { client }) =>
+      "public /slow": async (request, { client }) =>
         Response.json(await client.send(await barrier.wait(request, { text: "b" }))),
     },
   });

@@ -12,6 +12,7 @@ import { type Chain, chainOf, chainsIn, type LogFile, logPath } from "../../runt
 import { cleanup, serve } from "../support/admin-stage.ts";
 import { desk } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
+import { writeSecret } from "../support/secret-file.ts";
 import { until } from "../support/until.ts";
 import { at, commandsIn, files, freshStage, KEY, restore, restored, saying, start } from "./stage.ts";
 
@@ -168,7 +169,7 @@ test("a restore says whether its key is missing, wrong or needless, and creates 
   expect(await attempt()).toEqual(saying(2, "with another key"));
   expect(existsSync(at("restored"))).toBe(false);
   vi.stubEnv("HAWSER_BACKUP_KEY", undefined);
-  writeFileSync(at("key"), `\uFEFF${KEY}\r\n`);
+  writeSecret(at("key"), `\uFEFF${KEY}\r\n`);
   vi.stubEnv("HAWSER_BACKUP_KEY_FILE", at("key"));
   expect(await restored()).toBe("a");
   rmSync(at("archive"), { recursive: true });

@@ -18,6 +18,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
 import { copyClone } from "../support/copy-clone.ts";
 import { root } from "../support/run-program.ts";
+import { writeSecret } from "../support/secret-file.ts";
 
 /**
  * Uses the service that `hawser init` creates as its README describes: starts it, sends requests, runs its test and
@@ -233,7 +234,7 @@ function admitAdmin(): void {
   const listed = JSON.parse(readFileSync(join(service, "claims.json"), "utf8"));
   const [CALLER_CLAIMS, HTTP_USERS, TOKEN] = [join(folder, "claims.json"), join(folder, "users"), "0123456789abcdef"];
   writeFileSync(CALLER_CLAIMS, JSON.stringify({ ...listed, "user ann": { role: "Admin" } }));
-  writeFileSync(HTTP_USERS, `ann ${TOKEN}`);
+  writeSecret(HTTP_USERS, `ann ${TOKEN}`);
   environment = { ...environment, ...settingsIn(server), ...settingsIn(client), CALLER_CLAIMS, HTTP_USERS, TOKEN };
 }
 

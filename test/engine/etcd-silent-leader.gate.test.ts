@@ -25,10 +25,11 @@ describeWithEtcd("a gateway without a link", () => {
     };
     const access = new GatewayAccess(
       options as CheckedServerOptions,
+      {} as never,
       () => [],
       () => false,
     );
-    const { noteLink } = access.open();
+    const { noteLink } = access.open(false);
     // No sign of the leader can arrive between these calls, as after its death.
     for (const _ of [1, 2, 3]) noteLink?.("no answer");
     expect([reports, access.isCutOff]).toEqual([[], false]);

@@ -63,7 +63,7 @@ describe("users", () => {
   });
 
   test("another client of a single server cannot act for a user", async () => {
-    const { server, url, reports } = await startBank({ user });
+    const { server, url, reports } = await startBank({ user }, { admitAnonymous: true });
     const { client } = await connectGateway({ members: { a: server.address } }, () => {});
     const command = encodeCommandMessage({ type: "Deposit", account: "ann", amount: 1 }, 2);
     // The server drops the connection at each attempt, so the call ends only when the test gives it up.

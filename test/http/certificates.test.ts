@@ -6,6 +6,7 @@ import { Certificates as ServerCertificates } from "../../runtime/run/certificat
 import { Settings } from "../../runtime/run/settings.ts";
 import { parseTlsPair } from "../../runtime/security/tls-pair.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
+import { writeSecret } from "../support/secret-file.ts";
 import { startBank } from "./stage.ts";
 
 const DAY_MS = 86_400_000;
@@ -23,7 +24,7 @@ function stage(more = {}) {
   onTestFinished(() => certificates.stop());
   const read = (cert: string | Buffer, key: string | Buffer) => {
     writeFileSync(certFile, cert);
-    writeFileSync(keyFile, key);
+    writeSecret(keyFile, key);
     return certificates.read("http");
   };
   return { certificates, read, lines, cert: pemOf(certFile), key: pemOf(keyFile), ca: pemOf(authority.ca.certFile) };

@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
@@ -8,6 +7,7 @@ import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { ServiceProcess } from "../support/running-service.ts";
+import { writeSecret } from "../support/secret-file.ts";
 import { eventually } from "../support/until.ts";
 import { type Answer, post, watch } from "./stage.ts";
 
@@ -26,7 +26,7 @@ async function startMembers(
   const { letterTimeoutMs, successorWaitsMs = ELECTION_TIMEOUT_MS, httpLeaderWaitMs } = times;
   const etcd = await startEtcd(1);
   const directory = newDirectory();
-  writeFileSync(join(directory, "users"), `ann ${"a".repeat(16)}\nmailer ${"m".repeat(16)}\n`);
+  writeSecret(join(directory, "users"), `ann ${"a".repeat(16)}\nmailer ${"m".repeat(16)}\n`);
   const ports = await freePorts(3);
   const settings = {
     ETCD: etcd.endpoints.join(","),

@@ -117,7 +117,7 @@ test("a request that waits for its caller's slow requests, and for no unread ans
 
 test("a watch that a rule ends gets 503 instead of 403 if the member cannot check that it is up to date", async () => {
   const keep = vi.fn();
-  const route = { gate: { hasRules: true, addApi: () => [] }, accessReviews: { addRepeatable() {}, keep, leave() {} } };
+  const route = { gate: { hasRules: true, addApi: () => [] }, accessReviews: { judgeAll() {}, keep, leave() {} } };
   const catchUp = { hasAdvanced: () => Promise.reject(noLeader()) };
   const lifetime = new RequestLifetime();
   const callers = new Callers({ api } as never, route as never, catchUp as never);

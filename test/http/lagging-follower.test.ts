@@ -93,7 +93,7 @@ test("a follower admits claims that only a version can hold which it has not see
 });
 
 test("a leader that was replaced without knowing it sends no client away for good", async () => {
-  const own = () => ({ ...withToggledBans(), claims: () => ({ role: "clerk" }) });
+  const own = () => ({ ...withToggledBans(), claims: () => ({ role: "clerk" }), admitAnonymous: true });
   const { a, b, log } = await startOffices(own);
   await toggleBan(a, "");
   a.entries.close();

@@ -12,6 +12,7 @@ import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { ServiceProcess } from "../support/running-service.ts";
+import { writeSecret } from "../support/secret-file.ts";
 import { post } from "./stage.ts";
 
 /** Runs the settings and the HAProxy of the manual, without TLS. */
@@ -38,7 +39,7 @@ async function startBalancer(file: string, ports: readonly number[]) {
 async function startCluster() {
   const { endpoints } = await startEtcd(1);
   const directory = newDirectory();
-  writeFileSync(join(directory, "users"), `ann ${"a".repeat(16)}\n`);
+  writeSecret(join(directory, "users"), `ann ${"a".repeat(16)}\n`);
   const keyFile = (name: string) => writeKeyFiles(generateKeyPair(), { directory, name, force: false }).secretPath;
   const [oldKeys, newKeys] = [keyFile("old"), keyFile("new")];
   const ports = [await freePort(), await freePort(), await freePort()];
@@ -53,6 +54,7 @@ async function startCluster() {
       PORT: `${ports[at]}`,
       HTTP_USERS: join(directory, "users"),
       HTTP_WORKERS: "ann",
+      HAWSER_ADMIN_TOKEN: "a".repeat(16),
       ...keys,
     });
   const members = [0, 1, 2].map((at) => start(at, { CURVE_KEYS: oldKeys }));
@@ -117,7 +119,7 @@ describeWithEtcd("behind haproxy, which must be installed,", () => {
   withHaproxy("a poll ends with its worker, and a member that starts with a wrong key gets no request", async () => {
     const { url, members, restart, newKeys } = await startCluster();
     const metricsOf = async (member: ServiceProcess) =>
-      (await fetch(`${(await member.serving()).adminAddress}/metrics`)).text();
+      (await fetch(`${(await member.serving()).adminAddress}/metrics`, { headers: ann })).text();
     const isPolled = async () => (await Promise.all(members.map(metricsOf))).join().includes('kind="poll"} 1');
     const poll = request(`${url}/work/Letter?waitMs=300000`, { method: "POST", headers: ann })
       .on("error", () => {})

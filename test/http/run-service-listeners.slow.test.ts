@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,6 +11,7 @@ import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { ServiceProcess } from "../support/running-service.ts";
+import { writeSecret } from "../support/secret-file.ts";
 
 /** Tests whom `runService` admits, and the order of its stop. `npm test` runs these; run-service.slow.test.ts has the slow rest. */
 const program = [...sourceFlags, join(import.meta.dirname, "bank.child.ts")];
@@ -30,7 +31,7 @@ async function deposit(url: string, headers = {}): Promise<unknown> {
 }
 
 test("over WebSocket too, the program's authorize is asked", async () => {
-  writeFileSync(join(directory, "users"), `ann ${"a".repeat(16)}\nbob ${"b".repeat(16)}\n`);
+  writeSecret(join(directory, "users"), `ann ${"a".repeat(16)}\nbob ${"b".repeat(16)}\n`);
   const { httpAddress } = await run(["--http-users", join(directory, "users")], { BARRED_USER: "bob" }).serving();
   const members = { a: `${httpAddress.replace("http", "ws")}/hawser` };
   const open = (letter: string) => connect({ members, transport: webSocket({ token: letter.repeat(16) }) });
@@ -43,7 +44,7 @@ test("over WebSocket too, the program's authorize is asked", async () => {
 
 test("a token in Base64 from the file of users opens HTTP and WebSocket", async () => {
   const token = "q+/9Zr0/Jk3vT8u+Wm2xYg==";
-  writeFileSync(join(directory, "users"), `ann ${token}\n`);
+  writeSecret(join(directory, "users"), `ann ${token}\n`);
   const { httpAddress } = await run(["--http-users", join(directory, "users")]).serving();
   const members = { a: `${httpAddress.replace("http", "ws")}/hawser` };
   await (await connect({ members, transport: webSocket({ token }) })).close();

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { request } from "node:http";
 import { get } from "node:https";
 import { tmpdir } from "node:os";
@@ -13,6 +13,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { Certificates } from "../support/certificates.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { ServiceProcess } from "../support/running-service.ts";
+import { writeSecret } from "../support/secret-file.ts";
 
 /** Tests `runService` in real processes. */
 const program = [...sourceFlags, join(import.meta.dirname, "bank.child.ts")];
@@ -51,7 +52,7 @@ test("it serves the API, WebSocket, the program's routes, probes and metrics, an
 });
 
 test("over WebSocket too, only the named users may be workers", async () => {
-  writeFileSync(join(directory, "users"), `ann ${"a".repeat(16)}\nmailer ${"m".repeat(16)}\n`);
+  writeSecret(join(directory, "users"), `ann ${"a".repeat(16)}\nmailer ${"m".repeat(16)}\n`);
   const { httpAddress } = await run(["--http-users", join(directory, "users"), "--http-workers", "mailer"]).serving();
   const open = (letter: string, capabilities: Record<string, number>) => {
     const members = { a: `${httpAddress.replace("http", "ws")}/hawser` };
@@ -95,7 +96,7 @@ test("a request that offers another protocol is answered as usual", async () => 
 test("SIGHUP reads users and certificate again, and keeps them if a file is wrong", async () => {
   const [certificates, users] = [new Certificates(), join(directory, "users")];
   const [first, second] = [certificates.sign("first"), certificates.sign("second")];
-  writeFileSync(users, `ann ${"a".repeat(16)}\n`);
+  writeSecret(users, `ann ${"a".repeat(16)}\n`);
   const tls = { HTTP_ADDRESS: "https://127.0.0.1:0", HTTP_CERT: first.certFile, HTTP_KEY: first.keyFile };
   const server = run(["--http-users", users], tls);
   const { httpAddress } = await server.serving();
@@ -108,14 +109,14 @@ test("SIGHUP reads users and certificate again, and keeps them if a file is wron
     const [response] = await once(get(`${httpAddress}/openapi.json`, options), "response");
     return `${response.socket.getPeerCertificate().subject.CN} ${response.resume().statusCode}`;
   };
-  writeFileSync(users, "bob short");
+  writeSecret(users, "bob short");
   copyFileSync(second.certFile, first.certFile);
   server.signal("SIGHUP");
   expect(await server.logs("reloadFailed")).toMatchObject({
     problem: expect.stringContaining("line 1 of the file of --http-users"),
   });
   expect(await ask("a")).toBe("first 200");
-  writeFileSync(users, `bob ${"b".repeat(16)}\n`);
+  writeSecret(users, `bob ${"b".repeat(16)}\n`);
   copyFileSync(second.keyFile, first.keyFile);
   server.signal("SIGHUP");
   await expect.poll(() => ask("b")).toBe("second 200");
@@ -165,7 +166,7 @@ test.each([
   [[], { HTTP_ORIGINS: "example.com" }, "HTTP_ORIGINS has"],
   [["--http-origins", "example.com"], {}, "--http-origins has"],
   [["--http-origins", "the option address"], {}, '--http-origins has "the option address"'],
-  [["--admin-address", "nowhere"], {}, '--admin-address "nowhere" cannot be used'],
+  [["--admin-address", "nowhere"], {}, '--admin-address is "nowhere", it must be written like'],
   [
     ["--etcd", "http://127.0.0.1:1", "--member", "a"],
     { DATA: "", MEMBERS: "a=nowhere" },

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { get } from "node:http";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -12,6 +12,7 @@ import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
+import { writeSecret } from "../support/secret-file.ts";
 import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";
 import { Http2Caller } from "./http2-stage.ts";
@@ -134,9 +135,9 @@ test("HTTP stops when the server has stopped", async () => {
 
 test("reload reads the users again", async () => {
   const httpUsers = join(directory, "users");
-  writeFileSync(httpUsers, `ann ${"a".repeat(16)}\n`);
+  writeSecret(httpUsers, `ann ${"a".repeat(16)}\n`);
   const { httpAddress, reload } = await start({ ...(await place()), httpUsers });
-  writeFileSync(httpUsers, `bob ${"b".repeat(16)}\n`);
+  writeSecret(httpUsers, `bob ${"b".repeat(16)}\n`);
   const asBob = () => deposit(httpAddress, 5, { authorization: `Bearer ${"b".repeat(16)}` });
   expect(await asBob()).not.toHaveProperty("balance");
   reload();
@@ -240,7 +241,7 @@ test("a list of workers is refused if the program has its own", async () => {
 
 test("a worker who is no user is named, and so is a list without commas", async () => {
   const httpUsers = join(directory, "users");
-  writeFileSync(httpUsers, `w1 ${"a".repeat(16)}\n`);
+  writeSecret(httpUsers, `w1 ${"a".repeat(16)}\n`);
   const settings = { ...(await place()), httpUsers };
   await expect(start({ ...settings, httpWorkers: "w1 w2" })).rejects.toThrow("with commas between them");
   const warn = vi.fn();
@@ -253,7 +254,7 @@ test("a server with two pairs of keys proves the one that a client expects, and 
   const [first, second, client] = [generateKeyPair(), generateKeyPair(), generateKeyPair()];
   const files = (keys: KeyPair, name: string) => writeKeyFiles(keys, { directory, name, force: false });
   const [one, other] = [files(first, "first").secretPath, files(second, "second").secretPath];
-  const settings = { ...(await place()), curveClients: files(client, "client").publicPath };
+  const settings = { ...(await place()), curveClients: files(client, "client").publicPath, admitAnonymous: true };
   for (const [curveKeys, curveOtherKeys] of [
     [one, other],
     [other, one],

@@ -96,17 +96,6 @@ describeWithEtcd("a cluster", () => {
     };
   }
 
-  knownBug("copied-members", "a client calls the follower of a copy that has its own prefix", async () => {
-    const { a, b } = await twoMembers();
-    const production = await launch(a);
-    await send(production, "real");
-    const copy = { etcdPrefix: "staging/", address: "tcp://127.0.0.1:0", backupTo: "off" };
-    await send(await launch({ ...a, ...copy }), "setup");
-    await send(await launch({ ...b, ...copy }), "test").catch(() => {});
-    const commands = await commandsOf(production);
-    return () => expect(commands).toBe("real");
-  });
-
   knownBug("entries-left-behind", "the member that was down starts first", async () => {
     const members = await twoMembers();
     const [a, b] = [await withOwnSnapshots(members.a), await withOwnSnapshots(members.b)];

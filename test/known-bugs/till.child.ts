@@ -33,7 +33,7 @@ await run(service(handlers), {
   user: () => ({ name: "ann", claims: { role: "User" } }),
   runAs: { role: "Route" },
   routes: {
-    "POST /forget"(request: Request) {
+    "public POST /forget"(request: Request) {
       process.on("unhandledRejection", () => process.exit(1));
       void asCaller(request).then((caller: Untyped) => caller.leave({ what: 1 }));
       return Response.json({});

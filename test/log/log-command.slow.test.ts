@@ -37,6 +37,7 @@ import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { administer, base64, describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
 import { root } from "../support/run-program.ts";
+import { writeSecret } from "../support/secret-file.ts";
 
 const schema = ["--schema", join(root, "examples/counter/counter.yaml")];
 
@@ -270,7 +271,7 @@ describeWithEtcd("of etcd", () => {
     await enableUsers(endpoint, "shop/");
     expect(await log(...store)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("cannot read etcd") });
     const password = join(newDirectory(), "password");
-    writeFileSync(password, "secret\n");
+    writeSecret(password, "secret\n");
     expect(await amountsIn(...store, "--user", "hawser", "--password-file", password)).toEqual(amounts);
   });
 

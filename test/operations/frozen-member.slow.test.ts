@@ -6,11 +6,12 @@ import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { root } from "../support/run-program.ts";
 import { ServiceProcess } from "../support/running-service.ts";
+import { writeSecret } from "../support/secret-file.ts";
 
 test("a repetition that waits at a frozen member until its key has expired is not applied", async () => {
   const DATA = newDirectory();
   const [HTTP_USERS, CALLER_CLAIMS] = [join(DATA, "users"), join(DATA, "claims.json")];
-  writeFileSync(HTTP_USERS, "ann 0123456789abcdef\n");
+  writeSecret(HTTP_USERS, "ann 0123456789abcdef\n");
   writeFileSync(CALLER_CLAIMS, '{ "user ann": { "role": "Admin" } }');
   const addresses = { ADDRESS: "tcp://127.0.0.1:0", HTTP_ADDRESS: "http://127.0.0.1:0", ADMIN_ADDRESS: "off" };
   const program = [...sourceFlags, join(root, "templates/typescript/src/server.ts")];

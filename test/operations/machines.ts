@@ -228,4 +228,6 @@ const PROGRAMS = {
   useradd: NOTHING,
   chown: NOTHING,
   chgrp: NOTHING,
+  // The manual's files belong to root and the service's group. Here one user has both parts.
+  chmod: '#!/bin/sh\nif [ "$1" = 640 ]; then shift; set -- 600 "$@"; fi\nexec /bin/chmod "$@"\n',
 };

@@ -1,4 +1,5 @@
 /** The project of `hawser init --react`, installed from the packed package and used in Chromium. */
+
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,6 +10,7 @@ import { afterAll, beforeAll, expect, onTestFailed, onTestFinished, test } from 
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
 import { freePort } from "../support/child-server.ts";
 import { copyClone } from "../support/copy-clone.ts";
+import { writeSecret } from "../support/secret-file.ts";
 
 describeWithBrowser("a new project with a page", () => {
   const folder = mkdtempSync(join(tmpdir(), "hawser-react-"));
@@ -129,7 +131,7 @@ describeWithBrowser("a new project with a page", () => {
 
   test("npm start serves the built page, which needs a real token", async () => {
     const token = "0123456789abcdef".repeat(2);
-    writeFileSync(join(project, "users"), `ann ${token}\n`);
+    writeSecret(join(project, "users"), `ann ${token}\n`);
     writeFileSync(join(project, "claims.json"), '{ "user ann": { "role": "Admin" } }');
     const server = await run("start", { HTTP_USERS: "users", CALLER_CLAIMS: "claims.json" });
     await server.prints('"event":"serving"');

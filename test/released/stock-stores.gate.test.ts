@@ -75,6 +75,7 @@ async function expectWholeStock(engine: ConsensusEngine, content: StockContent, 
     address: "tcp://127.0.0.1:0",
     engine,
     stateMachine: stock(next ? 4 : 3, (call) => calls.push(call), next),
+    admitAnonymous: true,
     onReport: (report) => reports.push(report),
   });
   expect(calls.slice(0, content.calls.length), "the replay").toEqual(content.calls);

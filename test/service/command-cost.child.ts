@@ -43,6 +43,7 @@ const server = await startServer({
   engine: lmdbEngine({ directory }),
   stateMachine: service(definition, handlers as never),
   claims: () => ({ isTeller: true }),
+  admitAnonymous: true,
 });
 const http = await httpApi({ server, api, user: () => "teller" }).listen({ address: "http://127.0.0.1:0" });
 console.log(`listening ${server.address} ${http}`);

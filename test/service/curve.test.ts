@@ -70,7 +70,7 @@ describe("with keys on both sides", () => {
   test("a hook that decides sees who has proven which key", async () => {
     const seen: (string | undefined)[] = [];
     const { address } = await serve({
-      curve: { keys: serverKeys },
+      curve: { keys: serverKeys, clientKeys: "any" },
       authorize: ({ publicKey }) => {
         seen.push(publicKey);
         return publicKey === alice.publicKey;

@@ -116,7 +116,7 @@ test("a rollback needs no handler of a removed call, upgrades no older store, an
   const directory = project.path("data");
   const machine = async (own: object = handlers) => (await project.build()).service(own);
   // The program's app plays no part in a rollback.
-  const app = { jobs: {}, jobConcurrency: 2, routes: { "/": () => new Response() } };
+  const app = { jobs: {}, jobConcurrency: 2, routes: { "public /": () => new Response() } };
   const goBack = async () =>
     rollBack({ stateMachine: await machine(), ...app }, Settings.of({ data: directory, logLevel: "error" }, DEFAULTS));
   const engine = lmdbEngine({ directory });

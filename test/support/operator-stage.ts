@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Client } from "hawser/client";
@@ -12,6 +12,7 @@ import { runCommand } from "../../cli/command.ts";
 import { plain } from "../../codegen/paint.ts";
 import { cleanup } from "./admin-stage.ts";
 import { bytes, text } from "./desk.ts";
+import { writeSecret } from "./secret-file.ts";
 
 export const operatorToken = "fedcba9876543210fedcba9876543210";
 
@@ -37,7 +38,7 @@ export function operator(): {
   cleanup(() => rmSync(folder, { recursive: true }));
   const at = (name: string) => join(folder, name);
   // As Notepad saves it.
-  writeFileSync(at("token"), `\uFEFF${operatorToken}\r\n`);
+  writeSecret(at("token"), `\uFEFF${operatorToken}\r\n`);
   const runner =
     (command: typeof backupCommand, ...first: string[]): Run =>
     async (...args) => {

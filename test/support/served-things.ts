@@ -7,6 +7,7 @@ import { onTestFinished } from "vitest";
 import { newDirectory } from "./directories.ts";
 import { operatorToken } from "./operator-stage.ts";
 import { type Outcome, runHawser } from "./run-hawser.ts";
+import { writeSecret } from "./secret-file.ts";
 
 /** A running service with the table `things`. It stops with the test. */
 export interface ServedThings {
@@ -36,7 +37,7 @@ export async function serveThings(
   const admin = await startAdminEndpoint({ server, operatorToken });
   const stop = () => server.stop().then(() => admin.stop());
   onTestFinished(stop);
-  writeFileSync(join(folder, "token"), operatorToken);
+  writeSecret(join(folder, "token"), operatorToken);
   const rows = (...args: string[]) =>
     runHawser(["rows", admin.address, "things", "--token-file", join(folder, "token"), ...args]);
   return {

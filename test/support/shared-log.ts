@@ -5,6 +5,7 @@ import { type Application, type ConsensusEngine, type Entry, type Leadership, No
  * is in the log, and every member applies it in a later turn.
  */
 export class SharedLog {
+  readonly secret: string = crypto.randomUUID();
   readonly #entries: Entry[] = [];
   readonly #members = new Map<string, SharedLogEngine>();
   #term = 1;
@@ -63,6 +64,7 @@ export class SharedLog {
 }
 
 class SharedLogEngine implements ConsensusEngine {
+  readonly secret = (): string => this.#log.secret;
   readonly #log: SharedLog;
   readonly #memberId: string;
   #leadership: Leadership = { role: "follower" };

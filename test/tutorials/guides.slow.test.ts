@@ -219,7 +219,7 @@ describeWithS3("files", () => {
       webSocket: true,
       user: ({ token }) => (token ? { name: token, claims: { role: "User" } } : undefined),
       runAs: { role: "Worker" },
-      routes: { "GET /files/*": signUrl },
+      routes: { "users GET /files/*": signUrl },
       jobs: { RemoveObject },
       settings: {
         data: join(folder, "data"),

@@ -25,13 +25,13 @@ function begin(own: Partial<GateParts> = {}) {
       return state.bans.has(user) || (kind !== undefined && claims !== "worker") ? "no" : undefined;
     },
   };
-  const parts = { guard, jobTypes: ["Mail"], claims: undefined, workers: undefined, hasAuthorize: false };
+  const parts = { guard, jobTypes: ["Mail"], claims: undefined, workers: undefined };
   const gate = new Gate({ ...parts, version: () => 1, ...own });
   const stays = new AccessReviews(gate, limits);
   onTestFinished(() => stays.stop());
   const endings = new Map<string, Ending["type"]>();
   function keep(user: string, again: () => Finding | Promise<Finding>, more: Partial<Proof> = {}, work: string[] = []) {
-    const proof = { claims: "worker", source: undefined, again: async () => again(), ...more };
+    const proof = { claims: "worker", again: async () => again(), ...more };
     const identified = gate.enter({ address: undefined, publicKey: undefined, user }, proof.claims);
     const stay = { identified, proof, work, end: ({ type }: Ending) => void endings.set(user, type) };
     stays.keep(stay);
@@ -125,18 +125,16 @@ test("the option claims is asked again, and its outage ends nothing", async () =
   expect(endings()).toEqual({ ann: "forbidden" });
 });
 
-test("without rules a token is checked again only if it is known not to be for one use", async () => {
+test("a token is checked again without rules too, unless it is for one use", async () => {
   const { stays, keep, endings } = begin({ guard: undefined });
-  const [refused, ofApi] = [() => ({ cause: "refused" }) as const, () => undefined];
-  stays.addRepeatable(ofApi);
-  keep("unknown", refused, { source: () => undefined });
-  keep("asked for", refused, { source: () => undefined, recheck: true });
-  keep("of the API", refused, { source: ofApi });
-  keep("for one use", refused, { source: ofApi, recheck: false });
+  const refused = () => ({ cause: "refused" }) as const;
+  keep("by default", refused);
+  keep("asked for", refused, { recheck: true });
+  keep("for one use", refused, { recheck: false });
   await vi.advanceTimersByTimeAsync(60_000);
-  expect(Object.keys(endings())).toEqual(["asked for", "of the API"]);
+  expect(Object.keys(endings())).toEqual(["by default", "asked for"]);
   await stays.review();
-  expect(Object.keys(endings())).toEqual(["asked for", "of the API"]);
+  expect(Object.keys(endings())).toEqual(["by default", "asked for"]);
 });
 
 test("a stay that has left is never ended, and leaves no timer", async () => {

@@ -1,10 +1,10 @@
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Settings } from "../../runtime/run/settings.ts";
 import { parseUsers } from "../../runtime/run/users-file.ts";
 import { newDirectory } from "../support/directories.ts";
+import { writeSecret } from "../support/secret-file.ts";
 
 describe("settings", () => {
   test("a flag wins over a variable, and that over a default; an empty variable is not set", () => {
@@ -34,7 +34,7 @@ describe("settings", () => {
 
   test("a secret can be in a file, whose path no message repeats", () => {
     const directory = newDirectory();
-    writeFileSync(join(directory, "secret"), "\uFEFF pass word\r\n");
+    writeSecret(join(directory, "secret"), "\uFEFF pass word\r\n");
     expect(new Settings([], { ETCD_PASSWORD_FILE: join(directory, "secret") }, {}).text("etcdPassword")).toBe(
       " pass word",
     );

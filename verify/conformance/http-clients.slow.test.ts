@@ -21,6 +21,7 @@ import { post } from "../../test/support/post.ts";
 import { describeWithEtcd, startEtcd } from "../../test/support/real-etcd.ts";
 import { root } from "../../test/support/run-program.ts";
 import { ServiceProcess } from "../../test/support/running-service.ts";
+import { writeSecret } from "../../test/support/secret-file.ts";
 import { eventually } from "../../test/support/until.ts";
 import { pythonTools } from "./codecs/python/tools.ts";
 import { run, runStep } from "./run-command.ts";
@@ -322,7 +323,7 @@ test("they pass the usual linters and type checkers", async () => {
 });
 
 async function startMembers(): Promise<{ readonly servers: readonly ServiceProcess[]; readonly URLS: string }> {
-  writeFileSync(join(folder, "users"), `ann ${TOKEN}\n`);
+  writeSecret(join(folder, "users"), `ann ${TOKEN}\n`);
   writeFileSync(join(folder, "claims.json"), '{ "user ann": { "role": "Admin" } }');
   const settings = {
     ETCD: (await startEtcd(1)).endpoints.join(","),

@@ -59,7 +59,9 @@ export class Testbed implements ServerOwner, AsyncDisposable {
   static async start(options: TestbedOptions): Promise<Testbed> {
     const testbed = new Testbed(options);
     const users = Object.keys(ROLES) as User[];
-    writeFileSync(join(testbed.directory, "users"), users.map((user) => `${user} ${tokenOf(user)}\n`).join(""));
+    writeFileSync(join(testbed.directory, "users"), users.map((user) => `${user} ${tokenOf(user)}\n`).join(""), {
+      mode: 0o600,
+    });
     const claims = Object.fromEntries(users.map((user) => [`user ${user}`, { role: ROLES[user] }]));
     writeFileSync(join(testbed.directory, "claims.json"), JSON.stringify(claims));
     for (const name of options.etcd === undefined ? ["node-1"] : ["a", "b", "c"])
@@ -217,6 +219,8 @@ export class Testbed implements ServerOwner, AsyncDisposable {
       HTTP_ADDRESS: local(ports.http),
       ADMIN_ADDRESS: local(ports.admin),
       HTTP_USERS: join(this.directory, "users"),
+      // The clients over TCP have no keys.
+      ADMIT_ANONYMOUS: "1",
       HAWSER_JWT_SECRET: JWT.secret,
       HTTP_JWT_ISSUER: JWT.issuer,
       HTTP_JWT_AUDIENCE: JWT.audience,

@@ -15,7 +15,7 @@ import { type StateChoice, wantedBy } from "../../../runtime/server/archive/want
 import { CommandError, type CommandOutput } from "../../command.ts";
 import { timeOf } from "../../describe.ts";
 import { onInterrupt } from "../../on-interrupt.ts";
-import { secretOfServer } from "../../store/store-options.ts";
+import { isInsecure, secretOfServer } from "../../store/store-options.ts";
 import { backupRecords, fileBytes } from "../stored-state.ts";
 
 export interface ArchiveValues extends StateChoice {
@@ -33,8 +33,11 @@ export async function withArchivedSnapshot<Result>(
 ): Promise<Result> {
   const wanted = wantedBy(values);
   if (values.server !== undefined) return withReplay(values.server, replayFlags(address, values), output, use);
-  const archive = new Archive(address, secretOfServer("backupKey"), (problem) =>
-    output.printError(`trying again: ${problem}`),
+  const archive = new Archive(
+    address,
+    secretOfServer("backupKey"),
+    (problem) => output.printError(`trying again: ${problem}`),
+    isInsecure(),
   );
   try {
     const result = await withIntactFiles(archive, wanted, output.printError, async (plan) => {

@@ -174,6 +174,12 @@ export class EtcdEngine implements ConsensusEngine {
     return storeId && `${storeId}/${this.#client.cluster.id}`;
   }
 
+  /** The id of the store is random, and only readers of etcd and operators learn it. A copy within one etcd has another prefix. */
+  secret(): string | undefined {
+    const { logId } = this;
+    return logId && `${logId}/${this.#options.prefix}`;
+  }
+
   get home(): StoreHome {
     const client = this.#client;
     return {

@@ -6,6 +6,7 @@ import { InvalidArgumentError, messageOf } from "../../protocol/shared/errors.ts
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { callSafely, warnOnceOf } from "../../shell/call-safely.ts";
 import { checkKeys, count, describe, duration, flag, text } from "../../shell/check-options.ts";
+import { leavesMachineInClearText } from "../../shell/clear-text.ts";
 import { withPort } from "./client/addresses.ts";
 import type { EtcdClientOptions, EtcdTls } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
@@ -13,7 +14,7 @@ import { limits } from "./limits.ts";
 /** Options of `etcdEngine`. */
 export interface EtcdEngineOptions {
   /**
-   * Addresses at which etcd listens for clients: `http://10.0.0.1:2379`, or all with `https://`. Name every member of
+   * Addresses at which etcd listens for clients: `https://10.0.0.1:2379`, or on this machine all with `http://`. Name every member of
    * the cluster, because the engine prefers etcd's leader, and uses the next one if a member does not answer.
    */
   readonly endpoints: readonly string[];
@@ -27,6 +28,8 @@ export interface EtcdEngineOptions {
   readonly prefix?: string | undefined;
   /** Certificates for endpoints with `https://`. Default: Node's own list of authorities, and no client certificate. */
   readonly tls?: EtcdTls | undefined;
+  /** Allows endpoints with `http://` on other machines, to which the log and the password travel in clear text. Default: false. */
+  readonly insecure?: boolean | undefined;
   /** A user of etcd that may read and write the keys with the prefix. Also give `password`. */
   readonly username?: string | undefined;
   readonly password?: string | undefined;
@@ -142,7 +145,7 @@ export interface CheckedSnapshotOptions {
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
 export function checkEtcdEngineOptions(options: EtcdEngineOptions): CheckedEtcdEngineOptions {
   checkKeys(options, KEYS, "the options of etcdEngine");
-  const endpoints = checkEndpoints(options.endpoints);
+  const endpoints = checkEndpoints(options.endpoints, flag("insecure", options.insecure));
   const tls = options.tls ?? {};
   checkKeys(tls, TLS_KEYS, "tls");
   if (options.tls !== undefined && !endpoints[0]?.startsWith("https:")) {
@@ -229,15 +232,19 @@ function usable(name: string, use: () => unknown): void {
   }
 }
 
-function checkEndpoints(endpoints: unknown): readonly string[] {
+function checkEndpoints(endpoints: unknown, insecure: boolean): readonly string[] {
   if (!Array.isArray(endpoints) || endpoints.length === 0) {
-    throw wrongOption("endpoints", `is ${describe(endpoints)}, it must be an array of URLs: ["http://10.0.0.1:2379"]`);
+    throw wrongOption("endpoints", `is ${describe(endpoints)}, it must be an array of URLs: ["https://10.0.0.1:2379"]`);
   }
-  const checked = endpoints.map((endpoint) => checkUrl("endpoints", endpoint, "http://10.0.0.1:2379"));
+  const checked = endpoints.map((endpoint) => checkUrl("endpoints", endpoint, "https://10.0.0.1:2379"));
   if (new Set(checked.map((endpoint) => new URL(endpoint).protocol)).size > 1) {
     throw wrongOption("endpoints", "has URLs with http:// and others with https://; use one of them for all");
   }
-  return [...new Set(checked)];
+  const exposed = checked.find((endpoint) => leavesMachineInClearText(new URL(endpoint)));
+  if (exposed === undefined || insecure) return [...new Set(checked)];
+  throw wrongOption("endpoints", (name, the) => {
+    return `${name} has ${exposed}, to which the log would travel in clear text: use https://, or set ${the("insecure")}`;
+  });
 }
 
 function checkUrl(option: string, value: unknown, example: string): string {
@@ -290,6 +297,7 @@ const KEYS: readonly (keyof EtcdEngineOptions)[] = [
   "memberId",
   "prefix",
   "tls",
+  "insecure",
   "username",
   "password",
   "electionTimeoutMs",

@@ -70,7 +70,6 @@ export class Callers {
   readonly #catchUp: CatchUp;
   readonly #derived: DerivedCallers | undefined;
   readonly #timeout = new SharedTimeout(() => endpointLimits.authorizationTimeoutMs);
-  #hasWarnedOfClearText = false;
 
   constructor(options: CheckedHttpApiOptions, route: GatewayRoute, catchUp: CatchUp) {
     this.#catchUp = catchUp;
@@ -78,8 +77,9 @@ export class Callers {
     this.#route = route;
     this.#derived = options.user && withFixedClaims.has(options.user) ? new DerivedCallers(route) : undefined;
     this.#wrongTokens = new WrongTokens(route, this.#derived !== undefined);
-    this.#workers = route.gate.addApi(jobTypes(options.api), options.workers);
-    route.accessReviews.addRepeatable(options.user);
+    this.#workers = route.gate.addApi(jobTypes(options.api), options.workers, options.user !== undefined);
+    // The server may have had no users until now, and anonymous clients must not stay.
+    route.accessReviews.judgeAll();
   }
 
   /** Checks where a request comes from. */
@@ -92,10 +92,7 @@ export class Callers {
     const problem = isOriginAdmitted(visitor, origins, proxies)
       ? exposureProblem(headers, peer, this.#options)
       : "the server does not admit pages of this origin";
-    if (problem === undefined) {
-      if (this.#options.insecure && token !== "") this.#noteClearText(incoming);
-      return visitor;
-    }
+    if (problem === undefined) return visitor;
     this.#route.report({ type: "connectionRefused", client: identityOf(visitor, undefined), reason: problem });
     throw new Problem(403, "ERR_FORBIDDEN", problem);
   }
@@ -139,17 +136,16 @@ export class Callers {
       else if (ending.type === "outdated" && ending.isOfVersion) lifetime.end(versionChanged());
       else lifetime.end(invalidToken());
     };
-    const proof = proofOf(visitor, caller.user, this.#options);
-    const again = () => {
-      // A hook that cannot decide at present does not end the request, and does not delay the check of the token.
-      this.#authorize(caller.client, work === undefined ? {} : { [work]: "1" }).catch((problem: Problem) => {
-        if (problem.reply.status === 403) lifetime.end(problem);
-      });
-      return proof.again();
-    };
+    // A hook that cannot decide at present does not end the request.
+    const objection = () =>
+      this.#authorize(caller.client, work === undefined ? {} : { [work]: "1" }).then(
+        () => undefined,
+        (problem: Problem) => (problem.status === 403 ? problem.message : undefined),
+      );
     const stay: Reviewable = {
       identified: caller,
-      proof: authorize === undefined ? proof : { ...proof, again },
+      proof: caller.user && proofOf(visitor, caller.user, this.#options),
+      objection: authorize && objection,
       work: work === undefined ? [] : [work],
       end,
     };
@@ -219,14 +215,6 @@ export class Callers {
     if (cause === "undecided") throw undecided(reason);
     this.#wrongTokens.wrong(account, digest, performance.now());
     throw visitor.token === "" ? missingToken() : invalidToken(reason);
-  }
-
-  /** A program's own HTTP server does not tell hawser where it listens, so only a request shows that tokens are exposed. */
-  #noteClearText({ headers, peer }: Incoming): void {
-    if (this.#hasWarnedOfClearText || this.#options.user === undefined) return;
-    if (exposureProblem(headers, peer, { ...this.#options, insecure: false }) === undefined) return;
-    this.#hasWarnedOfClearText = true;
-    this.#route.report({ type: "tokenInClearText" });
   }
 
   async #authorize(client: ClientIdentity, capabilities: Capabilities): Promise<Rates | undefined> {

@@ -32,6 +32,13 @@ export interface AnsweredOrFailed extends Answered {
 /** Resolves with the frame of the answer, which may be a refusal that the schema names. Rejects with a `Problem`. */
 export type CallAsSender = (call: RouteCall) => Promise<Uint8Array>;
 
+/** What a route gets for a sender whom the API has admitted. */
+export interface AdmittedSender {
+  readonly call: CallAsSender;
+  /** Checks the sender again if its admission is outdated, as after a slow body. Rejects with a `Problem`. */
+  confirm(): Promise<void>;
+}
+
 /**
  * Turns each call into a request to the API, so that it meets the same checks and quotas, and shows in the same metrics and log.
  * `incoming` is the route's own request.

@@ -6,12 +6,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { SecureContextOptions, TLSSocket } from "node:tls";
 import type { Reach } from "../../access/exposure.ts";
 import { isLoopback } from "../../access/local.ts";
-import { formatHttpAddress, resolveHttpAddress } from "../../network/http-address.ts";
+import { formatHttpAddress, parseHttpAddress, resolveHttpAddress } from "../../network/http-address.ts";
 import { createHttpServer } from "../../network/http-server.ts";
 import { listenOn } from "../../network/listen.ts";
 import { listenError } from "../../network/listen-error.ts";
 import { requestPath } from "../../network/request-path.ts";
-import { parseTcpAddress, type TcpAddress } from "../../network/tcp-address.ts";
+import type { TcpAddress } from "../../network/tcp-address.ts";
 import { sendWholeToHttp10 } from "../../network/whole-answer.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { checkKeyFits } from "../../security/tls-pair.ts";
@@ -55,7 +55,7 @@ export class HttpListener {
   /** Throws `InvalidArgumentError`. `failed` receives what `answer` throws. */
   constructor({ address, tls }: ListenOptions, answer: Answer, failed: (error: unknown) => void = warnOfThrown) {
     this.#address = address;
-    this.#place = placeOf(address, tls !== undefined);
+    this.#place = parseHttpAddress(address, tls !== undefined);
     checkKeyFits(tls);
     const settings = {
       headersTimeout: limits.httpReceiveTimeoutMs,
@@ -106,7 +106,7 @@ export class HttpListener {
     // A failed accept, as for lack of file descriptors, costs one request. It must not crash the server.
     this.#http.on("error", () => {});
     const { address: host, port } = this.#http.address() as AddressInfo;
-    this.#address = formatHttpAddress({ host, port }).replace("http", this.isEncrypted ? "https" : "http");
+    this.#address = formatHttpAddress({ host, port }, this.isEncrypted);
   }
 
   /** Passes requests for a WebSocket at this path on. */
@@ -200,22 +200,6 @@ function besideHttp1(https: Server, answer: Answer): Http2Connections {
     else for (const listener of ofHttp1) listener.call(https, socket);
   });
   return http2;
-}
-
-function placeOf(address: string, hasTls: boolean): TcpAddress {
-  const [, scheme, hostAndPort] = /^(https?):\/\/([^/]+)\/?$/.exec(address) ?? [];
-  if (scheme !== undefined && (scheme === "https") !== hasTls) {
-    throw wrongOption("address", (name, the) => {
-      const cure = hasTls ? `write https://, or leave ${the("tls")} out` : `give a certificate by ${the("tls")}`;
-      return `${name} is "${address}": ${cure}`;
-    });
-  }
-  try {
-    return parseTcpAddress(`tcp://${hostAndPort ?? ""}`, "listen");
-  } catch (cause) {
-    const rule = "it must be written like http://127.0.0.1:8080 or https://0.0.0.0:443";
-    throw wrongOption("address", `is "${address}", ${rule}`, { cause });
-  }
 }
 
 function usable<Result>(use: () => Result): Result {

@@ -1,6 +1,6 @@
 import type * as Jose from "jose";
-import { namesThisMachine } from "../../access/local.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { leavesMachineInClearText } from "../../shell/clear-text.ts";
 import { packageError } from "../../shell/optional-package.ts";
 import type { Logger } from "../../telemetry/logging.ts";
 import type { ClaimsType } from "../claims-type.ts";
@@ -11,7 +11,7 @@ import { Issuers, isUrl } from "./issuers.ts";
 import type { JwtRules } from "./jwt-verifier.ts";
 import { FileKeys, type KeySource, ProviderKeys } from "./key-sources.ts";
 import { PROPERTIES } from "./providers.ts";
-import { parseRequirements } from "./requirements.ts";
+import { parseRequirements, withDefaults } from "./requirements.ts";
 import { secretKey } from "./signing-keys.ts";
 
 /** The setting that gives the keys for JWTs, if one does. Throws `InvalidArgumentError`. */
@@ -37,11 +37,7 @@ export function jwtRulesOf(settings: Settings, name: string, type: ClaimsType | 
   const needed = ["exp", mapping.pathOf("sub"), mapping.pathOf("aud"), ...mapping.neededPaths];
   if (issuers.needTid) needed.push("tid");
   const [required = [], setting] = [settings.list("httpJwtRequire"), settings.nameOf("httpJwtRequire")];
-  const requirements = parseRequirements(required, setting, needed);
-  if (mapping.pathOf("aud") !== "aud" && !requirements.some(({ path }) => path === "aud")) {
-    const problem = `the audience is read from ${mapping.pathOf("aud")}, so a JWT whose aud names another service is admitted`;
-    logger.warn({ event: "jwtAudienceUnchecked" }, `${problem}: add !aud or aud?=YOUR_API to ${setting}`);
-  }
+  const requirements = withDefaults(parseRequirements(required, setting, needed), audiences);
   return {
     prefix: name === "" ? "" : `${name}:`,
     issuers,
@@ -78,16 +74,15 @@ function secretSource(settings: Settings): KeySource {
 
 function publicSource(settings: Settings, logger: Logger): KeySource {
   const [text = "", name] = [settings.text("httpJwtKeys"), settings.nameOf("httpJwtKeys")];
-  const mayBePlain = settings.isOn("httpJwtPlainKeys") === true || settings.isOn("insecure") === true;
   if (!isUrl(text)) return new FileKeys();
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || url.username !== "" || url.password !== "")
     throw new InvalidArgumentError(`${name} must be a file, or a URL without a user and a password`);
   const advice = WRONG_URLS.find(([pattern]) => pattern.test(text))?.[1];
   if (advice !== undefined) throw settings.wrong("httpJwtKeys", advice);
-  if (url.protocol === "http:" && !namesThisMachine(url.host)) {
+  if (leavesMachineInClearText(url)) {
     const risk = "anybody on the way could replace the keys";
-    if (!mayBePlain)
+    if (!settings.isOn("httpJwtPlainKeys"))
       throw settings.wrong("httpJwtKeys", `${risk}: use https://, or set ${settings.nameOf("httpJwtPlainKeys")}`);
     logger.warn({ event: "jwtKeysPlain" }, `the keys of ${name} come without TLS, so ${risk}`);
   }

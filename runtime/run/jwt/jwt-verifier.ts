@@ -66,11 +66,11 @@ export class JwtVerifier {
     if (parts === undefined) return undefined;
     const { header, payload } = parts;
     const provider = this.#providerOf(payload);
-    if (typeof provider === "string") return this.#refuse(provider);
+    if (typeof provider === "string") return this.refuse(provider);
     const { rules, tenant } = provider;
     const { source, mapping, toleranceMs, prefix } = rules;
     const problem = problemOf(rules, payload) ?? unmetRequirement(rules.requirements, header, payload);
-    if (problem !== undefined) return this.#refuse(problem);
+    if (problem !== undefined) return this.refuse(problem);
     const untilMs = Math.min((payload.exp as number) * 1000 + toleranceMs, DATE_MS_MAX);
     if (untilMs <= Date.now()) return ENDED;
 
@@ -80,23 +80,23 @@ export class JwtVerifier {
       header,
       typeof payload.iat === "number" ? payload.iat : undefined,
     );
-    if (typeof key === "string") return this.#refuse(key);
+    if (typeof key === "string") return this.refuse(key);
     if (tenant !== undefined && !signsForTenant(key.issuer, tenant))
-      return this.#refuse(`its key signs only for ${shown(key.issuer)}`);
+      return this.refuse(`its key signs only for ${shown(key.issuer)}`);
     const subject = String(mapping.valueOf("sub", payload));
     const disguise =
       tenant === undefined ? rules.issuers.problemBesideTenants(payload, subject, key.issuer) : undefined;
-    if (disguise !== undefined) return this.#refuse(disguise);
+    if (disguise !== undefined) return this.refuse(disguise);
     // A subject is unique only within its issuer, and each tenant is a separate issuer.
     const name = prefix + nameOf(tenant === undefined ? subject : `${tenant}/${subject}`);
     const owner = this.#providers.find((other) => other.prefix.length > prefix.length && name.startsWith(other.prefix));
     if (owner !== undefined)
-      return this.#refuse(`its subject begins with ${shown(owner.prefix)}, like the users of that provider`);
+      return this.refuse(`its subject begins with ${shown(owner.prefix)}, like the users of that provider`);
     for (const path of mapping.movedPaths(payload)) {
       const message = "the provider has left a claim out of a long JWT, so the claim counts as absent";
       this.#warn(`moved ${path}`, { event: "jwtClaimMoved", claim: path, user: name }, message);
     }
-    const user = { name, until: new Date(untilMs), claims: mapping.claimsOf(payload), recheck: true };
+    const user = { name, until: new Date(untilMs), claims: mapping.claimsOf(payload) };
     this.#verified.set(token, { user, source, fingerprint: key.fingerprint });
     return user;
   }
@@ -165,7 +165,7 @@ export class JwtVerifier {
   }
 
   /** The caller learns only that the token is not valid, but an operator needs the reason to find a wrong setting. */
-  #refuse(problem: string): undefined {
+  refuse(problem: string): undefined {
     // The first two words of a problem never come from the token. They are the key for throttling the log, so that one
     // client's invalid token does not hide another client's problem.
     this.#warn(problem.split(" ", 2).join(), { event: "jwtRefused", problem }, "a JWT was refused");

@@ -21,8 +21,10 @@ export function parseRequirements(
 ): readonly Requirement[] {
   const requirements = items.map((item) => requirementOf(item, setting));
   const present = ["header.alg", ...needed, ...requirements.filter((one) => !one.mayBeAbsent).map(({ path }) => path)];
-  for (const [index, { path, values }] of requirements.entries()) {
+  for (const [index, { path, mayBeAbsent, values }] of requirements.entries()) {
     if (path === "iss") throw new InvalidArgumentError(`${setting} names iss, which has a setting of its own`);
+    if (REFUSED_CLAIMS.includes(path.split(".")[0] ?? "") && !mayBeAbsent)
+      throw new InvalidArgumentError(`${setting} requires ${path}, but a token with that claim is always refused`);
     if (values?.length === 0 && present.some((other) => `${other}.`.startsWith(`${path}.`)))
       throw new InvalidArgumentError(
         `${setting} has !${path}, but every token needs ${path}, so none would be admitted`,
@@ -32,6 +34,20 @@ export function parseRequirements(
       throw new InvalidArgumentError(`${setting} names ${path} twice: write ${path}=A|B to admit either value`);
   }
   return requirements;
+}
+
+/**
+ * Adds the requirements that keep out tokens of other kinds, which providers sign with the same keys (RFC 8725, section 3.12).
+ * A requirement that names the values of `typ` or `aud` replaces the default for it. `audiences`: the values that `aud` may have.
+ */
+export function withDefaults(given: readonly Requirement[], audiences: readonly string[]): readonly Requirement[] {
+  const isNamed = (path: string) => given.some((one) => one.path === path && one.values !== undefined);
+  const defaults = Object.entries({ [`${HEADER}typ`]: ["JWT", "at+jwt"], typ: ACCESS_TYPES, aud: audiences });
+  return [
+    ...REFUSED_CLAIMS.map((path) => ({ path, mayBeAbsent: true, values: [] })),
+    ...defaults.filter(([path]) => !isNamed(path)).map(([path, values]) => ({ path, mayBeAbsent: true, values })),
+    ...given,
+  ];
 }
 
 /** Why a token does not meet a requirement; `undefined` if it meets all. */
@@ -84,3 +100,7 @@ function mediaType(typ: string): string {
 }
 
 const HEADER = "header.";
+/** `events` marks a notification, such as a logout token (RFC 8417). `cnf` binds a token to a key, of which hawser checks no proof (RFC 7800). */
+const REFUSED_CLAIMS = ["events", "cnf"];
+/** Some providers name the kind in the payload, where they also write `ID`, `Refresh` or `Logout`. */
+const ACCESS_TYPES = ["Bearer", "bearer", "access", "JWT"];

@@ -46,9 +46,16 @@ export class Archive {
   /** The names of the chains that a read has found to have another key or format. */
   readonly foreignChains: Set<string> = new Set();
 
-  /** `address` is a directory or `s3://…`. With `onRetry`, a failed S3 read is retried. Throws `InvalidArgumentError`. */
-  constructor(address: string | Place, key: string | undefined, onRetry?: OnRetry) {
+  /**
+   * `address` is a directory or `s3://…`. With `onRetry`, a failed S3 read is retried.
+   * `insecure` allows plain files over a link without TLS. Throws `InvalidArgumentError`.
+   */
+  constructor(address: string | Place, key: string | undefined, onRetry?: OnRetry, insecure = false) {
     this.#place = typeof address === "string" ? placeAt(address, onRetry) : address;
+    if (this.#place.isInClearText && key === undefined && !insecure) {
+      const cure = "use an endpoint with https://, encrypt a new archive by HAWSER_BACKUP_KEY, or set INSECURE";
+      throw new InvalidArgumentError(`the log would travel to another machine in clear text: ${cure}`);
+    }
     this.#key = key;
     this.name = this.#place.name;
     // The name of an S3 archive lacks its endpoint and region, whereas that of a directory has the absolute path.

@@ -9,6 +9,8 @@ export interface ContinuousBackupOptions {
   readonly to: string;
   /** A secret of at least 32 characters that encrypts the files. Default: they are not encrypted. */
   readonly key?: string | undefined;
+  /** Allows an archive without `key` at an `http://` endpoint of another machine. Default: false. */
+  readonly insecure?: boolean | undefined;
   /** For how many days every state can be restored. Default: 7. */
   readonly keepDays?: number | undefined;
   /** How fast the leader reads the archive to find damaged files, at most once a day. 0 turns that off. Default: 256 KiB. */
@@ -38,7 +40,7 @@ export interface CheckedContinuousBackup {
 export function checkContinuousBackup(options: ContinuousBackupOptions): CheckedContinuousBackup {
   checkKeys(
     options,
-    ["to", "key", "keepDays", "verifyBytesPerSecond", "allowSameDisk", "owner", "takeOver"],
+    ["to", "key", "insecure", "keepDays", "verifyBytesPerSecond", "allowSameDisk", "owner", "takeOver"],
     "continuousBackup",
   );
   const { key } = options;
@@ -55,11 +57,17 @@ export function checkContinuousBackup(options: ContinuousBackupOptions): Checked
   const owner = options.owner === undefined ? undefined : checkOwner(options.owner);
   const takeOver = options.takeOver === undefined ? undefined : text("continuousBackup.takeOver", options.takeOver);
   try {
-    return { archive: new Archive(to, key), keepMs, verifyBytesPerSecond, allowSameDisk, key, owner, takeOver };
+    const archive = new Archive(to, key, undefined, options.insecure);
+    return { archive, keepMs, verifyBytesPerSecond, allowSameDisk, key, owner, takeOver };
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
     throw wrongOption("continuousBackup.to", `cannot be used: ${error.message}`);
   }
+}
+
+/** The archive for a task that reads it. Failed reads are repeated, and `say` is told. Throws `InvalidArgumentError`. */
+export function archiveToRead({ to, key, insecure }: ContinuousBackupOptions, say: (text: string) => void): Archive {
+  return new Archive(to, key, (problem) => say(`Trying again: ${problem}`), insecure);
 }
 
 /** A placeholder that was not expanded, such as `%m` or `$(NAME)`, would give every copy the same name. */

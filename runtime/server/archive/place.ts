@@ -2,6 +2,8 @@
 export interface Place {
   /** For messages. It has no secret. */
   readonly name: string;
+  /** Whether the files travel to another machine without TLS. */
+  readonly isInClearText?: boolean;
   /** Given if a file needs its folder to exist. */
   makeFolder?(folder: string): Promise<void>;
   /** Stores a whole file durably, or nothing. A write that rejects may have stored it, or may yet do so. */

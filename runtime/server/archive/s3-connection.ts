@@ -1,4 +1,5 @@
 import { Readable } from "node:stream";
+import { leavesMachineInClearText } from "../../shell/clear-text.ts";
 import { sha256InPool } from "../../shell/sha256.ts";
 import { limits } from "../limits.ts";
 
@@ -45,6 +46,11 @@ export class S3Connection {
     this.#endpoint = endpoint ?? (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL || undefined);
     this.#region = region ?? (AWS_REGION || AWS_DEFAULT_REGION || undefined);
     this.#client = this.#newClient();
+  }
+
+  get isInClearText(): boolean {
+    const url = URL.parse(this.#endpoint ?? "");
+    return url !== null && leavesMachineInClearText(url);
   }
 
   get closed(): AbortSignal {

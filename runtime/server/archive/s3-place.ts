@@ -30,6 +30,7 @@ export function s3Place(address: string, onRetry?: OnRetry): Place {
   };
   return {
     name: `s3://${Bucket}/${prefix}`,
+    isInClearText: connection.isInClearText,
     write: put,
     async create(path, bytes) {
       // Some providers ignore the condition. With this check, only writes at the same moment can overwrite each other there.

@@ -1,21 +1,28 @@
 import type { Capabilities, History } from "../../../generated/protocol/messages.ts";
 import type { AccessReviews } from "../../access/access-reviews.ts";
 import type { Gate, IdentifiedClient } from "../../access/gate.ts";
+import { encodeMembership } from "../../access/member-proof.ts";
 import type { IsAttemptOver } from "../../protocol/client/gateway-jobs.ts";
 import type { Member } from "../../protocol/index.ts";
 import type { Answers } from "../../protocol/member/member-events.ts";
+import { hasMemberProofs } from "../../protocol/replicated/format-features.ts";
 import { guardOf } from "../../protocol/replicated/migrator.ts";
+import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
 import type { Charge } from "../../protocol/server/client-accounts.ts";
+import { ownerOf } from "../../protocol/server/client-identity.ts";
 import type { QuotaSwitch } from "../../protocol/server/quotas/quotas.ts";
 import type { Rates } from "../../protocol/server/rates.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { gatewayClient } from "../../protocol/shared/negotiation.ts";
+import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import type { Overload } from "../../protocol/shared/overload.ts";
 import { createMemoryTransport } from "../../transport/memory.ts";
 import type {
+  ClientConnection,
   ClientIdentity,
+  ConnectionHandlers,
   Listener,
   ListenerHandlers,
   ListenerLoad,
@@ -78,22 +85,30 @@ export interface GatewayRoute {
 /**
  * Admits gateways: clients inside the members of a service that act for callers, as the HTTP API does. A gateway can
  * claim to be any user, so none is admitted until this member opens a gateway of its own. Then the member admits its own
- * gateway, and the gateways of other members, which prove the server's own key. A cluster without keys trusts every client
- * that has no identity.
+ * gateway, and the gateways of other members, which prove the secret of the engine, and the server's own key if it has one.
  */
 export class GatewayAccess {
   readonly #options: CheckedServerOptions;
+  readonly #replicated: ReplicatedState;
   readonly #members: () => readonly Member[];
   readonly #servesNobody: () => boolean;
   readonly #inProcess = createMemoryTransport();
   #isOpen = false;
-  #hasWarned = false;
+  /** Whether a caller gains rights by passing for a member, because the service has users, listed keys or rules. */
+  #hasRights: boolean;
   #link: MemberLink | undefined;
   /** The leader that the gateway has failed to reach, since when, and whether that was reported. */
   #missed: { readonly leader: string; readonly since: number; isReported: boolean } | undefined;
 
-  constructor(options: CheckedServerOptions, members: () => readonly Member[], servesNobody: () => boolean) {
+  constructor(
+    options: CheckedServerOptions,
+    replicated: ReplicatedState,
+    members: () => readonly Member[],
+    servesNobody: () => boolean,
+  ) {
     this.#options = options;
+    this.#replicated = replicated;
+    this.#hasRights = options.knowsCallers || guardOf(options.stateMachine) !== undefined;
     this.#members = members;
     this.#servesNobody = servesNobody;
   }
@@ -105,8 +120,10 @@ export class GatewayAccess {
     return this.#missed?.isReported === true && this.#missed.leader === this.#otherLeader;
   }
 
-  /** Throws `InvalidArgumentError` if members cannot connect to each other. */
-  open(): Omit<
+  /** Throws `InvalidArgumentError` if members cannot connect to each other. `hasUsers`: whether the gateway's callers are users. */
+  open(
+    hasUsers: boolean,
+  ): Omit<
     GatewayRoute,
     | "gate"
     | "accessReviews"
@@ -128,8 +145,9 @@ export class GatewayAccess {
       throw new InvalidArgumentError(`${problem}: use "zmtp" at the server's address`);
     }
     this.#link = link;
+    this.#hasRights ||= hasUsers;
+    this.checkProofs(this.#members());
     this.#isOpen = true;
-    this.warnOfTrust();
     const ownAddress = () => this.#members().find((member) => member.memberId === memberId)?.address ?? OWN_ADDRESS;
     return {
       transport: {
@@ -139,7 +157,7 @@ export class GatewayAccess {
         connect: (address, handlers) =>
           link === undefined || address === ownAddress() || address === OWN_ADDRESS
             ? this.#inProcess.connect(OWN_ADDRESS, handlers)
-            : link.connect(address, handlers),
+            : this.#connect(link, address, handlers),
       },
       members: () => ({
         [memberId]: ownAddress(),
@@ -151,6 +169,14 @@ export class GatewayAccess {
       report: onReport,
       noteLink: (problem) => this.#noteLink(problem),
     };
+  }
+
+  /** A leader of hawser 0.5.0 would close the connection at the proof, so an older log gets none. */
+  #connect(link: MemberLink, address: string, handlers: ConnectionHandlers): ClientConnection {
+    const connection = link.connect(address, handlers);
+    const secret = this.#options.engine.secret?.();
+    if (secret !== undefined && this.needsProof) connection.send(encodeMembership(secret));
+    return connection;
   }
 
   #noteLink(problem: string | undefined): void {
@@ -177,35 +203,33 @@ export class GatewayAccess {
     return leadership.role === "follower" && !this.#servesNobody() ? leadership.leader : undefined;
   }
 
+  /** Whether members must prove the secret of the engine. */
+  get needsProof(): boolean {
+    const { appliedIndex, service } = this.#replicated;
+    // A new store gets its format with its first entry.
+    const format = appliedIndex === 0 ? this.#options.logFormatMax : service.format;
+    return this.#options.engine.secret !== undefined && hasMemberProofs(format);
+  }
+
   /** Whether a client may act for callers. */
   admits(client: ClientIdentity, capabilities: Capabilities): boolean {
-    if (client.isApp === true) return false;
-    if (this.#isMember(client)) return true;
-    // Otherwise the rules would not apply to the handshakes of ordinary clients.
-    if (this.#hasRules && capabilities["client"] !== gatewayClient) return false;
-    return (
-      this.#trustsAll && client.publicKey === undefined && client.user === undefined && client.origin === undefined
-    );
+    if (client.isMember === true) return true;
+    return !this.needsProof && capabilities["client"] === gatewayClient && this.#fitsMember(client);
   }
 
-  /** Whether a new connection may be that of a member's gateway. Without keys, nothing tells it from others. */
+  /** Whether a new connection may be that of a member. Without keys, only its first frame can tell. */
   mayBeMember(routingId: RoutingId, client: ClientIdentity): boolean {
-    return this.isMemberConnection(routingId) && this.admits(client, { client: gatewayClient });
+    return this.isMemberConnection(routingId) && (client.isMember === true || this.#fitsMember(client));
   }
 
-  /** Warns once if the service has rules, and any client can state any claims. Call this when the members may have changed. */
-  warnOfTrust(): void {
-    if (this.#hasWarned || !this.#hasRules || !this.#trustsAll) return;
-    this.#hasWarned = true;
-    this.#options.onReport({ type: "insecure", address: this.#options.address, trustsClaims: true });
-  }
-
-  get #hasRules(): boolean {
-    return guardOf(this.#options.stateMachine) !== undefined;
-  }
-
-  get #trustsAll(): boolean {
-    return this.#link !== undefined && this.#link.publicKey === undefined && this.#members().length > 1;
+  /** Throws `InvalidArgumentError` if nothing would tell these members from a caller that claims to be one. */
+  checkProofs(members: readonly Member[]): void {
+    const lacksKeys = this.#link !== undefined && this.#link.publicKey === undefined;
+    if (members.length < 2 || !lacksKeys || !this.#hasRights || this.#options.engine.secret !== undefined) return;
+    throw wrongOption("members", (_, the) => {
+      const cure = `give them keys (${the("curve")}), or give the engine the method secret`;
+      return `the members act for any user, so they must prove who they are: ${cure}`;
+    });
   }
 
   /** Whether a connection comes from this process, or arrived at the server's own address. Members use no other. */
@@ -219,19 +243,26 @@ export class GatewayAccess {
    */
   readonly authorize: Authorize = (request) => {
     const { authorize } = this.#options;
-    return this.#isMember(request) || authorize === undefined ? true : authorize(request);
+    const isProven =
+      request.isMember === true || (request.publicKey !== undefined && this.admits(request, request.capabilities));
+    return isProven || authorize === undefined ? true : authorize(request);
   };
 
-  #isMember({ address, publicKey }: ClientIdentity): boolean {
-    const keys = [this.#link?.publicKey, this.#link?.otherPublicKey];
-    return this.#isOpen && (address === IN_PROCESS || (publicKey !== undefined && keys.includes(publicKey)));
+  /** Whether a client has the members' key, or like them has none. */
+  #fitsMember(client: ClientIdentity): boolean {
+    const link = this.#link;
+    if (link === undefined || !this.#isOpen) return false;
+    if (client.publicKey !== undefined) return [link.publicKey, link.otherPublicKey].includes(client.publicKey);
+    const isAnonymous = ownerOf(client) === undefined && client.origin === undefined;
+    return link.publicKey === undefined && isAnonymous && this.#members().length > 1;
   }
 
   /** Adds the connections of this process's gateway to those of `outer`. */
   async beside(outer: Listener, handlers: ListenerHandlers): Promise<Listener> {
     const inner = await this.#inProcess.listen(OWN_ADDRESS, {
       // With the server's key the session has the same owner here as at the other members, so it outlives a leader.
-      connected: (id) => handlers.connected(-id, { address: IN_PROCESS, publicKey: this.#link?.publicKey }),
+      connected: (id) =>
+        handlers.connected(-id, { address: IN_PROCESS, publicKey: this.#link?.publicKey, isMember: true }),
       received: (id, frame) => handlers.received(-id, frame),
       lost: (id) => handlers.lost(-id),
       failed: (error) => handlers.failed(error),

@@ -107,6 +107,7 @@ function numbered(handlers: ListenerHandlers, place: number, count: number): Lis
   const idOf = (routingId: RoutingId): RoutingId => routingId * count + place;
   const { tooLong, refused } = handlers;
   return {
+    refusesExposed: handlers.refusesExposed === true,
     connected: (routingId, client) => handlers.connected(idOf(routingId), client),
     received: (routingId, frame) => handlers.received(idOf(routingId), frame),
     progressed: (routingId) => handlers.progressed?.(idOf(routingId)),

@@ -1,12 +1,14 @@
 import { decodeClientMessage } from "../../../generated/protocol/codec.ts";
 import type { ClientMessage } from "../../../generated/protocol/messages.ts";
 import type { AccessReviews } from "../../access/access-reviews.ts";
-import { appIdentity, decodeIntroduction } from "../../access/app-identity.ts";
 import { GatedConnections } from "../../access/connections.ts";
-import type { Gate } from "../../access/gate.ts";
+import { type Gate, vouchedFor } from "../../access/gate.ts";
 import { untransferable } from "../../engine/untransferable.ts";
+import type { Member } from "../../protocol/index.ts";
 import type { MemberEffect, MemberEvent, MemberState } from "../../protocol/member/member-events.ts";
+import { readDecision } from "../../protocol/server/authorization.ts";
 import { accountKey } from "../../protocol/server/client-accounts.ts";
+import type { ServerEndpoint } from "../../protocol/server/server-endpoint.ts";
 import { isLongBatch } from "../../protocol/shared/frame-draft.ts";
 import { requestHeadOf } from "../../protocol/shared/message-head.ts";
 import { Traffic } from "../../shell/traffic.ts";
@@ -16,9 +18,11 @@ import type { Authorize } from "../access.ts";
 import { limits } from "../limits.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import type { Supervision } from "../watchdog/supervision.ts";
+import { AddressCheck } from "./address-check.ts";
 import { FrameEncoder } from "./frame-encoder.ts";
 import type { GatewayAccess } from "./gateway-listener.ts";
-import { listenAt } from "./listening.ts";
+import { listenAt, placeOf } from "./listening.ts";
+import { MemberClaims } from "./member-claims.ts";
 import { SendBacklogs } from "./send-backlogs.ts";
 import type { Stepper } from "./stepper.ts";
 
@@ -29,6 +33,8 @@ interface Parts {
   readonly gatewayAccess: GatewayAccess;
   readonly accessReviews: AccessReviews;
   readonly supervision: Supervision;
+  readonly endpoint: ServerEndpoint;
+  readonly members: readonly Member[];
 }
 
 /** A member's listeners. It turns what happens on their connections into events, and sends the core's messages. */
@@ -39,9 +45,9 @@ export class MemberConnections {
   readonly #shell: Stepper;
   readonly #gated: GatedConnections;
   readonly #sendBacklogs: SendBacklogs;
+  readonly #addressCheck: AddressCheck;
   readonly #encoder = new FrameEncoder((report) => this.#parts.options.onReport(report));
-  /** The connections of members that have not sent a frame yet. Only these may introduce an app. */
-  readonly #newMemberConnections = new Set<RoutingId>();
+  readonly #claims: MemberClaims;
   /** Resolves when the start no longer waits for its listeners. */
   #listening: Promise<unknown> | undefined;
   #closed: Promise<void> | undefined;
@@ -51,10 +57,24 @@ export class MemberConnections {
     this.#shell = shell;
     this.#gated = new GatedConnections(parts.gate, parts.accessReviews, {
       drop: (connectionId) => this.#drop(connectionId),
+      objection: parts.options.authorize && ((connectionId, client) => this.#objection(connectionId, client)),
       step: (event) => shell.step(event),
     });
     const queueOf = (connectionId: RoutingId) => this.listener?.queueOf?.(connectionId);
     this.#sendBacklogs = new SendBacklogs(queueOf, parts.options.onReport);
+    this.#claims = new MemberClaims(parts, {
+      restart: (connectionId, client) => {
+        this.#lost(connectionId);
+        this.#connected(connectionId, client);
+      },
+      close: (connectionId) => this.#cutOff(connectionId),
+    });
+    this.#addressCheck = new AddressCheck(parts.options, () => this.announceMembers());
+  }
+
+  /** Tells the clients where they reach the members. */
+  announceMembers(): void {
+    this.#shell.step({ type: "members", members: this.#addressCheck.announced(this.#parts.members) });
   }
 
   /** Resolves with the addresses. */
@@ -67,6 +87,7 @@ export class MemberConnections {
   async close(): Promise<void> {
     // A stop can come while the listener still opens. It would otherwise stay open after the stop.
     if (this.listener === undefined) await this.#listening;
+    await this.#addressCheck.stop();
     this.#closed ??= this.listener?.close();
     await this.#closed;
   }
@@ -106,11 +127,31 @@ export class MemberConnections {
     };
   }
 
+  /** Asks `authorize` what it would say if the client reconnected now. An error ends nothing. */
+  async #objection(connectionId: RoutingId, client: ClientIdentity): Promise<string | undefined> {
+    const { endpoint, state, gatewayAccess, options } = this.#parts;
+    const sessionId = endpoint.sessionOn(connectionId);
+    const session = sessionId === undefined ? undefined : state.replicated.sessions.get(sessionId);
+    if (session === undefined) return undefined;
+    const request = { ...client, action: "continue", capabilities: { ...session.capabilities }, sessionId } as const;
+    const decision = await Promise.resolve(request)
+      .then(gatewayAccess.authorize)
+      .then(readDecision, () => undefined);
+    if (decision?.type !== "no") return undefined;
+    options.onReport({ type: "unauthorized", action: "continue", client, sessionId, detail: decision.detail });
+    return decision.detail;
+  }
+
   async #listen(): Promise<readonly string[]> {
     const { options, gatewayAccess } = this.#parts;
-    const { transport, address, alsoAt, onReport } = options;
+    const { transport, address, alsoAt, insecure, onReport } = options;
+    const places = [{ address, transport }, ...alsoAt];
     const handlers: ListenerHandlers = {
-      connected: (connectionId, client) => this.#connected(connectionId, client),
+      refusesExposed: !insecure,
+      connected: (connectionId, client) => {
+        if (places[placeOf(connectionId, places.length)]?.transport.authenticatesClients) vouchedFor.add(client);
+        this.#connected(connectionId, client);
+      },
       received: (connectionId, frame) => this.#received(connectionId, frame),
       progressed: (connectionId) => this.#shell.step({ type: "progressed", connectionId }),
       tooLong: (connectionId, frame) => this.#tooLong(connectionId, frame),
@@ -121,42 +162,36 @@ export class MemberConnections {
       refused: (client, reason) => onReport({ type: "connectionRefused", client, reason }),
       failed: (error) => this.#shell.step({ type: "failed", error }),
     };
-    const { listener, addresses } = await listenAt([{ address, transport }, ...alsoAt], handlers);
+    const { listener, addresses } = await listenAt(places, handlers);
     this.listener = await gatewayAccess.beside(listener, handlers);
+    await this.#addressCheck.start(listener.address);
     return addresses;
   }
 
   #connected(connectionId: RoutingId, client: ClientIdentity): void {
     const derived = this.#gated.connected(connectionId, client);
-    if (this.#parts.gatewayAccess.mayBeMember(connectionId, client)) {
+    const { gatewayAccess } = this.#parts;
+    const mayBeMember = gatewayAccess.mayBeMember(connectionId, client);
+    if (mayBeMember) this.#claims.add(connectionId, client);
+    if (mayBeMember && (client.isMember || !gatewayAccess.needsProof))
       this.listener?.widenQueue?.(connectionId, limits.gatewayQueueBytesMax);
-      this.#newMemberConnections.add(connectionId);
-    } else this.#sendBacklogs.add(connectionId, derived?.account ?? accountKey(client));
+    else this.#sendBacklogs.add(connectionId, derived?.account ?? accountKey(client));
     this.#shell.step({ type: "connected", connectionId, client, derived });
   }
 
-  /** If a member's first frame introduces its app, the connection starts again as that of the app. */
-  #takeIntroduction(connectionId: RoutingId, frame: Uint8Array): boolean {
-    const { state, options } = this.#parts;
-    const introduction = decodeIntroduction(frame);
-    if (introduction === undefined) return false;
-    const client = appIdentity(state.stateMachine, introduction);
+  #cutOff(connectionId: RoutingId): void {
+    this.#drop(connectionId);
     this.#lost(connectionId);
-    if (client === undefined) {
-      options.logDroppedConnection?.("the claims in runAs of another member do not fit this member's release");
-      this.#drop(connectionId);
-    } else this.#connected(connectionId, client);
-    return true;
   }
 
   #drop(connectionId: RoutingId): void {
-    this.#newMemberConnections.delete(connectionId);
+    this.#claims.delete(connectionId);
     this.#sendBacklogs.delete(connectionId);
     this.listener?.drop(connectionId);
   }
 
   #lost(connectionId: RoutingId): void {
-    this.#newMemberConnections.delete(connectionId);
+    this.#claims.delete(connectionId);
     this.#sendBacklogs.delete(connectionId);
     this.#gated.forget(connectionId);
     this.#shell.step({ type: "connectionLost", connectionId });
@@ -164,7 +199,11 @@ export class MemberConnections {
 
   #received(connectionId: RoutingId, frame: Uint8Array): void {
     this.traffic.received(frame);
-    if (this.#newMemberConnections.delete(connectionId) && this.#takeIntroduction(connectionId, frame)) return;
+    if (this.#addressCheck.takes(frame)) {
+      this.#cutOff(connectionId);
+      return;
+    }
+    if (this.#claims.takes(connectionId, frame)) return;
     const { queries } = this.#parts.supervision;
     let event: MemberEvent;
     try {
@@ -177,7 +216,7 @@ export class MemberConnections {
       if (!(error instanceof WireError)) throw error;
       event = { type: "malformed", connectionId, error };
     }
-    this.#shell.step(event);
+    if (event.type !== "received" || this.#claims.admits(connectionId, event.message)) this.#shell.step(event);
   }
 
   /** Returns false if the frame is not a request that clients of version 1 send; the transport then closes the connection. */

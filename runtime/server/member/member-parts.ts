@@ -77,7 +77,7 @@ export class MemberParts {
     this.options = options;
 
     const servesNobody = () => replicated.service.isRetired || this.core.awaitsUpgrade;
-    this.gatewayAccess = new GatewayAccess(options, members, servesNobody);
+    this.gatewayAccess = new GatewayAccess(options, replicated, members, servesNobody);
     this.gate = this.#newGate();
     this.accessReviews = new AccessReviews(this.gate, limits);
     this.connections = new MemberConnections(this, shell);
@@ -122,14 +122,15 @@ export class MemberParts {
 
   #newGate(): Gate {
     const { replicated, stateMachine, versions } = this.state;
-    const { claims, workers, authorize } = this.options;
+    const { claims, workers, knowsCallers, admitAnonymous } = this.options;
     return new Gate({
       guard: replicated.guard,
       jobTypes: jobTypes(stateMachine),
       withholds: (capability) => replicated.withholds(capability),
       claims,
       workers,
-      hasAuthorize: authorize !== undefined,
+      knowsCallers,
+      admitAnonymous,
       version: () =>
         replicated.appliedIndex > 0 ? Math.max(replicated.service.version, versions.oldestVersion) : versions.version,
       lacksState: () => this.core.lacksState,

@@ -84,8 +84,6 @@ function problemOf(report: ServerReport): string | undefined {
       return `the log stays in format ${report.logFormat}, whose rules are less safe: ${report.problem}`;
     case "jsonVersionGuessed":
       return report.problem;
-    case "tokenInClearText":
-      return "a token has arrived from another machine without TLS, so anybody on the way can use it";
     case "clockDiffers":
       return `the service's time is ${roughDuration(report.aheadMs)} ${report.aheadMs > 0 ? "ahead of" : "behind"} this machine's clock: correct the clock before a restart, or run hawser clock --set if it is right`;
     case "leaderUnreachable":
@@ -94,10 +92,8 @@ function problemOf(report: ServerReport): string | undefined {
       return "the service has moved: this store serves no client, and only gives its final backup";
     case "ledByStranger":
       return `${report.leader} leads and is not among the members of this server`;
-    case "insecure":
-      return (
-        report.trustsClaims && `the members have no keys, so whoever reaches ${report.address} can state any claims`
-      );
+    case "addressTaken":
+      return `another server answers at ${report.address}, this member's address in members, so clients are told no addresses`;
     case "nameTaken":
       return "another process runs under the name of this member; stop one of them, or give it another name";
     case "loadingStalls":

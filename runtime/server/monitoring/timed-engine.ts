@@ -37,6 +37,7 @@ export function engineTimes(recorder: Recorder): EngineTimes {
 /** An engine that measures the operations of another one. It is used only when telemetry is on. */
 export class TimedEngine implements ConsensusEngine {
   readonly invite?: NonNullable<ConsensusEngine["invite"]>;
+  readonly secret?: NonNullable<ConsensusEngine["secret"]>;
   readonly followerBarrier?: NonNullable<ConsensusEngine["followerBarrier"]>;
   readonly proposeFromReserve?: NonNullable<ConsensusEngine["proposeFromReserve"]>;
   readonly #engine: ConsensusEngine;
@@ -48,6 +49,7 @@ export class TimedEngine implements ConsensusEngine {
     this.#engine = engine;
     this.#times = times;
     if (engine.invite !== undefined) this.invite = engine.invite.bind(engine);
+    if (engine.secret !== undefined) this.secret = engine.secret.bind(engine);
     if (engine.proposeFromReserve !== undefined) this.proposeFromReserve = engine.proposeFromReserve.bind(engine);
     const barrier = engine.followerBarrier?.bind(engine);
     if (barrier !== undefined)

@@ -6,7 +6,8 @@
 import { platformWebSocket } from "#platform-websocket";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
-import { checkKeys, describe } from "../../shell/check-options.ts";
+import { checkKeys, describe, flag } from "../../shell/check-options.ts";
+import { leavesMachineInClearText } from "../../shell/clear-text.ts";
 import { limits } from "../limits.ts";
 import type { Transport } from "../transport.ts";
 import { parseWebSocketAddress } from "./address.ts";
@@ -22,6 +23,8 @@ export interface WebSocketOptions {
    * consist of the characters that HTTP permits in a header's token, and of those of Base64. Default: none.
    */
   readonly token?: string | (() => string | Promise<string>) | undefined;
+  /** Allows `token` with a `ws://` address of another machine, to which it travels in clear text. Default: false. */
+  readonly insecure?: boolean | undefined;
   /** The class of the sockets. Default: the platform's own, or for typed calls in Node that of the package `ws`. */
   readonly WebSocket?: SocketClass | undefined;
 }
@@ -36,23 +39,24 @@ export interface WebSocketOptions {
  * ```
  */
 export function webSocket(options: WebSocketOptions = {}): Transport {
-  checkKeys(options, ["token", "WebSocket"], "the options of webSocket");
+  checkKeys(options, ["token", "insecure", "WebSocket"], "the options of webSocket");
   const { token, WebSocket = platformWebSocket() } = options;
   if (token !== undefined && typeof token !== "string" && typeof token !== "function") {
     throw wrongOption("token", `is ${describe(token)}, it must be a string or a function`);
   }
   const tokens = new Tokens(token);
+  const needsTls = !flag("insecure", options.insecure) && token !== undefined && token !== "";
   return {
     name: "websocket",
     requestBytesMax: limits.frameBytesMax,
     authenticatesClients: false,
     checkAddress(address) {
-      parseWebSocketAddress(address);
+      urlOf(address, needsTls);
       const problem = typeof token === "string" ? tokenProblem(token) : undefined;
       if (problem !== undefined) throw new InvalidArgumentError(problem);
     },
     connect(address, handlers) {
-      const url = parseWebSocketAddress(address);
+      const url = urlOf(address, needsTls);
       const SocketOf = options.WebSocket ?? handlers.socketClass?.() ?? WebSocket;
       return new WebSocketConnection(url, SocketOf as SocketClass, tokens, handlers);
     },
@@ -60,4 +64,10 @@ export function webSocket(options: WebSocketOptions = {}): Transport {
       throw new InvalidArgumentError("webSocket() only connects: a server needs webSocketServer()");
     },
   };
+}
+
+function urlOf(address: string, needsTls: boolean): URL {
+  const url = parseWebSocketAddress(address);
+  if (!needsTls || !leavesMachineInClearText(url)) return url;
+  throw wrongOption("token", `would travel to ${url.host} in clear text: use TLS, or set the option insecure`);
 }

@@ -55,9 +55,7 @@ export interface WebSocketServerOptions {
    * Default: 0.
    */
   readonly proxies?: number | undefined;
-  /** @internal Refuses requests of other machines by the rule of the HTTP API. */
-  readonly isLocalOnly?: boolean | undefined;
-  /** @internal What the report of such a refusal calls the options `user`, `tls` and `proxies`. */
+  /** @internal What the report of a refusal calls the options `user`, `tls` and `proxies`. */
   readonly nameOption?: NameOption | undefined;
 }
 
@@ -77,15 +75,16 @@ export interface WebSocketServerTransport extends Transport {
 export function webSocketServer(options: WebSocketServerOptions = {}): WebSocketServerTransport {
   checkOptions(options);
   const { user, origins, proxies } = checkAdmissionRules(options);
-  const { tls, server, noServer = false, isLocalOnly = false, nameOption } = options;
+  const { tls, server, noServer = false, nameOption } = options;
   const ws = loadWs();
-  const settings = { WebSocketServer: ws.WebSocketServer, user, origins, proxies, isLocalOnly, nameOption };
+  const settings = { WebSocketServer: ws.WebSocketServer, user, origins, proxies, nameOption };
   const routed = noServer ? new RoutedUpgrades(settings) : undefined;
   checkKeyFits(tls);
   const isEncrypted = tls !== undefined || server instanceof TlsServer;
   return {
     ...webSocket({ WebSocket: corkedSocketOf(ws) }),
     answerBytesMax: limits.frameBytesMax,
+    knowsCallers: user !== undefined,
     // Needs TLS, because anyone on the network path can read and use an unencrypted token.
     get authenticatesClients() {
       return user !== undefined && (routed?.isEncrypted ?? isEncrypted);
@@ -105,7 +104,7 @@ export function webSocketServer(options: WebSocketServerOptions = {}): WebSocket
 function checkOptions(options: WebSocketServerOptions): void {
   checkKeys(
     options,
-    ["user", "origins", "tls", "server", "noServer", "proxies", "isLocalOnly", "nameOption"],
+    ["user", "origins", "tls", "server", "noServer", "proxies", "nameOption"],
     "the options of webSocketServer",
   );
   const { tls, server, noServer = false } = options;

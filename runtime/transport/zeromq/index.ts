@@ -56,6 +56,7 @@ export function createZeromqTransport(options: ZeromqOptions = {}): Transport {
   return {
     name: "zeromq",
     authenticatesClients: curve !== undefined,
+    knowsCallers: curve?.listsClients === true,
     requestBytesMax: options.frameBytesMax ?? limits.frameBytesMax,
     checkAddress(address) {
       check(address, "connect");

@@ -64,6 +64,7 @@ export function createZmtpTransport(options: ZmtpOptions = {}): Transport {
   return {
     name: "zmtp",
     authenticatesClients: curve !== undefined,
+    knowsCallers: curve?.settings.listsClients === true,
     requestBytesMax: sentBytesMax,
     answerBytesMax: sentBytesMax,
     acceptsDealers: options.acceptDealers === true,

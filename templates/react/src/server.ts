@@ -17,6 +17,4 @@ await run(warehouse(), {
   devUser: ({ token }) => ({ name: decodeURIComponent(token) || "guest", claims: { role: "Admin" } }),
   devClaims: { role: "Admin" },
   onRequest: existsSync(page) ? sirv(page, { etag: true }) : undefined,
-  // Without a token of its own, the admin endpoint refuses requests that come by a proxy.
-  defaults: { adminLocalOnly: "true" },
 });

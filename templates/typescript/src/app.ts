@@ -11,9 +11,9 @@ export const app: AppOptions = {
       return { count };
     },
   },
-  // A route needs no token, so it must check its caller itself before it shows or changes anything private.
+  // Everybody can call a route that is marked "public". One that is marked "users" checks its caller as the API does.
   routes: {
-    async "GET /apples"(_request, { client }) {
+    async "public GET /apples"(_request, { client }) {
       const { count } = await client.read({ item: "apples" });
       return Response.json({ inStock: count > 0 });
     },

@@ -9,6 +9,4 @@ await run(warehouse(), {
   ...app,
   // Only `npm run dev` gives a role to callers without a token or a key.
   devClaims: { role: "Admin" },
-  // Without a token of its own, the admin endpoint refuses requests that come by a proxy.
-  defaults: { adminLocalOnly: "true" },
 });

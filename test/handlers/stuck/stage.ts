@@ -1,4 +1,5 @@
 /** Servers of the probe in processes of their own, with the tools of their callers and their operator. */
+
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,6 +8,7 @@ import { expect, onTestFailed, onTestFinished } from "vitest";
 import { Child } from "../../support/child-process.ts";
 import { freePort } from "../../support/child-server.ts";
 import { type Outcome, runHawser } from "../../support/run-hawser.ts";
+import { writeSecret } from "../../support/secret-file.ts";
 import { until } from "../../support/until.ts";
 import type { Host } from "../hosts.ts";
 import { built, type Untyped } from "../probe.ts";
@@ -49,7 +51,7 @@ export class Stage {
 
   constructor() {
     this.setFault(undefined);
-    writeFileSync(this.path("token"), TOKEN);
+    writeSecret(this.path("token"), TOKEN);
     onTestFailed(() =>
       console.log(this.members.map(({ child }) => child.lines.slice(-8).join("\n") + child.errors).join("\n")),
     );

@@ -350,9 +350,9 @@ describe("the list of workers", () => {
     ]);
   });
 
-  test("of the API leaves connections to `authorize`", async () => {
+  test("of the API holds for connections beside `authorize`", async () => {
     const stage = await start(plain, { authorize: () => true }, { workers: ["max"] });
-    expect(await verdicts(stage, "ann")).toEqual([403, "admitted"]);
+    expect(await verdicts(stage, "ann")).toEqual([403, "ERR_UNAUTHORIZED"]);
   });
 
   test("is refused beside rules, and so are claims without them", async () => {
@@ -447,12 +447,6 @@ describe("a change of version", () => {
 });
 
 describe("a cluster without keys", () => {
-  test("warns that any client can state claims, if the service has rules", async () => {
-    const warnings = async (built: typeof plain) =>
-      (await startPair(built)).leader.reports.filter(({ type }) => type === "insecure");
-    expect([await warnings(guarded), await warnings(plain)]).toMatchObject([[{ trustsClaims: true }], []]);
-  });
-
   test("applies the rules to an ordinary client without a key", async () => {
     const { leader } = await startPair();
     await expect(connect({ members: { a: leader.server.address } })).rejects.toMatchObject({
@@ -535,13 +529,4 @@ test("refusals are counted by their rule, and by the client", async () => {
   };
   expect(counted(telemetry, "hawser.server.rules.refusals", "rule")).toEqual({ Put: 1, Mail: 2, caller: 1, claims: 1 });
   expect(counted(ofClient, "hawser.client.calls", "outcome")).toEqual({ ERR_FORBIDDEN: 1 });
-});
-
-test("an insecure API reports the first token that comes from another machine in clear text", async () => {
-  const { url, reports, call } = await start(guarded, {}, { insecure: true });
-  const count = () => reports.filter(({ type }) => type === "tokenInClearText").length;
-  await call("ann.clerk", "queries/Who");
-  expect(count()).toBe(0);
-  for (const _ of [1, 2]) await post(`${url}/queries/Who`, {}, { ...as("ann.clerk"), "x-forwarded-for": "192.0.2.1" });
-  expect(count()).toBe(1);
 });

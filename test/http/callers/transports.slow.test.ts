@@ -9,6 +9,7 @@ import { generateKeyPair } from "../../../runtime/security/key-pair.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
 import { ServiceProcess } from "../../support/running-service.ts";
+import { writeSecret } from "../../support/secret-file.ts";
 import { eventsOf, post } from "../stage.ts";
 import { clientCodec } from "./generated/codec.ts";
 
@@ -79,7 +80,7 @@ async function start() {
     const all = { ...claimsOf, ...changed };
     const lines = kept.flatMap((name) => [`user ${name}`, keysOf(name).publicKey].map((owner) => [owner, all[name]]));
     writeFileSync(path("claims"), JSON.stringify(Object.fromEntries(lines)));
-    writeFileSync(path("users"), kept.map((name) => `${name} ${listed(name)}`).join("\n"));
+    writeSecret(path("users"), kept.map((name) => `${name} ${listed(name)}`).join("\n"));
   }
   writeFiles();
   const run = () =>

@@ -170,11 +170,6 @@ describe("the recipe for", () => {
   });
 });
 
-test("an audience from another claim gets a warning while nothing is required of aud", async () => {
-  const { log } = await startMirror({ httpJwtKeys: fileWith(jwks(signer)), httpJwtClaims: "aud=azp" });
-  expect(log.filter(({ level }) => level === "warn")).toMatchObject([{ event: "jwtAudienceUnchecked" }]);
-});
-
 test("each provider of the file has only its own keys, rules and names", async () => {
   const [staff, partners] = [new Signer("one"), new Signer("one")];
   const file = JSON.parse(/```json\n(\{\n {2}"staff".*?)```/s.exec(issuersPage)?.[1] ?? "");

@@ -104,11 +104,11 @@ test("keys come over TLS, unless they come from this machine or a switch allows 
     expect(() => read(settingsOf(url))).toThrow(
       /^settings.httpJwtKeys is .* use https:.* or set settings.httpJwtPlainKeys$/,
     );
-    expect(read(settingsOf(url, { insecure: true }))).toBeInstanceOf(ProviderKeys);
+    expect(() => read(settingsOf(url, { insecure: true }))).toThrow("httpJwtPlainKeys");
     const plain = settingsOf(url, { httpJwtPlainKeys: true });
     expect([read(plain), httpAddressOf(plain).address]).toEqual([expect.any(ProviderKeys), "http://127.0.0.1:8080"]);
   }
-  expect(warnings).toEqual(Array(4).fill({ event: "jwtKeysPlain" }));
+  expect(warnings).toEqual(Array(2).fill({ event: "jwtKeysPlain" }));
   expect(() => read(settingsOf("https://a:b@login.invalid/keys"))).toThrow(/a URL without a user and a password$/);
 });
 
@@ -122,11 +122,11 @@ test("users of the file have the claims of the file, beside users with JWTs, and
     return mirror.ask(TOKEN);
   };
   expect(await mirror.ask(TOKEN)).toMatchObject({ user: "ann", claims: { role: "Member" } });
-  expect(await mirror.ask(await signer.sign())).toEqual({
-    type: "You",
-    user: "ann",
-    claims: { roles: [], groups: [] },
-  });
+  const bob = { type: "You", user: "bob", claims: { roles: [], groups: [] } };
+  expect(await mirror.ask(await signer.sign({ sub: "bob" }))).toEqual(bob);
+  const disguised = await signer.sign();
+  // The second request finds the token in the cache.
+  expect([await mirror.ask(disguised), await mirror.ask(disguised)]).toEqual([401, 401]);
   const admin = { claims: { role: "TenantAdmin" } };
   expect(await after('{"user ann": {"role": "TenantAdmin", "roles": [], "groups": []}}')).toMatchObject(admin);
   expect(await after('{"user ann": {')).toMatchObject(admin);
@@ -167,17 +167,17 @@ describe("the log says for each listener who can do what without proof", () => {
     ]);
   });
 
-  test("a listener that bypasses the users is a warning", async () => {
+  test("a listener without credentials admits nobody beside users", async () => {
     expect(await lines(secret, { ...withoutCaller(), onRequest: () => {} })).toEqual([
-      `warn tcp://here ${everything}`,
-      "info http://here needs a token; without that every program of this machine can call the program's own routes",
+      "info tcp://here needs a key, but accepts none, so it admits no caller",
+      "info http://here needs a token; without that every program of this machine can call the program's public routes",
       "info ws://here/hawser needs a token",
     ]);
   });
 
   test("with rules, the line says whether they admit a caller without claims", async () => {
     const opening = "tcp://here needs no credentials: every program of this machine can";
-    expect((await lines(secret, {}))[0]).toBe(
+    expect((await lines({ ...secret, admitAnonymous: true }, {}))[0]).toBe(
       `info ${opening} connect, but the service admits no caller without claims`,
     );
     const stateMachine = service(definition, {
@@ -185,8 +185,8 @@ describe("the log says for each listener who can do what without proof", () => {
       caller: (proven) => proven ?? { roles: [], groups: [] },
       queries: { WhoAmI: (_, { caller }) => ({ type: "You", user: "", claims: caller }) },
     });
-    expect((await lines(secret, { stateMachine }))[0]).toBe(
-      `warn ${opening} call with the claims that the service's function caller gives it`,
+    expect((await lines({ ...secret, admitAnonymous: true }, { stateMachine }))[0]).toBe(
+      `info ${opening} call with the claims that the service's function caller gives it`,
     );
   });
 
@@ -214,6 +214,7 @@ describe("the log says for each listener who can do what without proof", () => {
     const endpoints = {
       program: { ...withoutCaller(), webSocket: true },
       settings: Settings.of({ curveKeys: "server.key", adminToken: TOKEN }, {}),
+      admitsAnonymous: false,
       addresses: ["tcp://127.0.0.1:7000", webSocket],
       http: { address, hasUsers: true, hasProxy },
       adminAddress: isExposed ? "http://0.0.0.0:7001" : "http://127.0.0.1:7001",
@@ -225,18 +226,18 @@ describe("the log says for each listener who can do what without proof", () => {
     );
   });
 
-  test("a proxy that reports a request without TLS gets one warning", async () => {
-    const { url, log } = await startMirror({ ...secret, httpProxies: 1 });
-    const warningsAfter = async (proto: string) => {
-      await fetch(`${url}/queries/WhoAmI`, {
-        method: "POST",
-        headers: { "x-forwarded-proto": proto, connection: "close" },
-      });
-      return log.filter(({ event }) => event === "proxyWithoutTls").length;
-    };
-    expect([await warningsAfter("https, http"), await warningsAfter("http"), await warningsAfter("http")]).toEqual([
-      0, 1, 1,
-    ]);
+  test.each([
+    [{ httpProxies: 1 }, { "x-forwarded-proto": "https, http" }, 401],
+    [{ httpProxies: 1 }, { "x-forwarded-proto": "http" }, 403],
+    [{ httpProxies: 1 }, { forwarded: "for=192.0.2.1;proto=http" }, 403],
+    [{ httpProxies: 1 }, { forwarded: "for=192.0.2.1;proto=https" }, 401],
+    [{ httpProxies: 2 }, { "x-forwarded-proto": "http" }, 401],
+    [{ httpProxies: 2 }, { "x-forwarded-proto": "http, http" }, 403],
+    [{ httpProxies: 1, insecure: true }, { "x-forwarded-proto": "http" }, 401],
+  ])("a request that has reached its proxy without TLS is refused: %j, %j", async (settings, headers, status) => {
+    const { url } = await startMirror({ ...secret, ...settings });
+    const request = { method: "POST", headers: { ...headers, connection: "close" } };
+    expect((await fetch(`${url}/queries/WhoAmI`, request)).status).toBe(status);
   });
 
   test("with keys, and a proxy without users", async () => {
@@ -254,17 +255,16 @@ describe("the log says for each listener who can do what without proof", () => {
   });
 
   test("in a cluster without keys", () => {
-    const warnings: string[] = [];
+    const lines: string[] = [];
     const endpoints = {
       program: withoutCaller(),
       settings: Settings.of({ members: "a=tcp://192.0.2.1:7000,b=tcp://192.0.2.2:7000" }, {}),
+      admitsAnonymous: false,
       addresses: ["tcp://192.0.2.1:7000"],
       http: { address: "https://192.0.2.1:8080", hasUsers: true, hasProxy: false },
       adminAddress: undefined,
     };
-    logEndpoints(endpoints, "a", { debug() {}, info() {}, error() {}, warn: (_, message) => warnings.push(message) });
-    expect(warnings).toEqual([
-      "tcp://192.0.2.1:7000 needs no credentials: everybody who reaches it can act for any user, because the members have no keys",
-    ]);
+    logEndpoints(endpoints, "a", { debug() {}, info: (_, message) => lines.push(message), error() {}, warn() {} });
+    expect(lines[0]).toBe("tcp://192.0.2.1:7000 needs a key, but accepts none, so it admits no caller");
   });
 });

@@ -1,6 +1,5 @@
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -12,6 +11,7 @@ import { SignJWT } from "jose";
 import { onTestFinished } from "vitest";
 import { newDirectory } from "../../support/directories.ts";
 import type { LogLine } from "../../support/running-service.ts";
+import { writeSecret } from "../../support/secret-file.ts";
 import { api } from "./generated/http.ts";
 import { definition } from "./generated/service.ts";
 
@@ -69,7 +69,7 @@ export function jwks(...signers: readonly Signer[]): string {
 /** A file that lasts as long as the test. */
 export function fileWith(content: string | Uint8Array): string {
   const path = join(newDirectory(), "file");
-  writeFileSync(path, content);
+  writeSecret(path, content);
   return path;
 }
 

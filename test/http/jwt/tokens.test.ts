@@ -1,4 +1,5 @@
 import { writeFileSync } from "node:fs";
+import type { SettingValues } from "hawser/run";
 import { describe, expect, test } from "vitest";
 import { useLimits } from "../../support/use-limits.ts";
 import { AUDIENCE, fileWith, ISSUER, inSeconds, jwks, Signer, signed, startMirror } from "./stage.ts";
@@ -53,6 +54,30 @@ test("clocks may differ by the tolerance, and a token that was valid ends all th
   Date.now = () => now() + 3_600_000;
   const later = await strict.statuses(token).finally(() => Object.assign(Date, { now }));
   expect(later).toEqual([401]);
+});
+
+test.each<[string, SettingValues, object, object, number]>([
+  ["an access token", {}, {}, { typ: "application/AT+JWT" }, 200],
+  ["a logout token", {}, { events: { "http://schemas.openid.net/event/backchannel-logout": {} } }, {}, 401],
+  ["a token of another type", {}, {}, { typ: "logout+jwt" }, 401],
+  ["a type that is no text", {}, {}, { typ: ["JWT"] }, 401],
+  ["another type beside other requirements", { httpJwtRequire: "header.typ,!act" }, {}, { typ: "dpop+jwt" }, 401],
+  ["a type that the settings name", { httpJwtRequire: "header.typ=own+jwt" }, {}, { typ: "own+jwt" }, 200],
+  ["a token that is bound to a key", { httpJwtRequire: "cnf.jkt?=a" }, { cnf: { jkt: "a" } }, {}, 401],
+  ["a refresh token", {}, { typ: "Refresh" }, { typ: "JWT" }, 401],
+  ["an ID token that the settings name", { httpJwtRequire: "typ=ID" }, { typ: "ID" }, {}, 200],
+  ["an audience in another claim", { httpJwtClaims: "aud=azp" }, { azp: "mirror", aud: undefined }, {}, 200],
+  ["a token for another API", { httpJwtClaims: "aud=azp" }, { azp: "mirror", aud: "other" }, {}, 401],
+  [
+    "an API that the settings name",
+    { httpJwtClaims: "aud=azp", httpJwtRequire: "aud=api" },
+    { azp: "mirror", aud: "api" },
+    {},
+    200,
+  ],
+])("the kind of a token: %s", async (_, settings, claims, header, status) => {
+  const mirror = await startMirror({ httpJwtKeys: fileWith(jwks(signer)), ...settings });
+  expect(await mirror.statuses(await signer.sign(claims, header))).toEqual([status]);
 });
 
 test("the key decides the algorithm", async () => {

@@ -27,7 +27,7 @@ function start() {
   const log: object[] = [];
   const note = (fields: object) => void log.push(fields);
   const credentials = new Credentials(settings, undefined, { debug: note, info: note, warn: note, error: note });
-  const clientKeys = credentials.curve(false)?.clientKeys ?? [];
+  const clientKeys = credentials.curve()?.clientKeys ?? [];
   function reload(): readonly (string | undefined)[] {
     log.length = 0;
     credentials.reload();
@@ -50,7 +50,7 @@ test("a broken file keeps its own key, and holds up no other change", () => {
   rmSync(fileOf("bob"));
   expect(reload()).toEqual(["cy"]);
   // A start has no earlier keys to fall back on.
-  expect(() => credentials.curve(false)).toThrow("dan.pub holds no public key");
+  expect(() => credentials.curve()).toThrow("dan.pub holds no public key");
 });
 
 test("a directory that is gone changes nothing", () => {

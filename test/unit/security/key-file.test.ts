@@ -17,9 +17,9 @@ import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { publicCertificate, secretCertificate } from "../../../runtime/security/certificate.ts";
 import { readKeyPair, readPublicKey, readPublicKeys } from "../../../runtime/security/index.ts";
-import { isExposed } from "../../../runtime/security/key-file.ts";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
 import { generateKeyPair, keyPairOf } from "../../../runtime/security/key-pair.ts";
+import { isExposed } from "../../../runtime/security/secret-file.ts";
 import { tries } from "../../support/effort.ts";
 import { sampleSecretKeys } from "../../support/sample-secrets.ts";
 

@@ -7,7 +7,7 @@ import { entriesOf, finding, groupBy } from "../history.ts";
 export const appOptions: AppOptions = {
   runAs: { role: "app" },
   routes: {
-    async "POST /hooks/event"(request, { client }) {
+    async "public POST /hooks/event"(request, { client }) {
       const { op } = (await request.json()) as { op: number };
       return Response.json(await client.hook({ op }, { idempotencyKey: `hook-${op}` }));
     },

@@ -17,7 +17,7 @@ import { KINDS } from "./vault.ts";
 
 /** The real gate of the vault. */
 export function gateOf(guard: Guard | undefined): Gate {
-  const options = { claims: undefined, workers: undefined, hasAuthorize: false };
+  const options = { claims: undefined, workers: undefined };
   return new Gate({ guard, jobTypes: KINDS, ...options, version: () => 1 });
 }
 
@@ -70,7 +70,7 @@ export class Endpoint implements MemberEndpoint {
     const claims = directory.claimsOf(user);
     if (claims === undefined || directory.isAway) return undefined;
     oracle.connected(link, { user, claims });
-    proofs.set(client, { claims, source: undefined, again: () => this.#lookUp(user) });
+    proofs.set(client, { claims, again: () => this.#lookUp(user) });
     return { client, derived: this.#gated.connected(link.id, client) };
   }
 

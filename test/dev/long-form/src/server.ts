@@ -10,6 +10,4 @@ await runService({
   jsonVersion: 1,
   // Only `npm run dev` gives a role to callers without a token or a key.
   devClaims: { role: "Admin" },
-  // Without a token of its own, the admin endpoint refuses requests that come by a proxy.
-  defaults: { adminLocalOnly: "true" },
 });
