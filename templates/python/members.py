@@ -1,6 +1,7 @@
 """Calls a service over HTTP, at whichever of its members answers."""
 
 import http.client
+import ipaddress
 import json
 import math
 import os
@@ -161,13 +162,26 @@ class _BeginPatience(_Patience):
         return 2 if self._is_unknown else 1
 
 
+def _is_local(host: str) -> bool:
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
 class Members:
     """The HTTP addresses of a service. Threads may share one object."""
 
-    def __init__(self, urls: Sequence[str], token: str = "", patience_seconds: float = 60) -> None:
+    def __init__(
+        self, urls: Sequence[str], token: str = "", patience_seconds: float = 60, *, insecure: bool = False
+    ) -> None:
+        """`insecure` allows the token with an http:// URL of another machine."""
         self._urls = [urlsplit(url.strip()) for url in urls]
         if not urls or any(url.scheme not in ("http", "https") or not url.hostname for url in self._urls):
             raise ValueError(f"{list(urls)} are not URLs like http://127.0.0.1:8080")
+        exposed = [url.netloc for url in self._urls if url.scheme == "http" and not _is_local(url.hostname or "")]
+        if token and exposed and not insecure:
+            raise ValueError(f"the token would travel to {exposed[0]} in clear text: use https://, or set INSECURE=1")
         self._headers = {"Authorization": f"Bearer {token.strip()}"} if token else {}
         self._patience_seconds = patience_seconds
         self._next = random.randrange(len(urls))
@@ -175,7 +189,8 @@ class Members:
 
     @staticmethod
     def from_environment() -> Members:
-        return Members(os.environ.get("URLS", "http://127.0.0.1:8080").split(","), os.environ.get("TOKEN", ""))
+        urls = os.environ.get("URLS", "http://127.0.0.1:8080").split(",")
+        return Members(urls, os.environ.get("TOKEN", ""), insecure=os.environ.get("INSECURE") == "1")
 
     def send(self, request: Request) -> bytes:
         """Carries a call of `service.Client`. All attempts at a command have one key, so it is applied once."""

@@ -67,15 +67,22 @@ func (e *Error) Error() string { return fmt.Sprintf("%s (%s)", e.Detail, e.Outco
 type Members struct {
 	URLs  []string
 	Token string
-	next  atomic.Uint32
+	// Insecure allows the token with an http:// URL of another machine.
+	Insecure bool
+	next     atomic.Uint32
 }
 
-// FromEnvironment reads the variables URLS and TOKEN.
+// FromEnvironment reads the variables URLS, TOKEN and INSECURE.
 func FromEnvironment() *Members {
 	urls := strings.Split(cmp.Or(os.Getenv("URLS"), "http://127.0.0.1:8080"), ",")
-	m := &Members{URLs: urls, Token: strings.TrimSpace(os.Getenv("TOKEN"))}
+	m := &Members{URLs: urls, Token: strings.TrimSpace(os.Getenv("TOKEN")), Insecure: os.Getenv("INSECURE") == "1"}
 	m.next.Store(random.Uint32N(uint32(len(urls))))
 	return m
+}
+
+func leavesMachineInClearText(request *http.Request) bool {
+	host := request.URL.Hostname()
+	return request.URL.Scheme == "http" && host != "localhost" && !net.ParseIP(host).IsLoopback()
 }
 
 type keyName struct{}
@@ -232,6 +239,10 @@ func (m *Members) once(ctx context.Context, url string, header http.Header, cont
 		request.Header.Set("Expect", "100-continue")
 	}
 	if m.Token != "" {
+		if !m.Insecure && leavesMachineInClearText(request) {
+			detail := "the token would travel to " + request.URL.Host + " in clear text: use https://, or set INSECURE=1"
+			return nil, nil, &Error{Detail: detail, Outcome: "not-applied", isFinal: true}
+		}
 		request.Header.Set("Authorization", "Bearer "+m.Token)
 	}
 	response, err := client.Do(request)
