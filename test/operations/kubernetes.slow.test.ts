@@ -1,8 +1,9 @@
 import { execFile } from "node:child_process";
 import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { getCACertificates, setDefaultCACertificates } from "node:tls";
 import { promisify } from "node:util";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";
@@ -26,7 +27,7 @@ test("a public validator accepts the manifests, and refuses a misspelt field", a
   await run("python3", ["-m", "venv", folder]);
   await run(join(folder, "bin/pip"), ["install", "--quiet", "kubernetes-validate==1.37.0"]);
   const validate = (...files: string[]) => run(join(folder, "bin/kubernetes-validate"), ["--strict", ...files]);
-  expect((await validate(...manifests.map(fileOf))).stdout.match(/passed for resource/g)).toHaveLength(7);
+  expect((await validate(...manifests.map(fileOf))).stdout.match(/passed for resource/g)).toHaveLength(9);
   writeFileSync(join(folder, "wrong.yaml"), readFileSync(fileOf("one-server"), "utf8").replace("fsGroup", "fsGrup"));
   await expect(validate(join(folder, "wrong.yaml"))).rejects.toHaveProperty("code", 1);
 });
@@ -38,6 +39,9 @@ async function prepare(folder: string) {
   await run("sh", ["-ec", /```sh\n(.*?)```/s.exec(page)?.[1] ?? ""], { cwd: join(folder, "project") });
   const secrets = join(folder, "secrets");
   writeKeyFiles(generateKeyPair(), { directory: secrets, name: "server", force: false });
+  const trusted = getCACertificates();
+  setDefaultCACertificates([...trusted, readFileSync(join(secrets, "admin.pem"), "utf8")]);
+  onTestFinished(() => setDefaultCACertificates(trusted));
   const authority = new Certificates();
   const [ca, { certFile, keyFile }] = [authority.ca.certFile, authority.sign("etcd")];
   for (const [name, file] of Object.entries({ "etcd-ca": ca, etcd: certFile, "etcd-key": keyFile }))
@@ -56,7 +60,7 @@ async function podsOf(name: string) {
       ?.toJS() ?? {};
   const [container] = spec.template.spec.containers;
   expect(spec.podManagementPolicy).toBe("Parallel");
-  expect(container.env).toContainEqual({ name: "ADMIN_ADDRESS", value: "http://0.0.0.0:7001" });
+  expect(container.env).toContainEqual({ name: "ADMIN_ADDRESS", value: "https://0.0.0.0:7001" });
   const lines = readFileSync(join(folder, "settings.env"), "utf8").trim().split("\n");
   const archive = { BACKUP_TO: join(folder, "archive"), BACKUP_SAME_DISK: "1" };
   const settings = { ...Object.fromEntries(lines.map((line) => line.split("="))), ...archive };
@@ -216,7 +220,8 @@ describeWithEtcd("as processes on loopback", () => {
       const { adminAddress } = await pod.serving();
       endpoints.push(adminAddress);
       for (const probe of ["startupProbe", "livenessProbe", "readinessProbe"]) {
-        const { path, port } = container[probe].httpGet;
+        const { path, port, scheme } = container[probe].httpGet;
+        expect(scheme).toBe("HTTPS");
         expect(container.ports).toContainEqual({ name: port, containerPort: 7_001 });
         await expect.poll(async () => (await fetch(adminAddress + path)).status).toBe(200);
       }

@@ -31,6 +31,25 @@ spec:
   selector:
     matchLabels: { app: my-service }
 ---
+# The port http has no TLS and believes X-Forwarded-For, so only the proxy may reach it.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: { name: my-service }
+spec:
+  podSelector:
+    matchLabels: { app: my-service }
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{ port: http }]
+      from:
+        - namespaceSelector:
+            matchLabels: { my-service-proxy: "true" }
+    - ports: [{ port: admin }]
+    - ports: [{ port: members }, { port: snapshots }]
+      from:
+        - podSelector:
+            matchLabels: { app: my-service }
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: { name: my-service }
@@ -82,7 +101,11 @@ spec:
             - { name: HTTP_PROXIES, value: "1" }
             - { name: HTTP_USERS, value: /etc/my-service/users }
             - { name: CALLER_CLAIMS, value: /etc/my-service/claims.json }
-            - { name: ADMIN_ADDRESS, value: "http://0.0.0.0:7001" }
+            - { name: ADMIN_ADDRESS, value: "https://0.0.0.0:7001" }
+            - { name: ADMIN_CERT, value: /etc/my-service/admin.pem }
+            - { name: ADMIN_KEY, value: /etc/my-service/admin-key.pem }
+            # Lets the command hawser in a pod trust that certificate.
+            - { name: NODE_EXTRA_CA_CERTS, value: /etc/my-service/admin.pem }
             - { name: HAWSER_ADMIN_TOKEN_FILE, value: /etc/my-service/admin-token }
             - { name: HAWSER_OPERATOR_TOKEN_FILE, value: /etc/my-service/operator-token }
             - { name: NODE_OPTIONS, value: --max-old-space-size=1024 }
@@ -113,15 +136,15 @@ spec:
             - { name: members, containerPort: 7000 }
             - { name: snapshots, containerPort: 7100 }
           startupProbe:
-            httpGet: { path: /healthz, port: admin }
+            httpGet: { path: /healthz, port: admin, scheme: HTTPS }
             periodSeconds: 2
             failureThreshold: 30
           livenessProbe:
-            httpGet: { path: /healthz, port: admin }
+            httpGet: { path: /healthz, port: admin, scheme: HTTPS }
             periodSeconds: 10
             timeoutSeconds: 5
           readinessProbe:
-            httpGet: { path: /readyz, port: admin }
+            httpGet: { path: /readyz, port: admin, scheme: HTTPS }
             periodSeconds: 2
             timeoutSeconds: 2
           resources:
