@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { visibleText } from "../protocol/shared/visible-text.ts";
 import { withoutSecrets } from "../protocol/shared/without-secrets.ts";
 import { limits } from "./limits.ts";
@@ -15,13 +16,13 @@ export function loggedText(text: string): string {
 }
 
 /**
- * The kind and key of a timer, for the log. A service's timer names hold both as a JSON array. Nothing is truncated or
- * hidden, because many ids look like secrets, and the log line is the only record of the timer.
+ * The kind of a timer and a digest of its name, for the log. The key stays out, because it can be a token or an address. A
+ * service's timer names hold the kind and the key as a JSON array, and any other name counts as a key.
  */
-export function loggedTimer(name: string): { readonly timer: string; readonly key?: readonly unknown[] } {
-  const [kind, ...key] = partsOf(name);
-  if (typeof kind !== "string" || key.some((part) => typeof part === "object")) return { timer: visibleText(name) };
-  return { timer: visibleText(kind), key: key.map((part) => (typeof part === "string" ? visibleText(part) : part)) };
+export function loggedTimer(name: string): { readonly timer?: string; readonly timerDigest: string } {
+  const [kind] = partsOf(name);
+  const timerDigest = createHash("sha256").update(name).digest("hex").slice(0, DIGEST_LENGTH);
+  return typeof kind === "string" ? { timer: visibleText(kind), timerDigest } : { timerDigest };
 }
 
 /** The log text that says that a failed handler's event is retained, and where an operator finds it. */
@@ -38,6 +39,8 @@ function partsOf(name: string): readonly unknown[] {
   }
 }
 
+/** Enough hex digits to tell the timers of one log apart. */
+const DIGEST_LENGTH = 16;
 const LAST_WORD = /\S{1,64}$/;
 /** Matches a secret that looks like a word, by the label before it. */
 const LABELLED_SECRET = /(\bbearer +|(?:password|secret|token|api[_-]?key|signature)["']? ?[=:] ?["']?)[^\s"'&,;]+/gi;

@@ -1,5 +1,6 @@
 import type { ClientStatus } from "../protocol/client/client-events.ts";
 import { retryReasons } from "../protocol/client/client-state.ts";
+import { isForeignError } from "../protocol/replicated/state-machine-report.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { keysLimit } from "../protocol/shared/overload.ts";
@@ -57,7 +58,7 @@ export interface ServerLog {
 /**
  * Creates a function that logs a server's reports. No line contains payloads or secret keys. An error's message may contain
  * them, so if the error goes to a caller, the log shows only its class and code. Errors of timers and jobs have no caller,
- * and their messages are logged without what looks like a secret. Events that a hostile peer can cause at will are
+ * and the messages of built-in classes are logged without what looks like a secret. Events that a hostile peer can cause at will are
  * rate-limited, and a line gives the number of suppressed ones.
  */
 export function serverLog(options: LoggingOptions): ServerLog {
@@ -293,7 +294,8 @@ const serverLines: Lines<ServerReport> = {
       report.isKept ? `a handler has thrown; ${keptAdvice(report)}` : "the state machine has a bug",
     fields: (report) => {
       const { call, event, request, index, timer, workId, capability, error } = report;
-      const message = hasCaller(report) ? loggableMessageOf(error) : loggedText(messageOf(error));
+      const isHidden = hasCaller(report) || isForeignError(error);
+      const message = isHidden ? loggableMessageOf(error) : loggedText(messageOf(error));
       const told = message === undefined ? {} : { message };
       return {
         call: call ?? event,
@@ -305,7 +307,7 @@ const serverLines: Lines<ServerReport> = {
           ...classOf(error),
           ...told,
           ...placeOf(error),
-          ...causesOf(error, hasCaller(report) ? "hidden" : "shown"),
+          ...causesOf(error, isHidden ? "hidden" : "shown"),
         },
       };
     },

@@ -3,6 +3,7 @@ import type { RunningAttempt, StateEffect } from "../protocol/replicated/state-e
 import { refusalOfThrown } from "../protocol/replicated/state-machine-report.ts";
 import { invalidRequest } from "../protocol/server/invalid-request.ts";
 import { RequestError } from "../protocol/shared/errors.ts";
+import { refusalOf } from "../protocol/shared/refusal.ts";
 import { textOf } from "./test-member.ts";
 
 /** The result of a request, or the error that a client would get. */
@@ -34,7 +35,9 @@ export function answerTo(effects: readonly StateEffect[], sessionId: string, req
 }
 
 export function refusedBy(what: "command" | "query", cause: unknown): RequestError {
-  // A test sees the message of a bug, even in a service with access rules.
-  const reason = invalidRequest(refusalOfThrown(cause, false));
+  const refusal = refusalOfThrown(cause);
+  // A test sees the whole message, which a server keeps from its callers.
+  const isCut = refusal.kind === "Bug" || refusal.kind === "Declined";
+  const reason = invalidRequest(isCut ? { ...refusal, detail: refusalOf(cause) } : refusal);
   return Object.assign(refusedError(what, reason), { cause });
 }

@@ -1,3 +1,4 @@
+import assert from "node:assert";
 import * as fc from "fast-check";
 import { connect } from "hawser/client";
 import { describe, expect, test, vi } from "vitest";
@@ -43,6 +44,8 @@ function sizeOr(fault: unknown): number {
   if (fault === "bug") return JSON.parse("null").secret;
   if (fault === "error") throw new Error("sold out");
   if (fault === "subclass") throw new SoldOut("sold out");
+  if (fault === "assertion") assert.deepStrictEqual({ mail: "bob@example.com" }, {});
+  if (fault === "text") throw "sold out";
   return fault === "misfit" ? 4711 : 1;
 }
 
@@ -69,7 +72,10 @@ const BUG = "the service has a bug, which the server has reported";
 describe.each([
   ["bug", "secret"],
   ["misfit", "4711"],
-])("the insides of a %s", (fault, inside) => {
+  ["assertion", "bob@example.com"],
+  ["subclass", "sold out"],
+  ["text", "sold out"],
+])("the insides of the %s", (fault, inside) => {
   test("reach the operator, and callers over HTTP get 500", async () => {
     const { url, reports } = await start();
     const problem = {
@@ -90,9 +96,10 @@ describe.each([
   });
 
   test.each([
-    ["reach the clients of a service without rules", plain, expect.stringMatching(`refused: (?!${BUG}).*${inside}`)],
-    ["reach no client of a service with rules", withRules, expect.stringMatching(`refused: ${BUG}$`)],
-  ])("%s", async (_, service, message) => {
+    ["reach no client of a service without rules", plain],
+    ["reach no client of a service with rules", withRules],
+  ])("%s", async (_, service) => {
+    const message = expect.stringMatching(`refused: ${BUG}$`);
     const { server } = await start(service);
     await using client = await connect({ members: { a: server.address }, codec: service.clientCodec });
     const error = { code: "ERR_INVALID_REQUEST", outcome: "not-applied", cause: "Mistake", message };
@@ -103,11 +110,29 @@ describe.each([
   });
 });
 
-test.each(["error", "subclass"])("an %s that is thrown on purpose refuses with its message", async (fault) => {
+test("a plain error refuses with its message", async () => {
+  const fault = "error";
   const { url } = await start();
   const refusal = { status: 409, code: "ERR_INVALID_REQUEST", detail: expect.stringContaining("sold out") };
   expect((await post(`${url}/commands/Do`, { fault })).body).toMatchObject(refusal);
   expect((await post(`${url}/queries/Ask`, { fault })).body).toMatchObject(refusal);
+});
+
+test("a job that does not fit the schema is refused without its value", async () => {
+  const { api, stateMachine } = await inlineService(
+    SCHEMA.replace("Job: { tag: 1, doc: A message. }", "Job: { tag: 1, doc: A message., fields: { size: Size } }"),
+  );
+  const machine = stateMachine({
+    commands: {
+      Do: () => ({ type: "Did", size: 1 }),
+      Order: (_, { work }) => ({ type: "Did", size: work.add({ type: "Job", size: 4711 }) }),
+    },
+    queries: { Ask: () => ({ type: "Told", size: 1 }) },
+    work: { Job: { done() {}, failed() {} } },
+  });
+  const { url } = await startBank({ api }, { stateMachine: machine });
+  const detail = "the command was refused: Job.size does not fit the schema";
+  expect((await post(`${url}/commands/Order`)).body).toMatchObject({ status: 409, detail });
 });
 
 describe("a report", () => {

@@ -14,6 +14,8 @@ interface Served {
   readonly run: Club["run"];
   /** The type of the first chunk of a snapshot in the log's present format. */
   firstChunk(): string;
+  /** What the handlers have thrown by accident. */
+  readonly errors: readonly unknown[];
 }
 
 /** Leaves no snapshot at its stop, so that the next start replays the log. */
@@ -24,6 +26,7 @@ async function serving(
   use: (club: Served) => Promise<void>,
 ): Promise<void> {
   const stateMachine = clubOf(built, own, { version: 1, schemaVersionOf: () => 1 });
+  const errors: unknown[] = [];
   await using server = await startServer({
     memberId: "a",
     address: "tcp://127.0.0.1:0",
@@ -31,14 +34,14 @@ async function serving(
     stateMachine,
     logFormatMax,
     snapshotAtStop: false,
-    onReport() {},
+    onReport: (report) => void (report.type === "stateMachineError" && errors.push(report.error)),
   });
   await using client = await connect({ members: { a: server.address }, codec: built.clientCodec(1) });
   const firstChunk = () => {
     const [chunk] = stateMachine.snapshot({ version: 1, logFormat: server.status().logFormat }) as Iterable<Uint8Array>;
     return decodeTablesMessage(chunk as Uint8Array).message.type;
   };
-  await use({ server, run: runner((command) => client.submit(command)), firstChunk });
+  await use({ server, run: runner((command) => client.submit(command)), firstChunk, errors });
 }
 
 test("a timer whose handler throws is lost in format 5, and stored from format 6 on", async () => {
@@ -49,11 +52,12 @@ test("a timer whose handler throws is lost in format 5, and stored from format 6
     throw new Error("it fails");
   };
   const timersOf = (server: Server) => [...(server.inspect()?.timers() ?? [])].map(({ key, state }) => [key, state]);
-  await serving(directory, 5, { timers: { tick } }, async ({ server, run }) => {
+  await serving(directory, 5, { timers: { tick } }, async ({ server, run, errors }) => {
     await run(({ timers, atUnixMs }) => [timers.tick.set(1, atUnixMs), timers.tick.set(2, atUnixMs + 3_600_000)]);
     await expect.poll(() => fired.has(1)).toBe(true);
     expect(timersOf(server)).toEqual([[2, "waiting"]]);
-    await expect(run(({ timers }) => timers.tick.repeat(3, { everyMs: 1_000 }))).rejects.toThrow("needs systemTables");
+    await expect(run(({ timers }) => timers.tick.repeat(3, { everyMs: 1_000 }))).rejects.toThrow("has a bug");
+    expect(String(errors.at(-1))).toContain("needs systemTables");
   });
   await serving(directory, undefined, { timers: { tick } }, async ({ server, run }) => {
     expect(timersOf(server)).toEqual([[2, "waiting"]]);

@@ -1,3 +1,4 @@
+import { AssertionError } from "node:assert";
 import { Writable } from "node:stream";
 import pino from "pino";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -201,20 +202,33 @@ describe("errors without a caller", () => {
     return { type: "attemptFailed", workId, capability: "Hook", attempt: 1, isLast, problem };
   };
 
-  test("have their message, their kind and their key", () => {
+  test("have their message and their kind, and a digest in place of their key", () => {
     const { logger, lines } = keeping();
     const log = serving(logger);
     for (const name of ['["remind","t1",8]', "hold 7", "[broken", '["a",{"b":1}]']) log(fired(name));
     log(fired("a", "a text"));
     log(fired("a", Object.create(null)));
     expect(lines).toMatchObject([
-      { call: "timerFired", timer: "remind", key: ["t1", 8], error: { message: "no such invoice" } },
-      { timer: "hold 7" },
-      { timer: "[broken" },
-      { timer: '["a",{"b":1}]' },
+      {
+        call: "timerFired",
+        timer: "remind",
+        timerDigest: expect.stringMatching(/^[0-9a-f]{16}$/),
+        error: { message: "no such invoice" },
+      },
+      { timerDigest: expect.any(String) },
+      { timerDigest: expect.any(String) },
+      { timer: "a" },
       { error: { message: "a text" } },
       { error: { message: "something without a text" } },
     ]);
+    expect(JSON.stringify(lines)).not.toMatch(/t1|hold 7|broken/);
+  });
+
+  test("have no message if a library has made them", () => {
+    const { logger, lines } = keeping();
+    serving(logger)(fired("a", new AssertionError({ actual: { mail: "bob@example.com" }, expected: {} })));
+    expect(lines).toMatchObject([{ error: { name: "AssertionError" } }]);
+    expect(JSON.stringify(lines)).not.toContain("bob@example.com");
   });
 
   test.each([
@@ -236,19 +250,6 @@ describe("errors without a caller", () => {
     log(attempt(1, false, text));
     log(fired("a", new Error(text)));
     expect(lines).toMatchObject([{ problem: logged }, { error: { message: logged } }]);
-  });
-
-  test.each([
-    ["pi_3MtwBwLkdIwHu7ix28a3tqPa", undefined],
-    ["0123456789abcdef0123456789abcdef01234567", undefined],
-    ["token=7", undefined],
-    ["ab ".repeat(500), undefined],
-    ["one\n\u001b[2Jtwo\u202e", "one ?[2Jtwo?"],
-  ])("have the whole key of a timer, as one line of text: %#", (key, logged = key) => {
-    const { logger, lines } = keeping();
-    const log = serving(logger);
-    for (const name of [JSON.stringify(["remind", key]), key]) log(fired(name));
-    expect(lines).toMatchObject([{ key: [logged] }, { timer: logged }]);
   });
 
   test("each get a line up to a limit, then a count, and retries hide no last attempt", () => {

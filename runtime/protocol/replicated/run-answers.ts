@@ -1,7 +1,7 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { RequestId } from "../../../generated/protocol/messages.ts";
 import { printStoredRefusal } from "../shared/old-protocols/error-texts.ts";
-import { guardOf, migratorOf } from "./migrator.ts";
+import { migratorOf } from "./migrator.ts";
 import type { CachedResponse } from "./response-cache.ts";
 import { reasonBeside } from "./response-cache.ts";
 import { ResultMemory } from "./result-memory.ts";
@@ -51,7 +51,7 @@ export class RunAnswers {
   /** Notes that the state machine refused a command. The command changed nothing and never will. */
   refused(requestId: RequestId, error: unknown, machine: StateMachine): void {
     const { sessionId } = this.#session;
-    const reason = refusalOfThrown(error, guardOf(machine) !== undefined);
+    const reason = refusalOfThrown(error);
     const detail = printStoredRefusal(reason, migratorOf(machine)?.callVersions);
     this.kept.push({
       requestId,

@@ -1,5 +1,5 @@
 import type { Refusal, SessionId } from "../../../generated/protocol/messages.ts";
-import { isLockedTable } from "../shared/locked-tables.ts";
+import { isLockedTable, lockedTableEnding } from "../shared/locked-tables.ts";
 import { attachedRefusal, refusalOf } from "../shared/refusal.ts";
 import { HandlerFault } from "./handler-fault.ts";
 import { limitReachedBy } from "./limits.ts";
@@ -18,7 +18,7 @@ export type StateMachineReport =
       readonly error: unknown;
     }
   /**
-   * The state machine has a bug. It threw an error such as a `TypeError`, returned a result that cannot be sent, or
+   * The state machine has a bug. It threw something other than a plain `Error`, returned a result that cannot be sent, or
    * threw any error from an event, where there is nothing to refuse.
    */
   | {
@@ -67,43 +67,69 @@ export function reportOfThrown(
   const request = error instanceof Error ? requests.get(error) : undefined;
   const named = request === undefined ? {} : { request };
   if (limit !== undefined) return { type: "requestRefused", call, sessionId, limit, ...named, error };
-  if (isProgrammingError(error)) return { type: "stateMachineError", call, index, sessionId, ...named, error };
+  if (isBug(error)) return { type: "stateMachineError", call, index, sessionId, ...named, error };
   // A row or a job that does not fit the schema may be caused by a caller's value or by a bug in the handler.
-  const isUnfit = error instanceof Error && error.name === "WireError";
-  return { type: "requestRefused", call, sessionId, ...(isUnfit && named), error };
+  return { type: "requestRefused", call, sessionId, ...(isWireError(error) && named), error };
 }
 
 /**
- * What a client learns of an error that `apply` or `query` threw. The message of a bug could reveal the program and its
- * data, so a service with access rules hides it. Other programs pass the message on to their clients, because such a program
- * may throw a `RangeError` on purpose to refuse a request.
+ * What a client learns of an error that `apply` or `query` threw. Only messages that were written for the caller reach it. Any
+ * other can hold rows that the caller may not see, as that of a failed `assert` does.
  */
-export function refusalOfThrown(error: unknown, hasRules: boolean): Refusal {
-  const detail = refusalOf(error);
-  if (error instanceof HandlerFault) return { kind: "HandlerFault", detail };
-  if (isBug(error)) return { kind: "Bug", detail: hasRules ? "" : detail };
+export function refusalOfThrown(error: unknown): Refusal {
+  if (error instanceof HandlerFault) return { kind: "HandlerFault", detail: refusalOf(error) };
+  if (isBug(error)) return { kind: "Bug", detail: "" };
   const limit = limitReachedBy(error);
-  if (limit !== undefined) return { kind: "Full", detail, limit };
-  return attachedRefusal(error) ?? { kind: isLockedTable(error) ? "Migrating" : "Declined", detail };
+  if (limit !== undefined) return { kind: "Full", detail: refusalOf(error), limit };
+  const attached = attachedRefusal(error);
+  if (attached !== undefined) return attached;
+  // A library may have wrapped the error of the locked table in one of its own.
+  if (isLockedTable(error))
+    return { kind: "Migrating", detail: isPlainError(error) ? refusalOf(error) : `a table${lockedTableEnding}` };
+  return { kind: "Declined", detail: refusalOf(isUnfitWrite(error) ? unfitProblem(error) : error) };
 }
 
-/**
- * Like `isProgrammingError`, but returns false when a limit was reached, although that error has one of the same classes.
- */
+/** Whether `apply` or `query` has failed by accident, and not by a plain `Error` or a refusal of hawser. */
 export function isBug(error: unknown): boolean {
-  return isProgrammingError(error) && limitReachedBy(error) === undefined;
+  if (limitReachedBy(error) !== undefined) return false;
+  if (isProgrammingError(error)) return true;
+  return !(isPlainError(error) || isWireError(error) || attachedRefusal(error) !== undefined || isLockedTable(error));
+}
+
+/** Whether an error has a class of a library or of the program. The message of such an error can hold whole rows. */
+export function isForeignError(error: unknown): boolean {
+  return error instanceof Error && isBug(error) && !isProgrammingError(error);
 }
 
 /**
- * Whether an error shows a bug in the program and not a wrong request. The JavaScript engine itself throws errors of
- * these classes. An application's own subclass has another name and counts as a refusal. Names are compared instead of
- * classes, because each realm has its own classes.
+ * Whether an error has a class that the JavaScript engine itself throws. Replays depend on this, because it decides what
+ * `workFailed` learns. Names are compared instead of classes, because each realm has its own classes.
  */
 export function isProgrammingError(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   if (error instanceof HandlerFault) return true;
   const thrown: unknown = Reflect.get(error, "constructor");
   return typeof thrown === "function" && PROGRAMMING_ERRORS.has(thrown.name);
+}
+
+function isPlainError(error: unknown): boolean {
+  return error instanceof Error && Object.getPrototypeOf(error) === Error.prototype;
+}
+
+/** The name is compared, because generated code can have its own copy of the class. */
+function isWireError(error: unknown): error is Error {
+  return error instanceof Error && error.name === "WireError";
+}
+
+/** Whether a handler has written a row or a job that does not fit the schema. A call that cannot be decoded has no handler. */
+function isUnfitWrite(error: unknown): error is Error {
+  return isWireError(error) && requests.has(error);
+}
+
+/** Leaves out the value and the keys of maps, because they can come from a row of another user. */
+function unfitProblem(error: Error): string {
+  const [field] = String(Reflect.get(error, "path")).split("[");
+  return `${field} does not fit the schema`;
 }
 
 const requests = new WeakMap<Error, string>();

@@ -1,9 +1,10 @@
 import { RAISE_HEAP } from "../../protocol/replicated/limits.ts";
+import { isForeignError } from "../../protocol/replicated/state-machine-report.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { roughDuration } from "../../protocol/shared/rough-duration.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { callSafely, warn as warnOnStandardError } from "../../shell/call-safely.ts";
-import { keptAdvice, loggedText } from "../../telemetry/logged-text.ts";
+import { keptAdvice, loggedText, loggedTimer } from "../../telemetry/logged-text.ts";
 
 type Receiver = (report: ServerReport) => void;
 
@@ -51,8 +52,12 @@ function copyOf(report: ServerReport): ServerReport {
 }
 
 function subjectOf({ timer, workId, capability }: ServerReport & { readonly type: "stateMachineError" }): string {
-  if (timer !== undefined) return ` at the timer ${loggedText(timer)}`;
+  if (timer !== undefined) return ` at the timer ${Object.values(loggedTimer(timer)).join(" ")}`;
   return workId === undefined ? "" : ` at the end of job ${workId} (${capability})`;
+}
+
+function textOfBug(error: unknown): string {
+  return loggedText(isForeignError(error) ? (error as Error).name : textOfThrown(error));
 }
 
 /** Describes a problem of the server itself; undefined for ordinary events. */
@@ -65,7 +70,7 @@ function problemOf(report: ServerReport): string | undefined {
     case "snapshotFailed":
       return `a snapshot could not be stored, and the log grows: ${textOfThrown(report.error)}`;
     case "stateMachineError":
-      return `the state machine has a bug${subjectOf(report)}: ${loggedText(textOfThrown(report.error))}${report.isKept ? ` (${keptAdvice(report)})` : ""}`;
+      return `the state machine has a bug${subjectOf(report)}: ${textOfBug(report.error)}${report.isKept ? ` (${keptAdvice(report)})` : ""}`;
     case "diverged":
       return `the state machine diverges at entry ${report.index}: clients got other outcomes`;
     case "memberDiverged":

@@ -1,4 +1,5 @@
 import { ownError } from "../../protocol/shared/own-errors.ts";
+import { withRefusal } from "../../protocol/shared/refusal.ts";
 import { existsIn, type KeyField, type VersionSpan } from "../definition.ts";
 import type { TreeKey } from "../tables/keys.ts";
 import type { RowOrder } from "../tables/row-order.ts";
@@ -15,6 +16,8 @@ export class DuplicateError extends Error {
     super(`${subject} is unique, and another row has the same ${fields.join(" and ")}`);
     this.table = table;
     this.index = index;
+    // The message names only fields, so callers may read it.
+    withRefusal(this, { kind: "Declined" });
   }
 }
 

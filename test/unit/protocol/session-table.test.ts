@@ -93,6 +93,8 @@ test("a command sees its session, its number and the time of its entry", () => {
   expect(seen).toEqual({ sessionId: "s1", capabilities: { a: "1" }, requestId: 1, index: 2, atUnixMs: 2_000 });
 });
 
+const BUG = "the service has a bug, which the server has reported";
+
 describe("a refused command", () => {
   const refusing = (message: string) =>
     machine({
@@ -125,7 +127,8 @@ describe("a refused command", () => {
         }),
       );
       log.create("s1");
-      expect(log.command(1)[1]).toMatchObject({ type: "refused", detail: "no reason was given" });
+      const detail = thrown instanceof Error ? "no reason was given" : BUG;
+      expect(log.command(1)[1]).toMatchObject({ type: "refused", detail });
     },
   );
 
@@ -160,9 +163,9 @@ describe("what the state machine has thrown", () => {
 
   test.each([
     ["an Error is a refusal", new Error("no"), "requestRefused"],
-    ["a class of the application's own is one", new TooLittle("no"), "requestRefused"],
-    ["a text is one", "no", "requestRefused"],
-    ["a TypeError is a mistake", new TypeError("no"), "stateMachineError"],
+    ["a class of the application's own is a mistake", new TooLittle("no"), "stateMachineError"],
+    ["a text is one", "no", "stateMachineError"],
+    ["a TypeError is one", new TypeError("no"), "stateMachineError"],
     ["a ReferenceError is one", new ReferenceError("no"), "stateMachineError"],
   ])("%s, and refuses the command in any case", (_name, thrown, type) => {
     const log = new Log(
@@ -177,7 +180,7 @@ describe("what the state machine has thrown", () => {
       { type, call: "apply", sessionId: "s1", error: thrown },
       {
         type: "refused",
-        detail: type === "requestRefused" ? "no" : "the service has a bug, which the server has reported: no",
+        detail: type === "requestRefused" ? "no" : BUG,
       },
     ]);
   });

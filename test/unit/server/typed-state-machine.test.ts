@@ -106,7 +106,7 @@ test("a command that cannot be decoded is refused, and changes nothing", () => {
   const replicated = tableOf(machine);
   expect(command(replicated, 1, "x")).toMatchObject([
     { type: "stateMachineError", error: { message: "this is no number" } },
-    { type: "refused", detail: "the service has a bug, which the server has reported: this is no number" },
+    { type: "refused", detail: "the service has a bug, which the server has reported" },
   ]);
   expect(machine.sum).toBe(0);
 });
